@@ -2,9 +2,7 @@ import { errorMessageOf, HoldfastError } from "@holdfast/base";
 import type { CommittedEntry } from "@holdfast/raft";
 import { decodeBatch } from "../event-codec/event-codec.ts";
 
-/**
- * An exception was thrown while a committed log entry was being applied. This is a bug in Holdfast, not a disk fault.
- */
+/** Reports that applying a committed log entry threw an exception. The cause is a bug in Holdfast, not a disk fault. */
 export class ApplyError extends HoldfastError {
   /** The position of the entry in the log. */
   readonly index: number;

@@ -14,24 +14,28 @@ const valueBytesMax = 64 * 1024;
  * reach the store.
  */
 const gatherMs = 1000;
-/** Writers wait for the store when more than this number of rows is delayed. */
+/** If more rows or bytes than this are delayed, they are written immediately, and the writer waits for the store. */
 const gatheredRowsMax = 16_384;
 const gatheredBytesMax = 8 * 2 ** 20;
 
 export interface CachedStoreOptions {
   readonly halfBytes?: number;
-  /** With timers, writes that need not be durable are delayed and merged. Otherwise each is written immediately. */
+  /** If timers are given, writes that need not be durable are delayed and merged. Otherwise no write is delayed. */
   readonly timers?: Timers;
   /** Called with every batch before readers can see it. */
   readonly onWrite?: (batch: readonly KeyValueChange[]) => void;
 }
 
 /**
- * A write-through cache in front of a store. All writes must go through it. It also remembers which rows don't exist.
- * Every command reads counters and folders, and a read from LevelDB costs ten times as much as a cache hit. The cache
- * has two generations: when the young generation is full, rows that were not read while it was filling are evicted.
+ * A cache in front of a store. It exists because every command reads counters and folders, and a read from LevelDB
+ * costs ten times as much as a cache hit. All writes must go through the cache. It also remembers which rows don't
+ * exist.
+ *
+ * The cache has a young and an old generation. When the young generation is full, it replaces the old one, which evicts
+ * the rows that have not been read recently.
+ *
  * Writes that need not be durable are delayed briefly and written as one atomic batch, so a crash loses either all of
- * them or none. If the store fails, the next write throws the error.
+ * them or none. If a delayed write fails, the next call of `write` throws the error.
  */
 export class CachedStore implements KeyValueStore, LayeredView {
   private readonly store: KeyValueStore;
@@ -122,7 +126,7 @@ export class CachedStore implements KeyValueStore, LayeredView {
     this.gatheredBytes = 0;
   }
 
-  /** Number of cached rows. */
+  /** Returns the number of cached rows. */
   rowCount(): number {
     return this.young.size + this.old.size;
   }
@@ -143,7 +147,7 @@ export class CachedStore implements KeyValueStore, LayeredView {
     else this.flush(false).catch(handledElsewhere);
   }
 
-  /** Writes the delayed rows to the store as one batch. The store returns them to readers from then on. */
+  /** Writes the delayed rows to the store as one batch. From then on, readers get these rows from the store. */
   private async flush(isDurable: boolean): Promise<void> {
     this.timer?.cancel();
     this.timer = undefined;

@@ -21,7 +21,7 @@ import { WriteBuffer } from "./write-buffer.ts";
 
 const defaultInFlightBatchesMax = 4096;
 const inFlightBytesMax = 32 * 2 ** 20;
-/** If leader time is ahead of the correct date by more than this, batches carry the correct date as well. */
+/** If leader time is ahead of the actual time by more than this, each batch records the actual time as well. */
 const dateToleranceMs = 2000;
 const batchBytesMax = 8 * 2 ** 20;
 
@@ -31,11 +31,11 @@ export interface CommandHandlerOptions {
   readonly store: KeyValueStore;
   readonly stateMachine: Pick<ProjectionsStateMachine, "isVoid" | "keepFoldedAhead">;
   readonly clock: Clock;
-  /** The correct date, if `clock` may be ahead of it. */
+  /** Returns the best estimate of the actual time. Pass it if `clock` can be ahead of the actual time. */
   readonly dateMs?: () => number;
   readonly metrics: Metrics;
   readonly commitTimes?: CommitTimes;
-  /** Nodes as the leader sees them now. */
+  /** Returns the nodes as the leader currently sees them. */
   readonly observedNodes: () => ReadonlyMap<number, ObservedNode>;
   readonly writeCopiesMin: number;
   /** While this returns true, commands are refused as if this master were not the leader yet. */
@@ -59,11 +59,11 @@ interface RunningRequest {
   readonly answer: Promise<SubmitResult>;
 }
 
-/** Decisions that will share a log entry. */
+/** The decisions of several commands that will be proposed as one log entry. */
 interface Group {
   readonly batches: EventBatch[];
   readonly done: Promise<number>;
-  /** The state after these batches. */
+  /** The tables as they are after these batches have been applied. */
   readonly rows: DecodedRows;
   /** Set if a batch was only partly applied, which is a bug. None of the group's batches is then proposed. */
   failure?: { readonly error: unknown };
@@ -142,7 +142,7 @@ export class CommandHandler implements Submitter {
     }
   }
 
-  /** Number of batches in flight. */
+  /** Returns the number of batches in flight. */
   inFlightCount(): number {
     return this.inFlight;
   }
@@ -218,11 +218,11 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Adds the correct date to a batch while leader time is ahead of it, which can last for days after clocks were set
-   * back.
+   * Returns the actual time as a field for the batch if leader time is ahead of it. Leader time never moves backwards,
+   * so it can stay ahead for days after the clocks have been set back.
    */
   private dateBehind(atMs: number): Pick<EventBatch, "datedAtMs"> {
-    // A group becomes one batch, with the date of its first member.
+    // The batches of a group are merged into one batch, so they all use the date of the first batch.
     const [first] = this.group?.batches ?? [];
     if (first !== undefined) return first.datedAtMs === undefined ? {} : { datedAtMs: first.datedAtMs };
     const dateMs = Math.max(1, Math.floor(this.options.dateMs?.() ?? atMs));
@@ -239,7 +239,8 @@ export class CommandHandler implements Submitter {
     const index = tail === undefined ? await this.options.raft.readIndex() : await tail.done;
     if (decided.ok) return { index, outcome: decided.value.outcome, events: [] };
     this.counts.refused.add();
-    // Callers assume that a `precondition` without a reason comes from an older master; see `isFailedPrecondition`.
+    // Every `precondition` error gets a reason, because callers assume that an error without a reason comes from an
+    // older master. See `isFailedPrecondition`.
     const { kind, message, phrase, reason = kind === "precondition" ? "Other" : undefined } = decided.error;
     throw new HoldfastError(kind, phrase ?? message, { reason });
   }
@@ -283,8 +284,8 @@ export class CommandHandler implements Submitter {
     rows.flush();
     const data = encodeWithinLimit(batch);
     const afterIndex = raft.status().lastIndex;
-    // The computed changes can be reused only if no other batch was in flight, because the rows written by batches in
-    // flight contain guessed log indexes.
+    // The state machine can reuse these changes only if no other batch is in flight. Otherwise the changes may depend
+    // on log indexes that were only guessed for the batches in flight.
     if (this.inFlight === 0 && readProgress(readerOf(store)).appliedIndex === afterIndex)
       stateMachine.keepFoldedAhead(data, { afterIndex, batch, changes });
     return this.send(batch, data, changes);

@@ -18,7 +18,7 @@ export class CommitTimes {
     this.#notedCount += 1;
   }
 
-  /** Returns the median and the maximum, or undefined until an entry of this term has been committed. */
+  /** Returns the median and the longest duration, or undefined if no entry of `term` has been committed yet. */
   summary(term: number): { readonly medianMs: number; readonly worstMs: number } | undefined {
     const sorted = term === this.#term ? this.#durationsMs.toSorted((left, right) => left - right) : [];
     const medianMs = sorted[Math.floor((sorted.length - 1) / 2)];

@@ -5,6 +5,7 @@ import { copySetTable, parseCopySetKey } from "../domain/cluster/chunks/tables.t
 import { parseTableKey } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 
+/** Provides the copy sets of the cluster. */
 export interface CopySetSource {
   /**
    * Returns the copy sets in no particular order. The same array is returned until a set changes. Errors from the store
@@ -36,7 +37,7 @@ export class CopySetIndex implements CopySetSource {
     this.#store = store;
   }
 
-  /** Call this with every batch of changes, in order, no later than the batch is written to the store. */
+  /** Updates the index. Call this for every batch in order, at the latest when the batch is written to the store. */
   note(batch: readonly KeyValueChange[]): void {
     if (this.#rows === undefined && this.#loading === undefined) return;
     for (const change of batch) {
@@ -46,7 +47,7 @@ export class CopySetIndex implements CopySetSource {
     }
   }
 
-  /** Drops everything, because the state was replaced. */
+  /** Empties the index. Call this when the content of the store is replaced. */
   forget(): void {
     this.#epoch += 1;
     this.#rows = undefined;
@@ -77,7 +78,7 @@ export class CopySetIndex implements CopySetSource {
       for await (const [[key], { heldCount, heldBytes }] of tableRange(store, copySetTable))
         rows.set(key, { key, nodeIds: parseCopySetKey(key), heldCount, heldBytes });
     } catch (error) {
-      // The next call reads again, instead of repeating this error forever.
+      // Discard the failed load, so that the next call reads the store again instead of repeating this error.
       if (epoch === this.#epoch) this.forget();
       throw error;
     }

@@ -6,12 +6,13 @@ import type { ProjectionsStateMachine } from "./state-machine.ts";
 import type { StoredTables } from "./stored-tables.ts";
 
 /**
- * Writes a new snapshot file and drops the log up to it, if the tables are at the oldest supported feature level. Call it
- * before Raft starts.
+ * Writes a new snapshot file and drops the log entries that it covers, if the tables are at the oldest supported
+ * feature level. Call this function before Raft starts.
  *
- * A cluster that was upgraded to version 0.1.0 can have log entries and a snapshot file from lower levels, which this
- * build can't apply. Without this step, a master that joins or rebuilds its tables would get them. The tables don't record
- * when the cluster reached its level, so the log of a cluster that 0.1.0 founded is dropped as well.
+ * A cluster that was upgraded to version 0.1.0 can have log entries and a snapshot file from lower feature levels,
+ * which this build can't apply. Without this step, a master that joins the cluster or rebuilds its tables would have to
+ * apply them. The tables don't show whether a cluster was upgraded to 0.1.0 or created with it, so the log is dropped
+ * in both cases.
  */
 export async function dropOldLog(
   { projections, snapshotFile }: StoredTables,

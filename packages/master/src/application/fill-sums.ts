@@ -14,7 +14,7 @@ import { WriteBuffer } from "./write-buffer.ts";
 
 const batchRowsMax = 1024;
 
-/** Whether the tables contain the sums of `domain/usage`. Version 0.1.0 did not count metadata. */
+/** Whether the tables contain all the sums that `domain/usage` defines. Version 0.1.0 stored no metadata sums. */
 export function areSumsFilled(tables: TableReader): boolean {
   return tables.get(sumsFilledTable, [])?.hasMetadata === true;
 }
@@ -61,8 +61,8 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
 }
 
 /**
- * Clears the stored upload totals, because version 0.1.0 may have ended uploads since the totals were last computed,
- * without updating them.
+ * Deletes the stored upload totals. They may be out of date, because version 0.1.0 finishes uploads without updating
+ * the totals.
  */
 async function clearUploadTotals(store: KeyValueStore, output: BatchedOutput): Promise<void> {
   const prefix: [number] = [orderedFamily.linkUploads];

@@ -9,7 +9,7 @@ import { decodeBatch } from "../event-codec/event-codec.ts";
 import { emptyStateHash, nextStateHash } from "./state-hash.ts";
 import { WriteBuffer, type RowChange } from "./write-buffer.ts";
 
-/** The progress of tables to which no entry has been applied. */
+/** The progress row that is assumed until the first entry has been applied. */
 const noProgress: ProgressRecord = {
   appliedIndex: 0,
   atMs: 0,
@@ -53,12 +53,13 @@ export interface FoldedAhead {
 /**
  * Applies one committed entry to the tables, and updates the progress row and the state hash.
  *
- * The leader numbers the batches of its term consecutively. A gap means that this batch was decided on top of one that
- * never reached the log. Such a batch is void: every master skips its events.
+ * The leader numbers the batches of its term consecutively. A gap in the numbers means that this batch depends on an
+ * earlier batch that never reached the log. Such a batch is void, and every master skips its events.
  *
- * On the leader, `ahead` avoids computing the changes a second time. It is ignored unless it was computed for this index.
+ * The leader can pass the changes that it has already computed as `ahead`. They are ignored unless they were computed
+ * for this entry's index.
  *
- * Errors: see `decodeBatch`. Nothing has been written in that case, and the caller must stop.
+ * Errors from `decodeBatch` are passed on. In that case nothing has been written, and the caller must stop.
  */
 export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: FoldedAhead): FoldedEntry {
   const before = readProgress(readerOf(view));
@@ -71,7 +72,7 @@ export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: 
   if (!isVoid) {
     if (isFoldedAhead) ahead.changes.copyTo(buffer);
     const context = { index: entry.index, atMs: batch.atMs, actor: batch.actor };
-    // If the events were folded ahead, only the outcomes are left to store.
+    // If the leader has already applied the events, only the commands' outcomes still have to be stored.
     evolveBatch(rows, isFoldedAhead ? { ...batch, events: [] } : batch, context);
   }
   rows.flush();

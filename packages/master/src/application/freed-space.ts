@@ -2,12 +2,12 @@ import type { Clock } from "@holdfast/runtime";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 
 /**
- * How long nodes may take to report freed space. This allows for one garbage controller step, the trims, a heartbeat
- * and a safety margin.
+ * How long it can take until nodes report the space that a deletion has freed. In this time the garbage controller runs
+ * once, the nodes delete the replicas and send a heartbeat. The value includes a safety margin.
  */
 const arrivalMs = 5000;
 
-/** Remembers whether files were permanently deleted a moment ago, so that space will be free soon. */
+/** Remembers whether files were permanently deleted recently, which means that space will soon be free. */
 export class FreedSpace {
   readonly #clock: Clock;
   #freedAtMs = Number.NEGATIVE_INFINITY;
@@ -16,18 +16,20 @@ export class FreedSpace {
     this.#clock = clock;
   }
 
-  /** Call it with the events of every applied batch. */
+  /** Call this with the events of every applied batch. */
   note(events: readonly DomainEvent[]): void {
     if (events.some(freesSpace)) this.#freedAtMs = this.#clock.monotonicMs();
   }
 
-  /** Whether a caller that lacks space should retry in a moment. */
+  /** Whether space will soon be free, so that a caller that lacks space should try again shortly. */
   isComing(): boolean {
     return this.#clock.monotonicMs() - this.#freedAtMs < arrivalMs;
   }
 }
 
-/** The trim reasons that indicate freed space. Trimming a replica that another replica has replaced frees nothing. */
+/**
+ * The reasons for deleting a replica that free up space. Deleting a replica that has moved to another node does not.
+ */
 const freeingReasons: readonly string[] = ["purged", "upload-ended", "grant-expired", "grant-released"];
 
 function freesSpace(event: DomainEvent): boolean {

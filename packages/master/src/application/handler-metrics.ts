@@ -1,5 +1,6 @@
 import { durationHistogram, type Counter, type Gauge, type Histogram, type Metrics } from "@holdfast/observability";
 
+/** The metrics that `CommandHandler` reports. */
 export interface HandlerMetrics {
   readonly committed: Counter;
   readonly refused: Counter;

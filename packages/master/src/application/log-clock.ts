@@ -5,27 +5,29 @@ import type { Clock } from "@holdfast/runtime";
  */
 const slewPace = 0.5;
 
-/** The correct time, as far as it is known. */
+/** A clock that gives the best available estimate of the actual time. */
 export interface TimeSource extends Clock {
-  /** False until this clock was compared with the other masters' clocks. */
+  /** False until this clock has been compared with the other masters' clocks. */
   readonly isCompared?: boolean;
 }
 
 /**
- * Leader time: the clock that provides batch timestamps. It follows the masters' common clock, but never falls behind
- * the newest timestamp in the log. The log can get ahead if most masters' clocks were fast and were then set back.
- * Leader time then runs at half speed until the common clock catches up, as with adjtime(3). Stopping instead would
- * give all events in that period the same timestamp, so two nodes that failed an hour apart would appear to have failed
- * together, as if a switch had broken. Until this master's clock has been compared with the other masters' clocks,
- * leader time continues from the newest timestamp, because a single wrong clock would otherwise expire sessions,
- * uploads and tokens.
+ * The clock for leader time, which provides the timestamps of batches. It follows the masters' common clock, but never
+ * falls behind the newest timestamp in the log.
+ *
+ * The log can get ahead if most masters' clocks were fast and were then set back. Leader time then runs at half speed
+ * until the common clock catches up, as with adjtime(3). If it stopped instead, all events in that period would have
+ * the same timestamp, and two nodes that failed an hour apart would appear to have failed together.
+ *
+ * Until this master's clock has been compared with the other masters' clocks, leader time continues from the newest
+ * timestamp. Otherwise a single wrong clock could make sessions, uploads and tokens expire.
  */
 export class LogClock implements Clock {
   readonly #machine: TimeSource;
-  /** The last returned or noted time, and the monotonic time of that moment. */
+  /** The most recent leader time, together with the monotonic time at which it was computed. */
   #reading: { readonly wallMs: number; readonly monotonicMs: number };
 
-  /** `stampMs` is the timestamp of the newest applied batch, which is stored as 0 before the first one. */
+  /** `stampMs` is the timestamp of the newest applied batch, or 0 if no batch has been applied yet. */
   constructor(machine: TimeSource, stampMs: number) {
     this.#machine = machine;
     this.#reading = { wallMs: stampMs, monotonicMs: machine.monotonicMs() };
@@ -37,7 +39,7 @@ export class LogClock implements Clock {
     return Math.floor(isClockTrusted ? this.#advance(this.#machine.wallMs()) : this.#advance(0, 1));
   }
 
-  /** Call it with the timestamp of every applied batch or snapshot, on followers too. */
+  /** Call this with the timestamp of every applied batch or snapshot, on followers as well as on the leader. */
   note(stampMs: number): void {
     this.#advance(stampMs);
   }

@@ -4,14 +4,14 @@ import { parseTableKey, readerOf } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 
 /**
- * Keeps the expected inventory digests of all nodes in memory. Each node has 256 digests, which the leader compares every
- * ten seconds. For a thousand nodes, these rows would not fit into the store's cache. A node's digests are loaded on
- * first use, and are then updated by every batch.
+ * Keeps the expected inventory digests of all nodes in memory. Each node has 256 digests, which the leader compares
+ * with the node's report every ten seconds. With a thousand nodes, these rows would not fit into the store's cache. A
+ * node's digests are loaded on first use, and are then updated by every batch.
  */
 export class NodeDigests {
   readonly #store: KeyValueStore;
   readonly #byNode = new Map<number, Float64Array>();
-  /** Nodes whose rows are being read, with the changes that arrived meanwhile, by bucket. */
+  /** For each node that is being loaded, the digests that have changed since its load began, keyed by bucket. */
   readonly #loading = new Map<number, Map<number, number>>();
   readonly #loadLock = new Semaphore(1);
 

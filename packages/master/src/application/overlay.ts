@@ -41,7 +41,7 @@ export class Overlay implements LayeredView {
     this.keysOf.set(sequence, keys);
   }
 
-  /** Removes a batch that was applied. */
+  /** Removes the changes of a batch that has been applied. */
   retire(sequence: number): void {
     for (const text of this.keysOf.get(sequence) ?? []) {
       if (this.rows.get(text)?.sequence === sequence) this.rows.delete(text);

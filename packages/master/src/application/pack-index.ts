@@ -11,7 +11,8 @@ interface Scan {
   /** The dead bytes of all packs, counted for every replica. */
   deadBytes: number;
   /**
-   * The chunks that changed during the scan, whose scanned rows are outdated. It is undefined once the scan has ended.
+   * The chunks that have changed since the scan began. The scan skips them, because it would read outdated rows. This
+   * field is undefined once the scan has finished.
    */
   changedIds: Set<number> | undefined;
 }
@@ -51,7 +52,7 @@ export class PackIndex {
     }
   }
 
-  /** Drops the index and cancels a scan. Call it when the state is replaced or the store closes. */
+  /** Empties the index and cancels any running scan. Call this when the store is closed or its content is replaced. */
   forget(): void {
     this.#scan = undefined;
   }

@@ -20,8 +20,8 @@ import { digestKey } from "./table-digest.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 
 /**
- * The lowest data format that may open the projections. It is stored as a row, so that it is included when the state is
- * copied.
+ * The oldest data format that a build must support in order to open these tables. It is stored as a row, so that
+ * snapshots and backups include it.
  */
 const formatTable = defineTable({
   name: "dataFormat",
@@ -39,11 +39,11 @@ export interface ProjectionsPlace {
   readonly data: string;
   readonly random: Random;
   /**
-   * Opens an ordered store in a folder, or creates it. Errors: `precondition` when another process uses it, `dataLoss`,
-   * `diskFailed`.
+   * Opens or creates the key-value store in a folder. Throws `precondition` if another process is using the store,
+   * `dataLoss` if the store is damaged, and `diskFailed` if the disk fails.
    */
   readonly openStore: (path: string) => Promise<KeyValueStore>;
-  /** Deletes a store that is not open, if there is one. */
+  /** Deletes the store in a folder, if the folder has one. The store must not be open. */
   readonly removeStore: (path: string) => Promise<void>;
 }
 
@@ -56,7 +56,7 @@ type OnDamage = (reason: string) => void;
 
 /** A new state that is being written to the inactive folder. It is cancelled when a newer replacement begins. */
 export interface Replacement {
-  /** Adds rows. Errors: `precondition` when it was cancelled. */
+  /** Adds rows. Throws `precondition` if the replacement has been cancelled. */
   write(changes: readonly KeyValueChange[]): Promise<void>;
   get(key: Uint8Array): Uint8Array | undefined;
   /**
@@ -109,8 +109,8 @@ export class ProjectionsStore implements KeyValueStore {
       const pointer = { slot, format: Math.max(written?.format ?? oldestDataFormat, formatOf(store) ?? 0) };
       requireKnownFormat(place, pointer.format);
       if (pointer.format !== written?.format) await writePointer(place, pointer);
-      // New tables lack the format row, and a power cut after `raiseFormat` can lose it. A snapshot's format is checked
-      // only if the snapshot has this row.
+      // Write the format row if it is missing or out of date, which happens in new tables and after a power cut during
+      // `raiseFormat`. Without this row, the format of a snapshot could not be checked.
       if (formatOf(store) !== pointer.format) await writeFormat(store, pointer.format);
       return new ProjectionsStore(place, pointer, store, onDamage);
     } catch (error) {
@@ -140,12 +140,14 @@ export class ProjectionsStore implements KeyValueStore {
     return this.#active.digest;
   }
 
-  /** Deletes the inactive folder, which holds the damaged rows after `rebuild`. Call it before any replacement. */
+  /**
+   * Deletes the inactive folder, which holds the damaged rows after `rebuild`. Call this before the first `replace`.
+   */
   removeInactive(): Promise<void> {
     return this.#place.removeStore(pathOf(this.#place, otherSlot(this.#slot)));
   }
 
-  /** The lowest data format that may open this state. */
+  /** The data format that a build must support in order to open this state. */
   get format(): number {
     return this.#format;
   }
@@ -206,7 +208,7 @@ export class ProjectionsStore implements KeyValueStore {
   }
 
   async #activate(slot: Slot, onSwapped: () => void): Promise<void> {
-    const other = must(this.#inactive, "what is activated was opened");
+    const other = must(this.#inactive, "the inactive store is open before it is activated");
     const { checked, format } = await activate(this.#place, { slot, store: other }, this.#onDamage);
     const former = this.#active.release();
     this.#format = format;
@@ -229,11 +231,14 @@ export class ProjectionsStore implements KeyValueStore {
 
   async #discard(id: symbol, other: KeyValueStore): Promise<void> {
     if (this.#replacementId !== id) return;
-    // A `precondition` means that a newer replacement has begun, which deletes these rows itself.
+    // A `precondition` error means that a newer replacement has begun. That replacement deletes these rows.
     await this.#useInactive(id, () => clear(other)).catch(ignoringKinds("precondition"));
   }
 
-  /** Runs `work` with exclusive access to the inactive folder. Errors: `precondition` if the replacement was cancelled. */
+  /**
+   * Runs `work` with exclusive access to the inactive folder. Throws `precondition` if the replacement has been
+   * cancelled.
+   */
   #useInactive<T>(id: symbol, work: () => Promise<T>): Promise<T> {
     return this.#inactiveLock.run(() => {
       if (this.#replacementId === id) return work();
@@ -242,7 +247,7 @@ export class ProjectionsStore implements KeyValueStore {
   }
 }
 
-/** Ignores an error in a folder that will be deleted, or checked again, before it is used. */
+/** Ignores an error in a folder. This is safe if the folder will be deleted or checked again before its next use. */
 const ignore = (_error: unknown): void => undefined;
 
 const otherSlot = (slot: Slot): Slot => (slot === slots[0] ? slots[1] : slots[0]);
@@ -260,7 +265,7 @@ async function openChecked(
   const store = await place.openStore(pathOf(place, slot));
   try {
     const isDigestRequired = !mayLackDigest || store.get(digestKey) !== undefined;
-    // Opening would add a digest to old tables, which must stay untouched.
+    // Check the level first, because opening the store would add a digest, and tables that are too old must not change.
     if (!isDigestRequired) requireSupportedLevel(readerOf(store), place.data);
     return await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage });
   } catch (error) {
@@ -295,6 +300,7 @@ async function activate(
 /** Returns the folder with the newest complete state. This is needed only if the pointer file is missing or damaged. */
 async function findActiveSlot(place: ProjectionsPlace): Promise<Slot> {
   if ((await place.disk.stat(pathOf(place, slots[1]))) === undefined) return slots[0];
+  // A damaged folder ranks below every intact folder.
   const appliedIndexIn = async (slot: Slot): Promise<number> => {
     try {
       const store = await openChecked(place, slot, { mayLackDigest: false, onDamage: ignore });
@@ -302,7 +308,7 @@ async function findActiveSlot(place: ProjectionsPlace): Promise<Slot> {
       await store.close();
       return appliedIndex;
     } catch (error) {
-      if (isHoldfastError(error, "dataLoss")) return -1;
+      if (isHoldfastError(error, "dataLoss")) return Number.NEGATIVE_INFINITY;
       throw error;
     }
   };
@@ -335,7 +341,10 @@ interface Pointer {
   readonly format: number;
 }
 
-/** Returns undefined if the pointer file is missing or damaged. Errors: `invalidArgument` for an unsupported format. */
+/**
+ * Returns undefined if the pointer file is missing or damaged. Throws `invalidArgument` if it names an unsupported data
+ * format.
+ */
 async function readPointer(place: ProjectionsPlace): Promise<Pointer | undefined> {
   const path = `${place.data}/${pointerName}`;
   if ((await place.disk.stat(path)) === undefined) return undefined;

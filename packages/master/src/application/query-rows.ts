@@ -19,7 +19,10 @@ export class QueryRows {
   #kept: { readonly progress: Uint8Array | undefined; readonly tables: TableReader } | undefined;
   #keptBytes = 0;
 
-  /** The store must cache its rows: decoded rows are kept only while it returns the same array for the progress row. */
+  /**
+   * The store must cache its rows, because the decoded rows are discarded as soon as the store returns a different
+   * array for the progress row.
+   */
   constructor(store: ByteView) {
     this.#store = store;
   }

@@ -4,7 +4,7 @@ import type { LogIndex, RaftNode } from "@holdfast/raft";
 const holdingMessage = "This master is checking whether its data was rolled back. Try again shortly.";
 
 export interface ReadRequest {
-  /** The master may answer as soon as it has applied this index. As in requests, 0 asks for a linearizable read. */
+  /** The master may answer as soon as it has applied this index. The value 0 requests a linearizable read instead. */
   readonly atLeastIndex: number;
   readonly signal: AbortSignal;
 }
@@ -26,7 +26,10 @@ export class ReadGate {
     this.isHolding = isHolding;
   }
 
-  /** Resolves when the applied state is new enough. Errors: `notLeader`, `unavailable`, `deadline`, `cancelled`. */
+  /**
+   * Resolves when the applied state is recent enough for the request. Throws `notLeader`, `unavailable`, `deadline` or
+   * `cancelled`.
+   */
   async pass(request: ReadRequest): Promise<void> {
     if (request.signal.aborted) throw cancelledError();
     if (this.isHolding()) throw new HoldfastError("notLeader", holdingMessage);
@@ -64,7 +67,10 @@ export class ReadGate {
   }
 }
 
-/** Waits for a round until the signal aborts. The round itself continues for the other callers. */
+/**
+ * Waits until the round finishes or the signal is aborted. An abort does not stop the round, because other callers
+ * share it.
+ */
 function untilAborted(round: Promise<number>, signal: AbortSignal): Promise<number> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => reject(cancelledError());

@@ -4,17 +4,19 @@ import { rulesOfCommand } from "../domain/features.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 
 /**
- * Distinguishes a retry from a different request with the same request id. It has a CRC-32 for each aspect of the
- * request: the operation and its target, the content, and the parts. An aspect that the request does not state is 0 or
- * missing. Fingerprints are stored with outcomes, so every release must compute the same values. Request ids are
- * separate for each caller, so a forged collision affects only the caller who forged it.
+ * Distinguishes a retry from a different request with the same request id. A fingerprint has one CRC-32 for each aspect
+ * of the request: the operation and its target, the content, and the parts. If the request does not specify an aspect,
+ * its checksum is 0 or missing.
+ *
+ * Fingerprints are stored with outcomes, so every release must compute the same values. A CRC is sufficient because
+ * each caller has separate request ids, so a forged collision affects only the caller who forged it.
  */
 export type RequestFingerprint = readonly number[];
 
 /** Computes the fingerprint from the values that the command's `identify` rule returns. */
 export function fingerprintOf(command: DomainCommand): RequestFingerprint {
   const identity = rulesOfCommand(command).identify(command);
-  // The command kind is used in place of the content, so that no other command can be mistaken for a file commit.
+  // Commands without content use their kind as the second aspect, so that they cannot be mistaken for a file commit.
   const aspects = "aspects" in identity ? identity.aspects : [identity, [command.kind]];
   return aspects.map((values) => (values === undefined ? 0 : checksum(values)));
 }
@@ -36,7 +38,8 @@ function checksum(values: readonly unknown[]): number {
 }
 
 /**
- * Returns a canonical text, which is empty for a default value. An object's fields with default values are left out.
+ * Converts a value to a canonical string. A default value becomes the empty string, and fields that have default values
+ * are omitted from objects.
  */
 function textOf(value: unknown): string {
   if (value instanceof Uint8Array) return toHex(value);

@@ -8,10 +8,12 @@ import type { Random } from "@holdfast/runtime";
 const smallValueBytesMax = 64;
 
 /**
- * Returns a checksum for a row, or for a missing row if the value is undefined. The checksum has 32 bits, is never 0,
- * and is the same on every master. Like all numbers in this file, it is signed, because V8 allocates memory for
- * integers of 2^31 and above. The bits of the CRC are mixed because CRCs are linear, so identical damage to two rows
- * could otherwise cancel out in a sum.
+ * Returns the checksum of a row, or of a missing row if the value is undefined. The checksum has 32 bits, is never 0,
+ * and is the same on every master.
+ *
+ * Like all numbers in this file, the checksum is signed, because V8 allocates memory for integers of 2^31 and above.
+ * The bits of the CRC are mixed because a CRC is linear, so identical damage to two rows could otherwise cancel out in
+ * a sum.
  */
 export function checksumOfRow(key: Uint8Array, value: Uint8Array | undefined): number {
   const ofKey = mix(crc32OfSmall(key));
@@ -19,7 +21,7 @@ export function checksumOfRow(key: Uint8Array, value: Uint8Array | undefined): n
   return mix(ofKey ^ (value.length <= smallValueBytesMax ? crc32OfSmall(value) : crc32(value))) || 1;
 }
 
-/** Lets every bit of the result depend on every bit of the input. Source of the constants: MurmurHash3's finaliser. */
+/** Mixes the bits so that every output bit depends on every input bit. This is the finaliser of MurmurHash3. */
 function mix(input: number): number {
   const first = Math.imul(input ^ (input >>> 16), 0x85ebca6b);
   const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35);
@@ -31,20 +33,23 @@ function mix(input: number): number {
  * long.
  */
 const shardCount = 1024;
-/** A slot holds the two halves of the key's hash and the row's checksum, which is 0 in a free slot. */
+/**
+ * A slot has three words: the two halves of the key's hash, and the row's checksum. In a free slot, the checksum is 0.
+ */
 const slotWords = 3;
-/** All empty shards share this array. A shard grows before anything is written to it. */
+/** All empty shards share this array. It is never modified, because a shard grows before its first write. */
 const noSlots = new Int32Array(slotWords);
 const loadMax = 0.85;
 const growth = 1.25;
-/** A shard begins with this many slots, so that a new cluster does not allocate for every few rows. */
+/** The initial number of slots in a shard. With fewer slots, a new cluster would have to resize shards constantly. */
 const firstSlotCount = 32;
 
 /**
- * Stores the checksum of every row by key, using about 15 bytes per row. It consists of hash tables with linear
- * probing, in which a 64-bit hash represents the key. Users control parts of the keys, so the hash function is chosen
- * at random from a universal family (the sum of each byte times a random factor). This prevents anyone from choosing
- * two keys that collide.
+ * Stores the checksum of every row by key, using about 15 bytes per row. The checksums are kept in hash tables with
+ * linear probing, which store a 64-bit hash of each key instead of the key itself.
+ *
+ * Users control parts of the keys, so the hash function is chosen at random from a universal family: it multiplies each
+ * byte by a random factor and adds the products. This prevents anyone from choosing two keys that collide.
  */
 export class RowChecksums {
   readonly #seed: DataView;
@@ -124,7 +129,7 @@ function find(slots: Int32Array, high: number, low: number): number {
   return at;
 }
 
-/** Moves later slots into the gap if their search would otherwise end at it. */
+/** Frees a slot. Later slots are moved into the gap if a search for them would otherwise stop there. */
 function free(slots: Int32Array, position: number): void {
   const distance = (from: number, to: number): number => (to - from + slots.length) % slots.length;
   let gap = position;

@@ -32,8 +32,8 @@ export class RowWriter {
 }
 
 /**
- * Parses the rows written by `RowWriter`. They share memory with `bytes`. Errors: `dataLoss` when the bytes are
- * malformed.
+ * Parses the rows that a `RowWriter` has written. The rows share their memory with `bytes`. Throws `dataLoss` if the
+ * bytes are malformed.
  */
 export function rowsIn(bytes: Uint8Array): readonly KeyValueChange[] {
   const rows: KeyValueChange[] = [];

@@ -1,13 +1,16 @@
 import { hash } from "node:crypto";
 import type { KeyValueChange } from "@holdfast/runtime";
 
-/** The hash before the first entry. */
+/** The state hash before the first entry has been applied. */
 export const emptyStateHash = new Uint8Array(32);
 
 /**
- * The hash after an entry: SHA-256 of the previous hash, the index, the number of changes, and each change in order
- * (key length, value length + 1 or 0 for a deletion, key, value; numbers are 8 bytes, big-endian). Two masters have
- * equal hashes exactly when they applied the same entries with the same result, however the entries were batched.
+ * Returns the state hash after an entry has been applied. Two masters have equal hashes exactly when they have applied
+ * the same entries with the same result, however many entries they wrote at a time.
+ *
+ * The hash is the SHA-256 of the previous hash, the index, the number of changes, and each change in order. A change is
+ * encoded as its key length, its value length plus 1 (or 0 for a deletion), its key and its value. Numbers are
+ * big-endian and have 8 bytes.
  */
 export function nextStateHash(before: Uint8Array, index: number, changes: readonly KeyValueChange[]): Uint8Array {
   let length = before.length + 16;

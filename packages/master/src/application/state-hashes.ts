@@ -8,15 +8,15 @@ const hashesMax = 64;
 const comparedDigestIndexes = 1024;
 const digestsMax = 8;
 
-/** The state hash at an index; see `nextStateHash`. */
+/** The state hash at a log index. See `nextStateHash`. */
 export interface StateHashAt {
   readonly index: number;
   readonly stateHash: Uint8Array;
 }
 
 /**
- * Keeps the state hashes and the digests of the stored rows at the newest indexes that all masters compare. They are
- * kept in memory only, so the lists are empty after a restart.
+ * Keeps the most recent state hashes and table digests, at the log indexes at which masters compare them. They are kept
+ * only in memory, so the lists are empty after a restart.
  */
 export class StateHashes {
   #hashes: StateHashAt[] = [];
@@ -29,8 +29,8 @@ export class StateHashes {
   }
 
   /**
-   * Records the state hash if it is needed for a comparison. Call this between two apply steps, when all entries up to
-   * `appliedIndex` have been applied and there is no application entry between that index and `nextIndex`.
+   * Records the state hash if masters compare their hashes at an index from `appliedIndex` to `nextIndex - 1`. All
+   * entries up to `appliedIndex` must have been applied, and no batch may lie between the two indexes.
    */
   note(folded: { readonly appliedIndex: number; readonly stateHash: Uint8Array }, nextIndex: number): void {
     const index = lastMultipleBefore(nextIndex, comparedIndexes);
@@ -44,7 +44,7 @@ export class StateHashes {
     return this.#hashes;
   }
 
-  /** Whether a digest comparison falls at or after `appliedIndex` and before the next application entry. */
+  /** Whether masters compare their digests at an index from `appliedIndex` to `nextIndex - 1`. */
   isDigestDue(appliedIndex: number, nextIndex: number): boolean {
     return lastMultipleBefore(nextIndex, comparedDigestIndexes) >= Math.max(1, appliedIndex);
   }
@@ -58,7 +58,10 @@ export class StateHashes {
     this.#digests = [...this.#digests, { ...this.#readDigest(), index }].slice(-digestsMax);
   }
 
-  /** Returns the digests in ascending order. The last one is the current digest, which idle masters have in common. */
+  /**
+   * Returns the digests in ascending order of their indexes. The current digest comes last, so that masters can also
+   * compare their tables while the log is not growing.
+   */
   listDigests(): readonly StateHashAt[] {
     return [...this.#digests, this.#readDigest()];
   }

@@ -18,14 +18,11 @@ import { WriteBuffer } from "./write-buffer.ts";
 /** Entries are applied in steps of at most this many rows or entries, so that the event loop is not blocked for long. */
 const stepRowsMax = 1024;
 const stepEntriesMax = 256;
-/**
- * The maximum number of void log entries to remember. They are remembered in order to report that the commands in those
- * entries had no effect.
- */
+/** The maximum number of void log entries that are remembered, so that their commands can be reported as failed. */
 const voidIndexesMax = 10_000;
 
 export interface ProjectionsOptions {
-  /** Holds the tables. Nothing else writes to it. */
+  /** The store that holds the tables. Only the state machine may write to it. */
   readonly store: KeyValueStore;
   readonly logger: Logger;
   /** Yields to the event loop. */
@@ -35,7 +32,10 @@ export interface ProjectionsOptions {
    * add its own rows.
    */
   readonly projections?: readonly Projection[];
-  /** The lowest data format that may open the store. It is raised before data in a newer format is written. */
+  /**
+   * The data format that a build must support to open the store. It is raised before rows in a newer format are
+   * written.
+   */
   readonly formats?: { readonly format: number; raiseFormat(format: number): Promise<void> };
   /** Records state hashes for the comparison with other masters. */
   readonly hashes?: StateHashes;
@@ -53,7 +53,10 @@ export interface ProjectionsOptions {
 /** Called after a snapshot has replaced the state. The changes up to `index` are not reported individually. */
 export type ReplacedListener = (index: number) => void;
 
-/** Derives additional rows from applied batches, with tags from 0x60 to 0x7f. `evolve` does not read them. */
+/**
+ * Derives additional rows from each applied batch. These rows have table tags from 0x60 to 0x7f, and `evolve` never
+ * reads them.
+ */
 export type Projection = (
   view: WriteBuffer,
   applied: Pick<FoldedEntry, "batch" | "tables"> & { readonly index: number },
@@ -100,18 +103,21 @@ export class ProjectionsStateMachine implements StateMachine {
     return this.applied;
   }
 
-  /** The state hash and the index that it belongs to. */
+  /** Returns the applied index and the state hash at that index. */
   foldedState(): { readonly index: number; readonly stateHash: Uint8Array } {
     const { appliedIndex, stateHash } = readProgress(readerOf(this.options.store));
     return { index: appliedIndex, stateHash };
   }
 
-  /** Whether this process applied the entry without effect, because an earlier batch is missing. */
+  /** Whether this process skipped the entry's events, because they depend on an earlier batch that is missing. */
   isVoid(index: number): boolean {
     return this.voidIndexes.has(index);
   }
 
-  /** Keeps the changes that the leader computed for a proposal. The entry is recognised by the identity of `data`. */
+  /**
+   * Keeps the changes that the leader has computed for a proposed entry. They are reused when an entry with the very
+   * same `data` array is applied.
+   */
   keepFoldedAhead(data: Uint8Array, folded: FoldedAhead): void {
     this.ahead = { data, folded };
   }
@@ -262,7 +268,10 @@ export class ProjectionsStateMachine implements StateMachine {
     await written;
   }
 
-  /** Yields from time to time. Writes to the store's cache resolve immediately, so a long backlog would starve other work. */
+  /**
+   * Yields to the event loop from time to time. Writes to the store's cache resolve immediately, so applying a long
+   * backlog would otherwise block all other work.
+   */
   private async pauseIfDue(rowCount: number): Promise<void> {
     this.rowsSincePause += rowCount;
     if (this.rowsSincePause < stepRowsMax) return;
@@ -273,9 +282,7 @@ export class ProjectionsStateMachine implements StateMachine {
   private rememberVoid(index: number): void {
     this.voidIndexes.add(index);
     if (this.voidIndexes.size <= voidIndexesMax) return;
-    for (const oldest of this.voidIndexes) {
-      this.voidIndexes.delete(oldest);
-      return;
-    }
+    const [oldest] = this.voidIndexes;
+    if (oldest !== undefined) this.voidIndexes.delete(oldest);
   }
 }

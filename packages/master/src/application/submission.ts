@@ -4,9 +4,12 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import type { RequestFingerprint } from "./request-fingerprint.ts";
 
-/** A request to change something, from a caller's command or a controller. */
+/** A request to change the cluster's state. It comes either from a caller's command or from a controller. */
 export interface Submission {
-  /** 1 to 64 characters of [0-9A-Za-z_-] that every retry repeats. Controllers do not retry, and have no request id. */
+  /**
+   * The id that every retry of the request repeats. It has 1 to 64 letters, digits, dashes or underscores. Controllers
+   * do not retry, so their submissions have no id.
+   */
   readonly requestId?: string | undefined;
   /**
    * The fingerprint is stored with the outcome. A later request with the same request id but a different fingerprint is
@@ -17,7 +20,10 @@ export interface Submission {
   readonly bypassesHold?: true;
   /** See `EventBatch.actor`. */
   readonly actor: string;
-  /** Pure and synchronous. Runs once, at the leader, against the applied state plus the batches in flight. */
+  /**
+   * Decides which events to commit, and must be pure and synchronous. The leader calls it once, with tables that
+   * include the changes of the batches in flight.
+   */
   readonly decide: (tables: TableReader, context: DecideContext) => DecideResult;
 }
 
@@ -25,7 +31,7 @@ export interface SubmitResult {
   /** The log index of the change. A read that asks for at least this index sees the change. */
   readonly index: number;
   readonly outcome: CommandOutcome;
-  /** The committed events. Empty for a retried request and when nothing had to change. */
+  /** The committed events. The list is empty if the request was a retry, or if nothing had to change. */
   readonly events: readonly DomainEvent[];
 }
 
@@ -45,7 +51,7 @@ export interface AppliedBatch {
   readonly atMs: number;
   readonly actor: string;
   readonly events: readonly DomainEvent[];
-  /** The tables right after this batch. Valid only during the call. */
+  /** The tables immediately after this batch was applied. They are valid only until the listener returns. */
   readonly tables: TableReader;
 }
 

@@ -20,7 +20,10 @@ function wrap(sum: number): number {
   return sum < 0 ? sum + sumModulus : sum >= sumModulus ? sum - sumModulus : sum;
 }
 
-/** The number of rows and the sums of their checksums, which do not depend on the order of writes. */
+/**
+ * Summarises the tables by their number of rows and the sums of the rows' checksums. The digest does not depend on the
+ * order in which the rows were written.
+ */
 export class TableDigest {
   rowCount = 0;
   #sharedSum = 0;
@@ -47,8 +50,8 @@ export class TableDigest {
   }
 
   /**
-   * Returns the 6-byte sum for the rows that the state hash covers. At a given log index, it is the same on all
-   * masters.
+   * Returns the checksum sum, as 6 bytes, of the rows that the state hash covers. This sum is the same on all masters
+   * at the same log index.
    */
   sharedBytes(): Uint8Array {
     const bytes = Buffer.alloc(6);

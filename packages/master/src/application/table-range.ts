@@ -2,14 +2,14 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { parseTableKey, tableKey, type Table } from "../domain/store/tables.ts";
 
 export interface TableRange<K extends readonly unknown[]> {
-  /** The first parts of the first key to return. By default, the whole table is returned. */
+  /** The leading key parts of the first rows to return. By default, the whole table is returned. */
   readonly prefix?: Partial<K>;
-  /** The prefix of the last rows to return. It defaults to `prefix`, so that all rows share that prefix. */
+  /** The leading key parts of the last rows to return. The default is `prefix`, so that all returned rows share it. */
   readonly through?: Partial<K>;
   readonly limit?: number;
 }
 
-/** Rows of a table in key order, from a consistent snapshot of the applied state. */
+/** Reads a table's rows in key order, from a consistent snapshot of the applied state. */
 export async function* tableRange<K extends readonly unknown[], V>(
   store: Pick<KeyValueStore, "range">,
   table: Table<K, V>,
@@ -22,7 +22,7 @@ export async function* tableRange<K extends readonly unknown[], V>(
     yield [parseTableKey(table, key), table.value.decode(value)];
 }
 
-/** The encoded rows whose keys begin with a prefix, in key order. */
+/** Reads the encoded rows whose keys begin with `prefix`, in key order. */
 export function rowsWithPrefix(
   store: Pick<KeyValueStore, "range">,
   prefix: Uint8Array,
@@ -30,7 +30,10 @@ export function rowsWithPrefix(
   return store.range({ start: prefix, end: afterPrefix(prefix) });
 }
 
-/** The first key after all keys with this prefix. Table tags are below 0xff, so there always is one. */
+/**
+ * Returns the first key that sorts after all keys with this prefix. Such a key always exists, because table tags are
+ * below 0xff.
+ */
 function afterPrefix(prefix: Uint8Array): Uint8Array {
   const end = new Uint8Array(prefix);
   for (let at = end.length - 1; at >= 0; at--) {

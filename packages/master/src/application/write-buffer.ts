@@ -4,7 +4,7 @@ import type { ByteView, MutableByteView } from "../domain/store/tables.ts";
 /** One reusable array for each key length, so that `keyText` allocates only its result. */
 const codesByLength: number[][] = [];
 
-/** A key as a string for use in maps, with one character per byte. */
+/** Converts a key to a string with one character per byte, so that it can be used in a map. */
 export function keyText(key: Uint8Array): string {
   // This function is called dozens of times per batch, so it avoids native calls. Both spreading the key itself and
   // decoding it as `latin1` with a Buffer would call native code.
@@ -27,7 +27,7 @@ export interface LayeredView extends ByteView {
   getText(text: string, key: Uint8Array): Uint8Array | undefined;
 }
 
-/** The read function of a view that may be layered. */
+/** Returns a function that reads rows from the view. If the view is layered, the function passes on the key's text. */
 export function layeredRead(view: ByteView): LayeredView["getText"] {
   if ("getText" in view && typeof view.getText === "function") {
     const layered = view as LayeredView;
@@ -36,7 +36,7 @@ export function layeredRead(view: ByteView): LayeredView["getText"] {
   return (_text, key) => view.get(key);
 }
 
-/** Uncommitted changes on top of a view, in the order of their first write. */
+/** Collects uncommitted changes on top of a view. Reads from the buffer see these changes. */
 export class WriteBuffer implements MutableByteView, LayeredView {
   private readonly readBelow: LayeredView["getText"];
   private readonly rows = new Map<string, RowChange>();
@@ -63,17 +63,17 @@ export class WriteBuffer implements MutableByteView, LayeredView {
     this.set(key, undefined);
   }
 
-  /** The last change of each key, in the order of first writes. */
+  /** Returns the latest change to each key, in the order in which the keys were first written. */
   changes(): readonly RowChange[] {
     return [...this.rows.values()];
   }
 
-  /** The same changes as `changes`, each with its key as text. */
+  /** Returns the same changes as `changes`, each with its key as text. */
   entries(): Iterable<readonly [text: string, change: KeyValueChange]> {
     return this.rows;
   }
 
-  /** Number of changed rows. */
+  /** Returns the number of changed rows. */
   rowCount(): number {
     return this.rows.size;
   }

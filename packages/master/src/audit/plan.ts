@@ -1,7 +1,7 @@
 import { dayMs, equalBytes, minuteMs } from "@holdfast/base";
 import type { StateHashAt } from "../application/state-hashes.ts";
 
-/** Result of a comparison with the other masters. */
+/** The result of comparing this master's state with the other masters' states. */
 export type Verdict =
   /**
    * No master differs. `index` is the newest log index at which a majority, including this master, had the same state.
@@ -39,7 +39,7 @@ export function judge(
 
 /** The input of `isSnapshotDue`. */
 export interface SnapshotSituation {
-  /** The log index of the snapshot file. Without a file it is 0, the index of the empty state. */
+  /** The log index of the snapshot file, or 0 if there is no file. */
   readonly fileIndex: number;
   /** The log no longer contains the entries up to this index. */
   readonly logStartIndex: number;
@@ -50,7 +50,7 @@ export interface SnapshotSituation {
 }
 
 /**
- * The number of table rows that snapshots may write per log entry, on average. As a result, larger tables get a new
+ * Limits the cost of snapshots to this many written rows per log entry, on average. Larger tables therefore get a new
  * snapshot less often.
  */
 const snapshotRowsPerEntry = 16;
@@ -70,8 +70,8 @@ export function isSnapshotDue(situation: SnapshotSituation): boolean {
 }
 
 /**
- * Returns the time between two scrubs, which is 5 ms per row up to a maximum of one day. Reading a row takes about a
- * thousandth of those 5 ms.
+ * Returns the time between two scrubs, which is 5 ms per row up to a maximum of one day. Reading a row takes about 5
+ * µs, so the master spends about 0.1 % of its time scrubbing.
  */
 export function scrubIntervalMs(rowCount: number, intervalMsMin = minuteMs): number {
   return Math.min(Math.max(5 * rowCount, intervalMsMin), dayMs);

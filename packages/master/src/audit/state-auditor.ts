@@ -75,8 +75,8 @@ export class StateAuditor {
   }
 
   /**
-   * Compares the tables once, and returns when the next comparison is due. Comparisons continue until a majority agrees
-   * on the current tables.
+   * Compares the tables once, and returns the delay until the next comparison. Comparisons continue until a majority
+   * agrees on the current tables.
    */
   async #compare(): Promise<number> {
     const { raft, hashes } = this.#options;
@@ -144,7 +144,10 @@ export class StateAuditor {
   }
 }
 
-/** An index beyond the safe integers needs no check, because it cannot equal an index of this master. */
+/**
+ * Converts hashes from a response. An index that is too large for a safe integer is harmless, because it never matches
+ * one of this master's indexes.
+ */
 function fromWire(hashes: readonly StateHash[] = []): readonly StateHashAt[] {
   return hashes.map(({ index, stateHash }) => ({ index: Number(index), stateHash }));
 }

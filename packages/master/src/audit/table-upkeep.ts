@@ -6,7 +6,10 @@ import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { StoredTables } from "../application/stored-tables.ts";
 import { isSnapshotDue, scrubIntervalMs } from "./plan.ts";
 
-/** The pause after each step of a few milliseconds, which leaves most of the time for requests. */
+/**
+ * A scrub or snapshot works for a few milliseconds and then pauses for this long, which leaves most of the time for
+ * requests.
+ */
 const pauseMs = 20;
 const scrubStepRows = 2048;
 const snapshotRetryMs = minuteMs;
@@ -26,9 +29,9 @@ export interface TableUpkeepOptions {
 }
 
 /**
- * Background work on every master. It verifies the checksums of the tables and the snapshot file, and rewrites the
- * snapshot as the log grows, so that the snapshot and the log can always rebuild the tables. The store itself reports
- * any damaged row that is read.
+ * Keeps the tables recoverable, and runs in the background on every master. It verifies the checksums of the tables and
+ * the snapshot file. It also rewrites the snapshot file as the log grows, so that the tables can always be rebuilt from
+ * that file and the log. Damaged rows are reported by the store itself when they are read.
  */
 export class TableUpkeep {
   readonly #options: TableUpkeepOptions;
@@ -36,7 +39,9 @@ export class TableUpkeep {
   readonly #scrubs: Counter;
   #scrubbedAtMs: number;
   #snapshotFailedAtMs = Number.NEGATIVE_INFINITY;
-  /** The snapshot file is damaged, or holds a state that a snapshot from another master has replaced. */
+  /**
+   * True if the snapshot file is damaged, or if another master's snapshot has replaced the state that the file holds.
+   */
   #isSnapshotUseless = false;
   #isStopped = false;
 
@@ -65,7 +70,7 @@ export class TableUpkeep {
     return this.#work.stop();
   }
 
-  /** Returns when the next step is due, in ms. */
+  /** Scrubs the tables and renews the snapshot file if either is due. Returns the milliseconds until the next step. */
   async #step(): Promise<number> {
     const { tables, clock, logger, scrubIntervalMsMin } = this.#options;
     const intervalMs = scrubIntervalMs(tables.projections.digest.rowCount, scrubIntervalMsMin);
@@ -99,7 +104,9 @@ export class TableUpkeep {
     }
   }
 
-  /** Writes the snapshot file if it is due. Returns when to check again if the tables do not change, in ms. */
+  /**
+   * Writes the snapshot file if it is due. Returns the milliseconds until the next check if the tables do not change.
+   */
   async #renewSnapshot(): Promise<number> {
     const { tables, stateMachine, raft, raftSettings, clock, isDiskLow } = this.#options;
     const { snapshotFile, projections } = tables;
@@ -114,7 +121,8 @@ export class TableUpkeep {
       rowCount: projections.digest.rowCount,
       settings: raftSettings,
     });
-    // After a snapshot has failed, Raft may shorten its log at any time, which would make a new snapshot due.
+    // After a failed write, check again later even if no snapshot is due now. Raft may then shorten its log at any
+    // time, which makes a snapshot due.
     const retryInMs = this.#snapshotFailedAtMs + snapshotRetryMs - clock.monotonicMs();
     if (retryInMs > 0) return retryInMs;
     if (!isDue) return untilWoken;

@@ -16,11 +16,11 @@ interface Peer {
 
 export interface ClockComparisonOptions {
   readonly self: number;
-  /** The masters whose clocks count. */
+  /** Returns the other masters whose clocks take part in the comparison. */
   readonly peers: () => readonly Peer[];
   /** This machine's clock. */
   readonly machine: Clock;
-  /** Receives the result. */
+  /** The clock that is corrected after each comparison. */
   readonly clusterClock: ClusterClock;
   readonly network: Network;
   readonly timers: Timers;
@@ -65,7 +65,7 @@ export class ClockComparison {
   #jumpCheck: Timer | undefined;
   /** How far each master's clock is ahead of the correct time, by master id. */
   #aheadMs: ReadonlyMap<number, number> = new Map();
-  /** Whether the last comparison found a majority that included this clock. */
+  /** Whether a majority of the masters agreed with this machine's clock in the last comparison. */
   #isAgreed = false;
   #comparedAtMs = Number.NEGATIVE_INFINITY;
   #warning: string | undefined;
@@ -117,7 +117,10 @@ export class ClockComparison {
     return new Map(answers.map(({ id, master }) => [id, master]));
   }
 
-  /** Corrects the cluster clock. Returns how far the correct time is ahead of this machine's, if a majority agrees. */
+  /**
+   * Corrects the cluster clock. Returns how far the correct time is ahead of this machine's clock, or undefined if no
+   * majority agrees on the time.
+   */
   #applyAnswers(answers: readonly Answer[]): number | undefined {
     const { self, machine, clusterClock } = this.#options;
     const peers = this.#options.peers();

@@ -1,6 +1,6 @@
 import type { Clock } from "@holdfast/runtime";
 
-/** A wall clock that has moved this far relative to the monotonic clock is considered to have been set. */
+/** If the wall clock moves this far relative to the monotonic clock, somebody is assumed to have set the wall clock. */
 export const jumpMsMin = 250;
 
 /**
@@ -12,7 +12,7 @@ export class ClusterClock implements Clock {
   readonly #machine: Clock;
   readonly #listeners: (() => void)[] = [];
   #isCompared = false;
-  /** The sum of all corrections since the listeners were called. */
+  /** The sum of all corrections since the listeners were last called. */
   #correctedMs = 0;
   #known: { readonly wallMs: number; readonly monotonicMs: number };
 
@@ -34,7 +34,10 @@ export class ClusterClock implements Clock {
     return this.#machine.monotonicMs();
   }
 
-  /** Calls the listener after the first comparison and after every jump, which invalidates timers set by this clock. */
+  /**
+   * Calls the listener after the first comparison, and whenever the time jumps. Timers that were computed from this
+   * clock are wrong after a jump.
+   */
   onJump(listener: () => void): void {
     this.#listeners.push(listener);
   }

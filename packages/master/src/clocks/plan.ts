@@ -14,7 +14,7 @@ const warningThresholdMs = 5000;
  * time, the result is that majority's median offset. If no majority agrees, the result is undefined.
  */
 export function agreedOffsetMs(othersMs: readonly number[], mastersCount: number): number | undefined {
-  // This machine's clock comes first, so that it is preferred as the center of the majority.
+  // This machine's clock comes first, so that it is preferred as the centre of the majority.
   const all = [0, ...othersMs.toSorted((left, right) => left - right)];
   const near = (center: number): readonly number[] => all.filter((ms) => Math.abs(ms - center) <= clockToleranceMs);
   const center = all.find((ms) => 2 * near(ms).length > mastersCount);

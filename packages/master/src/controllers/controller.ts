@@ -12,7 +12,7 @@ import type { TableReader } from "../domain/store/tables.ts";
  */
 export interface Controller {
   readonly name: string;
-  /** The minimum pause between two steps, which is also the longest time until a change is noticed. */
+  /** The minimum pause between two steps. It is also the longest time that the controller takes to notice a change. */
   readonly intervalMs: number;
   /** Whether a step also depends on state outside the tables, such as node reports or the progress of repair. */
   readonly usesObservations?: boolean;
@@ -40,8 +40,8 @@ export function submitEvents(
 }
 
 /**
- * An error caused by a bug in a controller step that keeps no state of its own. The master can safely continue to run
- * after such an error.
+ * Reports a bug in a controller step that keeps no state of its own. The master can safely continue to run after such
+ * an error.
  */
 export class StatelessStepError extends Error {}
 
@@ -55,7 +55,7 @@ export interface ControllerRunnerOptions {
   readonly logger: Logger;
 }
 
-/** Runs the controllers while this master leads. Steps of the same controller never overlap. */
+/** Runs the controllers while this master is the leader. Steps of the same controller never overlap. */
 export class ControllerRunner {
   readonly #options: ControllerRunnerOptions;
   /** The running controllers. The list is empty unless this master is the leader. */
@@ -114,9 +114,9 @@ export class ControllerRunner {
   }
 
   /**
-   * Runs a step, and retries it if it is refused, for example because the master is too busy. Any other error is a bug
-   * and ends the process. The exception is `StatelessStepError`, which depends only on the tables and would therefore
-   * crash every leader in turn.
+   * Runs one step. If the step throws a `HoldfastError`, for example because the master is too busy, it is tried again.
+   * Any other error is a bug and ends the process. A `StatelessStepError` is only logged, because it depends on the
+   * tables alone and would crash every leader in turn.
    */
   async #step(controller: Controller, isLeading: () => boolean): Promise<number> {
     try {

@@ -1,6 +1,6 @@
 import type { BalanceStatus } from "@holdfast/proto/fleet/v1/fleet";
 
-/** Progress of one node's drain. */
+/** The progress of draining one node. */
 export interface DrainNumbers {
   /**
    * The estimated remaining time. As in the status message, 0 means either that there is no estimate or that the drain
@@ -11,7 +11,7 @@ export interface DrainNumbers {
   readonly blockedReasons: readonly string[];
 }
 
-/** Progress of balancing. Whether it is paused is stored in the tables. */
+/** The progress of balancing. It excludes `isPaused`, because that flag is stored in the tables. */
 export type BalanceNumbers = Omit<BalanceStatus, "$typeName" | "$unknown" | "isPaused">;
 
 const noBalancing: BalanceNumbers = {

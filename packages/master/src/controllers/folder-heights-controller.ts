@@ -10,7 +10,10 @@ import type { StepControllerOptions } from "./step-controller.ts";
 const batchEntriesMax = 2000;
 const batchFoldersMax = 100;
 
-/** Measures the heights of the folders that were created before feature level 10. It runs once after that upgrade. */
+/**
+ * Computes the heights of the folders that were created before feature level 10. This work is done only once, after the
+ * cluster has reached that level.
+ */
 export function createFolderHeightsController({
   intervalMs,
   store,

@@ -23,7 +23,8 @@ export function createFullDiskController({ raft, masters, isDiskLow, logger }: F
       const all = await masters();
       const { id, voters } = raft.status();
       const ownDisk = all.find(({ masterId }) => masterId === id)?.fileSystemId;
-      // A master on the same disk may not have noticed yet that it is full. An unknown disk has an empty id.
+      // Skip masters on the same disk, because they may not have noticed yet that it is full. A master reports an empty
+      // id if its disk is unknown.
       const sharesDisk = ({ fileSystemId }: Master): boolean => fileSystemId !== "" && fileSystemId === ownDisk;
       const successor = all
         .filter(({ masterId }) => masterId !== id && voters.includes(masterId as PeerId))

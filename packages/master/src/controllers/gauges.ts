@@ -1,4 +1,5 @@
 import type { Metrics } from "@holdfast/observability";
+import { drillWords } from "@holdfast/proto/fleet-words";
 import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../application/copy-set-index.ts";
 import { countChunks } from "../observed/count-chunks.ts";
@@ -15,7 +16,10 @@ export interface GaugesOptions {
   readonly metrics: Metrics;
 }
 
-/** Updates the gauges of nodes and chunks at the leader. Other masters keep their last values. */
+/**
+ * Updates the metrics about nodes and chunks. Only the leader runs this controller, so a former leader keeps reporting
+ * its last values.
+ */
 export function createGauges({ store, copySets, observer, metrics }: GaugesOptions): Controller {
   const gaugeBy = (label: string, name: string, help: string) => (value: string) =>
     metrics.gauge({ name, help, labels: { [label]: value } });
@@ -47,7 +51,7 @@ export function createGauges({ store, copySets, observer, metrics }: GaugesOptio
 
 /** Counts the running drills by kind. Every kind is included, so that its gauge returns to 0. */
 function drillCounts(tables: TableReader): ReadonlyMap<string, number> {
-  const counts = new Map(["stop", "partition", "slow", "corrupt"].map((kind) => [kind, 0]));
+  const counts = new Map<string, number>(drillWords.map((kind) => [kind, 0]));
   for (const { drillKind } of listDrills(tables)) counts.set(drillKind, (counts.get(drillKind) ?? 0) + 1);
   return counts;
 }

@@ -12,14 +12,14 @@ export interface PresetConfig {
   readonly preset: PresetChoice;
   /** The settings that override individual values in the active preset. */
   readonly presetValues?: PresetValues;
-  /** Overrides of whole parts, for simulations. */
+  /** Replaces whole sections of the preset. Only simulations use this. */
   readonly presetChanges?: Partial<Preset>;
 }
 
-/** The times and rates that currently apply. */
+/** The delays and rates that currently apply. */
 export interface PresetInForce extends Preset {
   readonly name: PresetName;
-  /** Whether an administrator chose the preset. If not, it follows from the number of machines. */
+  /** Whether an administrator chose the preset. If not, the preset depends on the number of machines. */
   readonly isChosen: boolean;
   readonly trashRetentionMs: number;
   /** The values that would apply without the tuning that administrators have stored in the log. */

@@ -10,7 +10,7 @@ interface PresetSetting {
   readonly help: string;
 }
 
-/** The default of these settings: use the preset's value. */
+/** The default value of every setting in this file. It means that the preset's own value applies. */
 const fromPreset = -1;
 
 function setting(unit: string, max: number, help: string): PresetSetting {
@@ -24,7 +24,7 @@ function setting(unit: string, max: number, help: string): PresetSetting {
   };
 }
 
-/** The settings that override the preset's times and rates. */
+/** The settings that override the preset's delays and rates. */
 export const presetSettings = {
   suspectAfterMs: setting("ms", dayMs, "How long a node may miss heartbeats before it is shown as not responding."),
   deadAfterMs: setting("ms", dayMs, "How long a node may miss heartbeats before it is considered offline."),
@@ -90,9 +90,10 @@ export const presetSettings = {
   breakHoldMs: setting("ms", dayMs, "How long new replicas avoid such a node after its last lost connection."),
 } as const;
 
+/** The value of each setting in `presetSettings`. */
 export type PresetValues = { readonly [K in keyof typeof presetSettings]: number };
 
-/** Applies the settings to a preset. */
+/** Returns a copy of the preset in which the given settings override the preset's own values. */
 export function changePreset(preset: Preset, values: PresetValues): Preset {
   const pick = (value: number, unset: number, scale = 1): number => (value === fromPreset ? unset : value * scale);
   const { liveness, warning, repair, balance } = preset;

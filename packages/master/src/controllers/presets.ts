@@ -6,7 +6,9 @@ import type { BalanceLimits } from "./balance/plan.ts";
 import type { YieldLimits } from "./replication/reader-pace.ts";
 import type { RepairLimits } from "./repair/copy-loads.ts";
 
-/** The times and rates that differ between a trial and a production installation. */
+/**
+ * The delays and rates of background work. A trial installation needs different values from a production installation.
+ */
 export interface Preset {
   readonly liveness: LivenessLimits;
   readonly warning: WarningLimits;
@@ -28,7 +30,9 @@ export interface RepairPace {
 /** The repair limits that all presets share. */
 const repairThrottle = { inPerTargetMax: 2, outPerSourceMax: 4, commandsPerPullMax: 8, vanishedShareMax: 0.3 } as const;
 
-/** A node counts as slow only if users would notice, and only if it stays slow. */
+/**
+ * The warning limits that all presets share. A node counts as slow only if it stays slow enough for users to notice.
+ */
 const warningLimits = {
   slowFactor: 3,
   fineFactor: 2,
@@ -72,8 +76,8 @@ const demo = {
 } as const satisfies Preset;
 
 /**
- * `demo` reacts within seconds, so that repair can be watched. `production` waits, to avoid needless copying. `test`
- * repairs and trims without any delay.
+ * The available presets. `demo` reacts within seconds, so that you can watch a repair. `production` waits longer, to
+ * avoid needless copying. `test` repairs and trims without any delay.
  */
 export const presets = {
   demo,

@@ -32,7 +32,7 @@ export interface ReplicationControllerOptions
   readonly fleetProgress: FleetProgress;
 }
 
-/** Keeps the wanted number of replicas of every chunk, spread evenly over the nodes that stay in the cluster. */
+/** Maintains the configured number of replicas of every chunk, and spreads them evenly over the active nodes. */
 export function createReplicationController(options: ReplicationControllerOptions): Controller {
   let preset = options.preset();
   let replication = new Replication({ ...options, preset });
@@ -54,7 +54,7 @@ export function createReplicationController(options: ReplicationControllerOption
   };
 }
 
-/** Returns a key of the preset values that can change while a master runs. */
+/** Returns a string that changes whenever one of the preset's values changes while the master is running. */
 function presetKey({ name, repair, balance }: PresetInForce): string {
   return [name, repair.delayMs, repair.bytesPerSecondMax, balance.bytesPerSecondMax].join();
 }
@@ -74,7 +74,7 @@ class Replication {
   readonly #drainer: Drainer;
   readonly #trimmer: Trimmer;
   #memory = this.#newMemory();
-  /** The order is cached until a node joins, leaves or moves to another zone. */
+  /** The partner order of the nodes. It is cached until a node joins, leaves or moves to another zone. */
   #order = PartnerOrder.among([]);
   #pace: ReaderPace;
   #term = 0;
@@ -124,15 +124,12 @@ class Replication {
     return isBusy || copies.length > 0 || this.#balancer.hasWork ? 0 : this.#dueInMs(clusterView);
   }
 
-  /**
-   * Returns how long it will be until the plans or the status change through the passing of time alone, without any
-   * change in the cluster.
-   */
+  /** Returns the time until the plans or the status will change even if nothing happens in the cluster. */
   #dueInMs({ wanting, over, memory, ageMs }: ClusterView): number {
     const { delayMs, extraGraceMs } = this.#options.preset.repair;
-    // The status shows a countdown until repair begins, and rates that decay over time.
+    // Keep stepping while the status shows a countdown to the start of repair, or rates that decay over time.
     if (!memory.isEmpty || wanting.some((chunk) => ageMs(chunk) < delayMs)) return 0;
-    return Math.min(...over.map((chunk) => extraGraceMs - ageMs(chunk)).filter((leftMs) => leftMs > 0));
+    return Math.min(untilWoken, ...over.map((chunk) => extraGraceMs - ageMs(chunk)).filter((leftMs) => leftMs > 0));
   }
 
   /** Resets all state when a new term begins, because streams, commands and observations belong to one term. */
@@ -173,7 +170,10 @@ class Replication {
     return givenUp;
   }
 
-  /** Sends the copy commands, throttled so that reads on the source and the target stay fast. Returns their number. */
+  /**
+   * Sends the copy commands, and returns how many were sent. Each copy is throttled so that reads on its source and
+   * target nodes stay fast.
+   */
   #send({ nodes, nowMs }: ClusterView, commands: Pick<CommandRound, "copies" | "isLeading">): Promise<number> {
     const { preset, observer } = this.#options;
     const busy = new Set(this.#memory.active(nowMs).flatMap(({ sourceId, targetId }) => [sourceId, targetId]));

@@ -13,7 +13,10 @@ export interface StepControllerOptions {
   readonly clock: Clock;
   /** Decides the next bounded batch of work, or returns no events if nothing is left. It must be pure. */
   readonly decide: (tables: TableReader, atMs: number) => Decision;
-  /** Returns the leader time at which `decide` will find work even if the tables do not change. Default: never. */
+  /**
+   * Returns the leader time at which `decide` will find work even if the tables do not change. If this option is
+   * omitted, only a change to the tables wakes the controller.
+   */
   readonly dueAtMs?: (tables: TableReader) => number;
 }
 

@@ -14,9 +14,9 @@ const stepRowsMax = 500;
 const restMs = hourMs;
 
 /**
- * Deletes old file versions according to their age. The controller also adds versions that earlier Holdfast releases
- * stored to the eviction index, which is used when a quota is full. It slowly scans all entries, so it needs no index
- * of its own.
+ * Deletes old file versions according to their age. The controller slowly scans all entries, so it needs no index of
+ * its own. If it finds versions that an earlier Holdfast release stored, it also adds them to the eviction index, which
+ * is used when a quota is full.
  */
 export function createThinningController(
   options: Omit<StepControllerOptions, "name" | "decide" | "dueAtMs">,

@@ -16,7 +16,8 @@ const name = "trash-expiry";
 const intervalMs = minuteMs;
 
 /**
- * Deletes items that have been in a trash for the cluster's retention time. A step checks each trash's oldest items.
+ * Permanently deletes items that have been in a trash for longer than the cluster's retention time. Each step checks
+ * the oldest items in every trash.
  */
 export function createTrashExpiryController(
   options: Pick<StepControllerOptions, "store" | "submitter" | "clock"> & { readonly timers: Pick<Timers, "sleep"> },

@@ -15,12 +15,12 @@ export const dataFormat = 13;
  */
 export const oldestDataFormat = 12;
 
-/** The data format with which each later feature level begins. */
+/** The data format that each later feature level requires. */
 const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
   isolation: 13,
 };
 
-/** Returns the lowest data format that knows the feature level of these tables. */
+/** Returns the oldest data format that supports the feature level of these tables. */
 export function formatOfLevel(tables: TableReader): number {
   const names = Object.keys(featureLevels) as (keyof typeof featureLevels)[];
   const reached = names.filter((name) => hasLevel(tables, featureLevels[name]));

@@ -4,7 +4,7 @@ import { EventBatchSchema, EventSchema, type Event } from "@holdfast/proto/event
 import type { DomainEvent, EventBatch } from "../domain/kernel/events.ts";
 import { caseToMessage, caseToPlain } from "@holdfast/proto/plain";
 
-/** Encodes a batch as one log entry. Equal batches give equal bytes. */
+/** Encodes a batch as one log entry. Equal batches always produce the same bytes. */
 export function encodeBatch(batch: EventBatch): Uint8Array {
   const message = create(EventBatchSchema, {
     requestId: batch.requestId,
@@ -48,7 +48,7 @@ function parse(bytes: Uint8Array) {
   }
 }
 
-/** The wire form of one event. */
+/** Converts an event from plain data to its protobuf form. */
 export function eventToWire(event: DomainEvent): Event {
   return { $typeName: "holdfast.events.v1.Event", event: caseToMessage<Event["event"]>(EventSchema, event) };
 }

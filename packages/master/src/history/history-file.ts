@@ -14,7 +14,7 @@ const headerBytes = 8;
  * snapshot.
  */
 const rewriteAfterBytes = 256 * 1024;
-/** The `intervalMs` of an appended record. Its samples are new, and belong to every resolution. */
+/** The `intervalMs` that marks a record as appended. The samples in such a record are added to every resolution. */
 const appendedIntervalMs = 0;
 
 interface FileSize {
@@ -73,7 +73,10 @@ export class HistoryFile {
     this.#unsaved.push(sample);
   }
 
-  /** Makes the next `save` rewrite the file. Call this after any other change to the store, or when a save is skipped. */
+  /**
+   * Makes the next `save` rewrite the file. Call this when a save is skipped, and after any change to the store other
+   * than adding a sample.
+   */
   noteOutdated(): void {
     this.#unsaved = [];
     this.#size = undefined;
@@ -83,7 +86,8 @@ export class HistoryFile {
   async save(): Promise<void> {
     const samples = this.#unsaved;
     const size = this.#size;
-    if (size === undefined ? this.#store.newest() === undefined : samples.length === 0) return;
+    const hasNothingToSave = size === undefined ? this.#store.newest() === undefined : samples.length === 0;
+    if (hasNothingToSave) return;
     this.noteOutdated();
     try {
       this.#size = size === undefined || needsRewrite(size) ? await this.#rewrite() : await this.#append(samples, size);
@@ -133,7 +137,6 @@ function bodyAt(bytes: Uint8Array, position: number): Uint8Array | undefined {
   if (position + headerBytes > bytes.length) return undefined;
   const header = new DataView(bytes.buffer, bytes.byteOffset + position, headerBytes);
   const body = bytes.subarray(position + headerBytes, position + headerBytes + header.getUint32(0));
-  return body.length > 0 && body.length === header.getUint32(0) && crc32(body) === header.getUint32(4)
-    ? body
-    : undefined;
+  const isIntact = body.length > 0 && body.length === header.getUint32(0) && crc32(body) === header.getUint32(4);
+  return isIntact ? body : undefined;
 }

@@ -9,7 +9,10 @@ import type { Leadership } from "../observed/leadership.ts";
 import { HistoryFile } from "./history-file.ts";
 import { resolutions, sampleIntervalMs, SampleStore } from "./sample-store.ts";
 
-/** Nodes report their rates over the last ten seconds, so a late sample can cover that much time without a gap. */
+/**
+ * Two samples that are at least this far apart have a gap between them. A shorter delay leaves no gap, because nodes
+ * report their rates over the last ten seconds.
+ */
 const gapMsMin = 11_000;
 /** How often the file is saved. If all masters crash, the samples since the last save are lost. */
 const saveIntervalMs = 60_000;
@@ -19,9 +22,8 @@ const saveIntervalMs = 60_000;
  */
 export const clockToleranceMs = 60_000;
 /**
- * The grace period for a clock that may be wrong, as can happen after a reboot. If the history reaches further into the
- * future than this period, the future samples are kept at first. They are dropped only if the clock is still behind
- * when the period ends.
+ * If more than this much of the history lies in the future, the clock is probably wrong, as can happen after a reboot.
+ * The future samples are then kept for this long, and are dropped only if the clock has not been corrected by then.
  */
 const clockGraceMs = 3_600_000;
 /** The timeout for fetching samples from another master. */
@@ -37,10 +39,13 @@ export interface HistoryOptions {
   /** The cluster's clock, which also provides the timestamps of events. */
   readonly clock: Clock;
   readonly leadership: Leadership;
-  /** Addresses of the other masters. */
+  /** Returns the addresses of the other masters. */
   readonly peers: () => readonly string[];
   readonly isDiskLow: () => boolean;
-  /** Measures the cluster on the leader. The result has no timestamps. A `HoldfastError` leaves a gap in the history. */
+  /**
+   * Measures the cluster, and is called only on the leader. `History` adds the timestamps. If the function throws a
+   * `HoldfastError`, the history gets a gap.
+   */
   readonly sample: (signal: AbortSignal) => Promise<HistorySample>;
 }
 
@@ -58,7 +63,10 @@ export class History {
   #savedAtMs = 0;
   /** The last term in which this master, as the leader, asked the others for missing samples. */
   #filledTerm = 0;
-  /** The monotonic time since which the clock has been far behind the newest samples; undefined if it is not. */
+  /**
+   * The monotonic time at which the clock was first found to be far behind the newest samples. It is undefined while
+   * the clock is not far behind.
+   */
   #behindSinceMs: number | undefined;
 
   constructor(options: HistoryOptions) {
@@ -118,7 +126,10 @@ export class History {
     if ((answer.samples[0]?.fromMs ?? 0n) > afterMs) await this.#fillFrom(address);
   }
 
-  /** Fills gaps from another master. The finest resolution is fetched first, so the coarser ones are at least as recent. */
+  /**
+   * Fills gaps in the history with samples from another master. The finest resolution is fetched first, so that the
+   * coarser resolutions are at least as recent.
+   */
   async #fillFrom(address: string): Promise<void> {
     const client = this.#options.network.client(HistoryService, address);
     for (const { intervalMs } of resolutions) {
@@ -137,7 +148,7 @@ export class History {
     this.#file.noteAdded(sample);
   }
 
-  /** Drops samples that were recorded while a clock was ahead. */
+  /** Drops samples that are dated in the future, because they were recorded while a clock was ahead. */
   #dropFuture(nowMs: number): void {
     const limitMs = nowMs + clockToleranceMs;
     const monotonicMs = this.#options.clock.monotonicMs();

@@ -2,8 +2,8 @@ import type { HistorySample, NodeSample, Spread } from "@holdfast/proto/fleet/v1
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 
 /**
- * When the per-node data of an old sample is dropped, the data of up to this many unreachable or out-of-service nodes
- * is kept.
+ * An old sample loses its data about healthy nodes, but keeps the data of up to this many nodes that were unreachable
+ * or out of service.
  */
 const troubledNodesMax = 20;
 
@@ -27,7 +27,8 @@ export function isSameSituation(left: HistorySample, right: HistorySample): bool
 
 function situationOf(sample: HistorySample): string {
   const troubled = troubledNodes(sample).map(({ nodeId, liveness, intent }) => [nodeId, liveness, intent]);
-  // Chunks are also briefly under-replicated during uploads, so this counts as a repair only if a node is troubled.
+  // Chunks are also briefly under-replicated during uploads, so missing replicas indicate a repair only if a node is
+  // unreachable or out of service.
   const isRepairing = troubled.length > 0 && sample.chunksUnder > 0n;
   const { term, mastersLive, nodesLive, nodesTotal, mustStay, chunksMissing } = sample;
   return [term, mastersLive, nodesLive, nodesTotal, mustStay, troubled, isRepairing, chunksMissing > 0n].join(" ");

@@ -22,7 +22,9 @@ type Resolution = (typeof resolutions)[number];
  * this covers 24 hours for 80 nodes, or two hours for 1,000 nodes.
  */
 export const nodeSamplesMax = 12_000;
-/** Gaps and failures split an interval into several samples. This limits their average number per interval. */
+/**
+ * The maximum average number of samples per interval. An interval has several samples if a gap or a failure splits it.
+ */
 const samplesPerIntervalMax = 2;
 
 /** Returns the finest resolution that covers the last `rangeMs`, or the coarsest one if none does. */
@@ -47,7 +49,7 @@ export class SampleStore {
     return this.samples(sampleIntervalMs).at(-1);
   }
 
-  /** Adds a new sample to every resolution, except to those that already have a later sample. */
+  /** Adds a new sample to every resolution that does not already have a later sample. */
   add(sample: HistorySample): void {
     for (const resolution of resolutions) {
       const samples = this.samples(resolution.intervalMs);
@@ -89,7 +91,7 @@ export class SampleStore {
     return true;
   }
 
-  /** Stores the samples of a resolution, within its limits of time, sample count and per-node samples. */
+  /** Stores the samples of a resolution, after reducing them to fit the resolution's time span and size limits. */
   #set(resolution: Resolution, all: readonly HistorySample[]): void {
     const samples = newestCovering(all, resolution.spanMs);
     const countMax = (samplesPerIntervalMax * resolution.spanMs) / resolution.intervalMs;

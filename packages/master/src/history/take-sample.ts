@@ -13,18 +13,18 @@ import { Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { isTroubled } from "./merge-samples.ts";
 
-/** How many single points of failure a sample names at most. */
+/** The maximum number of single points of failure that a sample names. */
 const mustStayMax = 8;
 
 export interface SampleSources {
-  /** The cluster status, as the admin pages and the command line show it. */
+  /** The cluster status, as the Admin pages and the command line show it. */
   readonly status: GetClusterStatusResponse;
   readonly machineCount: number;
   /** The names of the machines that are currently single points of failure. */
   readonly mustStay: readonly string[];
   readonly observer: Pick<FleetObserver, "lastReport">;
   readonly copyBytesPerSecond: number;
-  /** Each call of these two functions resets a counter, so they are called only if the sample can be taken. */
+  /** Calling this function or `failedRequests` resets a counter, so they are called only if the sample can be taken. */
   readonly commandsPerSecond: () => number;
   readonly failedRequests: () => number;
 }

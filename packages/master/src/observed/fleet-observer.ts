@@ -22,7 +22,7 @@ export interface StreamClaim {
   readonly name: string;
   readonly incarnation: string;
   readonly address: string;
-  /** The node's address in the log; empty when the node is unknown. */
+  /** The node's address according to the log, or an empty string if the log does not know the node. */
   readonly committedAddress: string;
 }
 
@@ -34,7 +34,8 @@ interface Observed {
   readonly streamNumber: number;
   readonly incarnation: string;
   readonly address: string;
-  sequence: number;
+  /** The number of the last accepted report, or undefined if none has been accepted yet. */
+  sequence: number | undefined;
   lastHeartbeatMs: number;
   isStreamOpen: boolean;
   load: NodeLoad | undefined;
@@ -53,11 +54,11 @@ export interface LastReport {
   readonly clockAheadMs: number;
 }
 
-/** Broken streams are remembered for this time. */
+/** How long a broken heartbeat stream is remembered. */
 const breakWindowMs = 5 * minuteMs;
 const breaksMax = 32;
 
-/** Results of `observedNodes` are cached for this time. */
+/** How long the result of `observedNodes` is cached. */
 const cacheMs = 100;
 
 /**
@@ -72,7 +73,10 @@ export class FleetObserver {
   readonly #observed = new Map<number, Observed>();
   readonly #comparedNodeIds = new Set<number>();
   readonly #listeners: (() => void)[] = [];
-  /** A key of every node's liveness and warning at the last call of `judge`, used to detect changes. */
+  /**
+   * A summary of every node's liveness and warning at the last call of `judge`. The next call compares it to detect
+   * changes.
+   */
   #judged = "";
   #watchingSinceMs: number;
   #streamCount = 0;
@@ -82,7 +86,7 @@ export class FleetObserver {
   readonly #breaksMs = new Map<number, number[]>();
   #cache: { readonly atMs: number; readonly nodes: ReadonlyMap<number, ObservedNode>; isOutdated: boolean } | undefined;
 
-  /** `dateMs` returns the correct time. It can be earlier than the time of `clock`. */
+  /** `dateMs` returns the correct time, which can be earlier than the time that `clock` shows. */
   constructor(
     clock: Clock,
     limits: { readonly liveness: LivenessLimits; readonly warning: WarningLimits },
@@ -128,11 +132,13 @@ export class FleetObserver {
   }
 
   /**
-   * Returns a refusal if a node may not open a stream, and undefined otherwise. While a node's process is live, a
-   * second process with the same identity is refused, because it must be running on a copy of the data folder. The
-   * exception is a second process at the same address, which shows that the older process has exited. A new leader has
-   * not heard from any node yet, so a process whose address differs from the logged address must wait until the node
-   * has had time to reconnect.
+   * Returns a refusal if a node may not open a stream, and undefined otherwise.
+   *
+   * While a node's process is live, a second process with the same identity is refused, because it must be running on a
+   * copy of the data folder. A second process at the same address is accepted, because the first one must have exited.
+   *
+   * A new leader has not heard from any node yet. If a process has a different address from the one in the log, the
+   * leader therefore refuses it until the original node has had time to reconnect.
    */
   doubtOf(claim: StreamClaim): Refusal | undefined {
     const present = this.#observed.get(claim.nodeId);
@@ -154,7 +160,7 @@ export class FleetObserver {
     return { kind: "unavailable", message };
   }
 
-  /** Opens a stream and returns its number. Refuses for the reasons of `doubtOf`. */
+  /** Opens a heartbeat stream and returns its number, unless `doubtOf` returns a refusal. */
   openStream(claim: StreamClaim): Result<number, Refusal> {
     const doubt = this.doubtOf(claim);
     if (doubt !== undefined) return refused(doubt);
@@ -167,7 +173,7 @@ export class FleetObserver {
       streamNumber: this.#streamCount,
       incarnation: claim.incarnation,
       address: claim.address,
-      sequence: same?.sequence ?? -1,
+      sequence: same?.sequence,
       lastHeartbeatMs: this.#clock.monotonicMs(),
       isStreamOpen: true,
       load: same?.load,
@@ -186,7 +192,7 @@ export class FleetObserver {
   ): AcceptOutcome {
     const observed = this.#observed.get(nodeId);
     if (observed === undefined || observed.streamNumber !== streamNumber) return "superseded";
-    if (report.sequence <= observed.sequence) return "stale";
+    if (observed.sequence !== undefined && report.sequence <= observed.sequence) return "stale";
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - observed.lastHeartbeatMs >= this.#limits.suspectAfterMs || !isSameLoad(observed, report))
       this.#noteChange();
@@ -233,7 +239,7 @@ export class FleetObserver {
     return isTurningSlow || this.#warnings.size > 0 ? 0 : livenessLastsMs(this.view(rows));
   }
 
-  /** Returns the node's warning, if it has one. Such a node is used only when no other node is available. */
+  /** Returns the node's warning, if it has one. A node with a warning is used only when no other node is available. */
   warningOf(nodeId: number): NodeWarning | undefined {
     return this.#warnings.get(nodeId);
   }
@@ -243,7 +249,7 @@ export class FleetObserver {
     return { count: recent.length, lastAgoMs: nowMs - (recent.at(-1) ?? Number.NEGATIVE_INFINITY) };
   }
 
-  /** The input of `planLiveness`. */
+  /** Returns the input for `planLiveness`. */
   view(rows: readonly NodeRow[]): LivenessView {
     return { ...this.#viewNow(), nodes: rows.map((row) => this.#infoOf(row)) };
   }
@@ -253,12 +259,12 @@ export class FleetObserver {
     return livenessOf(this.#infoOf(row), this.#viewNow());
   }
 
-  /** The nodes that reported to this leader, by id, as input for decisions. At most 100 ms old. */
+  /** Returns the nodes that have reported to this leader, keyed by id. The result may be up to 100 ms old. */
   observedNodes(): ReadonlyMap<number, ObservedNode> {
     const nowMs = this.#clock.monotonicMs();
     if (this.#cache !== undefined && nowMs - this.#cache.atMs < cacheMs) {
-      // The caller may be a controller that was woken by a change which the cache does not include yet. Signal the
-      // change again, so that the controller gets another chance to see it.
+      // A change may have woken the calling controller, although the cached result does not include that change yet.
+      // Notify the listeners again, so that the controller runs once more after the cache has expired.
       if (this.#cache.isOutdated) this.#noteChange();
       return this.#cache.nodes;
     }

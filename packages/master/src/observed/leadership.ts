@@ -1,16 +1,19 @@
 import { HoldfastError } from "@holdfast/base";
 import type { RaftNode } from "@holdfast/raft";
 
-/** Whether this master is the leader. */
+/** Tells whether this master is the leader and, if it is not, where the leader is. */
 export interface Leadership {
-  /** Whether this master leads and has applied the first entry of its term. */
+  /** Whether this master is the leader and has applied the first entry of its term. */
   isReady(): boolean;
   term(): number;
-  /** The host:port of the current leader. As in messages, it is empty if the leader is unknown or is this master. */
+  /** Returns the leader's address as host:port, or an empty string if the leader is unknown or is this master. */
   leaderAddress(): string;
 }
 
-/** The leadership according to Raft. While `isHolding` is true, a leader is not ready. */
+/**
+ * Returns a `Leadership` that is based on Raft's status. A leader does not count as ready while `isHolding` returns
+ * true.
+ */
 export function leadershipOf(raft: RaftNode, isHolding: () => boolean = () => false): Leadership {
   return {
     isReady: () => raft.status().isReadyLeader && !isHolding(),
@@ -22,7 +25,10 @@ export function leadershipOf(raft: RaftNode, isHolding: () => boolean = () => fa
   };
 }
 
-/** Refuses a request that only the leader can answer, unless this master is ready to lead. Errors: `notLeader`. */
+/**
+ * Throws `notLeader` unless this master is the leader and is ready. Call this for requests that only the leader can
+ * answer.
+ */
 export function requireLeader(leadership: Leadership): void {
   if (leadership.isReady()) return;
   const leaderAddress = leadership.leaderAddress();

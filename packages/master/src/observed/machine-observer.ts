@@ -1,12 +1,13 @@
 import type { MachineCondition } from "@holdfast/proto/machines/v1/machines";
 import type { Clock } from "@holdfast/runtime";
 
-/** A machine counts as offline after this much silence. Supervisors report every second. */
+/** A machine counts as offline if it has not reported for this long. Supervisors report every second. */
 const awayAfterMs = 10_000;
 
+/** Whether a machine is reporting to the leader. Users see "away" as offline. */
 export type MachineLiveness = "live" | "away" | "unknown";
 
-/** The last report of each machine to this leader. */
+/** Keeps the last report that each machine has sent to this leader. */
 export class MachineObserver {
   readonly #clock: Clock;
   readonly #reports = new Map<number, { readonly atMs: number; readonly condition: MachineCondition | undefined }>();

@@ -8,7 +8,7 @@ import type { NodeIntroduction } from "../domain/cluster/nodes/decide-admission.
 /** A node's heartbeat in plain types, with validated numbers. */
 export interface NodeReport {
   readonly introduction: NodeIntroduction;
-  /** The join secret or token of a new node; empty for nodes of the cluster. */
+  /** The join secret or token of a new node. It is empty if the node already belongs to the cluster. */
   readonly joinCredential: string;
   readonly incarnation: string;
   readonly sequence: number;
@@ -16,9 +16,9 @@ export interface NodeReport {
   readonly term: number;
   readonly load: NodeLoad;
   readonly details: NodeDetails;
-  /** Drills that the node is executing. */
+  /** The ids of the drills that the node is running. */
   readonly drillIds: readonly number[];
-  /** Digests of all buckets in order; empty in most reports. */
+  /** The digests of all inventory buckets, in order. Most reports contain none. */
   readonly digests: readonly number[];
   readonly added: readonly HeldReplica[];
   /** Replicas that were reported as added on an earlier stream, and have not been verified since. */
@@ -28,32 +28,32 @@ export interface NodeReport {
   readonly listed: readonly { readonly bucket: number; readonly replicas: readonly HeldReplica[] }[];
 }
 
-/** Properties that change all the time, so they are not stored as events. */
+/** The properties of a node that change constantly, and are therefore not stored as events. */
 export interface NodeLoad {
   readonly usedBytes: number;
   readonly freeBytes: number;
   readonly capacityBytes: number;
-  /** Bytes of replicas that were trimmed and are not deleted from the disks yet. */
+  /** The size of the replicas that have been trimmed but not yet deleted from the disks. */
   readonly waitingBytes: number;
   readonly chunkCount: number;
   readonly diskState: "ok" | "full" | "failed";
-  /** See `HeartbeatRequest`. */
+  /** See the field of the same name in `HeartbeatRequest`. */
   readonly isLowOnSpace: boolean;
   readonly activeWriteCount: number;
   readonly activeReadCount: number;
 }
 
-/** Further properties, for the status and for judging the node. */
+/** Additional measurements of a node. They are shown in the cluster status, and are used to detect slow nodes. */
 export interface NodeDetails {
   readonly disks: readonly NodeDisk[];
   readonly latency: NodeLatency;
-  /** Number of chunks that the node is fetching. */
+  /** The number of chunks that the node is fetching from other nodes. */
   readonly activeFetchCount: number;
-  /** The progress of those fetches. */
+  /** The progress of each chunk that the node is fetching. */
   readonly fetches: readonly { readonly chunkId: number; readonly fetchedBytes: number }[];
-  /** The time of the node's clock. Older nodes send 0. */
+  /** The time on the node's clock. Nodes that run an older version send 0. */
   readonly clockMs: number;
-  /** The scrub status is only passed on to the cluster status. */
+  /** The scrub status, which the leader only passes on to the cluster status. */
   readonly scrub?: ScrubStatus | undefined;
 }
 
@@ -62,7 +62,10 @@ interface Measured {
   readonly details?: NodeDetails | undefined;
 }
 
-/** Whether two reports agree in everything that decisions use. The node's clock and scrub status are only displayed. */
+/**
+ * Whether two reports agree on all values that affect decisions. The node's clock and scrub status are ignored, because
+ * they are only displayed.
+ */
 export function isSameLoad(before: Measured, now: Measured): boolean {
   const disks = now.details?.disks ?? [];
   const disksBefore = before.details?.disks ?? [];
@@ -84,7 +87,7 @@ function haveSameValues<T extends object>(left: T | undefined, right: T | undefi
 /** A disk as its node reports it. */
 export interface NodeDisk {
   readonly path: string;
-  /** See `model.Disk`. */
+  /** Identifies the disk's file system. See the `Disk` message in the model. */
   readonly fileSystemId: string;
   readonly state: "ok" | "full" | "failed";
   readonly sizeBytes: number;
@@ -108,12 +111,12 @@ export interface NodeLatency {
   readonly p99TenthMs?: number | undefined;
 }
 
-/** A report is truncated to these limits. */
+/** The limits to which the lists and paths in a report are truncated. */
 const disksMax = 64;
 const diskPathLengthMax = 256;
 const fetchesMax = 64;
 
-/** Converts a heartbeat. Errors: `invalidArgument` for impossible numbers. */
+/** Converts a heartbeat to plain data. Throws `invalidArgument` if it contains a value that is out of range. */
 export function reportFromWire(request: HeartbeatRequest): NodeReport {
   const { nodeUuid, clusterId, name, address, ip, mac, zone, rack, incarnation } = request;
   const capacityBytes = numberOf(request.capacityBytes, "capacity");

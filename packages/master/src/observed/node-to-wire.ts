@@ -7,7 +7,7 @@ import type { NodeRow } from "../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import type { FleetObserver } from "./fleet-observer.ts";
 
-/** Liveness in the wire format. */
+/** Maps each observed liveness to its protobuf value. */
 export const wireLiveness = {
   unknown: Liveness.UNSPECIFIED,
   live: Liveness.LIVE,
@@ -39,7 +39,7 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
     name: row.name,
     address: row.address,
     liveness: wireLiveness[liveness],
-    // `nodeIntent` uses the numbers of the wire format.
+    // The cast is safe, because `nodeIntent` uses the same numbers as the protobuf enum.
     intent: row.intent as Intent,
     chunkCount: BigInt(load?.chunkCount ?? 0),
     usedBytes: BigInt(load?.usedBytes ?? 0),

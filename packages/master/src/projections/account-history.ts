@@ -11,7 +11,7 @@ import { listOf, nested, record, text, uint } from "../domain/store/value-codec.
 /** The number of incidents that are kept for each account. */
 export const incidentsMax = 50;
 
-/** Something that the owner of an account should be able to see. See `holdfast.master.v1.AccountIncident`. */
+/** A security-related event that is shown to the owner of an account. See `holdfast.master.v1.AccountIncident`. */
 export interface IncidentRecord {
   readonly kind: string;
   readonly atMs: number;
@@ -30,7 +30,7 @@ export const accountHistoryTable = defineTable({
   }),
 });
 
-/** Records the incidents that events declare in the history of their account. */
+/** Adds an incident to an account's history for each event whose rules declare one. */
 export const accountHistoryProjection: Projection = (view, { batch }) => {
   const tables = tablesOf(view);
   const atMs = dateOf(batch);

@@ -12,13 +12,16 @@ import type { FeedChange } from "../domain/kernel/feature.ts";
 import { readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
-/** A committed batch, and the state right after it. */
+/** The events of a committed batch, and the tables immediately after the batch was applied. */
 export interface ChangedBatch {
   readonly events: readonly DomainEvent[];
   readonly tables: TableReader;
 }
 
-/** Returns the changes that a batch's events declare for watchers, at most one for each entry, node and account. */
+/**
+ * Returns the changes that watchers are told about for a batch. There is at most one change for each entry, node and
+ * account.
+ */
 export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node | undefined): readonly Change[] {
   /**
    * The parent of each changed entry before the batch. It is 0 for a new entry, and undefined if the entry did not
@@ -55,13 +58,17 @@ export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node 
 
 type SharedIdsOf = (folderId: bigint) => bigint[];
 
-/** Returns a cached lookup of the shared folders among a folder and its ancestors. Shares in the trash do not count. */
+/**
+ * Returns a function that lists the shared folders among a folder and its ancestors, and caches its results. Folders in
+ * the trash do not count as shared.
+ */
 function sharedIdsIn(tables: TableReader): SharedIdsOf {
   const known = new Map<bigint, bigint[]>();
   let hasShares: boolean | undefined;
   const find = (folderId: number): bigint[] => {
     const row = tables.get(entryTable, [folderId]);
-    // The new folders of a path are looked up in order, so an unshared one can reuse its parent's result.
+    // A folder without shares of its own has the same result as its parent. That result is often cached already,
+    // because the new folders of a path are looked up from the top down.
     const inherited = row === undefined || row.shareCount !== undefined ? undefined : known.get(BigInt(row.parentId));
     if (inherited !== undefined) return inherited;
     const folder = locate(tables, folderId);
@@ -77,7 +84,7 @@ function sharedIdsIn(tables: TableReader): SharedIdsOf {
   };
 }
 
-/** Builds the message as a literal, because `create` takes several times as long. */
+/** Builds the message for a changed entry. It uses an object literal, because `create` takes several times as long. */
 function entryChange(entry: Entry, sourceParentId: bigint, sharedIdsOf: SharedIdsOf): Change {
   const above = sharedIdsOf(entry.parentId);
   const sharedIds = entry.isShared === true && entry.trashedAtMs === 0n ? [entry.entryId, ...above] : above;

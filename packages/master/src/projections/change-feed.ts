@@ -22,7 +22,7 @@ export interface ChangeFeedLimits {
   readonly changesMax: number;
 }
 
-/** These limits cover several seconds of full load. Slower watchers get a reset. */
+/** The default limits, which cover several seconds of full load. A watcher that falls further behind gets a reset. */
 export const changeFeedLimits: ChangeFeedLimits = { itemsMax: 4096, changesMax: 32_768 };
 
 /**
@@ -33,8 +33,8 @@ export const changeFeedLimits: ChangeFeedLimits = { itemsMax: 4096, changesMax: 
 export class ChangeFeed {
   readonly #limits: ChangeFeedLimits;
   /**
-   * The items that are still kept start at `#head`, whose sequence number is `#firstSequence`. Items before `#head`
-   * have been deleted.
+   * The items that are still kept start at the position `#head`, and the first of them has the sequence number
+   * `#firstSequence`. The elements before `#head` have been cleared.
    */
   #items: (FeedItem | undefined)[] = [];
   #head = 0;
@@ -63,7 +63,10 @@ export class ChangeFeed {
     this.#wakeAll();
   }
 
-  /** Yields the items after `fromIndex`, or from now on if it is 0, until the signal aborts or the feed closes. */
+  /**
+   * Yields the items after the log index `fromIndex`, until the signal is aborted or the feed is closed. If `fromIndex`
+   * is 0, only new items are yielded.
+   */
   async *watch(fromIndex: number, signal: AbortSignal): AsyncGenerator<FeedMessage, void, undefined> {
     const startIndex = fromIndex === 0 ? this.#latest.index : fromIndex;
     let cursor = this.#firstSequence;
@@ -108,7 +111,7 @@ export class ChangeFeed {
     this.#wakeAll();
   }
 
-  /** Ends all watchers. */
+  /** Closes the feed, which ends every call of `watch`. */
   close(): void {
     this.#isClosed = true;
     this.#wakeAll();
@@ -121,14 +124,14 @@ export class ChangeFeed {
   #forgetOldest(): void {
     const { itemsMax, changesMax } = this.#limits;
     while (this.#items.length - this.#head > itemsMax || this.#changeCount > changesMax) {
-      const oldest = must(this.#items[this.#head], "there is an item while there is too much");
+      const oldest = must(this.#items[this.#head], "a feed that exceeds its limits has an item");
       this.#changeCount -= oldest.changes.length;
       this.#floorIndex = oldest.index;
       this.#items[this.#head] = undefined;
       this.#head += 1;
       this.#firstSequence += 1;
     }
-    // Copies the array only rarely, so that deleting an item has constant cost on average.
+    // Compact the array only occasionally, so that deleting an item takes constant time on average.
     if (this.#head <= itemsMax) return;
     this.#items = this.#items.slice(this.#head);
     this.#head = 0;

@@ -6,10 +6,13 @@ import { listOf, nested, record, text, uint } from "../domain/store/value-codec.
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { defineTable, tablesOf, type Table, type Tables } from "../domain/store/tables.ts";
 
-/** Maximum number of records in a ring, counted by chunk. Older ones are in the archive of the log. */
+/**
+ * The maximum number of records in a ring buffer, where a record counts once for each of its chunks. Older events
+ * remain in the log's archive.
+ */
 export const ledgerRecordsMax = 200_000;
 
-/** Kinds of records. Rows store the position in this list. */
+/** The kinds of records. A row stores a kind as its position in this list. */
 export const ledgerKinds = ["placed", "confirmed", "lost", "trimOrdered", "trimmed"] as const;
 
 /** Something that happened to replicas of some chunks on some nodes. */
@@ -33,7 +36,7 @@ export interface LedgerRow {
   readonly records: readonly LedgerRecord[];
 }
 
-/** The rows of a ring have the numbers from `first` to `next` - 1. */
+/** The extent of a ring buffer. Its rows are numbered from `first` to `next - 1`. */
 interface LedgerCursor {
   readonly first: number;
   readonly next: number;
@@ -71,10 +74,13 @@ function defineRing(name: string, tag: number): LedgerRing {
  * where additions cannot overwrite them.
  */
 export const arrivalsRing = defineRing("ledgerArrivals", 0x62);
-/** Records how replicas were removed. */
+/** The ring buffer that records how replicas were removed. */
 export const removalsRing = defineRing("ledgerRemovals", 0x64);
 
-/** Stores why replicas were added and removed, one row per batch. A query for a chunk reads the whole rings. */
+/**
+ * Stores why replicas were added and removed, with one row per batch. There is no index, so a query for one chunk reads
+ * all rows of both ring buffers.
+ */
 export const chunkLedgerProjection: Projection = (view, { index, batch }) => {
   const records = batch.events.flatMap(recordsOf);
   if (records.length === 0) return;

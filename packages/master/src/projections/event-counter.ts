@@ -3,8 +3,8 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 import { drillOf } from "./event-log.ts";
 
 /**
- * Counts applied events by kind, separately for those caused by drills. The counters are cached, because every event is
- * counted on every master.
+ * Returns a function that counts applied events by kind, with separate counters for events that a drill caused. The
+ * counters are cached, because every master counts every event.
  */
 export function eventCounter(metrics: Metrics): (event: DomainEvent) => void {
   const counters = new Map<string, Counter>();

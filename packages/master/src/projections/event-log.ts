@@ -7,25 +7,25 @@ import { idPart } from "../domain/store/key-codec.ts";
 import { defineTable, tablesOf, type TableReader } from "../domain/store/tables.ts";
 import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
 
-/** Maximum number of batches in the event log. Older ones are in the archive of the log. */
+/** The maximum number of batches in the event log. Older batches remain in the archive of the Raft log. */
 export const listedBatchesMax = 10_000;
-/** The number of events that are listed for one batch. Any further ones are only counted. */
+/** The maximum number of events that are listed for one batch. Additional events are only counted. */
 const itemsMax = 64;
 
-/** A batch in the event log that people read. */
+/** A batch as it appears in the event log that administrators read. */
 export interface ListedBatch {
   readonly index: number;
   readonly atMs: number;
   readonly actor: string;
   readonly items: readonly ListedEvent[];
   /**
-   * The id of the drill that each item concerns or was caused by, or 0 if there is none. The list is empty if no item
-   * involves a drill.
+   * For each item, the id of the drill that the item is about or was caused by, or 0 if there is none. The list is
+   * empty if no item involves a drill.
    */
   readonly drillIds: readonly number[];
 }
 
-/** An event in words, without secrets. */
+/** A readable description of an event. It contains no secrets. */
 export interface ListedEvent {
   /** The type of the event, such as "NodeDown" or "FileCreated". */
   readonly type: string;
@@ -54,7 +54,7 @@ export const eventLogCursorTable = defineTable({
   value: record<{ readonly next: number }>({ next: uint }),
 });
 
-/** Stores the latest batches for people to read. */
+/** Adds a readable description of each batch to the event log, and deletes the oldest batch once the log is full. */
 export const eventLogProjection: Projection = (view, { index, batch, tables: after }) => {
   const tables = tablesOf(view);
   const next = tables.get(eventLogCursorTable, [])?.next ?? 0;
@@ -71,8 +71,8 @@ export const eventLogProjection: Projection = (view, { index, batch, tables: aft
 };
 
 /**
- * Returns the batches before `beforeIndex`, or the latest ones if it is 0, newest first. It stops once there are
- * `eventsMin` events, and never splits a batch.
+ * Returns a page of batches, newest first. The page starts before `beforeIndex`, or at the latest batch if
+ * `beforeIndex` is 0. It ends as soon as it has `eventsMin` events, but a batch is never split.
  */
 export function listBatches(
   tables: TableReader,
@@ -94,7 +94,10 @@ export function listBatches(
   return batches;
 }
 
-/** Finds the number of the first row of a ring whose log index is at least `index`, or `end` if there is none. */
+/**
+ * Searches a ring buffer for the first row whose log index is at least `index`. Returns that row's number, or `end` if
+ * there is no such row.
+ */
 export function firstRowFrom(
   index: number,
   { start: low, end: high }: { readonly start: number; readonly end: number },
@@ -108,7 +111,7 @@ export function firstRowFrom(
   return low;
 }
 
-/** Returns the drill that an event is about or was caused by. As in events and rows, 0 means that there is none. */
+/** Returns the id of the drill that an event is about or was caused by, or 0 if no drill is involved. */
 export function drillOf(event: DomainEvent): number {
   return "drillId" in event ? event.drillId : 0;
 }

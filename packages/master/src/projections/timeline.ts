@@ -9,17 +9,20 @@ import { defineTable, tablesOf, type TableReader, type Tables } from "../domain/
 import { record, text, uint } from "../domain/store/value-codec.ts";
 import { drillOf, firstRowFrom, typeName } from "./event-log.ts";
 
-/** Number of events that each ring keeps. */
+/** The number of events that each of the timeline's ring buffers keeps. */
 export const timelineEventsMax = 10_000;
-/** Sign-ins are kept in a separate ring buffer, so that they do not push out failures. */
+/** Account events such as sign-ins have their own ring buffer, so that they do not displace events about failures. */
 const rings = { cluster: 0, accounts: 1 } as const;
-/** For this time after a repetitive event, its repetitions are only counted. */
+/** If a repetitive event occurs again within this time, it increases the first row's count instead of adding a row. */
 const repeatWindowMs = minuteMs;
-/** Repetitions from several nodes interleave, so this many recent rows are searched for the first occurrence. */
+/**
+ * The number of recent rows that are searched for an event's first occurrence. Checking only the last row is not
+ * enough, because repeated events from several nodes interleave.
+ */
 const repeatRowsMax = 8;
 const rowsPerSlice = 500;
 
-/** An event about the cluster or an account, in words. See `holdfast.master.v1.LoggedEvent`. */
+/** A readable description of an event about the cluster or an account. See `holdfast.master.v1.LoggedEvent`. */
 export interface TimelineEvent {
   readonly index: number;
   /** The position of the event in its batch. */
@@ -35,7 +38,7 @@ export interface TimelineEvent {
   readonly nodeId: number;
   readonly machineId: number;
   readonly drillId: number;
-  /** The number of repetitions that were only counted. */
+  /** How many times the event was repeated without getting a row of its own. */
   readonly repeatCount: number;
 }
 
@@ -70,8 +73,8 @@ export const timelineCursorTable = defineTable({
 });
 
 /**
- * Records the events that declare `timeline`. The timeline is separate from the event log, so file events cannot push
- * them out.
+ * Adds an event to the timeline if its rules declare a `timeline` entry. The timeline is separate from the event log,
+ * so that the many events about files cannot displace these events.
  */
 export const timelineProjection: Projection = (view, { index, batch, tables: after }) => {
   for (const [position, event] of batch.events.entries()) {
@@ -113,12 +116,16 @@ function keep(tables: Tables, row: TimelineEvent, { kind, isRepetitive = false }
   if (next >= timelineEventsMax) tables.delete(timelineTable, [ring, next - timelineEventsMax]);
 }
 
-/** Returns a text such as "by Mia (mia@example.org)". It is empty if no person acted, or if the summary names them. */
+/**
+ * Returns a text that names the person who acted, such as "by Mia (mia@example.org)". The text is empty if the actor is
+ * not a person, or if the summary already names that person.
+ */
 export function byPerson(tables: TableReader, actor: string, summary: string): string {
   const userId = userIdOfActor(actor);
   const user = userId === undefined ? undefined : tables.get(usersTable, [userId]);
   if (user === undefined || summary.split(/[ ,;]/).includes(user.email)) return "";
-  // Users choose their own names, so a name alone could be used to impersonate someone else.
+  // Always show the e-mail address, because users choose their own names and could use a name to impersonate someone
+  // else.
   return `by ${user.name && !user.name.includes("@") ? `${user.name} (${user.email})` : user.email}`;
 }
 
@@ -128,7 +135,10 @@ export function joinDetails(...parts: readonly string[]): string {
 }
 
 export interface TimelinePage {
-  /** The exclusive bounds of the log index. As in the request, 0 means no bound. */
+  /**
+   * Only events with a log index between `afterIndex` and `beforeIndex`, both exclusive, are returned. The value 0
+   * means that there is no bound.
+   */
   readonly beforeIndex: number;
   readonly afterIndex: number;
   /** The number of events to return. There may be more, because a batch is never split. */

@@ -28,12 +28,15 @@ interface AnnounceControllerOptions {
   readonly isDiskLow: () => boolean;
 }
 
-/** Writes events for the leader's own election, and for the beginning and the end of a repair. */
+/** Writes an event when this master has been elected, and when a repair begins or ends. */
 export function createAnnounceController(options: AnnounceControllerOptions): Controller {
   const { raft, copySets, submitter, progress, clock } = options;
   const applied = readerOf(options.store);
   let leadership = { term: 0, sinceMs: 0 };
-  /** The number of under-replicated chunks in the previous step. A small repair can end before the next one. */
+  /**
+   * The number of under-replicated chunks in the previous step. It is kept because a small repair can finish between
+   * two steps.
+   */
   let lastShortCount = 0;
 
   const announce = async (decide: (tables: TableReader, atMs: number) => DecideResult): Promise<void> => {
@@ -66,8 +69,9 @@ export function createAnnounceController(options: AnnounceControllerOptions): Co
         const { under, missing } = await countChunks(copySets, applied);
         if (under === 0n) await announce((tables, atMs) => decideRepairEnded(tables, Number(missing), atMs));
       }
-      // If a repair began too soon after the previous repair, its event is written in a later step.
-      return shortCount > 0 && (isCopying || lastShortCount === 0) ? 0 : untilWoken;
+      // A repair that begins soon after the previous one is announced with a delay, so another step may be needed.
+      const mayHaveNews = shortCount > 0 && (isCopying || lastShortCount === 0);
+      return mayHaveNews ? 0 : untilWoken;
     },
   };
 }

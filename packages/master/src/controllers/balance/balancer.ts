@@ -47,7 +47,10 @@ export class Balancer {
     return this.#isPlanOutdated || (this.#plan.moves.length > 0 && this.#restReason === undefined);
   }
 
-  /** Returns the commands to send now: unanswered moves, moves that an earlier leader began, and new moves. */
+  /**
+   * Returns the copy commands to send now. They cover new moves, moves whose earlier command was not answered, and
+   * moves that an earlier leader began.
+   */
   async plan(clusterView: ClusterView, repairs: RepairPlan): Promise<readonly PlannedCopy[]> {
     const { clock, limits } = this.#options;
     this.#restReason = this.#reasonToRest(clusterView, repairs);
@@ -63,11 +66,16 @@ export class Balancer {
     const { replication, chunkSizeBytes } = cluster;
     const view = { nodes, sets, order, active, replication, chunkSizeBytes, limits };
     const spread = planSpread(view);
-    this.#plan = { ...planBalance(view), ...(spread === undefined ? {} : { ...spread, isStuck: false }) };
+    const balance = planBalance(view);
+    // Moves that spread replicas over more machines take priority over moves that even out the nodes.
+    this.#plan = spread === undefined ? balance : { ...balance, ...spread, isStuck: false };
     return this.#restReason === undefined ? [...resent, ...(await this.#chooseChunks(clusterView))] : resent;
   }
 
-  /** Cancels the moves whose target has failed or become unusable, by trimming the replica that was placed there. */
+  /**
+   * Cancels each move whose target node has failed or become unusable, and trims the replica that was placed on that
+   * node.
+   */
   async cancelLost({ nodes, moves, memory }: ClusterView, givenUp: readonly SentCopy[]): Promise<void> {
     const givenUpChunkIds = givenUp.filter(({ purpose }) => purpose === "balance").map(({ chunkId }) => chunkId);
     const usable = new Set(
@@ -87,6 +95,7 @@ export class Balancer {
     );
   }
 
+  /** Publishes the progress of balancing for the cluster status. */
   showProgress({ moves, memory }: ClusterView): void {
     const { fleetProgress, clock } = this.#options;
     const rate = memory.rate(clock.monotonicMs(), ["balance"]);
@@ -177,8 +186,8 @@ export class Balancer {
 }
 
 /**
- * Balancing waits while a node is being replaced, so that the new node receives the old node's replicas instead of
- * replicas from every node.
+ * Returns the reason to wait if a node is being replaced. Balancing waits so that the new node receives the old node's
+ * replicas instead of replicas from every node.
  */
 function replacingReason(nodes: readonly ReplicaNode[]): string | undefined {
   const replaced = nodes.find(

@@ -24,13 +24,16 @@ export interface EnterableSet {
  * every node in the set is staying (`ReplicaNode.stays`).
  */
 export class EnterableSets {
-  /** The partners of each node that can be the first to remain in a set. */
+  /** The partners of each node that can be the first remaining node of a set. */
   readonly #partners = new Map<number, ReadonlySet<number>>();
   /**
    * The copy sets, indexed by the two lowest node ids in each set. Only those nodes can be the first remaining node.
    */
   readonly #setsOf = new Map<number, EnterableSet[]>();
-  /** Copy sets of a single node. No other node remains in them, so every node may replace it. */
+  /**
+   * The copy sets that consist of a single node. Any node may replace that node, because the partner rule does not
+   * apply.
+   */
   readonly #singleNodeSets: EnterableSet[] = [];
   /** Maps each node to the nodes that have it as a partner. */
   readonly #firstsOf = new Map<number, number[]>();

@@ -6,11 +6,11 @@ import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { compareSpread, isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 import { EnterableSets } from "./enterable-sets.ts";
 
-/** When replicas are moved for balance, and how fast. */
+/** The limits that determine when balancing moves replicas, and how fast. */
 export interface BalanceLimits {
   /**
-   * The tolerance as a fraction of the node's capacity. A node is out of balance only if the difference between its
-   * usage and its fair share exceeds this tolerance, `toleranceOfFairShare` and the size of two chunks.
+   * The tolerance as a fraction of the node's capacity. A node is out of balance only if its usage differs from its
+   * fair share by more than each of three amounts: this tolerance, `toleranceOfFairShare` and the size of two chunks.
    */
   readonly toleranceOfCapacity: number;
   /** The tolerance as a fraction of the node's fair share. */
@@ -30,7 +30,7 @@ export interface ActiveMove {
   /** The node that gives up its replica. */
   readonly sourceId: number;
   readonly targetId: number;
-  /** The target's replica is confirmed, so the copy sets already include its bytes. */
+  /** True if the target's replica is confirmed, in which case the copy sets already include its bytes. */
   readonly isConfirmed: boolean;
 }
 
@@ -46,7 +46,7 @@ export interface BalanceView {
   readonly limits: BalanceLimits;
 }
 
-/** Moves `count` chunks of a copy set from the source to the target. */
+/** An instruction to move `count` chunks of a copy set from the source node to the target node. */
 export interface SetMove {
   readonly key: string;
   readonly sourceId: number;
@@ -54,13 +54,13 @@ export interface SetMove {
   readonly count: number;
 }
 
-/** What to move now, and how much is still to do. */
+/** The moves to start now, and an estimate of the remaining work. */
 export interface BalancePlan {
   readonly moves: readonly SetMove[];
   /** The estimated number of remaining moves, excluding those in progress. */
   readonly plannedMoves: number;
   readonly plannedBytes: number;
-  /** Difference between the fullest and the emptiest node, in thousandths of capacity. */
+  /** The difference in fill level between the fullest and the emptiest node, in thousandths of their capacity. */
   readonly spreadPerMille: number;
   /** True if the nodes are out of balance, but no move would help without violating the zone rules or the limits. */
   readonly isStuck: boolean;
@@ -196,7 +196,7 @@ class Planning {
     target.incoming += 1;
   }
 
-  /** Returns the move to the target with the highest score. */
+  /** Returns the highest-scoring move to the given target, or undefined if no move helps. */
   #bestCandidate(target: Level): Candidate | undefined {
     let best: Candidate | undefined;
     let bestPosition = Number.POSITIVE_INFINITY;

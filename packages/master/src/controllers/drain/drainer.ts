@@ -36,7 +36,7 @@ export class Drainer {
     );
   }
 
-  /** Publishes the progress of each drain for the status. */
+  /** Publishes the progress of each drain for the cluster status. */
   showProgress({ nodes, sets, cluster, memory, nowMs }: ClusterView, repairs: RepairPlan): void {
     // Draining stops when many nodes go down together (a mass loss), but not when an administrator pauses repair.
     const stoppedReason = repairs.isMassLoss ? repairs.stoppedReason : undefined;

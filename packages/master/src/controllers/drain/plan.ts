@@ -29,7 +29,7 @@ const namedNodesMax = 5;
 /** The maximum number of reasons that are reported for one node. */
 const reasonsMax = 8;
 
-/** Returns the progress of each of these nodes. The cost is proportional to the number of copy sets. */
+/** Returns the progress of draining each of the given nodes. The cost is proportional to the number of copy sets. */
 export function planDrains(view: DrainView, nodeIds: readonly number[]): readonly DrainProgress[] {
   const explainer = new BlockageExplainer(view);
   const setsOf = new Map<number, CountedSet[]>(nodeIds.map((nodeId) => [nodeId, []]));
@@ -68,7 +68,10 @@ class BlockageExplainer {
     this.#usable = view.nodes.filter((node) => placementObstacle(node, view.chunkSizeBytes) === undefined);
   }
 
-  /** Returns why a set's chunks cannot leave the node, worded to follow "3 chunks", or undefined if they can. */
+  /**
+   * Returns why the chunks of a copy set cannot leave the node, or undefined if they can. The text continues a sentence
+   * that begins with a number of chunks, such as "3 chunks".
+   */
   reasonOf(set: CountedSet, leavingId: number): string | undefined {
     const { replication } = this.#view;
     const holders = set.nodeIds.map((nodeId) => this.#nodes.get(nodeId)).filter((node) => node !== undefined);
@@ -105,7 +108,7 @@ class BlockageExplainer {
   }
 }
 
-/** Says why the replica on this node is not reliable. */
+/** Returns a phrase that explains why the replica on this node is not reliable. */
 function doubtOf(node: ReplicaNode): string {
   if (node.liveness !== "live") return `${node.name} ${livenessWords(node)}`;
   return node.stays ? `${node.name} is in maintenance` : `${node.name} is also being drained`;

@@ -4,7 +4,7 @@ import type { TableReader } from "../../domain/store/tables.ts";
 
 /** The feature levels that the masters and machines have reported. */
 export interface LevelReports {
-  /** Raft's members, with and without a vote. */
+  /** The members of the Raft group, both voters and learners. */
   readonly members: { readonly voters: readonly number[]; readonly learners: readonly number[] };
   readonly masters: readonly { readonly masterId: number; readonly featureLevel: number }[];
   readonly machines: { conditionOf(machineId: number): { readonly featureLevel: number } | undefined };

@@ -6,7 +6,10 @@ import { tableRange } from "../../application/table-range.ts";
 import { submitEvents, type Controller } from "../controller.ts";
 import { planGarbage, type GarbageView } from "./plan.ts";
 
-/** The number of chunks in one batch. Each replica needs a trim command, and a command changes four rows. */
+/**
+ * The maximum number of chunks in one batch. It is low because each replica needs a trim command, which changes four
+ * rows.
+ */
 export const chunksPerBatchMax = 64;
 
 export interface GarbageControllerOptions {

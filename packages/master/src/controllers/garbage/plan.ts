@@ -1,7 +1,8 @@
+/** The chunks that may be ready for deletion, and the limits of one batch. */
 export interface GarbageView {
-  /** Chunks that were released, lowest id first. */
+  /** The chunks that are no longer needed, in ascending order of their ids. */
   readonly garbageChunkIds: readonly number[];
-  /** Chunks that were granted and never committed, ordered by the time at which they expire. */
+  /** The chunks that were granted but have not been committed, ordered by the time at which their grants expire. */
   readonly granted: readonly { readonly chunkId: number; readonly expiresAtMs: number }[];
   readonly nowMs: number;
   readonly chunksMax: number;

@@ -11,9 +11,9 @@ import { planLiveness } from "../../observed/liveness/plan.ts";
 
 const checkIntervalMs = 500;
 /**
- * If a step runs this much later than scheduled, the master's process must have been paused, and heartbeats may be
- * waiting unread. Each step is scheduled for the time at which the first node would become suspect, so a pause that is
- * too short to be detected is also too short to make a node look dead.
+ * If a step runs this much later than scheduled, the master's process must have been paused, and it may have heartbeats
+ * that it has not read yet. A shorter pause cannot make a node look dead, because each step is scheduled no later than
+ * the time at which the first node would become suspect.
  */
 const lateCheckMs = 1500;
 

@@ -9,7 +9,7 @@ import { listAllMachines } from "../../domain/cluster/machines/state.ts";
 import { readerOf } from "../../domain/store/tables.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
 import type { Controller } from "../controller.ts";
-import { areMastersSettled, planMasters, type MastersStep } from "./plan.ts";
+import { areMastersSettled, planMasters, type MastersStep, type MastersView } from "./plan.ts";
 
 export interface MastersControllerOptions {
   readonly raft: RaftNode;
@@ -31,9 +31,9 @@ const answerLastsMs = 1000;
  * run.
  */
 export function createMastersController(options: MastersControllerOptions): Controller {
-  const { raft, store, machines, clock, logger } = options;
+  const { raft, store, clock, logger } = options;
   const answeredAtMs = new Map<number, number>();
-  /** The state at the previous step. Undefined while the membership needs no change. */
+  /** The Raft status at the previous step. It is undefined while the membership needs no change. */
   let before: { readonly term: number; readonly commitIndex: number; readonly watchingSinceMs: number } | undefined;
   return {
     name: "masters",
@@ -47,34 +47,49 @@ export function createMastersController(options: MastersControllerOptions): Cont
       const last = before?.term === term ? before : undefined;
       const answering = peers.filter(({ id }) => nowMs - (answeredAtMs.get(id) ?? -Infinity) < answerLastsMs);
       const readyIds = answering.filter(({ matchIndex }) => matchIndex >= (last?.commitIndex ?? 0)).map(({ id }) => id);
-      const memberIds = [...voters, ...learners];
-      const level = readLevel(readerOf(store));
-      // A master that does not support the cluster's feature level stops as soon as it receives an event of that level.
-      // Such a master must therefore never be needed to form a majority.
-      const outdatedIds = rows
-        .filter(({ machineId }) => (machines.conditionOf(machineId)?.featureLevel ?? level) < level)
-        .flatMap(({ masters }) => masters.map(({ id }) => id));
-      const view = {
-        leaderId,
-        members: memberIds.map((id) => ({
-          id,
-          isVoter: voters.includes(id),
-          isReady: id === leaderId || (readyIds.includes(id) && !outdatedIds.includes(id)),
-        })),
-        machines: rows.map((row) => ({ ...row, isAway: machines.livenessOf(row.machineId) === "away" })),
-      };
+      const view = viewOf(options, { leaderId, voters, learners, readyIds }, rows);
       before = areMastersSettled(view)
         ? undefined
         : { term, commitIndex, watchingSinceMs: last?.watchingSinceMs ?? nowMs };
       if (before === undefined) return untilWoken;
-      // A silent member is only treated as not ready once it has had time to answer.
+      // Give every member time to answer before a silent member is treated as not ready.
       const isWatchedLongEnough = answering.length === peers.length || nowMs - before.watchingSinceMs >= answerLastsMs;
       const step = last !== undefined && isWatchedLongEnough ? planMasters(view) : undefined;
       if (step === undefined) return 0;
       logger.info("masters.step", { step: JSON.stringify(step) });
-      await carryOut(options, step, memberIds);
+      await carryOut(options, step, [...voters, ...learners]);
       return 0;
     },
+  };
+}
+
+interface Membership {
+  readonly leaderId: number;
+  readonly voters: readonly number[];
+  readonly learners: readonly number[];
+  /** The members that have answered recently and have caught up with the log. */
+  readonly readyIds: readonly number[];
+}
+
+function viewOf(
+  { store, machines }: MastersControllerOptions,
+  { leaderId, voters, learners, readyIds }: Membership,
+  rows: ReturnType<typeof listAllMachines>,
+): MastersView {
+  const level = readLevel(readerOf(store));
+  // A master that does not support the cluster's feature level stops as soon as it receives an event of that level.
+  // Such a master must therefore never be needed to form a majority.
+  const outdatedIds = rows
+    .filter(({ machineId }) => (machines.conditionOf(machineId)?.featureLevel ?? level) < level)
+    .flatMap(({ masters }) => masters.map(({ id }) => id));
+  return {
+    leaderId,
+    members: [...voters, ...learners].map((id) => ({
+      id,
+      isVoter: voters.includes(id),
+      isReady: id === leaderId || (readyIds.includes(id) && !outdatedIds.includes(id)),
+    })),
+    machines: rows.map((row) => ({ ...row, isAway: machines.livenessOf(row.machineId) === "away" })),
   };
 }
 

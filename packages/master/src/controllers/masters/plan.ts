@@ -1,14 +1,18 @@
 import type { MasterAssignment } from "../../domain/cluster/machines/decide-commands.ts";
 import type { MachineRow } from "../../domain/cluster/machines/state.ts";
 
-/** A member of Raft as the leader sees it. */
+/** A member of the Raft group, as the leader sees it. */
 export interface Member {
   readonly id: number;
   readonly isVoter: boolean;
-  /** The member answers the leader, and its log contains what was committed a moment ago. */
+  /**
+   * True if the member answers the leader and has all the entries that were committed by the controller's previous
+   * step.
+   */
   readonly isReady: boolean;
 }
 
+/** The Raft members and the machines on which a membership plan is based. */
 export interface MastersView {
   readonly leaderId: number;
   readonly members: readonly Member[];
@@ -18,6 +22,7 @@ export interface MastersView {
   })[];
 }
 
+/** One change to the Raft membership, or to the masters that a machine should run. */
 export type MastersStep =
   | MasterAssignment
   | { readonly kind: "addLearner"; readonly id: number; readonly address: string }
@@ -42,7 +47,10 @@ export function planMasters(view: MastersView): MastersStep | undefined {
   );
 }
 
-/** Whether the membership needs no more changes, even if all members become ready and all machines come online. */
+/**
+ * Whether the membership is final, which means that it would not change even if all members became ready and all
+ * machines came online.
+ */
 export function areMastersSettled({ leaderId, members, machines }: MastersView): boolean {
   if (machines.some(({ masters }) => masters.some(({ isLeaving }) => isLeaving))) return false;
   const atBest = {
@@ -106,8 +114,8 @@ function remove({ members, machines, leaderId }: MastersView, staying: readonly 
 }
 
 /**
- * The first machine starts with several masters, which are retired as other machines take over. If only two voters
- * remain, one of the two becomes a standby.
+ * Retires a master that the cluster no longer needs. The first machine starts with several masters, which are retired
+ * as other machines take over. If only two voters remain, one of them becomes a standby.
  */
 function retireSurplus({ members, machines, leaderId }: MastersView): MastersStep | undefined {
   const readyIds = members.filter(({ isVoter, isReady }) => isVoter && isReady).map(({ id }) => id);

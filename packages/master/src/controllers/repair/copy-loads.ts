@@ -1,6 +1,6 @@
 import type { ActiveCopy } from "../replication/copy-command.ts";
 
-/** When and how fast replicas are created and removed. */
+/** The limits that determine when replicas are created and removed, and how fast. */
 export interface RepairLimits {
   /** How long repair waits if a chunk still has two or more replicas, so that a restart causes no copying. */
   readonly delayMs: number;
@@ -18,11 +18,11 @@ export interface RepairLimits {
   readonly giveUpAfterMs: number;
   /** If this fraction of the nodes goes down together, a common cause is assumed and nothing is copied. */
   readonly vanishedShareMax: number;
-  /** Nodes that go down within this time count as having vanished together. */
+  /** Nodes that go down within this time of each other count as going down together. */
   readonly vanishedWindowMs: number;
 }
 
-/** Number of copy commands in progress for each node, as target and as source. */
+/** Counts the copy commands in progress for each node, separately as a target and as a source. */
 export class CopyLoads {
   readonly #limits: RepairLimits;
   readonly #taken = new Map<number, number>();
@@ -38,10 +38,12 @@ export class CopyLoads {
     return this.#given.get(nodeId) ?? 0;
   }
 
+  /** Whether the node may be the source of another copy. */
   mayGive(nodeId: number): boolean {
     return this.givenBy(nodeId) < this.#limits.outPerSourceMax * this.#limits.commandsPerPullMax;
   }
 
+  /** Whether the node may be the target of another copy. */
   mayTake(nodeId: number): boolean {
     return (this.#taken.get(nodeId) ?? 0) < this.#limits.inPerTargetMax * this.#limits.commandsPerPullMax;
   }

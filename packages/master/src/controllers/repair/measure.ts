@@ -10,7 +10,7 @@ type ActiveCopies = ReturnType<ClusterView["memory"]["active"]>;
 
 interface RepairState extends Pick<RepairMoment, "dueInMs" | "bytesPerSecondMax"> {
   readonly stoppedReason: string | undefined;
-  /** The bytes that have been repaired since the last time that no replica was missing. */
+  /** The number of bytes that have been copied since the current repair began. */
   readonly doneBytes: number;
   readonly pace: ReaderPace;
 }
@@ -20,7 +20,8 @@ export function measureRepair(view: ClusterView, state: RepairState): RepairNumb
   const { classes, memory, nowMs } = view;
   const active = memory.active(nowMs).filter(({ purpose }) => repairPurposes.includes(purpose));
   const shortCount = sumOf(classes.short, (set) => set.heldCount);
-  // If a dead node comes back, the copies that are in progress continue, but they are no longer reported as repair.
+  // When a dead node comes back, copies in progress continue although their chunks no longer lack replicas. The limit
+  // keeps these copies from being reported as repair.
   const activeChunks = Math.min(shortCount, new Set(active.map(({ chunkId }) => chunkId)).size);
   const rate = memory.rate(nowMs, repairPurposes);
   const leftBytes = bytesLeftToCopy(view, active);
@@ -45,7 +46,7 @@ function bytesLeftToCopy({ classes, nodes, cluster }: ClusterView, active: Activ
     (set) => set.heldBytes * (cluster.replication - counter.count(set.nodeIds).retained),
   );
   const fetchedBytes = sumOf(active, (copy) => copy.fetchedBytes);
-  // At least one byte is shown as left until the last replica is confirmed.
+  // Report at least one remaining byte until the last replica has been confirmed.
   return Math.max(Math.min(1, missingBytes), missingBytes - fetchedBytes);
 }
 

@@ -6,7 +6,7 @@ import { DrainZones } from "../drain/zones.ts";
 import { CopyLoads, type RepairLimits } from "./copy-loads.ts";
 import { explainMassLoss } from "./mass-loss.ts";
 
-/** A needed chunk that has too few replicas, or too few on nodes that stay. */
+/** A chunk that is still needed and has too few replicas, or will have too few once the draining nodes have left. */
 export interface ShortChunk {
   readonly chunkId: number;
   readonly lengthBytes: number;
@@ -18,6 +18,7 @@ export interface ShortChunk {
    * these nodes without committing a new event.
    */
   readonly openNodeIds: readonly number[];
+  /** How long the chunk has had too few replicas. */
   readonly shortForMs: number;
 }
 
@@ -34,16 +35,16 @@ export interface RepairView {
   /** The cached partner order of `nodes`. It is computed if it is missing. */
   readonly order?: PartnerOrder | undefined;
   readonly limits: RepairLimits;
-  /** An administrator has paused repair. Draining continues. */
+  /** True if an administrator has paused repair. Draining continues during a pause. */
   readonly isPaused: boolean;
-  /** An administrator wants repair although many nodes vanished together. */
+  /** True if an administrator has told repair to continue although many nodes went down together. */
   readonly isMassLossAccepted: boolean;
 }
 
 /** The request for one additional replica of a chunk. */
 interface ReplicaRequest {
   readonly purpose: CopyPurpose;
-  /** The targets of the chunk's copies in progress. */
+  /** The target nodes to which the chunk is already being copied. */
   readonly takenIds: readonly number[];
   /** True if the chunk has at most one replica left. */
   readonly isUrgent: boolean;
@@ -53,14 +54,17 @@ export interface RepairPlan {
   readonly copies: readonly PlannedCopy[];
   /** Why repair has stopped, or undefined while it continues. */
   readonly stoppedReason: string | undefined;
-  /** Many nodes went down together. Unlike a pause, this also stops draining and trimming. */
+  /** True if many nodes went down together. Unlike a pause, this also stops draining and trimming. */
   readonly isMassLoss: boolean;
 }
 
 /** The status text while an administrator has paused repair. */
 export const pausedReason = "An administrator paused repair. Missing replicas are not replaced until you resume it.";
 
-/** Returns the commands to send now, most urgent chunk first: unanswered ones, and new ones within the limits. */
+/**
+ * Returns the copy commands to send now, beginning with the most urgent chunk. Unanswered commands are repeated, and
+ * new commands are added as far as the limits allow.
+ */
 export function planRepair(view: RepairView): RepairPlan {
   const massLoss = view.isMassLossAccepted ? undefined : explainMassLoss(view.nodes, view.limits);
   if (massLoss !== undefined) return { copies: [], stoppedReason: massLoss, isMassLoss: true };
@@ -181,7 +185,10 @@ class Planning {
     return this.#places.draw({ chunkId, holderNodeIds, isExcluded, isZoneAllowed });
   }
 
-  /** Returns the live holders, least loaded first. Slow nodes come after the others, and failed nodes last. */
+  /**
+   * Returns the live nodes that have the chunk, beginning with the least loaded. Slow nodes come after healthy nodes,
+   * and failed nodes come last.
+   */
   #sourcesOf(chunk: ShortChunk): readonly number[] {
     const live = chunk.confirmedNodeIds
       .map((nodeId) => this.#nodes.get(nodeId))

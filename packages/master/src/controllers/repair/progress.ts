@@ -1,6 +1,6 @@
 import type { CopyRate } from "../replication/memory.ts";
 
-/** See `RepairStatus` in status.proto. */
+/** The progress of repair. The fields have the same meanings as those of `RepairStatus` in status.proto. */
 export interface RepairNumbers {
   readonly waitingChunks: number;
   readonly activeChunks: number;
@@ -9,8 +9,9 @@ export interface RepairNumbers {
   readonly remainingMs: number;
   readonly leftBytes: number;
   readonly doneBytes: number;
+  /** A sentence that says what limits the speed of repair, or an empty string. */
   readonly limit: string;
-  /** Empty when repair is running. */
+  /** Why repair has stopped, or an empty string if it has not. */
   readonly stoppedReason: string;
 }
 
@@ -33,7 +34,7 @@ export class RepairProgress {
   #repair = noRepair;
   #copyRate = noCopying;
 
-  /** Calls back when the numbers of chunks or the rate have changed. */
+  /** Calls the listener whenever the number of waiting chunks, the number of active chunks or the rate changes. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }

@@ -29,7 +29,9 @@ interface TimedRepairPlan extends RepairPlan {
   readonly dueInMs: number;
 }
 
-/** Plans new replicas for chunks that have too few, or too few on nodes that stay, and reports the progress. */
+/**
+ * Plans new replicas for chunks that have too few or that are on draining nodes, and reports the progress of repair.
+ */
 export class Repairer {
   readonly #options: RepairerOptions;
   #wasStopped = false;

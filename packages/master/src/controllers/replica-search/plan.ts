@@ -6,7 +6,7 @@ import { chunkTable, isHeld, trimTable } from "../../domain/cluster/chunks/table
 import { holdersOf } from "../../domain/files/changes/holders.ts";
 import { readVersion } from "../../domain/files/tree/versions.ts";
 import type { DomainEvent } from "../../domain/kernel/events.ts";
-import { nextIds } from "../../domain/kernel/state.ts";
+import { nextId } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
 /** A pack that exists on a node but is not in the log, together with the contents that the node found in it. */
@@ -48,14 +48,14 @@ export function planAdoptPack(tables: TableReader, pack: FoundPack): readonly Do
     const former = tables.get(chunkTable, [formerId]);
     if (version.sizeBytes !== extent.lengthBytes || !equalBytes(version.sha256, extent.sha256)) continue;
     if (former === undefined || chunkAvailability(tables, formerId, former) === "readable") continue;
-    // Copies of the file share its bytes.
+    // Copies of the file share the same bytes in the pack, so they move too.
     for (const holderId of holdersOf(tables, formerId))
       if (readVersion(tables, holderId)?.offsetBytes === version.offsetBytes)
         offsetByVersion.set(holderId, extent.offsetBytes);
   }
   if (offsetByVersion.size === 0) return [];
   const extents = [...offsetByVersion].map(([versionId, offsetBytes]) => ({ versionId, offsetBytes }));
-  const [compactionId = 0] = nextIds(tables, "version");
+  const compactionId = nextId(tables, "version");
   return [
     { kind: "chunkPlaced", chunkId, generation, lengthBytes, sha256, nodeIds: [nodeId], confirmedNodeIds: [nodeId] },
     { kind: "extentsMoved", chunkId, extents, compactionId },

@@ -40,11 +40,14 @@ export interface ReplicaSearchOptions {
  * is available.
  */
 interface Situation {
-  /** The nodes whose replicas count. */
+  /** The nodes whose replicas currently count as available. */
   readonly nodes: readonly NodeRow[];
-  /** The nodes whose inventory this leader has not compared yet, so that more chunks may turn out to be missing. */
+  /**
+   * The nodes whose inventories this leader has not compared with the log yet. The comparison may reveal more missing
+   * chunks.
+   */
   readonly uncheckedNodes: readonly NodeRow[];
-  /** Number of unreadable chunks by copy set. */
+  /** The number of unreadable chunks in each copy set, keyed by the set's key. */
   readonly unreadableCounts: ReadonlyMap<string, number>;
 }
 
@@ -89,14 +92,20 @@ export class ReplicaSearch implements Controller {
     return untilWoken;
   }
 
-  /** Returns the names of the running nodes that have yet to be searched or compared. */
+  /**
+   * Returns the names of the running nodes that have not been searched yet, or whose inventories have not been compared
+   * with the log.
+   */
   async pendingNodeNames(): Promise<readonly string[]> {
     const situation = await this.#observe();
     const isSearched = situation.unreadableCounts.size === 0 || this.#covers(situation);
     return (isSearched ? situation.uncheckedNodes : situation.nodes).map(({ name }) => name);
   }
 
-  /** Lists the replicas in one inventory bucket of a node, pausing for other work. Errors of the call are passed on. */
+  /**
+   * Lists the replicas in one inventory bucket of a node, and yields to other work from time to time. Errors from the
+   * call to the node are passed on.
+   */
   async *listReplicas(node: NodeRow, bucket: number): AsyncGenerator<HeldReplica> {
     const request = create(ListReplicasRequestSchema, { clusterId: this.#clusterId(), bucket });
     const { replicas } = await this.#client(node).listReplicas(request, { timeoutMs: callTimeoutMs });
@@ -117,7 +126,7 @@ export class ReplicaSearch implements Controller {
     };
   }
 
-  /** Whether the last complete search makes another one unnecessary in this situation. */
+  /** Whether the last complete search already covers this situation, so that searching again would find nothing new. */
   #covers({ nodes, uncheckedNodes, unreadableCounts }: Situation): boolean {
     const searched = this.#searched;
     if (searched === undefined || (searched.uncheckedNodes.length > 0 && uncheckedNodes.length === 0)) return false;
@@ -126,7 +135,10 @@ export class ReplicaSearch implements Controller {
     return [...unreadableCounts].every(([key, count]) => count <= (searched.unreadableCounts.get(key) ?? 0));
   }
 
-  /** Returns whether every node was searched. If one node fails, the search continues with the others. */
+  /**
+   * Searches the live nodes, and returns whether every node was searched. If one node fails, the search continues with
+   * the others.
+   */
   async #search({ nodes, uncheckedNodes }: Situation, isLeading: () => boolean): Promise<boolean> {
     const observed = this.#options.observer.observedNodes();
     const liveNodes = nodes.filter(({ nodeId }) => observed.get(nodeId)?.liveness === "live");
@@ -178,8 +190,8 @@ export class ReplicaSearch implements Controller {
       for await (const replica of this.listReplicas(node, bucket)) {
         const { chunkId, generation } = replica;
         if (!isLeading()) return;
-        // The node's inventory was compared before the pack was adopted and would not be compared again, so confirm the
-        // replica now.
+        // The pack has just been adopted from another node. Confirm this node's replica as well, because its inventory
+        // has already been compared with the log and will not be compared again.
         if (adoptedIds.has(chunkId)) await this.#confirm(node, [replica]);
         if (!isOrphan(this.#tables, nodeId, chunkId)) continue;
         const key = { clusterId: this.#clusterId(), chunkId: BigInt(chunkId), generation };

@@ -3,13 +3,13 @@ import { ReplicaCounter, type ReplicaNode } from "./replica-node.ts";
 
 /** Copy sets, grouped by the work that they need. */
 export interface ClassifiedSets {
-  /** Sets with too few replicas and at least one to copy from, ordered by their number of replicas. */
+  /** The sets that have too few replicas but at least one to copy from. Sets with the fewest replicas come first. */
   readonly short: readonly CountedSet[];
-  /** Sets with enough replicas, but too few of them on nodes that stay. */
+  /** The sets that have enough replicas now, but will have too few once the draining nodes have left. */
   readonly departing: readonly CountedSet[];
-  /** Sets with more replicas than wanted, or with a replica on a draining node that has been replaced. */
+  /** The sets that have too many replicas, or in which a replica on a draining node has already been replaced. */
   readonly over: readonly CountedSet[];
-  /** Sets without any replica that counts. */
+  /** The sets that have no available replica. */
   readonly missing: readonly CountedSet[];
 }
 

@@ -36,7 +36,7 @@ export interface ClusterView {
   readonly moves: readonly SeenMove[];
   /** The copy commands in progress. */
   readonly memory: CopyMemory;
-  /** Returns how long this leader has seen the chunk in `wanting` or `over`. */
+  /** Returns the time since this leader first saw the chunk in `wanting` or `over`. */
   readonly ageMs: (chunk: SeenChunk) => number;
 }
 
@@ -49,7 +49,8 @@ export interface ClusterViewSources {
 }
 
 /**
- * Reads the nodes, the copy sets and some chunks of each class. The previous view's `order` is reused if still valid.
+ * Reads the nodes, the copy sets, and a limited number of the chunks that need work. The previous view's `order` is
+ * reused if it is still valid.
  */
 export async function readClusterView(
   { store, tables, copySets, observer, clock }: ClusterViewSources,

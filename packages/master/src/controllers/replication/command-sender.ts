@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
 import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
@@ -11,7 +12,7 @@ import type { ReplicaNode } from "./replica-node.ts";
 import type { CopyMemory } from "./memory.ts";
 import type { CopyPurpose, PlannedCopy } from "./copy-command.ts";
 
-/** The number of replicas that one batch places. A much larger batch would delay all other commands. */
+/** The maximum number of replicas that one batch places. A much larger batch would delay all other commands. */
 const placesPerBatchMax = 128;
 
 export interface CommandSenderOptions {
@@ -22,7 +23,7 @@ export interface CommandSenderOptions {
   readonly sendCommand: (nodeId: number, command: HeartbeatResponse) => boolean;
 }
 
-/** One round of commands. */
+/** The copy commands of one step, and the information that is needed to send them. */
 export interface CommandRound {
   readonly copies: readonly PlannedCopy[];
   readonly nodes: readonly ReplicaNode[];
@@ -42,7 +43,7 @@ export class CommandSender {
     this.#options = options;
   }
 
-  /** Returns the number of commands that were sent. */
+  /** Places the new replicas, sends the round's commands, and returns how many were sent. */
   async send(round: CommandRound): Promise<number> {
     const fresh = round.copies.filter((replica) => replica.isNewPlace);
     for (let at = 0; at < fresh.length; at += placesPerBatchMax) {
@@ -72,7 +73,8 @@ export class CommandSender {
     const { chunkId, targetId, sourceIds, purpose, leavingId } = replica;
     const { tables, sendCommand, clock } = this.#options;
     const row = tables.get(chunkTable, [chunkId]);
-    // Since the plan was made, the chunk may have been deleted, or the replica refused or confirmed.
+    // Since the plan was made, the chunk may have been deleted, the placement may have been refused, or the replica may
+    // have been confirmed.
     if (row === undefined || !isHeld(row) || !row.placedNodeIds.includes(targetId)) return false;
     if (row.confirmedNodeIds.includes(targetId)) return false;
     const value = {
@@ -86,7 +88,7 @@ export class CommandSender {
       nodeId: targetId,
     };
     if (!sendCommand(targetId, create(HeartbeatResponseSchema, { order: { case: "replicate", value } }))) return false;
-    const [sourceId = 0] = sourceIds;
+    const sourceId = must(sourceIds[0], "a planned copy has a source");
     const { lengthBytes } = row;
     round.memory.noteSent({ chunkId, targetId, sourceId, lengthBytes, purpose, leavingId }, clock.monotonicMs());
     return true;

@@ -1,4 +1,4 @@
-/** Why a replica is created. The log records it as the reason. */
+/** Why a replica is created. The log records this value as the reason for the placement. */
 export type CopyPurpose = "repair" | "replication" | "drain" | "balance";
 
 /** A command that tells the target node to fetch a replica. */
@@ -17,7 +17,7 @@ export interface PlannedCopy {
   readonly leavingId?: number | undefined;
 }
 
-/** A replica that was requested and not confirmed yet. */
+/** A replica that has been requested, but that its node has not confirmed yet. */
 export interface ActiveCopy {
   readonly chunkId: number;
   readonly targetId: number;

@@ -1,7 +1,7 @@
 import { secondMs, sumOf } from "@holdfast/base";
 import type { ActiveCopy, CopyPurpose, PlannedCopy } from "./copy-command.ts";
 
-/** The window of the reported copy rate. Nodes measure their traffic over the same window. */
+/** The reported copy rate is averaged over this time. Nodes measure their traffic over the same window. */
 const rateWindowMs = 10_000;
 /** Estimates are averaged over this much copying time, so that a single chunk does not make them jump. */
 const estimateWindowMs = 30_000;
@@ -30,7 +30,7 @@ interface Sent extends Omit<SentCopy, "sourceId"> {
   readonly firstSentMs: number;
   sourceId: number;
   lastSentMs: number;
-  /** The highest progress that the target has reported. */
+  /** The highest number of fetched bytes that the target node has reported. */
   fetchedBytes: number;
 }
 
@@ -45,9 +45,9 @@ type FetchedBytesOf = (copy: Pick<SentCopy, "chunkId" | "targetId">) => number;
 
 /** A copy rate. It includes unfinished copies, because a large chunk can take minutes on a slow network. */
 export interface CopyRate {
-  /** The mean of the last ten seconds. */
+  /** The mean rate during the last ten seconds. */
   readonly bytesPerSecond: number;
-  /** The mean of the last thirty seconds in which copies ran, which is used for estimates. */
+  /** The mean rate during the last thirty seconds of actual copying. The remaining time is estimated from this rate. */
   readonly expectedBytesPerSecond: number;
 }
 
@@ -91,7 +91,10 @@ export class CopyMemory {
     return this.#doneMoves;
   }
 
-  /** Returns and resets the bytes that repair has fetched, minus the bytes of copies that later failed. */
+  /**
+   * Returns the number of bytes that repair has fetched since the last call, minus the bytes of copies that have failed
+   * since then.
+   */
   takeRepairedBytes(): number {
     const bytes = this.#repairedBytes;
     this.#repairedBytes = 0;
@@ -137,6 +140,7 @@ export class CopyMemory {
     return givenUp;
   }
 
+  /** Whether the node has recently failed to fetch the chunk, and should not be asked again yet. */
   isAvoided(chunkId: number, nodeId: number): boolean {
     return this.#avoidedUntilMs.size > 0 && this.#avoidedUntilMs.has(keyOf(chunkId, nodeId));
   }

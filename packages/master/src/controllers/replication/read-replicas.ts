@@ -26,10 +26,10 @@ import type { ReplicaNode } from "./replica-node.ts";
 const chunksMax = 1024;
 const chunksPerSetMin = 32;
 const chunksPerSetMax = 256;
-/** The number of moves that one step reads. The balancer never starts more than this. */
+/** The maximum number of moves that one step reads. The balancer never has more moves than this in progress. */
 const movesMax = 1024;
 
-/** A chunk that is still needed, with its row. */
+/** A chunk that a file or an upload still needs, together with its row in the chunk table. */
 export interface SeenChunk {
   readonly chunkId: number;
   readonly row: ChunkRow;
@@ -87,7 +87,7 @@ export async function listChunks(
   return seen;
 }
 
-/** Returns the needed chunks among the first `limit` chunks of a set. */
+/** Reads the first `limit` chunks of a copy set, and returns those that are still needed. */
 export async function listChunksOf(
   store: KeyValueStore,
   tables: TableReader,

@@ -1,11 +1,11 @@
 import { secondMs } from "@holdfast/base";
 
-/** The read latency that a node has reported for the last seconds. */
+/** The read latency that a node has reported for the last few seconds. */
 export interface ReaderSample {
   readonly nodeId: number;
   /** The 95th percentile of the time to a read's first byte, in 0.1 ms. The node reports 0 if there were no reads. */
   readonly readP95TenthMs: number;
-  /** The node is currently the source or the target of a copy. */
+  /** True if the node is currently the source or the target of a copy. */
   readonly isCopying: boolean;
 }
 
@@ -19,7 +19,7 @@ export interface ReaderState {
 
 /** The limits for throttling copies in favour of reads. */
 export interface YieldLimits {
-  /** Copying is throttled when the read latency exceeds this multiple of the latency at rest. */
+  /** Copying is throttled when a node's read latency exceeds this multiple of its latency without copying. */
   readonly slowdownMax: number;
   /**
    * Read latencies below this value, in units of 0.1 ms, never cause throttling, because a very short latency can
@@ -31,14 +31,14 @@ export interface YieldLimits {
    * chunk is at risk for as long as it has too few replicas.
    */
   readonly shareMin: number;
-  /** How much the share grows with each update in which reads are fast enough. */
+  /** How much a node's share of the allowed rate grows with each update in which its reads are fast enough. */
   readonly shareStep: number;
 }
 
-/** The state of a node without any samples. */
+/** The throttling state of a node that has not reported any latency yet. */
 export const restedReader: ReaderState = { share: 1, restP95TenthMs: 0 };
 
-/** The weight of a new sample in the moving average of the latency at rest. */
+/** The weight of a new sample in the moving average of a node's read latency without copying. */
 const restWeight = 0.2;
 
 /**

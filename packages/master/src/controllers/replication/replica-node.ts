@@ -7,22 +7,24 @@ export interface ReplicaNode extends PlacementNode {
    * took it offline.
    */
   readonly downAtMs: number | undefined;
-  /** Whether the node's replicas count. They do unless the node is down, declared failed or removed. */
+  /** Whether the node's replicas count as available. They do unless the node is down, declared failed or removed. */
   readonly counts: boolean;
   /**
    * Whether the node's replicas count towards the wanted number of replicas. This is the case if `counts` is true and
    * the node is not being drained.
    */
   readonly stays: boolean;
-  /** The node is draining or drained. */
+  /** True if the node is being drained or has been drained. */
   readonly isLeaving: boolean;
-  /** The node is offline for maintenance, so its replicas are not replaced while enough others are left. */
+  /**
+   * True if the node is offline for maintenance. Its replicas are not replaced as long as enough others are available.
+   */
   readonly isExcused: boolean;
-  /** An administrator has declared it failed, so its replicas are replaced without delay. */
+  /** True if an administrator has declared the node failed. Its replicas are then replaced without delay. */
   readonly isFailed: boolean;
   /** The id of the replacement node that takes over this node's replicas, if there is one. */
   readonly successorId: number | undefined;
-  /** The total size of its needed replicas, according to the log. */
+  /** The total size of the node's replicas that are still needed, according to the log. */
   readonly heldBytes: number;
 }
 
@@ -48,8 +50,8 @@ export function fillOf(node: ReplicaNode): number {
 }
 
 /**
- * Compares how well two groups of replicas are spread: by the number of zones, then of racks, then of disks. The result
- * is positive if the first group is spread better.
+ * Compares how well two groups of replicas are spread. The group in more zones is better; ties are broken by the number
+ * of racks and then by the number of disks. The result is positive if the first group is spread better.
  */
 export function compareSpread(one: readonly ReplicaNode[], other: readonly ReplicaNode[]): number {
   const difference = (domainOf: (node: ReplicaNode) => string | number): number =>
@@ -63,11 +65,13 @@ export function compareSpread(one: readonly ReplicaNode[], other: readonly Repli
 
 /** The replicas of a chunk, counted by the state of their nodes. */
 export interface ReplicaCounts {
-  /** Replicas that count. */
+  /** The number of replicas that are available. */
   readonly counted: number;
-  /** Replicas that count towards the wanted number, including those on excused nodes. */
+  /**
+   * The number of replicas that need no replacement. It can include replicas on nodes that are offline for maintenance.
+   */
   readonly retained: number;
-  /** Replicas on nodes that are draining or drained. */
+  /** The number of replicas on nodes that are being drained or have been drained. */
   readonly leaving: number;
 }
 

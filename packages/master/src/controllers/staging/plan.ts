@@ -10,15 +10,16 @@ import type { TableReader } from "../../domain/store/tables.ts";
  */
 const logBytesMax = 256 * 2 ** 20;
 
+/** The state of the masters and nodes that determines whether files may be staged. */
 export interface StagingView extends Pick<DecideContext, "nodes" | "writeCopiesMin"> {
   readonly voterCount: number;
   readonly logBytes: number;
 }
 
 /**
- * Whether files may be staged. Staging requires that a Raft majority consists of at least two masters, and of no fewer
- * masters than the minimum number of copies for a write. There must also be enough usable nodes for all replicas of the
- * pack.
+ * Whether files may be staged. A staged file is stored only on the masters, so a Raft majority must consist of at least
+ * two masters, and of at least as many masters as a write needs replicas. There must also be enough usable nodes for
+ * all replicas of a pack.
  */
 export function allowsStaging(tables: TableReader, view: StagingView): boolean {
   const cluster = tables.get(clusterTable, []);

@@ -56,7 +56,8 @@ export class StagingController implements Controller {
   readonly #avoidUntilMs = new Map<number, number>();
   #admission = { untilMs: Number.NEGATIVE_INFINITY, isOpen: false };
   #moveEnd = Promise.withResolvers<void>();
-  #movingSinceMs = Number.POSITIVE_INFINITY;
+  /** When the current move began, or undefined if no move is in progress. */
+  #movingSinceMs: number | undefined;
   #failureCount = 0;
   #retryAtMs = 0;
 
@@ -107,17 +108,17 @@ export class StagingController implements Controller {
         this.#retryAtMs = clock.monotonicMs() + backOffMs(retryPauses, this.#failureCount++);
         throw error;
       } finally {
-        this.#movingSinceMs = Number.POSITIVE_INFINITY;
+        this.#movingSinceMs = undefined;
         this.#wakeWaiters();
       }
     }
-    // The files of a failed move may have been deleted since, in which case nothing is stuck any more.
+    // Reset the failure count even if the last move failed, because its files may have been deleted in the meantime.
     this.#failureCount = 0;
     this.#wakeWaiters();
     return untilWoken;
   }
 
-  /** Ends a write in progress. Call it when the master stops. */
+  /** Cancels any write that is in progress. Call this when the master stops. */
   stop(): void {
     this.#stopping.abort();
   }
@@ -128,7 +129,8 @@ export class StagingController implements Controller {
   }
 
   #isStuck(): boolean {
-    return this.#failureCount > 0 || this.#options.clock.monotonicMs() - this.#movingSinceMs > moveMsMax;
+    if (this.#failureCount > 0) return true;
+    return this.#movingSinceMs !== undefined && this.#options.clock.monotonicMs() - this.#movingSinceMs > moveMsMax;
   }
 
   async #move(files: readonly StagedFile[]): Promise<void> {

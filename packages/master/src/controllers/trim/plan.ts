@@ -1,6 +1,6 @@
 import { compareSpread, fillOf, isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 
-/** A needed chunk that has more replicas than wanted, or a replica on a draining node. */
+/** A chunk that is still needed and has either too many replicas or a replica on a draining node. */
 export interface OverChunk {
   readonly chunkId: number;
   readonly confirmedNodeIds: readonly number[];
@@ -17,7 +17,7 @@ export interface TrimView {
   readonly nodes: readonly ReplicaNode[];
   readonly chunks: readonly OverChunk[];
   readonly replication: number;
-  /** The wanted number of replicas was lowered, which is then recorded as the reason for trims. */
+  /** True if the replication setting was lowered. Extra replicas are then trimmed with the reason "replication". */
   readonly isReplicationLowered: boolean;
   readonly extraGraceMs: number;
   /** The maximum number of trims in one plan. */
@@ -64,8 +64,8 @@ function planTrim(chunk: OverChunk, holders: readonly ReplicaNode[], view: TrimV
   if (!isMoved && chunk.overForMs < view.extraGraceMs) return undefined;
   const victim = chooseVictim(reliable, isMoved ? moveTargetId : undefined);
   if (victim === undefined) return undefined;
-  const reason = isMoved ? "balanced" : view.isReplicationLowered ? "replication" : "extra";
-  return { chunkId, nodeId: victim.nodeId, reason };
+  const reasonIfExtra = view.isReplicationLowered ? "replication" : "extra";
+  return { chunkId, nodeId: victim.nodeId, reason: isMoved ? "balanced" : reasonIfExtra };
 }
 
 /**

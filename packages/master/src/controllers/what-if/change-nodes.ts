@@ -13,7 +13,7 @@ export function withoutNodes(scenario: Scenario, nodeIds: readonly number[]): Sc
   return { ...scenario, nodes: inheritRoom(changed(scenario.nodes, nodeIds, offline), nodeIds) };
 }
 
-/** Gives a lost node's share of a disk to the other nodes on that disk. */
+/** Divides the free space of each lost node among the live nodes that share its disk. */
 function inheritRoom(nodes: readonly ReplicaNode[], lostIds: readonly number[]): readonly ReplicaNode[] {
   const lost = Map.groupBy(
     nodes.filter(({ nodeId }) => lostIds.includes(nodeId)),
@@ -30,7 +30,10 @@ function inheritRoom(nodes: readonly ReplicaNode[], lostIds: readonly number[]):
   });
 }
 
-/** Returns the scenario after a command. Commands that do not affect replicas change nothing. */
+/**
+ * Returns the scenario after an administrator's command. A command that does not affect replicas leaves the scenario
+ * unchanged.
+ */
 export function withCommand(scenario: Scenario, request: AdminCommand): Scenario {
   const { nodes } = scenario;
   switch (request.case) {
@@ -75,9 +78,10 @@ function withReplacement(scenario: Scenario, nodeId: number): Scenario {
   const newcomer: ReplicaNode = { ...old, ...active, ...healthy, ...empty, downAtMs: undefined };
   const retired: ReplicaNode = { ...old, ...draining, isExcused: false, nodeId: retiredNodeId };
   const nodes = scenario.nodes.map((node) => (node === old ? newcomer : node));
-  const sets = scenario.sets.map((set) => {
-    return { ...set, nodeIds: set.nodeIds.map((holder) => (holder === nodeId ? retiredNodeId : holder)) };
-  });
+  const sets = scenario.sets.map((set) => ({
+    ...set,
+    nodeIds: set.nodeIds.map((holder) => (holder === nodeId ? retiredNodeId : holder)),
+  }));
   return { ...scenario, nodes: [...nodes, retired], sets, targetNodeIds: [nodeId] };
 }
 

@@ -8,9 +8,9 @@ export interface Scenario {
   readonly nodes: readonly ReplicaNode[];
   readonly sets: readonly CountedSet[];
   readonly replication: number;
-  /** Replicas that must be durable before a write counts. */
+  /** The number of replicas that must be durable before a write succeeds. */
   readonly writeCopiesMin: number;
-  /** The only nodes that receive new replicas. By default, all writable nodes do. */
+  /** The only nodes that may receive new replicas. By default, all writable nodes may receive them. */
   readonly targetNodeIds?: readonly number[];
   /** The last measured copy rate, or 0 if nothing was copied recently. */
   readonly measuredBytesPerSecond: number;
@@ -18,23 +18,28 @@ export interface Scenario {
   readonly bytesPerSecondMax: number;
 }
 
+/** The predicted effect of a scenario on the cluster's data. */
 export interface Forecast {
-  /** The number of chunks, indexed by how many of their replicas count. */
+  /** The element at index n is the number of chunks that would have n available replicas. */
   readonly chunksByCopiesLeft: readonly number[];
-  /** The copy sets without any replica that counts. */
+  /** The copy sets that would have no available replica. */
   readonly lostSets: readonly CountedSet[];
   readonly chunksLost: number;
+  /** The number of chunks that would have exactly one available replica. */
   readonly chunksAtOne: number;
   readonly bytesToCopy: number;
   /** The estimated duration of the repair, or 0 if there is nothing to copy or no node to copy to. */
   readonly repairMs: number;
-  /** How full the nodes that stay would be after the repair. */
+  /** How full each remaining node would be after the repair. */
   readonly fills: readonly { readonly nodeId: number; readonly usedBytes: number; readonly capacityBytes: number }[];
   readonly isRepairable: boolean;
   readonly isWritable: boolean;
 }
 
-/** Predicts the effect of a scenario. The cost depends on the number of copy sets and nodes, not of chunks. */
+/**
+ * Predicts the effect of a scenario. The cost depends on the number of copy sets and nodes, not on the number of
+ * chunks.
+ */
 export function forecast(scenario: Scenario): Forecast {
   const { nodes, sets, replication, writeCopiesMin } = scenario;
   const counter = new ReplicaCounter(nodes, replication);
@@ -61,9 +66,11 @@ export function forecast(scenario: Scenario): Forecast {
     chunksAtOne: chunksByCopiesLeft[1] ?? 0,
     bytesToCopy,
     repairMs: repairTime(scenario, { bytesToCopy, targetCount: targets.length }),
-    fills: keeping.map(({ nodeId, heldBytes, capacityBytes }) => {
-      return { nodeId, usedBytes: heldBytes + (filled.get(nodeId) ?? 0), capacityBytes };
-    }),
+    fills: keeping.map(({ nodeId, heldBytes, capacityBytes }) => ({
+      nodeId,
+      usedBytes: heldBytes + (filled.get(nodeId) ?? 0),
+      capacityBytes,
+    })),
     isRepairable: lostSets.length === 0 && keeping.length >= replication && room >= bytesToCopy,
     isWritable: writable.filter((node) => roomOf(node) > 0).length >= Math.min(writeCopiesMin, replication),
   };
@@ -75,7 +82,10 @@ function roomOf(node: ReplicaNode): number {
   return Math.max(0, node.freeBytes - reserve);
 }
 
-/** Distributes bytes over the targets as placement would: in proportion to their free space, until a node is full. */
+/**
+ * Returns how many bytes each target would receive. As in real placement, the bytes are divided in proportion to free
+ * space, and a node receives no more once it is full.
+ */
 function filledBy(targets: readonly ReplicaNode[], bytes: number): ReadonlyMap<number, number> {
   const filled = new Map<number, number>();
   let left = bytes;

@@ -6,10 +6,10 @@ export interface SummaryInfo {
   /** The start of the first sentence, such as "Without node-1 and node-2" or "Draining node-1". */
   readonly subject: string;
   readonly forecast: Forecast;
-  /** The number of distinct files that would be lost, up to the limit at which counting stops. */
+  /** The number of distinct files that would be lost. Counting stops at a limit, so the real number may be higher. */
   readonly filesLost: number;
   readonly nodes: readonly ReplicaNode[];
-  /** Why the command would be refused. As in the response message, it is empty if the command would succeed. */
+  /** Why the command would be refused, or an empty string if it would succeed. */
   readonly refusal: string;
 }
 

@@ -13,7 +13,10 @@ export interface WeakSpot {
   readonly chunksAtOne: number;
 }
 
-/** The weakest point of each kind. A kind is undefined if it does not apply, such as `zone` with only one zone. */
+/**
+ * The weakest point of each kind. A field is undefined if it does not apply. For example, `zone` is undefined in a
+ * cluster with only one zone.
+ */
 export interface WeakSpots {
   readonly node: WeakSpot | undefined;
   readonly pair: WeakSpot | undefined;
@@ -22,9 +25,9 @@ export interface WeakSpots {
   readonly disk: WeakSpot | undefined;
 }
 
-/** A copy set, reduced to the replicas that count. */
+/** A copy set that lists only the nodes whose replicas are available. */
 interface LiveSet {
-  /** In ascending order, as in the key of a copy set. The keys of pairs rely on this. */
+  /** The node ids in ascending order, which `countByPairs` relies on to compute one key for each pair. */
   readonly nodeIds: readonly number[];
   readonly heldCount: number;
 }
@@ -78,7 +81,7 @@ function weakestDisk(
   );
 }
 
-/** Returns the damage of losing each failure domain, such as a zone or a disk. */
+/** Returns the damage that the loss of each failure domain would cause. A failure domain is a zone or a disk. */
 function spotsOf<D extends string | number>(
   nodes: readonly ReplicaNode[],
   live: readonly LiveSet[],
@@ -95,8 +98,8 @@ function spotsOf<D extends string | number>(
     if (others.length === 0) {
       singles += heldCount;
       add(lost, only, heldCount);
-      // Chunks with a single replica (`singles`) are added below to every domain's count of chunks with one replica
-      // left. Subtract them here, because losing this domain would lose these chunks altogether.
+      // Below, `singles` is added to `chunksAtOne` for every domain. That is wrong for the domain that holds the only
+      // replica, because its loss would destroy these chunks. Subtract them in advance.
       add(atOne, only, -heldCount);
       continue;
     }
@@ -133,7 +136,7 @@ function weakestPair(nodes: readonly ReplicaNode[], counts: PairCounts): WeakSpo
   return best;
 }
 
-/** Orders pairs by their ids, which decides between equally weak pairs. */
+/** Whether the left pair has lower node ids than the right pair. This breaks ties between equally weak pairs. */
 function isBefore(left: readonly number[], right: readonly number[]): boolean {
   const [first = 0, second = 0] = left;
   const [otherFirst = 0, otherSecond = 0] = right;
@@ -148,9 +151,9 @@ type Damage = Pick<WeakSpot, "chunksLost" | "chunksAtOne">;
 
 interface PairCounts {
   readonly lossOf: (nodeId: number) => Damage;
-  /** The first id must be the lower one. */
+  /** Returns the damage of losing both nodes. The first id must be the lower one. */
   readonly lossOfPair: (first: number, second: number) => Damage;
-  /** Orders nodes by the damage of losing them on their own, with the weakest first. */
+  /** Orders nodes by the damage that losing only that node would cause, with the most damaging first. */
   readonly compareAlone: (left: number, right: number) => number;
   /** Returns the pairs that share a set of at most three replicas, each with the lower id first. */
   readonly sharing: () => [number, number][];

@@ -4,6 +4,7 @@
  */
 export type ObservedLiveness = "unknown" | "live" | "suspect" | "dead";
 
+/** What the log and the heartbeats say about one node. */
 export interface LivenessInfo {
   readonly nodeId: number;
   readonly name: string;
@@ -20,6 +21,7 @@ export interface LivenessLimits {
   readonly deadAfterMs: number;
 }
 
+/** The state on which the liveness of the nodes is judged. */
 export interface LivenessView {
   readonly nowMs: number;
   /**
@@ -67,8 +69,8 @@ export function planLiveness(view: LivenessView): LivenessPlan {
 }
 
 /**
- * Returns how long the plan stays valid if no further reports arrive: the time until the first live node becomes
- * suspect. The result is 0 while any node's observed liveness differs from its committed state.
+ * Returns how long the plan stays valid if no more reports arrive, which is the time until the first live node becomes
+ * suspect. Returns 0 while any node's observed liveness differs from its committed state.
  */
 export function livenessLastsMs(view: LivenessView): number {
   let lastsMs = Number.POSITIVE_INFINITY;

@@ -1,13 +1,13 @@
 /** The latencies of a node during the last ten seconds, in 0.1 ms. A node reports 0 if there were no requests. */
 export interface LatencySample {
   readonly nodeId: number;
-  /** 95th percentile of durable writes. */
+  /** The 95th percentile of the time that a durable write takes. */
   readonly writeP95TenthMs: number;
-  /** 95th percentile of the time to the first byte of reads. */
+  /** The 95th percentile of the time until a read returns its first byte. */
   readonly readP95TenthMs: number;
 }
 
-/** When a node counts as slow ("gray"). */
+/** The limits that determine when a node is marked as slow. A marked node is called "gray". */
 export interface SlownessLimits {
   /** A node counts as slow if its latency exceeds this multiple of the median latency of the other nodes. */
   readonly slowFactor: number;
@@ -17,7 +17,7 @@ export interface SlownessLimits {
   readonly writeFloorTenthMs: number;
   /** Read latencies below this value never count as slow. */
   readonly readFloorTenthMs: number;
-  /** A node must be slow for this time to become gray. */
+  /** How long a node must be slow before it becomes gray. */
   readonly slowForMs: number;
   /**
    * A gray node must be fast for this long to recover. If it receives no requests, recovery takes three times as long.
@@ -32,7 +32,7 @@ export interface Slowness {
   readonly otherwiseSinceMs: number | undefined;
   /** The time since which the node has received no requests. */
   readonly idleSinceMs: number | undefined;
-  /** Which latencies are too high. It is empty unless the node is gray. */
+  /** A description of the latencies that are too high. It is empty unless the node is gray. */
   readonly reason: string;
 }
 
@@ -46,7 +46,7 @@ export interface SlownessView {
 /** The minimum number of other nodes to compare with. The median of fewer nodes would be meaningless. */
 const othersMin = 2;
 
-/** Returns the next state of all nodes. Nodes without a sample are dropped. */
+/** Updates the slowness of every node from the latest samples. Nodes without a sample are omitted from the result. */
 export function planSlowness(memory: ReadonlyMap<number, Slowness>, view: SlownessView): ReadonlyMap<number, Slowness> {
   const { nowMs, samples, limits } = view;
   const check: Check = {
@@ -58,7 +58,7 @@ export function planSlowness(memory: ReadonlyMap<number, Slowness>, view: Slowne
   return new Map(samples.map((sample) => [sample.nodeId, judge(memory.get(sample.nodeId), sample, check)]));
 }
 
-/** The basis for comparing each node: the latencies of all nodes, in ascending order. */
+/** The data with which each node is compared. It includes the latencies of all nodes, in ascending order. */
 interface Check extends Pick<SlownessView, "nowMs" | "limits"> {
   readonly writes: readonly number[];
   readonly reads: readonly number[];

@@ -4,9 +4,9 @@ import type { NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 import type { Slowness, SlownessLimits } from "./slowness.ts";
 
-/** A warning about a live node, which is then used only when no other node is available. */
+/** A warning about a live node. A node with a warning is used only when no other node is available. */
 export interface NodeWarning {
-  /** The node is slow. */
+  /** True if the node is slow. */
   readonly isGray: boolean;
   /** The explanation for administrators. */
   readonly reason: string;
@@ -18,15 +18,15 @@ export interface StreamBreaks {
   readonly lastAgoMs: number;
 }
 
-/** When a node gets a warning. */
+/** The limits that determine when a node gets a warning. */
 export interface WarningLimits extends SlownessLimits, FlapLimits {
   /** The number of broken streams within five minutes that causes a warning. */
   readonly breaksMin: number;
-  /** How long that warning lasts after the last broken stream. */
+  /** How long a warning about broken streams lasts after the last break. */
   readonly breakHoldMs: number;
 }
 
-/** The nodes with a warning. If a node has several reasons, slowness comes first. */
+/** Returns the warning of each node that has one. If a warning has several reasons, slowness is mentioned first. */
 export function planWarnings(
   tables: TableReader,
   rows: readonly NodeRow[],

@@ -11,8 +11,8 @@ import { readerOf } from "../../domain/store/tables.ts";
 const pageEntries = 1000;
 
 /**
- * Returns the current versions of the requested files, or of one page of all files if no ids are given. Permanently
- * deleted files are left out. Errors: `invalidArgument`.
+ * Returns the current versions of the requested files, or one page of all files if the request has no ids. Permanently
+ * deleted files are skipped. Throws `invalidArgument` if the request has too many ids or an invalid id.
  */
 export async function listFileVersions(
   store: KeyValueStore,

@@ -18,9 +18,9 @@ import type { NameIndex } from "./name-index.ts";
 import { describePage } from "./search.ts";
 
 /**
- * Filters the hits from a gateway's search index, and returns one page of results. A hit is kept only if the asker may
- * read the file, the file is outside the trash and passes the filter, and the indexed version is still current. Hits in
- * folders that the asker cannot see are discarded without any table reads. Errors: `invalidArgument`.
+ * Filters the hits from a gateway's search index, and returns one page of results. A hit is kept only if the caller may
+ * read the file, the file is outside the trash and passes the filter, and the indexed version is still current. Throws
+ * `invalidArgument` if the request has too many hits, or if a hit has no version.
  */
 export function* judgeHits(
   tables: TableReader,
@@ -34,6 +34,7 @@ export function* judgeHits(
       "invalidArgument",
       `A request can have at most ${hitsAtOnceMax} hits, and needs a version for each.`,
     );
+  // The gateway asks for one result more than its largest page, to find out whether another page follows.
   const limit = pageLimit(request.limit, { whenZero: 50, max: 201 });
   const answer = create(JudgeHitsResponseSchema, { isIncomplete: !names.isComplete });
   const positions = new Map(entryIds.map((entryId, position) => [Number(entryId), position]));

@@ -15,23 +15,27 @@ import type { TableReader } from "../../domain/store/tables.ts";
 import { filterBitsOf, unknownDateMs, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
 
-/** A search yields to other work after this many blocks, row lookups and matches, which take a few milliseconds. */
+/**
+ * A search yields to other work after this many reads, which take a few milliseconds. Each block, row lookup and match
+ * counts as one read.
+ */
 export const sliceReadsMax = 1024;
-/** Testing a name costs as much as comparing this many characters, plus the characters of the search text. */
+/** The estimated fixed cost of testing one name, expressed as a number of compared characters. */
 const charactersPerName = 8;
-/** Comparing this many characters costs as much as one read. */
+/** The number of compared characters that count as one read. */
 const charactersPerRead = 255;
 
 /** The access that a search requires. */
 export const searchAccess = { account: ownAccount, view: ownView };
+/** The caller of a search, with the access that the caller has been granted. */
 export type Asker = Granted<typeof searchAccess>;
 
-/** Where a search looks. */
+/** The part of the name index that a search examines. */
 interface Candidates {
   readonly blocks: ReturnType<NameIndex["blocks"]>;
-  /** Restricts the search to these used slots, in descending order. The names of the others are not read. */
+  /** Returns the slots of a block to examine, in descending order. The names in other slots are not read. */
   readonly slotsIn?: (block: NameBlock) => readonly number[];
-  /** Restricts the search to the descendants of this folder. As in the request, 0 means no restriction. */
+  /** Restricts the search to the descendants of this folder. The value 0 means that there is no restriction. */
   readonly belowId?: number;
 }
 
@@ -52,7 +56,7 @@ export function* matches(
 ): Generator<SortedRow | undefined, void, undefined> {
   const names = nameTests(request, slotsIn);
   const passesFilter = request.filter === undefined ? () => true : filterTest(request.filter);
-  // The cursor of the first page is 0.
+  // The request for the first page has the cursor 0, which means that there is no upper limit.
   const beforeId = requestInteger(request.cursor, "cursor") || Infinity;
   const slice: Slice = { reads: 0 };
   const { mightSeeOwner, seesEntry } = yield* accessTests(tables, asker, belowId, slice);
@@ -74,11 +78,14 @@ export function* matches(
   }
 }
 
-/** Returns the tests for the search text, from the cheapest (a whole block) to the exact one (a single name). */
+/**
+ * Returns the tests that compare names with the search text. They range from a cheap test of a whole block to an exact
+ * test of one name.
+ */
 function nameTests(request: SearchRequest, slotsIn: Candidates["slotsIn"]) {
   const { text, filter } = request;
   const query = parseSearch(text, request);
-  // With only a filter, the empty word matches every name.
+  // If the request has a filter but no text, search for the empty word, which matches every name.
   const words = query.words.length === 0 && filter !== undefined ? [""] : query.words;
   const bits = words.flatMap((word) => filterBitsOf(word)).reverse();
   const halvesBits = query.halves.map((halves) => halves.map((half) => filterBitsOf(half)));
@@ -94,12 +101,14 @@ function nameTests(request: SearchRequest, slotsIn: Candidates["slotsIn"]) {
 }
 
 interface AccessTests {
-  /** Only a shortcut that skips the blocks of other accounts. `seesEntry` makes the access decision. */
+  /**
+   * A quick test that lets a search skip the blocks of other accounts. It grants no access; `seesEntry` decides that.
+   */
   readonly mightSeeOwner: (storedOwnerId: number) => boolean;
   readonly seesEntry: (entryId: number, parentId: number) => boolean;
 }
 
-/** Loads the shares that the asker has received, and returns the access tests. `belowId` is as in `Candidates`. */
+/** Loads the shares that the caller has received, and returns the access tests. See `Candidates` for `belowId`. */
 function* accessTests(
   tables: TableReader,
   { account, view }: Asker,
@@ -146,7 +155,7 @@ function rowReader(tables: TableReader, { order, newest, filter }: SearchRequest
   };
 }
 
-/** Returns the test for a search filter. Errors: `invalidArgument` for an unknown kind. */
+/** Returns the test for a search filter. Throws `invalidArgument` if the filter names an unknown file type. */
 function filterTest(filter: SearchFilter): (row: SortedRow) => boolean {
   const known = new Set<string>(fileKinds);
   if (!filter.kinds.every((kind) => known.has(kind)))

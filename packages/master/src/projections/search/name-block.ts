@@ -1,10 +1,10 @@
-/** The number of consecutive entry ids in a block. It is small, because every new name copies the block's text. */
+/** The number of consecutive entry ids in a block. It is small, because adding a name copies all the block's names. */
 export const blockEntries = 128;
 
 const filterBitsLog2 = 13;
 const gramLengthMax = 4;
 
-/** Returns the bits of a block's Bloom filter for all substrings of one to four characters in a text. */
+/** Returns the Bloom filter bits for a text. Every substring of one to four characters contributes one bit. */
 export function filterBitsOf(text: string): number[] {
   const bits: number[] = [];
   for (let start = 0; start < text.length; start++) {
@@ -17,7 +17,7 @@ export function filterBitsOf(text: string): number[] {
   return bits;
 }
 
-/** The date of a slot whose modification time must be read from the tables. */
+/** The date that is stored in a slot if the entry's modification time must be read from the tables. */
 export const unknownDateMs = 0;
 
 /**
@@ -39,7 +39,7 @@ export class NameBlock {
   /** The size of each slot, which is 0 for a folder. */
   readonly sizesBytes = new Float64Array(blockEntries);
   readonly #filter = new Uint8Array(2 ** filterBitsLog2 / 8);
-  /** Where the name of each slot begins, and where the last one ends. */
+  /** The position in `#text` at which each slot's name begins. The last element is the position where the text ends. */
   readonly #starts = new Uint32Array(blockEntries + 1);
   #text = "";
 
@@ -47,12 +47,12 @@ export class NameBlock {
     return this.#text === "";
   }
 
-  /** An empty name clears the slot. */
+  /** Sets the name in a slot. An empty name clears the slot. */
   setName(slot: number, name: string): void {
     const start = this.#startOf(slot);
     const end = this.#startOf(slot + 1);
     if (this.#text.slice(start, end) === name) return;
-    // `join` makes one flat string, where `+` would keep all its parts in memory.
+    // Use `join` because it creates one flat string, whereas the result of `+` would keep all its parts in memory.
     this.#text = [this.#text.slice(0, start), name, this.#text.slice(end)].join("");
     const growth = name.length - (end - start);
     for (let later = slot + 1; later <= blockEntries; later++) this.#starts[later] = this.#startOf(later) + growth;
@@ -63,6 +63,7 @@ export class NameBlock {
     return this.#text.slice(this.#startOf(slot), this.#startOf(slot + 1));
   }
 
+  /** Tests the Bloom filter. If the result is false, no name in the block contains the text that produced these bits. */
   mayContain(bits: readonly number[]): boolean {
     return bits.every((bit) => ((this.#filter[bit >> 3] ?? 0) & (1 << (bit & 7))) !== 0);
   }
@@ -78,20 +79,21 @@ export class NameBlock {
       const name = this.#text.slice(this.#startOf(slot), end);
       const missing = words.find((word) => !name.includes(word));
       if (missing === undefined) slots.push(slot);
-      // Searching for the missing word next means that the rarest word determines how many names are examined.
+      // Continue with the word that this name lacks. Rare words are missing most often, so the search skips many names.
       at = this.#text.indexOf(missing ?? first, end);
     }
     return slots.reverse();
   }
 
   /**
-   * Returns an upper bound of the block's dates before a time. It is Infinity if a date must be read from the tables.
+   * Returns the block's latest date before `beforeMs`. Returns Infinity if one of the block's dates is unknown, because
+   * that date could be any time.
    */
   latestDateBefore(beforeMs: number): number {
     let latestMs = -Infinity;
     for (let slot = 0; slot < blockEntries; slot++) {
-      const dateMs = this.datesMs[slot] ?? 0;
-      if (dateMs === 0 && this.hasName(slot)) return Infinity;
+      const dateMs = this.datesMs[slot] ?? unknownDateMs;
+      if (dateMs === unknownDateMs && this.hasName(slot)) return Infinity;
       if (dateMs < beforeMs && dateMs > latestMs) latestMs = dateMs;
     }
     return latestMs;

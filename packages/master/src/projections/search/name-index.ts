@@ -6,25 +6,25 @@ import { entryTable } from "../../domain/files/tree/entries.ts";
 import { arrivalInRow } from "../../domain/files/tree/entry-message.ts";
 import { entryCodec, entryKind, type EntryRecord } from "../../domain/files/tree/entry-record.ts";
 import { parseTableKey } from "../../domain/store/tables.ts";
-import { blockEntries, NameBlock } from "./name-block.ts";
+import { blockEntries, NameBlock, unknownDateMs } from "./name-block.ts";
 
-/** The number of entries that are read before other work gets a turn. */
+/** While the index is being filled, it yields to other work after this many entries. */
 const stepEntries = 1024;
 
 export interface NameIndexOptions {
   readonly store: KeyValueStore;
   readonly logger: Logger;
-  /** Gives other work a turn. */
+  /** Yields to other work. */
   readonly pause: () => Promise<void>;
 }
 
 /**
- * An in-memory index of the names, kinds, dates and sizes of all entries (ADR 27). It follows the store's writes, and
- * reads the existing entries in the background.
+ * An in-memory index of the names, kinds, dates and sizes of all entries (ADR 27). It reads the existing entries in the
+ * background, and is updated by every write to the store.
  */
 export class NameIndex {
   readonly #options: NameIndexOptions;
-  /** The blocks, by their first entry id. */
+  /** The blocks, keyed by their first entry id. */
   readonly #blocks = new Map<number, NameBlock>();
   #ordered: readonly (readonly [firstId: number, block: NameBlock])[] | undefined;
   /** The entries that were written since the current fill began. The fill may read outdated rows for them. */
@@ -54,7 +54,7 @@ export class NameIndex {
     return this.#fillLock.run(async () => this.#clear());
   }
 
-  /** Call it with every batch that is written to the store. */
+  /** Call this with every batch that is written to the store. */
   note(batch: readonly KeyValueChange[]): void {
     for (const { key, value } of batch) {
       if (key[0] !== entryTable.tag) continue;
@@ -108,7 +108,7 @@ export class NameIndex {
     block.parentIds[slot] = entry.parentId;
     const kind = entry.kind === entryKind.folder ? "folder" : kindOf({ kind: "file", name: entry.name });
     block.kinds[slot] = fileKinds.indexOf(kind);
-    block.datesMs[slot] = entry.modifiedAtMs || (arrivalInRow(entry) ?? 0);
+    block.datesMs[slot] = entry.modifiedAtMs || (arrivalInRow(entry) ?? unknownDateMs);
     block.sizesBytes[slot] = entry.sizeBytes;
     if (!block.ownerIds.includes(entry.ownerId)) block.ownerIds.push(entry.ownerId);
     if (known !== undefined) return;

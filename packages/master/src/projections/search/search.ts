@@ -18,7 +18,10 @@ import type { NameIndex } from "./name-index.ts";
 
 const textLengthMax = 255;
 
-/** Returns a page of the matching entries. The index only suggests them; the tables decide who may see them. */
+/**
+ * Returns a page of the matching entries. The index only suggests candidates, and the tables decide which of them the
+ * caller may see.
+ */
 export function* search(
   tables: TableReader,
   names: NameIndex,
