@@ -20,26 +20,28 @@ export interface Argument extends Parameter {
   readonly isOptional?: true;
 }
 
-/** An option. Without a `value` it is a switch, which cannot be required. */
+/** A command-line option. An option without a `value` is an on/off switch, and cannot be required. */
 export type Option = OptionNames &
   ({ readonly value: Value; readonly isRequired?: true } | { readonly value?: never; readonly isRequired?: never });
 
 interface OptionNames extends Parameter {
   readonly short?: string;
-  /** An older name that still works, without its dashes. */
+  /** An older name of the option that still works, written without the leading dashes. */
   readonly alias?: string;
 }
 
 /**
- * The arguments and options that a command accepts. The key `readOnly` is written READ-ONLY for an argument, and
- * `--read-only` for an option.
+ * The arguments and options that a command accepts. Their names are derived from their keys: for example, the key
+ * `readOnly` becomes READ-ONLY for an argument and `--read-only` for an option.
  */
 export interface Syntax {
   /** The words after `holdfast`, such as "trash restore". */
   readonly name: string;
   readonly arguments?: Readonly<Record<string, Argument>>;
   readonly options?: Readonly<Record<string, Option>>;
-  /** The command forwards its words to another program, so unknown options and arguments are not errors. */
+  /**
+   * Set if the command forwards its command line to another program. Unknown options and arguments are then allowed.
+   */
   readonly passesWordsOn?: true;
 }
 
@@ -51,10 +53,10 @@ export const commonOptions = {
 
 const dashed = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
-/** `readOnly` -> `--read-only`. */
+/** Converts a key to the name of an option, for example `readOnly` to `--read-only`. */
 export const optionName = (key: string): string => `--${dashed(key)}`;
 
-/** `versionId` -> `VERSION-ID`. */
+/** Converts a key to the name of an argument, for example `versionId` to `VERSION-ID`. */
 export const argumentName = (key: string): string => dashed(key).toUpperCase();
 
 /** Returns a command's options with their keys, including the options that every command accepts. */
@@ -64,7 +66,7 @@ export function optionsOf(syntax: Syntax): readonly (readonly [key: string, opti
 
 const isRequired = (argument: Argument): boolean => argument.default === undefined && argument.isOptional !== true;
 
-/** For example "Usage: holdfast put [OPTIONS] LOCAL... [REMOTE]". */
+/** Returns a command's usage line, such as "Usage: holdfast put [OPTIONS] LOCAL... [REMOTE]". */
 export function usageOf({ name, options = {}, arguments: positionals = {} }: Syntax): string {
   const required = Object.entries(options).flatMap(([key, option]) =>
     option.isRequired ? [`${optionName(key)} ${option.value.name}`] : [],
@@ -89,7 +91,7 @@ interface TypedOption {
   readonly isInline: boolean;
 }
 
-/** Sorts the words after a command's name into options and positional arguments, without validating them. */
+/** Separates the words after a command's name into options and positional arguments, without validating them. */
 export function sortWords(
   syntax: Syntax,
   words: readonly string[],
@@ -177,7 +179,7 @@ function argumentValues(syntax: Syntax, positionals: readonly string[]): Record<
   return values;
 }
 
-/** Parses the texts that were given for a parameter. Unless the parameter is `isRepeated`, the last text wins. */
+/** Parses the values that the user typed for a parameter. Only the last value counts, unless `isRepeated` is set. */
 function valueOf(name: string, parameter: Parameter, value: Value, texts: readonly string[]): unknown {
   try {
     const textsOrDefault = texts.length === 0 && parameter.default !== undefined ? [parameter.default] : texts;

@@ -3,7 +3,7 @@ import { activity, notifications } from "./commands/activity.ts";
 import { adminBackup } from "./commands/admin-backup.ts";
 import { adminNewEncryptionKey } from "./commands/admin-encryption-key.ts";
 import { adminEvents } from "./commands/admin-events.ts";
-import { adminFaultLs, adminFaultStop } from "./commands/admin-fault.ts";
+import { adminFaultLs, adminFaultStart, adminFaultStop } from "./commands/admin-fault.ts";
 import { adminFsck } from "./commands/admin-fsck.ts";
 import { adminBalance, adminChunk, adminRepair, adminReplication, adminTrash } from "./commands/admin-housekeeping.ts";
 import { adminJoinTokenCreate, adminJoinTokenLs, adminJoinTokenRevoke } from "./commands/admin-join-token.ts";
@@ -11,7 +11,6 @@ import { adminLinksLs, adminLinksPolicy, adminLinksRevoke } from "./commands/adm
 import { adminMachineAdd, adminMachineLs, adminMachineRemove, adminMachineSet } from "./commands/admin-machine.ts";
 import { adminOutbox, adminTestMessage } from "./commands/admin-messages.ts";
 import {
-  adminFaultStart,
   adminNodeDrain,
   adminNodeFail,
   adminNodeMaintenance,
@@ -86,7 +85,7 @@ import {
 import { versionsGet, versionsPin, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
 import type { CommandGroup } from "./help.ts";
 
-/** All commands, as the help lists them. */
+/** All commands, in the groups and the order in which the help lists them. */
 export const commandGroups: readonly CommandGroup[] = [
   {
     title: "Signing in",

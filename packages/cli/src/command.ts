@@ -7,7 +7,7 @@ import type { Value } from "./values.ts";
 export interface CommandContext {
   readonly output: Output;
   readonly terminal: Terminal;
-  /** Aborts at the first Ctrl+C. */
+  /** Is aborted when the user presses Ctrl+C for the first time. */
   readonly signal: AbortSignal;
 }
 
@@ -15,22 +15,23 @@ export interface CommandContext {
 interface Declaration extends Syntax {
   /** Additional names for the command, such as its names in earlier versions. */
   readonly aliases?: readonly string[];
-  /** For the list of commands: lower case, no full stop, one line if possible. */
+  /** The description in the list of commands. Write it in lower case, without a full stop, and keep it to one line. */
   readonly summary: string;
-  /** Sentences for the command's own help. */
+  /** Additional sentences that `holdfast help COMMAND` shows. */
   readonly details?: string;
-  /** Complete shell lines, which may end with a "# comment". A test checks that each one parses. */
+  /** Complete command lines, which may end with a "# comment". A test checks that every example can be parsed. */
   readonly examples: readonly [string, ...string[]];
 }
 
-/** A command of the command line. */
+/** A `holdfast` command that can be run. */
 export interface Command extends Declaration {
   /** Runs the command with the words after its name. A thrown error determines the exit code. */
   run(words: readonly string[], context: CommandContext): Promise<void>;
 }
 
 /**
- * The type of the parameter `P` after parsing. It includes undefined unless `P` has a default or matches `Mandatory`.
+ * The type of the parameter `P` after parsing. The type includes undefined, unless `P` has a default value or is
+ * required. `Mandatory` is the shape of a required parameter, which differs between arguments and options.
  */
 type Parsed<P, Mandatory> = P extends { readonly value: Value<infer T> }
   ? P extends { readonly isRepeated: true }

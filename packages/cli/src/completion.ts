@@ -11,15 +11,17 @@ interface Candidate {
   readonly description?: string;
 }
 
-/** Either candidates, or a request that the shell complete a local path itself. */
+/** The result of completion: either a list of candidates, or a request to the shell to complete a local path. */
 type Completion = readonly Candidate[] | "localPath" | "localFolder";
 
 /**
- * Answers a request from one of the shell scripts that `holdfast completion` prints. The first line of the answer is
- * "localPath", "localFolder" or "words". After "words", each line is a candidate in the format that the shell expects.
- * If the server is unreachable, its candidates are omitted. `line` is the command line up to the cursor. Bash passes
- * two more arguments: the text that the completion will replace, and COMP_TYPE. COMP_TYPE is the character code of "?"
- * if bash is only listing the candidates.
+ * Answers a request from one of the shell scripts that `holdfast completion` prints.
+ *
+ * `line` is the command line up to the cursor. Bash passes two more arguments: the text that the completion will
+ * replace, and COMP_TYPE, which is the character code of "?" if bash is only listing the candidates.
+ *
+ * The first line of the answer is "localPath", "localFolder" or "words". After "words", each line is a candidate in the
+ * format that the shell expects. If the server is unreachable, the candidates that it would provide are omitted.
  */
 export async function answerShell(
   shell: Shell,

@@ -11,7 +11,7 @@ import {
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { localFailure } from "./local/local-failure.ts";
 
-/** Scripts rely on these numbers, so they must never change. */
+/** The exit codes of the `holdfast` command. Scripts rely on these numbers, so they must never change. */
 export const exitCodes = {
   ok: 0,
   other: 1,
@@ -54,7 +54,7 @@ const exitCodeByKind = {
   passwordNeeded: exitCodes.denied,
 } as const satisfies Record<ErrorKind, number>;
 
-/** The command line was wrong. Exit code 2. */
+/** An error in the command line. The command exits with code 2. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
@@ -63,7 +63,7 @@ export class UsageError extends Error {
 export class ExitSignal extends Error {
   override readonly name = "ExitSignal";
   readonly code: number;
-  /** Printed with `--json` instead of the message. */
+  /** With `--json`, this value is printed instead of the message. */
   readonly document: unknown;
 
   constructor(code: number, message: string, document?: unknown) {
@@ -81,8 +81,8 @@ export function exitCodeOf(thrown: unknown): number {
 }
 
 /**
- * Converts any error from a call to a `HoldfastError`. The gateway's error detail takes precedence over the transport's
- * code.
+ * Converts any error from a call to a `HoldfastError`. If the gateway attached an error detail, that detail determines
+ * the kind. Otherwise, the kind is derived from the connection error or the status code.
  */
 export function toHoldfastError(thrown: unknown): HoldfastError {
   if (thrown instanceof HoldfastError) return thrown;
@@ -102,8 +102,8 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
     const message = `The server's certificate is not trusted: ${reason}. Nothing was sent. ${advice}`;
     return new HoldfastError("denied", message, { cause });
   }
-  // Connect reports some connection errors, such as EPIPE, with the status `Internal`. They are recognised by their
-  // cause.
+  // The Connect library reports some connection errors, such as EPIPE, with the status `Internal`. Check the system
+  // error code of the cause to recognise them.
   if (code.startsWith("E")) {
     return new HoldfastError(
       "unavailable",
@@ -114,7 +114,7 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
   return new HoldfastError(errorKindOfStatusCode(error.code) ?? "internal", error.rawMessage, { cause: thrown });
 }
 
-/** Whether a call failed because the gateway lacks its method, as an older version does. */
+/** Whether a call failed because the gateway does not implement the method, which happens with older gateways. */
 export function isUnknownRequest(error: unknown): boolean {
   return error instanceof HoldfastError && ConnectError.from(error.cause).code === Code.Unimplemented;
 }

@@ -7,7 +7,10 @@ const probeIntervalMs = 1_000;
 /** The response body that a gateway sends for each successful probe. */
 const probeAnswers = { readyz: "ready\n", healthz: "ok\n" } as const;
 
-/** Monitors the current gateway while a command runs, and switches to another gateway if it is not ready within 2 s. */
+/**
+ * Monitors the current gateway while a command runs. If that gateway fails a readiness probe or does not answer within
+ * 2 s, the command switches to another gateway.
+ */
 export class Failover {
   /** The gateway for new requests. */
   server: string;
@@ -16,8 +19,8 @@ export class Failover {
   #leaving = new AbortController();
 
   /**
-   * If `server` uses HTTPS or a loopback address (which may be a tunnel), gateways that use plain HTTP over a network
-   * are ignored. The token is therefore never sent with less protection than the user chose.
+   * If `server` uses HTTPS or a loopback address (which may be a tunnel), the other gateways must do so too, or they
+   * are ignored. This ensures that a failover never sends the user's token over an unencrypted network connection.
    */
   constructor(server: string, others: readonly string[], notify: (sentence: string) => void) {
     this.server = server;
@@ -33,8 +36,8 @@ export class Failover {
   }
 
   /**
-   * Calls `listener` with an `unavailable` error when the current gateway is abandoned. Returns a function that
-   * unsubscribes.
+   * Calls `listener` with an `unavailable` error when the command switches away from the current gateway. Returns a
+   * function that removes the listener.
    */
   onLeft(listener: (error: HoldfastError) => void): () => void {
     const { signal } = this.#leaving;
@@ -57,7 +60,8 @@ export class Failover {
     // Probe the current gateway again together with the others, because during an election all gateways become unready
     // and then ready at the same time.
     let next = await firstToPass("readyz", this.#servers);
-    // If too few nodes are online for uploads, no gateway is ready, but files can still be read.
+    // If too few nodes are online for uploads, no gateway is ready, although files can still be read. In that case,
+    // accept any gateway that is running.
     next ??= (await firstToPass("healthz", [this.server])) ?? (await firstToPass("healthz", this.#servers));
     if (next === undefined || next === this.server) return;
     this.#notify(`${this.server} is not responding. Continuing with ${next}.`);

@@ -9,7 +9,7 @@ const byName = new Map(
   commands.flatMap((command) => [command.name, ...(command.aliases ?? [])].map((name) => [name, command])),
 );
 
-/** The result of matching the first words of a line against the names of the commands. */
+/** The result of looking up the first words of a command line among the command names. */
 interface Lookup {
   /** The words that name a command or a family of commands, such as "admin node". It is empty if nothing matches. */
   readonly name: string;
@@ -18,7 +18,7 @@ interface Lookup {
   readonly rest: readonly string[];
 }
 
-/** Matches as many words as possible against the command names. `--json` may appear between them. */
+/** Matches as many leading words as possible against the command names. `--json` is allowed between the words. */
 export function lookUp(words: readonly string[]): Lookup {
   let name = "";
   let count = 0;
@@ -32,7 +32,10 @@ export function lookUp(words: readonly string[]): Lookup {
   return { name, command: byName.get(name), rest: words.slice(count) };
 }
 
-/** Maps each word that can follow a name to the summary of its command. A family of commands has an empty summary. */
+/**
+ * Returns the subcommands of `name`, each with its summary. The summary is empty if the subcommand is only a prefix of
+ * other commands, as "node" is in "admin node".
+ */
 export function subcommandsOf(name: string): ReadonlyMap<string, string> {
   const prefix = name === "" ? "" : `${name} `;
   const names = commands.map((command) => command.name).filter((known) => known.startsWith(prefix));
@@ -40,7 +43,7 @@ export function subcommandsOf(name: string): ReadonlyMap<string, string> {
   return new Map(words.map((word) => [word, byName.get(prefix + word)?.summary ?? ""]));
 }
 
-/** Returns the command of a line, and the words after its name. Errors: `UsageError`. */
+/** Returns the command that a command line names, and the words after the command's name. Errors: `UsageError`. */
 export function requireCommand(words: readonly string[]): {
   readonly command: Command;
   readonly rest: readonly string[];

@@ -6,7 +6,7 @@ import type { Command } from "./command.ts";
 export interface CommandGroup {
   readonly title: string;
   readonly commands: readonly Command[];
-  /** The overview lists the names of these commands without their summaries. */
+  /** If set, `holdfast help` lists only the names of these commands, without their summaries. */
   readonly isForAdministrators?: true;
 }
 
@@ -39,7 +39,7 @@ export function overviewHelp(groups: readonly CommandGroup[]): string {
   ].join("\n\n");
 }
 
-/** Lists the commands that begin with some words, such as "admin node". */
+/** Returns the help for a family of commands, which are the commands that share a prefix such as "admin node". */
 export function familyHelp(groups: readonly CommandGroup[], family: string): string {
   const rowsOf = ({ commands }: CommandGroup) =>
     commands.filter(({ name }) => name.startsWith(`${family} `)).map(summaryRow);
@@ -50,7 +50,7 @@ export function familyHelp(groups: readonly CommandGroup[], family: string): str
   ].join("\n\n");
 }
 
-/** Explains a command, its arguments and its options. */
+/** Returns the help for one command, including its arguments, options and examples. */
 export function commandHelp(command: Command): string {
   const { summary, details, aliases = [], examples } = command;
   return [

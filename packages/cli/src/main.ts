@@ -60,21 +60,22 @@ function describe(thrown: unknown): { kind: ErrorKind | "usage" | "outcome"; mes
 }
 
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-  // The reader has closed the pipe (`| head`). The command continues, because its work and its exit code still matter.
+  // EPIPE means that the next command in a pipeline, such as `head`, has exited. This command continues anyway, because
+  // its work and its exit code still matter.
   if (error.code === "EPIPE") return;
   const failure = localFailure(error, "standard output", "written");
   process.stderr.write(`error: ${failure.message}\n`);
   process.exit(exitCodeOf(failure));
 });
-// The reader of standard error may end early too.
+// Ignore errors on standard error, because there is nowhere to report them.
 process.stderr.on("error", () => undefined);
-/** Waits until all output has been written or its reader has ended. */
+/** Waits until all output has been written, or until the process that reads it has exited. */
 function flushed(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => stream.write("", () => resolve()));
 }
 
 process.exitCode = await main(process.argv.slice(2));
-// Wait for slow readers.
+// Wait until the output has been written, because `process.exit` would discard anything that is still buffered.
 await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
 // Exit explicitly, because open keep-alive connections would keep the process running.
 process.exit();

@@ -1,4 +1,4 @@
-/** Output for people, or JSON with `--json`. */
+/** Prints a command's output, either as text for people or, with `--json`, as JSON. */
 export interface Output {
   readonly isJson: boolean;
   /** Prints a line for people; ignored with `--json`. */
@@ -7,11 +7,11 @@ export interface Output {
   document(value: unknown): void;
   /** Prints a line of JSON Lines during long operations; ignored without `--json`. */
   record(value: unknown): void;
-  /** Always prints to standard error. */
+  /** Prints a message to standard error, with or without `--json`. */
   note(text: string): void;
 }
 
-/** Writes to standard output and standard error. */
+/** Creates an `Output` that writes to standard output and standard error. */
 export function createOutput(isJson: boolean): Output {
   const printJson = (value: unknown): void => {
     if (isJson) process.stdout.write(`${JSON.stringify(value, bigIntAsNumber)}\n`);
@@ -29,7 +29,10 @@ export function createOutput(isJson: boolean): Output {
 
 const bigIntAsNumber = (_key: string, value: unknown): unknown => (typeof value === "bigint" ? Number(value) : value);
 
-/** Returns standard output for a command that only prints. The process exits with 0 when the reader closes it. */
+/**
+ * Returns standard output, and makes the process exit with code 0 when that stream is closed, for example by `head`.
+ * Use it for commands that do nothing but print.
+ */
 export function stdoutUntilClosed(): NodeJS.WriteStream {
   return process.stdout.off("error", endIfClosed).prependListener("error", endIfClosed);
 }

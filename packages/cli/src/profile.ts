@@ -4,14 +4,15 @@ import path from "node:path";
 import { errorCodeOf, HoldfastError } from "@holdfast/base";
 import type { Failover } from "./failover.ts";
 
+/** The server that the user is signed in to, and the credentials for it. */
 export interface Profile {
-  /** For example "http://127.0.0.1:8080" or "https://example.org/drive"; no trailing slash. */
+  /** The server's URL without a trailing slash, such as "http://127.0.0.1:8080" or "https://example.org/drive". */
   readonly server: string;
-  /** Bearer token. */
+  /** The bearer token that authenticates requests. */
   readonly token: string;
   /** Additional gateways of the same cluster. */
   readonly gateways?: readonly string[];
-  /** Only the profile of an open session has this. Its `server` is then whichever gateway the failover has chosen. */
+  /** Set by `openSession`, and never stored. If it is set, `server` is the gateway that the failover has chosen. */
   readonly failover?: Failover;
 }
 
@@ -28,9 +29,9 @@ function profilePath(): string {
 export interface PendingSignIn {
   readonly server: string;
   readonly email: string;
-  /** The secret from `SecondStep` that proves that the password was accepted. */
+  /** The secret from the server's `SecondStep` message. It proves that the password was accepted. */
   readonly ticket: string;
-  /** The `CodeWay.kind` by which the code is expected. */
+  /** The factor that the code belongs to, as a `CodeWay.kind` such as "email" or "authenticator". */
   readonly way: string;
 }
 
@@ -38,13 +39,13 @@ function pendingSignInPath(): string {
   return path.join(profileFolder(), "sign-in.json");
 }
 
-/** Returns the stored sign-in; undefined if there is none for this server and account. */
+/** Returns the pending sign-in for this server and account, or undefined if there is none. */
 export async function loadPendingSignIn(server: string, email: string): Promise<PendingSignIn | undefined> {
   const stored = await readPrivate<PendingSignIn>(pendingSignInPath());
   return stored?.server === server && stored.email === email ? stored : undefined;
 }
 
-/** Stores a sign-in that waits for a code. */
+/** Stores a sign-in that is waiting for a two-factor code. */
 export async function savePendingSignIn(signIn: PendingSignIn): Promise<void> {
   await writePrivate(pendingSignInPath(), signIn);
 }
@@ -55,8 +56,8 @@ export async function removePendingSignIn(): Promise<void> {
 }
 
 /**
- * Reads server and token from `HOLDFAST_SERVER` and `HOLDFAST_TOKEN`, or from the file that `login` wrote. Errors:
- * `unauthenticated`.
+ * Reads the server and the token from `HOLDFAST_SERVER` and `HOLDFAST_TOKEN`, or from the file that `login` wrote.
+ * Errors: `unauthenticated`.
  */
 export async function loadProfile(): Promise<Profile> {
   const stored = await readPrivate<Profile>(profilePath());
@@ -113,7 +114,8 @@ export async function rememberGateways(token: string, gateways: readonly string[
 /** Writes a file that only its owner can read. */
 async function writePrivate(file: string, value: object): Promise<void> {
   await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
-  // Write a new file, because other users might have the old one open.
+  // Replace the file instead of overwriting it, because another user may still have the old file open and could then
+  // read the new secret.
   const draft = `${file}.${process.pid}`;
   await writeFile(draft, `${JSON.stringify(value, undefined, 2)}\n`, { mode: 0o600, flag: "wx" });
   await rename(draft, file);

@@ -8,10 +8,11 @@ export interface ProgressCounts {
   bytesTotal: number;
   bytesDone: number;
   errorCount: number;
-  /** Files that existed on both sides. */
+  /** The number of files that were skipped because the target already had the same file. */
   filesUnchanged: number;
 }
 
+/** Receives the progress of one file. */
 export interface FileProgress {
   add(bytes: number): void;
   done(): void;
@@ -77,7 +78,7 @@ export class Progress {
         this.counts.filesDone++;
       },
       failed: () => {
-        // A file can fail after `done`, for example when it has changed meanwhile. Its bytes then remain counted.
+        // A file can still fail after `done`, for example if it changed during the upload. Its bytes then stay counted.
         if (this.#running.delete(file)) this.counts.bytesDone -= file.bytesDone;
       },
     };

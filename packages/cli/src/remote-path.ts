@@ -5,7 +5,10 @@ import type { Session } from "./session.ts";
 import { pagesOf, withRetries } from "./transfer/retry.ts";
 import type { Value } from "./values.ts";
 
-/** Normalises a remote path. It begins at the root, with or without "/", and has no "." or "..". Errors: `UsageError`. */
+/**
+ * Normalises a remote path, so that it begins with "/". Throws `UsageError` if the path is empty or has a "." or ".."
+ * component.
+ */
 export function remotePath(text: string): string {
   // A script with an unset variable must not act on the root folder by accident.
   if (text === "") throw new UsageError('A remote path must not be empty. Use "/" for the root folder.');
@@ -62,7 +65,7 @@ export async function entriesAt(session: Session, paths: readonly string[]) {
   return found;
 }
 
-/** As `entryAt`, but returns undefined if nothing exists there. */
+/** Like `entryAt`, but returns undefined if nothing exists at the path. */
 export async function findEntry(session: Session, path: string): Promise<Entry | undefined> {
   const found = await withRetries(() => session.drive.getEntry({ path })).catch(ignoringKinds("notFound"));
   return found?.entry;
@@ -75,7 +78,7 @@ export async function folderAt(session: Session, path: string): Promise<Entry> {
   return entry;
 }
 
-/** Distinguishes folders from files. */
+/** Whether an entry is a folder. */
 export function isFolder(entry: Entry): boolean {
   return entry.kind === EntryKind.FOLDER;
 }

@@ -22,7 +22,8 @@ export async function askServer(
   try {
     return await Promise.race([asked, late]);
   } catch {
-    // The server may be offline, or the half-typed path invalid. A message would end up inside the user's command line.
+    // The server may be offline, or the partly typed path may be invalid. The error is not printed, because the message
+    // would appear in the middle of the user's command line.
     return [];
   }
 }
@@ -92,6 +93,7 @@ async function receivedNames({ session, signal }: Question, isHidden: boolean): 
 async function trashedPaths({ session, typed, signal }: Question): Promise<readonly string[]> {
   const list = async (folderId: bigint) => {
     const { entries, cursor } = await session.drive.listTrash({ folderId, limit: 1_000 }, { signal });
+    // A non-empty cursor means that there are more pages, and a partial list must not be offered.
     return cursor.length > 0 ? [] : entries;
   };
   const names = typed.split("/").slice(0, -1);

@@ -18,10 +18,10 @@ import { trustSystemAuthorities } from "./system-authorities.ts";
 import { createTerminal } from "./terminal.ts";
 import { BodyLimit } from "./transfer/body-limit.ts";
 
-/** A profile, or only the server while the user is not signed in yet. */
+/** The server that a client calls. The rest of the profile is missing if the user has not signed in yet. */
 type Target = Pick<Profile, "server"> & Partial<Profile>;
 
-/** Clients for a gateway with the user's token. */
+/** The clients for a gateway's services. They authenticate every call with the user's token. */
 export interface Session {
   readonly profile: Profile;
   readonly bodyLimit: BodyLimit;
@@ -76,7 +76,7 @@ export async function openSession(): Promise<Session> {
   };
 }
 
-/** Creates a client for a gateway's service. Its calls only reject with `HoldfastError`. */
+/** Creates a client for one of a gateway's services. A failed call always throws a `HoldfastError`. */
 export function edgeClient<S extends DescService>(service: S, profile: Target): Client<S> {
   if (profile.server.startsWith("https:")) trustSystemAuthorities();
   const authorise: Interceptor = (next) => (request) => {
@@ -89,7 +89,8 @@ export function edgeClient<S extends DescService>(service: S, profile: Target): 
     interceptors: [authorise, followGateways(profile)],
     useBinaryFormat: true,
   });
-  // Errors must be converted outside the library, because it wraps everything that an interceptor throws.
+  // Convert errors in a proxy instead of an interceptor, because the Connect library wraps every error that an
+  // interceptor throws in its own error type.
   const client: Client<S> = createClient(service, transport);
   return new Proxy(client, {
     get(target, name, receiver) {
@@ -111,7 +112,10 @@ export function edgeClient<S extends DescService>(service: S, profile: Target): 
   });
 }
 
-/** Sends each call to the gateway in use, and remembers the gateways that the answers name. */
+/**
+ * Returns an interceptor that sends each call to the current gateway. If a response lists the cluster's gateways, the
+ * interceptor saves that list in the profile.
+ */
 function followGateways(profile: Target): Interceptor {
   let known: string | null = null;
   return (next) => async (request) => {
@@ -122,13 +126,16 @@ function followGateways(profile: Target): Interceptor {
     const named = response.header.get("Holdfast-Gateways");
     if (named === null || named === known) return response;
     known = named;
-    // A profile that can't be written must not fail the command.
+    // The list is only needed for failover, so the command continues if the profile cannot be written.
     await rememberGateways(profile.token ?? "", named.split(" ")).catch(ignoreSystemError);
     return response;
   };
 }
 
-/** Makes a request. If the server wants the password confirmed first, asks for it and repeats the request. */
+/**
+ * Sends a request. If the server requires the user to confirm their password first, this function prompts for the
+ * password and then repeats the request.
+ */
 export async function withPasswordAgain<T>(profile: Target, attempt: () => Promise<T>): Promise<T> {
   try {
     return await attempt();

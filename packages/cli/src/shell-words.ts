@@ -1,6 +1,7 @@
 /** The shells for which Tab completion is available. */
 export const shells = ["bash", "zsh", "fish"] as const;
 
+/** A shell for which Tab completion is available. */
 export type Shell = (typeof shells)[number];
 
 /** A line that is still being typed. */
@@ -51,6 +52,6 @@ export function quoteForBash(text: string, openQuote: string): string {
   if (openQuote === "") return text.replace(/[^\w@%+=:,./\u0080-\uffff-]/g, "\\$&");
   const quoted =
     openQuote === "'" ? text.replaceAll("'", `'\\''`) : text.replace(/["\\$`]/g, "\\$&").replaceAll("!", '"\\!"');
-  // Bash closes the quotation itself, unless the text ends with that mark.
+  // Bash adds the closing quotation mark, unless the text already ends with that character. In that case, add it here.
   return quoted.endsWith(openQuote) ? quoted + openQuote : quoted;
 }

@@ -3,6 +3,7 @@ import { Writable } from "node:stream";
 import { HoldfastError } from "@holdfast/base";
 import { exitCodes, ExitSignal } from "./exit-code.ts";
 
+/** Prompts the user for input and shows a line of progress. */
 export interface Terminal {
   /** Whether both standard input and standard error are terminals. */
   readonly isInteractive: boolean;
@@ -14,7 +15,7 @@ export interface Terminal {
   progress(text: string): void;
 }
 
-/** Questions and progress go to standard error, so that standard output only has results. */
+/** Creates a `Terminal` that writes to standard error, so that standard output contains only a command's results. */
 export function createTerminal(): Terminal {
   const isInteractive = process.stdin.isTTY && process.stderr.isTTY;
   return {
@@ -25,13 +26,13 @@ export function createTerminal(): Terminal {
   };
 }
 
-/** Throws `cancelled` if the user presses Ctrl+C. */
+/** Prompts for one line of input. Throws `cancelled` if the user presses Ctrl+C. */
 async function readLine(question: string, { isShown }: { readonly isShown: boolean }): Promise<string> {
   const unseen = new Writable({ write: (_text, _encoding, done) => done() });
   const output = isShown ? process.stderr : unseen;
   const lines = createInterface({ input: process.stdin, output, terminal: process.stdin.isTTY });
   try {
-    // `readline` has disabled the terminal's echo now.
+    // Print the prompt only now that `readline` has turned off the terminal's echo, so that no input is shown.
     if (!isShown) process.stderr.write(question);
     return await lines.question(isShown ? question : "");
   } catch (cause) {

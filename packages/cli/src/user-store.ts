@@ -5,13 +5,14 @@ import { promisify } from "node:util";
 import { HoldfastError, ignoringCodes, joinSentences, parseObject } from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 
+/** An account to add to a `UserStore`. */
 export interface NewStoredUser {
   readonly email: string;
   readonly password: string;
   readonly phone: string;
   readonly channels: readonly string[];
   readonly isAdmin: boolean;
-  /** Replace an existing account, and accept a common password. */
+  /** Whether to replace an existing account, and to accept a commonly used password. */
   readonly isForced: boolean;
 }
 

@@ -25,19 +25,19 @@ export type ValueSource =
 export interface Value<T = unknown> {
   /** The placeholder in the help of an option, as in `--for DURATION`. */
   readonly name: string;
-  /** Errors: `UsageError`. */
+  /** Converts the typed text to a value. Throws `UsageError` if the text is invalid. */
   readonly parse: (text: string) => T;
-  /** Words that completion offers. */
+  /** The fixed words that Tab completion suggests. */
   readonly choices?: readonly string[];
   readonly source?: ValueSource;
 }
 
-/** Any text, as it was typed. */
+/** Accepts any text, and returns it unchanged. */
 export function anyText(name = "TEXT", source?: ValueSource): Value<string> {
   return { name, parse: (text) => text, ...(source && { source }) };
 }
 
-/** One word from a fixed list. */
+/** Accepts one word from a fixed list. */
 export function oneOf<const Word extends string>(...choices: readonly Word[]): Value<Word> {
   const parse = (text: string): Word => {
     const choice = choices.find((each) => each === text);
@@ -47,7 +47,7 @@ export function oneOf<const Word extends string>(...choices: readonly Word[]): V
   return { name: choices.join("|"), parse, choices };
 }
 
-/** A whole number from 1 to `max`. */
+/** Accepts a whole number from 1 to `max`. */
 export function wholeNumber(max = Number.MAX_SAFE_INTEGER): Value<number> {
   const range = max < Number.MAX_SAFE_INTEGER ? `from 1 to ${max}` : "of 1 or more";
   const parse = (text: string): number => {
@@ -57,14 +57,14 @@ export function wholeNumber(max = Number.MAX_SAFE_INTEGER): Value<number> {
   return { name: "N", parse };
 }
 
-/** Extends a numeric value by a word that stands for 0, such as "none". */
+/** Accepts the same numbers as `value`, and also a word such as "none", which is parsed as 0. */
 export function orZero(word: string, value: Value<number>): Value<number> {
   return { name: `${value.name}|${word}`, parse: (text) => (text === word ? 0 : value.parse(text)), choices: [word] };
 }
 
 const msByUnit: Readonly<Record<string, number>> = { ms: 1, s: secondMs, m: minuteMs, h: hourMs, d: dayMs };
 
-/** "60s", "5m", "90d", "1500ms" or plain seconds, as whole milliseconds. */
+/** Parses a duration such as "60s", "5m", "90d" or "1500ms" to whole milliseconds. A plain number means seconds. */
 export const duration: Value<number> = {
   name: "DURATION",
   parse(text) {
@@ -99,11 +99,11 @@ export const localEntry = anyText("FILE", "localPath");
 /** A folder on this machine. */
 export const localFolder = anyText("DIR", "localFolder");
 
-/** A remote path without normalisation, for commands that treat a leading "/" or a trailing "/." specially. */
+/** A remote path exactly as it was typed, for commands in which a leading "/" or a trailing "/." has a meaning. */
 export const remoteText = anyText("PATH", "remotePath");
 
 /** The argument of every command that acts on a single node. */
 export const nodeArgument = { value: anyText("NODE", "node"), help: "the name or id of a node" } as const;
 
-/** The option of every command that asks before it acts. */
+/** The `--yes` option of every command that asks for confirmation. */
 export const yesOption = { short: "y", help: "do not ask for confirmation" } as const;

@@ -1,19 +1,19 @@
 import { allocateAligned, type Timer, type Timers } from "@holdfast/runtime";
 
-/** Size of each buffer. */
+/** The size of each buffer in the pool. */
 export const pooledBufferBytes = 1024 * 1024;
 /**
- * The maximum number of idle buffers to keep, which is enough for two downloads. Under more load, buffers are reused as
- * soon as they are returned.
+ * The maximum number of idle buffers to keep, which is enough for two downloads. A busier gateway needs no more,
+ * because it reuses each buffer as soon as the buffer is returned.
  */
 const idleBuffersMax = 40;
 /** All idle buffers are dropped when the pool has not been used for this long. */
 const idleMsMax = 3000;
 
 /**
- * A pool of buffers for large uploads and downloads. Reusing them avoids the cost of new memory, which the operating
- * system has to zero page by page. A buffer is reused only after `recycle`; one that is never returned is garbage
- * collected.
+ * A pool of buffers for large uploads and downloads. Reusing a buffer is cheaper than allocating new memory, which the
+ * operating system has to fill with zeros. A buffer is reused only after it has been passed to `recycle`. Otherwise it
+ * is garbage collected as usual.
  */
 export class BufferPool {
   readonly #timers: Timers;
@@ -35,8 +35,8 @@ export class BufferPool {
   }
 
   /**
-   * Returns the buffer behind `view` to the pool, after which nobody may read any part of it. Ignores memory that is
-   * not from this pool.
+   * Returns the buffer that contains `view` to the pool. No part of that buffer may be read afterwards. If the memory
+   * did not come from this pool, the call does nothing.
    */
   recycle(view: Uint8Array): void {
     const buffer = this.#lent.get(view.buffer);

@@ -1,12 +1,16 @@
+/** The part of a file's byte range that lies in one chunk. */
 export interface ChunkRead {
-  /** Index of the chunk in its file. */
+  /** The position of the chunk in the file's list of chunks. */
   readonly chunkIndex: number;
   readonly offsetBytes: number;
   readonly lengthBytes: number;
-  /** Whether the read covers the file's whole extent in this chunk. Only then can the client verify its checksum. */
+  /**
+   * Whether the read covers all of the file's bytes in this chunk. The client can only verify the checksum if it does.
+   */
   readonly isWhole: boolean;
 }
 
+/** A range of bytes in a file. */
 export interface ByteRange {
   readonly offsetBytes: number;
   readonly lengthBytes: number;

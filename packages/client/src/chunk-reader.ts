@@ -24,17 +24,19 @@ import type { RequestScope } from "./request-scope.ts";
 /** An extent up to this size is read with a single message. This covers every file that is stored in a pack. */
 export const smallExtentBytesMax = 128 * 1024;
 
+/** The time limits for reading one chunk. */
 export interface ReadLimits {
   /**
-   * The limits on how long to wait before also asking a second replica (a hedged read). Until the first byte arrives,
-   * the wait is four times the node's average time to first byte, kept within these limits. After the first byte, the
-   * wait is `max`.
+   * How long to wait for a replica before also asking the next one (a hedged read). For the first byte, the reader
+   * waits four times as long as the node usually takes, but at least `min` and at most `max`. For the rest of the data,
+   * it waits `max`.
    */
   readonly hedgeAfterMs: { readonly min: number; readonly max: number };
   /** The timeout for reading from one replica. */
   readonly tryTimeoutMs: number;
 }
 
+/** The dependencies and settings of a `ChunkReader`. */
 export interface ChunkReaderOptions {
   readonly network: Network;
   readonly timers: Timers;
@@ -48,6 +50,7 @@ export interface ChunkReaderOptions {
   readonly owner: string;
 }
 
+/** Describes which bytes of which chunk to read. */
 export interface WantedChunk {
   readonly clusterId: string;
   readonly layout: ChunkLayout;
@@ -166,7 +169,8 @@ class HedgedRead {
       const bytes = await (read.lengthBytes <= smallExtentBytesMax
         ? this.#fetchSmall(place, call, ongoing)
         : this.#fetchLocal(place, call, onFirstByte));
-      // After a checksum mismatch, read through the node. It then detects the damage and quarantines its replica.
+      // If the checksum does not match, read the replica again as a stream. The node verifies a stream itself, so it
+      // detects the damage and quarantines its replica.
       if (bytes !== undefined && matchesChecksum(layout, bytes)) return bytes.frames;
     }
     return this.#fetchStream(place, call, onFirstByte);
@@ -280,7 +284,10 @@ function matchesChecksum(layout: ChunkLayout, { frames, crc32: known }: Unverifi
   return equalBytes(frames.reduce((hash, frame) => hash.update(frame), createHash("sha256")).digest(), layout.sha256);
 }
 
-/** The node errors that are passed on to the caller. Other errors, such as `notFound`, say nothing about the file. */
+/**
+ * The node errors that are passed on to the caller. Other errors are not, because they would be misleading: for
+ * example, `notFound` from a node does not mean that the file does not exist.
+ */
 const forwardedErrorKinds: readonly ErrorKind[] = ["dataLoss", "unavailable"];
 
 function noReadableReplica({ unreadable }: ChunkLayout, lastError: HoldfastError | undefined): HoldfastError {

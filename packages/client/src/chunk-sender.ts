@@ -10,8 +10,8 @@ import { cancelledError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
 /**
- * The size of each data frame in a write. Large frames cost the least per byte, but a chunk must span several frames
- * for the nodes in a chain to work in parallel.
+ * The size of each data frame in a write. Larger frames have less overhead, but the nodes in a chain can only work in
+ * parallel if a chunk consists of several frames.
  */
 const frameBytes = 512 * 1024;
 
@@ -25,7 +25,10 @@ export interface SendLimits {
   readonly lingerMs: number;
 }
 
-/** `pieces` must not change until the call has ended, which may be after `sendChunk` has returned. */
+/**
+ * A chunk and its data. The caller must not modify `pieces` until the calls to the nodes have ended, which may be after
+ * `sendChunk` has returned.
+ */
 export interface ChunkToSend {
   readonly clusterId: string;
   readonly chunkId: bigint;
@@ -34,10 +37,11 @@ export interface ChunkToSend {
   readonly pieces: readonly Uint8Array[];
   /** The SHA-256 of `pieces`. It must be correct, because nodes in the same process do not hash the data again. */
   readonly sha256: Uint8Array;
-  /** See `WriteHeader`. */
+  /** If set, the nodes may use their reserved disk space for this chunk. See `WriteHeader` for details. */
   readonly reserveReplicaCount?: number;
 }
 
+/** The dependencies and settings of `sendChunk`. */
 export interface ChunkSenderOptions {
   readonly network: Network;
   readonly timers: Timers;
@@ -47,15 +51,16 @@ export interface ChunkSenderOptions {
 /** A node that will receive a replica. */
 type TargetNode = Pick<ChunkPlace, "nodeId" | "address">;
 
+/** The nodes that a chunk is sent to, and the number of them that must store it. */
 export interface Destination {
-  /** The first node gets the data and forwards it to the others, unless `isFannedOut`. */
+  /** The nodes that receive the chunk. Unless `isFannedOut` is set, the first node forwards the data to the others. */
   readonly places: readonly TargetNode[];
   readonly writeCopiesMin: number;
   /** Whether the client sends the data to every node itself, instead of letting the nodes forward it. */
   readonly isFannedOut?: boolean;
   /**
-   * Called if the write to a node fails in the background, after `sendChunk` has returned. Nodes that received
-   * forwarded data are not reported.
+   * Called if the write to a node fails in the background, after `sendChunk` has returned. It is only called for nodes
+   * that the client sends to directly, not for the later nodes in a chain.
    */
   readonly onLateFailure?: (nodeId: number, error: HoldfastError) => void;
 }
@@ -65,7 +70,7 @@ export interface SendOutcome {
   readonly confirmedNodeIds: readonly number[];
   /** The nodes that answered with an error, and the first node in each chain that did not answer. */
   readonly failures: ReadonlyMap<number, HoldfastError>;
-  /** CRC-32 of the data, as computed by a node. */
+  /** The CRC-32 of the data, as computed by a node. */
   readonly crc32: number | undefined;
 }
 
@@ -84,9 +89,9 @@ export function sendChunk(
 }
 
 /**
- * Returns whether a chunk should be sent to all its nodes in parallel instead of along a chain (ADR 72). Nodes forward only
- * complete frames, so a chain is slow for a chunk of one frame. Full-size chunks always use the chain, because they belong
- * to large files, whose upload would otherwise be limited by the sender's bandwidth.
+ * Whether a chunk should be sent to all its nodes in parallel instead of along a chain (ADR 72). Nodes forward only
+ * complete frames, so a chain is slow for a chunk that has a single frame. A full-size chunk always uses the chain,
+ * because it is part of a large file, and sending every replica directly would use up the sender's bandwidth.
  */
 export function isWorthFanningOut(pieces: readonly Uint8Array[], chunkSizeBytes: number): boolean {
   const lengthBytes = lengthOf(pieces);

@@ -23,18 +23,19 @@ import { nodesBusyError, retryTransientErrors, type RequestScope } from "./reque
 
 /** The maximum number of attempts to write one chunk, across all of its grants. */
 const triesMax = 6;
-/** The backoff from the second failure on. After the first failure, other nodes are tried immediately. */
+/** The limits of the pause before a retry. The first retry has no pause, because it uses other nodes. */
 const retryPauses = { minMs: 100, maxMs: 1000 };
-/** How often a write to full nodes is retried while compaction frees space, and the pause between retries. */
+/** How many times a write to full nodes is tried while compaction frees space, and the pause between the attempts. */
 const compactionWait = { roundsMax: 10, pauseMs: 1000 };
 /** The generation of every new chunk. It would increase only if a chunk were rewritten under the same id. */
 const firstGeneration = 1;
-/** Errors that are not the node's fault, so later writes do not avoid it. */
+/** The errors that are not the node's fault. A node that reports one of them is not avoided in later writes. */
 const blamelessErrorKinds: readonly ErrorKind[] = ["checksumMismatch", "cancelled"];
 
 /** The node errors that are passed on to the caller unchanged. See `tooFewReplicas` for the other kinds. */
 const forwardedErrorKinds: readonly ErrorKind[] = ["cancelled", "unavailable"];
 
+/** The dependencies and settings of a `ChunkWriter`. */
 export interface ChunkWriterOptions extends ChunkSenderOptions {
   readonly random: Random;
   readonly logger: Logger;
@@ -46,8 +47,9 @@ export interface ChunkWriterOptions extends ChunkSenderOptions {
   readonly willFreeSpace?: (scope: RequestScope) => Promise<boolean>;
 }
 
+/** The data of a chunk that is about to be written. */
 export interface ChunkContent {
-  /** The data, in order. It must not change before `onUnused`. */
+  /** The data, in order. The caller must not modify it until `onUnused` has been called. */
   readonly pieces: readonly Uint8Array[];
   /** The SHA-256 of `pieces`. */
   readonly sha256: Uint8Array;
@@ -58,13 +60,13 @@ export interface ChunkContent {
   readonly onUnused?: (() => void) | undefined;
 }
 
-/** Joins pieces into one chunk. */
+/** Concatenates pieces of data into the content of one chunk, and computes its hash. */
 export function chunkContentOf(pieces: readonly Uint8Array[]): ChunkContent {
   const bytes = concatBytes(pieces);
   return { pieces: [bytes], sha256: createHash("sha256").update(bytes).digest() };
 }
 
-/** Writes chunks to the nodes named in grants, and tries others when nodes fail. */
+/** Writes each chunk to the nodes that its grant names, and tries other nodes if any of them fail. */
 export class ChunkWriter {
   readonly #options: ChunkWriterOptions;
 
@@ -115,8 +117,8 @@ export class ChunkWriter {
         if (attempt.isDone) {
           const written = attempt.writtenChunk(content);
           attempt = undefined;
-          // Keep the memory if any node may still be reading it: a node that has not answered, or a node from an
-          // earlier attempt.
+          // Let the caller reuse the memory only if no node can still be reading it. A node that has not answered yet,
+          // or that was part of an earlier attempt, might still be reading.
           if (tries === 0 && written.confirmedNodeIds.length === written.nodeIds.length) content.onUnused?.();
           return written;
         }
@@ -157,7 +159,7 @@ export class ChunkWriter {
     }
   }
 
-  /** See `GrantPool.release`. */
+  /** Tells the masters that these chunks will not be committed. See `GrantPool.release`. */
   release(chunks: readonly { readonly chunkId: bigint }[]): void {
     this.#options.grants.release(chunks.map(({ chunkId }) => chunkId));
   }
@@ -181,7 +183,7 @@ interface FailedNode {
   readonly error: HoldfastError;
 }
 
-/** The state of one grant: which nodes have the chunk, and which can still be tried. */
+/** Tracks the attempts to write with one grant: which nodes have stored the chunk, and which can still be tried. */
 class GrantAttempt {
   readonly granted: GrantedChunk;
   readonly writeCopiesMin: number;
@@ -208,7 +210,7 @@ class GrantAttempt {
   note({ confirmedNodeIds, failures, crc32 }: SendOutcome): FailedNode | undefined {
     this.#crc32 ??= crc32;
     for (const nodeId of confirmedNodeIds) this.#confirmed.add(nodeId);
-    // This chunk id is already used for different data, so retrying with the same grant cannot succeed.
+    // A checksum mismatch can mean that a node has other data under this chunk id, so the retry needs a new grant.
     if ([...failures.values()].some(({ kind }) => kind === "checksumMismatch")) this.#isChunkIdUsable = false;
     // When a node fails, the nodes after it in the chain are reported as failed too. Only the first is known to be at
     // fault.
@@ -239,7 +241,7 @@ class GrantAttempt {
 
 /** Converts the error of the last failed node into an error for the caller. */
 function tooFewReplicas(lastError: HoldfastError | undefined): HoldfastError {
-  // The node's message is about its own disk; the user needs to know about the cluster.
+  // Replace the node's message, which is about its own disk, with a message about the cluster as a whole.
   if (lastError?.kind === "noSpace") {
     const message = joinSentences(phrase("The cluster is full. Nothing was stored."), howToMakeRoom);
     return new HoldfastError("noSpace", message, { cause: lastError });

@@ -16,6 +16,7 @@ import type { ClusterInfoSource } from "./cluster-info.ts";
 import type { MasterClient } from "./master-client.ts";
 import type { RequestScope } from "./request-scope.ts";
 
+/** The dependencies of `compactPacks` and `salvagePacks`. */
 export interface CompactionOptions {
   readonly masters: MasterClient;
   readonly clusterInfo: ClusterInfoSource;
@@ -67,8 +68,8 @@ export async function compactPacks(options: CompactionOptions, signal: AbortSign
       await writePack(options, { copies, replacedPackId: isInPlace ? lastPackId : undefined }, scope);
       hasFreedSpace = true;
     } catch (error) {
-      // The disk's reserve stays occupied until the nodes have deleted the packs that were just replaced, so the caller
-      // should try again soon.
+      // An in-place rewrite uses the disk's reserved space, which is not free again until the nodes have deleted the
+      // packs that were just replaced. Tell the caller to try again soon.
       if (hasFreedSpace && isHoldfastError(error, "noSpace")) return true;
       throw error;
     }
@@ -90,11 +91,11 @@ export async function isCompactionPending(masters: MasterClient, scope: RequestS
 }
 
 /**
- * Copies the intact files out of packs that have no undamaged replica, so that a flipped bit destroys only one file
- * instead of the whole pack. This function verifies each file's CRC-32, and the leader verifies its SHA-256.
+ * Copies the intact files out of packs whose replicas are all damaged, so that a flipped bit destroys only one file
+ * instead of the whole pack. This function verifies each file's CRC-32, and the leader verifies its SHA-256. Throws the
+ * same errors as `compactPacks`.
  *
- * `exhausted` records the packs that have nothing left to salvage, so that later runs skip them. It throws the same
- * errors as `compactPacks`.
+ * Packs that have nothing left to salvage are added to `exhausted`, so that later runs skip them.
  */
 export async function salvagePacks(
   options: CompactionOptions,
@@ -134,7 +135,10 @@ export async function salvagePacks(
   }
 }
 
-/** Reads the intact extents of a damaged pack. Stops at the first error that is not damage, such as an offline node. */
+/**
+ * Reads the intact extents of a damaged pack, and counts the damaged extents. Stops early if a read fails for a reason
+ * other than damage, for example because a node is offline.
+ */
 async function readDamagedPack(
   options: CompactionOptions,
   extents: readonly ChunkLayout[],

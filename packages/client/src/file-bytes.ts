@@ -23,6 +23,7 @@ import { ReplicaChoice } from "./replica-choice.ts";
 import type { RequestScope } from "./request-scope.ts";
 import { addVerificationTimes } from "./verification-times.ts";
 
+/** The dependencies and settings of `createFileBytes`. */
 export interface FileBytesOptions {
   readonly network: Network;
   readonly masters: MasterClient;
@@ -38,8 +39,8 @@ export interface FileBytesOptions {
 }
 
 /**
- * Writes and reads file contents on the cluster's chunkservers. Memory per request is limited; both directions use
- * back-pressure.
+ * Writes and reads file contents on the cluster's chunkservers. Reads and writes both use back-pressure, so each
+ * request needs only a limited amount of memory.
  */
 export interface FileBytes {
   /**
@@ -57,14 +58,14 @@ export interface FileBytes {
   chunkSizeBytes(): Promise<number>;
   /** Commits small files and folders in groups. */
   readonly groups: GroupWriter;
-  /** See `compactPacks`. */
+  /** Frees the space that deleted files occupy in packs. See `compactPacks`. */
   compact(signal: AbortSignal): Promise<boolean>;
-  /** See `salvagePacks`. */
+  /** Copies the intact files out of damaged packs. See `salvagePacks`. */
   salvage(signal: AbortSignal): Promise<void>;
   /**
-   * Frees the space of uncommitted chunks in the background. Committed chunks are not affected. Call it after the last
-   * attempt to commit, even if that attempt succeeded, because a retried request returns its first outcome without
-   * using the new chunks.
+   * Frees the space of uncommitted chunks in the background. Committed chunks are not affected. Call this after the
+   * last attempt to commit, even if the commit succeeded. If the request was a retry, the masters return the earlier
+   * outcome and never use the new chunks.
    */
   release(chunks: readonly WrittenChunk[]): void;
   /**
@@ -72,17 +73,15 @@ export interface FileBytes {
    * grant may list too few nodes, or only nodes on the same machine.
    */
   dropGrants(): void;
-  /** CRC-32 of a whole file. Read errors are passed on. */
+  /** Returns the CRC-32 of a whole file. Read errors are passed on. */
   checksum(file: LocatedFile, scope: RequestScope): Promise<number>;
-  /** See `addVerificationTimes`. */
+  /** Adds to a file's replica counts the times at which the nodes last verified them. See `addVerificationTimes`. */
   withVerificationTimes(counted: GetFileReplicasResponse, scope: RequestScope): Promise<FileReplicas>;
   /** Reads and verifies a range. Errors: dataLoss, unavailable, cancelled, invalidArgument. */
   read(file: LocatedFile, range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** Like `read`, but returns a single array. This is faster for ranges of up to `smallExtentBytesMax`. */
   readAtOnce(file: LocatedFile, range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
-  /**
-   * Returns the memory of a piece that `read` has yielded to the buffer pool. This is optional, but saves allocations.
-   */
+  /** Returns the memory of a piece from `read` to the buffer pool. Calling it is optional, but saves allocations. */
   readonly recycle: (piece: Uint8Array) => void;
 }
 
@@ -110,13 +109,13 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const replicas = new ReplicaChoice(clock, (address) => localReplicas?.isLocal(address) === true);
   const reader = { masters, timers, chunks: new ChunkReader({ ...options, replicas, localReplicas, limits }) };
   const compaction = { ...options, clusterInfo, reader: reader.chunks, writer: toAllReplicas };
-  const exhaustedReplicas = new Set<string>();
+  const exhaustedPacks = new Set<string>();
   return {
     write: (source, scope, own) => writeBytes({ ...writer, buffers, machine, ...own }, source, scope),
     chunkSizeBytes: async () => (await clusterInfo.get()).chunkSizeBytes,
     groups: new GroupWriter({ ...writer, masters, timers, clock }),
     compact: (signal) => compactPacks(compaction, signal),
-    salvage: (signal) => salvagePacks(compaction, exhaustedReplicas, signal),
+    salvage: (signal) => salvagePacks(compaction, exhaustedPacks, signal),
     release: (written) => chunks.release(written),
     dropGrants: () => grants.dropAll(),
     checksum: (file, scope) => checksumOfFile({ ...reader, network }, file, scope),

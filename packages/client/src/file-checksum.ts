@@ -10,6 +10,7 @@ import type { RequestScope } from "./request-scope.ts";
 const concurrentChunksMax = 8;
 const askTimeoutMs = 5000;
 
+/** The dependencies of `checksumOfFile`. */
 export interface FileChecksumOptions extends FileReaderOptions {
   readonly network: Network;
 }
@@ -53,6 +54,7 @@ async function askNodes(
       const answer = await client.statChunk(request, { ...scope, timeoutMs: askTimeoutMs });
       if (answer.isPresent && answer.crc32 !== undefined && equalBytes(answer.sha256, sha256)) return answer.crc32;
     } catch (error) {
+      // If this node fails, ask the next one. If all of them fail, the caller reads the chunk and reports any error.
       if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
     }
   }

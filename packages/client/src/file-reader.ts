@@ -22,10 +22,11 @@ import type { RequestScope } from "./request-scope.ts";
 /** The maximum amount of data that is read ahead of the consumer. */
 const readAheadBytesMax = 16 * 1024 * 1024;
 const chunksAheadMax = 8;
-/** How often the masters are asked for new locations after all known replicas of a chunk failed. */
+/** How many times the masters are asked for new locations after all known replicas of a chunk have failed. */
 const layoutRetriesMax = 3;
 const layoutRetryPauses = { minMs: 300, maxMs: 1200 };
 
+/** The dependencies of `readBytes` and `readAtOnce`. */
 export interface FileReaderOptions {
   readonly chunks: ChunkReader;
   readonly masters: Pick<MasterClient, "queries">;
@@ -102,7 +103,8 @@ function readsOf({ layout }: LocatedFile, range: ByteRange): readonly ChunkRead[
   const plannedBytes = reads.reduce((total, { lengthBytes }) => total + lengthBytes, 0);
   if (plannedBytes !== range.lengthBytes)
     throw new HoldfastError("invalidArgument", "The range is not within the file.");
-  // Check this before the first byte, so that a download fails with a clear error instead of being cut off.
+  // Check for lost chunks before sending any data, so that the download fails with a clear error instead of being cut
+  // off.
   for (const read of reads) requireNotLost(chunkAt(layout, read));
   return reads;
 }
@@ -145,8 +147,8 @@ async function locateAgain(
   { layout, userId, visitor }: LocatedFile,
   lost: { readonly read: ChunkRead; readonly scope: RequestScope },
 ): Promise<ChunkLayout | undefined> {
-  // The parts of an unfinished upload are not a file yet, so the masters would answer `notFound`. Keep the known
-  // locations.
+  // A layout without an entry belongs to an unfinished upload. The masters would answer `notFound` because there is no
+  // file yet, so keep using the known locations.
   if (layout.entry === undefined) return chunkAt(layout, lost.read);
   const request = create(GetFileLayoutRequestSchema, {
     readsExtents: true,

@@ -13,22 +13,24 @@ import type { RequestScope } from "./request-scope.ts";
 /** The maximum number of chunks of one file that are written concurrently. */
 const chunksInFlightMax = 4;
 
+/** The result of writing a stream: the chunks that the caller has to commit. */
 export interface WrittenBytes {
   /** The chunks in file order. Each has the minimum number of durable replicas. */
   readonly chunks: readonly WrittenChunk[];
   readonly sizeBytes: number;
-  /** The SHA-256 of the whole stream. See `isHashedByCaller` for the exception. */
+  /** The SHA-256 of the whole stream, unless `isHashedByCaller` was set. */
   readonly sha256: Uint8Array;
 }
 
+/** The dependencies and settings of `writeBytes`. */
 export interface FileWriterOptions {
   readonly chunks: ChunkWriter;
   readonly clusterInfo: ClusterInfoSource;
   readonly buffers: BufferPool;
   readonly machine: Pick<OwnMachine, "sha256InThread"> | undefined;
   /**
-   * Set this if the caller hashes the stream itself. `sha256` is then the hash of the chunks' hashes, which saves a
-   * pass over the data.
+   * Set this if the caller hashes the stream itself. The writer then saves a pass over the data, and the `sha256` that
+   * it returns is only a hash of the chunk hashes.
    */
   readonly isHashedByCaller?: boolean;
   /**
@@ -98,7 +100,7 @@ class Upload {
     return { chunks, sizeBytes: this.#sizeBytes, sha256: this.#hashWhole(chunks) };
   }
 
-  /** Waits for all chunks in progress and releases them. */
+  /** Waits for the writes in progress, and then releases every chunk that was written. */
   async abandon(): Promise<void> {
     const settled = await Promise.allSettled(this.#written);
     this.#options.chunks.release(settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : [])));
@@ -138,8 +140,8 @@ class Upload {
   }
 
   /**
-   * Hashes a chunk. It also adds the chunk to the stream's hash before its first `await`, which keeps the chunks in
-   * order.
+   * Returns the hash of a chunk, and adds the chunk to the hash of the whole stream. The stream's hash is updated
+   * before the first `await`, so that it receives the chunks in order.
    */
   async #hashChunk(pieces: readonly Uint8Array[]): Promise<Uint8Array> {
     const stream = this.#streamHash;

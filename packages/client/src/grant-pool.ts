@@ -16,11 +16,13 @@ export interface GrantedChunk {
    */
   readonly copiesMin: number;
   /**
-   * The last time, on the monotonic clock, at which a write can start and still be committed before the grant expires.
+   * The latest time at which a write may start, on the monotonic clock. A later write might not be committed before the
+   * grant expires.
    */
   readonly usableUntilMs: number;
 }
 
+/** The dependencies of a `GrantPool`. */
 export interface GrantPoolOptions {
   readonly masters: Pick<MasterClient, "execute">;
   readonly clock: Clock;
@@ -36,8 +38,8 @@ const batchCountMax = 64;
 /** The maximum number of chunks that the masters grant or release with one command. */
 const commandChunksMax = 256;
 /**
- * The fraction of a grant's lifetime during which its chunks are handed out. The rest is left for writing and
- * committing.
+ * The fraction of a grant's lifetime during which the pool gives its chunk ids to writers. The remaining time is
+ * reserved for writing and committing the chunks.
  */
 const usableLifeShare = 0.5;
 
@@ -86,7 +88,7 @@ export class GrantPool {
     });
   }
 
-  /** Requests a chunk on the nodes of a pack that it replaces. Errors from `GrantChunks` are passed on. */
+  /** Requests a chunk id for a pack that replaces another pack on the same nodes. Passes on `GrantChunks` errors. */
   async takeInPlaceOf(replacedPackId: bigint, signal: AbortSignal): Promise<GrantedChunk> {
     const [chunk] = await this.#ask({ count: 1, replacedPackId }, signal);
     return must(chunk, "a grant has a chunk");
@@ -173,7 +175,7 @@ export class GrantPool {
     try {
       return await this.#ask({ count, avoidNodeIds });
     } catch (error) {
-      // Too few nodes remain without the avoided ones, so ask again and accept nodes that failed recently.
+      // The cluster has too few usable nodes if those that failed recently are excluded, so ask again and allow them.
       if (avoidNodeIds.length === 0 || !isHoldfastError(error, "unavailable", "noSpace")) throw error;
       return this.#ask({ count });
     }

@@ -1,16 +1,18 @@
 import type { Clock, Timers } from "@holdfast/runtime";
 
+/** The size at which a group is full. */
 export interface GroupLimits {
   readonly itemsMax: number;
   readonly bytesMax: number;
 }
 
+/** The dependencies of a `GroupQueue`. */
 export interface GroupQueuePorts {
   readonly clock: Clock;
   readonly timers: Timers;
 }
 
-/** How long the next group waits for the current one, which may be stuck at an unresponsive node. */
+/** The longest time that a group waits for the previous group, which may be stuck at an unresponsive node. */
 const waitMsMax = 200;
 /** The longest time for which a group waits for additional items. */
 const gatherMsMax = 50;
@@ -29,22 +31,23 @@ interface Lane<T> {
  * Batches work in the same way as a database's group commit. The first item for a key starts immediately, and the items
  * that arrive while it runs form the next group. A full group starts without waiting.
  *
- * Clients send their next file as soon as the previous one is answered, so they tend to split into two alternating
- * groups. To merge these, a group waits for the senders of the previous group, but no longer than that group took to
- * run. The wait starts when the group's first item arrives, because clients such as rclone make other requests between
- * two files.
+ * A client sends its next file as soon as it gets the response for the previous file. Concurrent clients therefore tend
+ * to form two small groups that take turns. To combine them, a group waits until the clients of the previous group have
+ * sent their next items, but no longer than the previous group took to run. This wait begins when the group's first
+ * item arrives, because clients such as rclone make other requests between two files.
  */
 export class GroupQueue<T extends { readonly sizeBytes: number }> {
   readonly #ports: GroupQueuePorts;
   readonly #run: (group: readonly T[]) => Promise<void>;
   readonly #lanes = new Map<string, Lane<T>>();
 
-  /** `run` must not reject. */
+  /** `run` processes one group. It must handle its own errors, and never reject. */
   constructor(ports: GroupQueuePorts, run: (group: readonly T[]) => Promise<void>) {
     this.#ports = ports;
     this.#run = run;
   }
 
+  /** Queues an item. Items are only grouped with other items that have the same key. */
   add(key: string, item: T, limits: GroupLimits): void {
     const lane = this.#lanes.get(key);
     if (lane === undefined)

@@ -29,9 +29,10 @@ const seriesGapMsMax = 100;
 /** The maximum number of actors for which the time of the last response is remembered. */
 const seriesCountMax = 1024;
 
-/** A command that may share a log entry with others. A file in such a command has no chunks of its own yet. */
+/** A command that may share a log entry with other commands. Leave a file's chunks unset; `GroupWriter` adds them. */
 export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
 
+/** The dependencies of a `GroupWriter`. */
 export interface GroupWriterOptions extends Pick<FileWriterOptions, "chunks" | "clusterInfo">, GroupQueuePorts {
   readonly masters: MasterClient;
 }
@@ -62,7 +63,7 @@ export class GroupWriter {
     this.#queue = new GroupQueue(options, (group) => this.#run(group));
   }
 
-  /** Whether a file of this size may be given to `execute`. Query errors are passed on. */
+  /** Whether a file of this size is small enough for `execute`. Errors from the query to the masters are passed on. */
   async isSmall(sizeBytes: number): Promise<boolean> {
     return sizeBytes <= packedFileBytesMax && sizeBytes <= (await this.#options.clusterInfo.get()).chunkSizeBytes;
   }
@@ -144,7 +145,9 @@ export class GroupWriter {
     return true;
   }
 
-  /** Writes the contents as one chunk, and notes in each command where its bytes are. */
+  /**
+   * Writes the contents of a group's files as one chunk, and records in each command where its file is in the chunk.
+   */
   async #write(group: readonly Member[], scope: RequestScope): Promise<WrittenChunk> {
     const { chunks, clusterInfo } = this.#options;
     const chunk = await chunks.write(

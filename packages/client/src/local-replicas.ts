@@ -16,21 +16,22 @@ const readsMax = 3;
  * instead.
  */
 const stallMs = 1000;
-/** How long to cache whether a node's files can be read from this process. */
+/** How long to remember whether this process can read a node's files directly. */
 const rememberMs = 60_000;
 
-/** The machine that a client runs on. */
+/** Access to the machine that the client runs on. */
 export interface OwnMachine {
   readonly disk: Pick<Disk, "open">;
-  /** Whether a host:port is on this machine. Never rejects. */
+  /** Whether a host:port address belongs to this machine. The promise never rejects. */
   readonly hasAddress: (address: string) => Promise<boolean>;
   /**
-   * Computes the SHA-256 of the pieces in a worker thread. Returns undefined if the caller has to compute it. Never
-   * rejects.
+   * Computes the SHA-256 of the pieces in a worker thread. Resolves to undefined if no thread did the work, in which
+   * case the caller must compute the hash. The promise never rejects.
    */
   readonly sha256InThread?: (pieces: readonly Uint8Array[]) => Promise<Uint8Array | undefined>;
 }
 
+/** The dependencies of `LocalReplicas`. */
 export interface LocalReplicasOptions {
   readonly network: Network;
   readonly clock: Clock;
@@ -46,7 +47,7 @@ interface ReplicaPlace {
   readonly generation: number;
 }
 
-/** A whole chunk on one node. */
+/** Identifies the replica to read: a whole chunk on one node. */
 export interface WantedReplica extends ReplicaPlace {
   readonly lengthBytes: number;
 }
@@ -67,7 +68,7 @@ interface ChunkFile {
 type ReadCall = CallOptions & { readonly signal: AbortSignal };
 
 interface Locality {
-  /** The latest known answer, for callers that cannot wait for `known`. */
+  /** Whether the node was local at the last check. It is for callers that cannot wait for `known` to resolve. */
   isLocal: boolean;
   readonly known: Promise<boolean>;
   readonly untilMs: number;
@@ -83,7 +84,7 @@ export class LocalReplicas {
     this.#options = options;
   }
 
-  /** Whether a node is known to be on this machine, with files that can be read here. */
+  /** Whether a node is known to run on this machine, and this process can read the node's files. */
   isLocal(address: string): boolean {
     return this.#localityOf(address).isLocal;
   }
@@ -131,7 +132,7 @@ export class LocalReplicas {
       if (isWanted) stall = timers.after(stallMs, stop);
       return isWanted;
     };
-    // A disk read cannot be interrupted, so it holds its permit even after the caller has stopped waiting.
+    // A disk read cannot be interrupted, so it counts towards `readsMax` even after the caller has stopped waiting.
     this.#reads
       .run(async () => (isWanted ? readFile(this.#options, file, noteProgress) : undefined))
       .then(resolve, reject);

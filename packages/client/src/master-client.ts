@@ -25,14 +25,16 @@ import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceCl
 import { linkAbort } from "@holdfast/runtime";
 import type { RequestScope } from "./request-scope.ts";
 
+/** One of the commands that the masters can execute. */
 export type CommandCase = Exclude<Command["command"], { case: undefined }>;
 
+/** Describes the request that a command belongs to, and who sends the command. */
 export interface CommandOptions extends RequestScope {
   /** Identifies the sender in the log, for example "user:7", "gateway:gateway-1" or "setup". */
   readonly actor: string;
   /** The account or link visitor on whose behalf the command runs. It is absent for the gateway's own commands. */
   readonly principal?: Principal;
-  /** See `ExecuteRequest`. */
+  /** Set by a caller that can compare file contents when the masters ask it to. See `ExecuteRequest`. */
   readonly comparison?: ContentComparison;
 }
 
@@ -47,8 +49,8 @@ export interface MasterClient {
    */
   execute(command: CommandCase, options: CommandOptions): Promise<ExecuteResponse>;
   /**
-   * Whether the masters currently accept staged files, according to the last answer to `execute` that included this
-   * flag. Only ungrouped commits can be staged, so the answers to `executeGroup` are not consulted.
+   * Whether the masters currently accept staged files. The value comes from the last response to `execute` that
+   * included this flag. Responses to `executeGroup` are ignored, because a file in a group is never staged.
    */
   takesStaged(): boolean;
   /**
@@ -60,7 +62,7 @@ export interface MasterClient {
     pack: WrittenChunk | undefined,
     scope: RequestScope,
   ): Promise<readonly (ExecuteResponse | HoldfastError)[]>;
-  /** Linearizable reads. */
+  /** Queries about files, accounts and the cluster. They are linearizable, so they see every committed change. */
   readonly queries: ServiceClient<typeof QueryService>;
   /** Administrative queries about nodes. */
   readonly fleet: ServiceClient<typeof FleetQueryService>;
@@ -80,8 +82,9 @@ export interface MasterClient {
   backup(recipient: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
 }
 
+/** The dependencies and settings of `createMasterClient`. */
 export interface MasterClientOptions extends Omit<LeaderCallerOptions, "isLeading"> {
-  /** The timeout of a query, including all retries. Default 15 s. */
+  /** The timeout of a query, including all retries. The default is 15 s. */
   readonly timeoutMs?: number;
 }
 
@@ -191,8 +194,8 @@ interface WatchDeps {
 async function* watchFrom({ caller, network, fromIndex, signal }: WatchDeps): AsyncGenerator<WatchResponse> {
   const address = caller.leaderAddress();
   const stop = linkAbort(signal);
-  // Stop when another master becomes the leader. If the old one is paused or offline, its connection would take many
-  // seconds to break.
+  // Stop as soon as another master becomes the leader. If the old leader is paused or offline, it would take many
+  // seconds for the connection to break.
   const stopListening = caller.onNewLeader(() => {
     if (caller.leaderAddress() !== address) stop.abort();
   });
@@ -200,7 +203,8 @@ async function* watchFrom({ caller, network, fromIndex, signal }: WatchDeps): As
     const request = create(WatchRequestSchema, { fromIndex });
     for await (const message of network.client(WatchService, address).watch(request, { signal: stop.signal })) {
       yield message;
-      // A follower learns of changes later, so the caller should watch the new leader.
+      // The master that is being watched is now a follower, which learns of changes later than the leader. End the
+      // stream, so that the caller connects to the new leader.
       if (caller.leaderAddress() !== address) return;
     }
   } catch (error) {

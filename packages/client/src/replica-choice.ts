@@ -3,12 +3,14 @@ import type { Clock } from "@holdfast/runtime";
 
 /** How long a node is ranked last after a read from it failed or was not answered in time. */
 const avoidanceMs = 5000;
-/** Weight of the newest measurement in a node's moving averages. */
+/** The weight of the newest measurement in a node's moving averages. */
 const averageWeight = 0.2;
 const initialAverageMs = 20;
-/** A local node is no longer preferred if its time to first byte exceeds the fastest node's by this factor. */
+/**
+ * A local node is no longer preferred if it takes this many times as long as the fastest node to send its first byte.
+ */
 const slowFactor = 2;
-/** A read is late after this many times the node's average time to first byte. */
+/** A read counts as late if its first byte takes this many times as long as the node's average. */
 const hedgeFactor = 4;
 /** Added to the cost of an avoided node, so that it sorts after all others. */
 const avoidancePenaltyMs = 1_000_000;
@@ -19,11 +21,12 @@ interface NodeLoad {
   averageMs: number;
   /** The average time to first byte. It distinguishes a node that hangs from a node that has a lot of data to send. */
   averageFirstByteMs: number;
-  /** When the node last sent a first byte. */
+  /** The time at which the node last began to answer a read. */
   answeredAtMs: number;
   avoidedUntilMs: number;
 }
 
+/** Receives the progress of one read, which is used to rank the node. */
 export interface OngoingRead {
   /** Records that the first bytes have arrived. */
   firstByte(): void;
@@ -71,7 +74,7 @@ export class ReplicaChoice {
       .map(({ place }) => place);
   }
 
-  /** Registers a read from this node. */
+  /** Records the start of a read from a node. The caller reports the read's progress through the returned object. */
   begin(nodeId: number): OngoingRead {
     const load = this.#loadOf(nodeId);
     const beganMs = this.#clock.monotonicMs();

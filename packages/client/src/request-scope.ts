@@ -10,8 +10,8 @@ export interface RequestScope {
   /** The WebDAV lock tokens that the client sent. They are included in every command of the request. */
   readonly lockTokens?: readonly string[];
   /**
-   * How long each step keeps retrying during an election, or while a node or the leader is unavailable. See
-   * `withLongRetries`.
+   * How long each step of the request keeps retrying while a node or the leader is unavailable, for example during an
+   * election. See `withLongRetries`.
    */
   readonly retryForMs?: number | undefined;
 }
@@ -31,7 +31,10 @@ export function withLongRetries(scope: RequestScope): RequestScope {
 }
 
 const retryPauseMs = 1000;
-/** The time that is reserved for the first and the last attempt, which have retries of their own. */
+/**
+ * The part of `retryForMs` that is set aside for the first and the last attempt. These attempts can take several
+ * seconds, because they also retry internally.
+ */
 const attemptsMs = 8000;
 
 /**
@@ -66,7 +69,10 @@ export function cancelledError(): HoldfastError {
   return new HoldfastError("cancelled", "The request was cancelled.");
 }
 
-/** Returns the error for users when the nodes are overloaded. The node's own message is meant for administrators. */
+/**
+ * Returns the error that users see when the nodes are overloaded. It replaces the node's own message, which is written
+ * for administrators.
+ */
 export function nodesBusyError(cause: HoldfastError): HoldfastError {
   return new HoldfastError("tooBusy", phrase("The storage nodes are busy. Try again in a moment."), { cause });
 }

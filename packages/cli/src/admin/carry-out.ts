@@ -11,18 +11,18 @@ import { confirm } from "../terminal.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 import { isLossy, predictionText } from "./prediction.ts";
 
-/** A command for a node or the cluster, as the generated types accept it. */
+/** A command for a node or the cluster, as a plain object from which a `FleetCommand` message can be created. */
 export type AdminCommand = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;
 
 /** Builds the request that predicts a command's effect. */
 export const askAbout = (command: AdminCommand) => ({ case: "command", value: { command } }) as const;
 
-/** The prediction to show and the question to ask before a command is executed. */
+/** What `requireConsent` needs to predict a command's effect and to ask the user for confirmation. */
 export interface Consent {
   readonly question: NonNullable<MessageInitShape<typeof PredictRequestSchema>["question"]>;
   /** The action in words, such as "drain node-2". It completes the question "Do you want to ...?". */
   readonly action: string;
-  /** Whether `--yes` was given, which skips the question. */
+  /** Whether the user gave `--yes`, which skips the confirmation. */
   readonly isYes: boolean;
 }
 
@@ -62,8 +62,8 @@ export function sendCommand(
 }
 
 /**
- * Returns the command whose effect is predicted before a node is replaced. It is never executed: the random hash only
- * fills a required field, and the gateway creates the actual join token.
+ * Returns a command that issues a join token for a replacement node. The command is only used to predict the effect of
+ * the replacement, and is never executed. Its token hash is therefore random; the gateway creates the real join token.
  */
 export function replacementCommand(replacesNodeId: number, lifetimeMs = BigInt(hourMs)): AdminCommand {
   return { case: "issueJoinToken", value: { replacesNodeId, lifetimeMs, tokenSha256: randomBytes(32) } };

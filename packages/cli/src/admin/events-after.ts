@@ -1,6 +1,6 @@
 import type { ListEventsRequest, LoggedEvent } from "@holdfast/proto/master/v1/status";
 
-/** The server's limit for one request. */
+/** The maximum number of events that the server returns for one request. */
 export const pageEventsMax = 1_000;
 const pageGrowth = 10;
 

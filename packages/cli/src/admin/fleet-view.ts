@@ -32,7 +32,7 @@ export function fleetDocument(fleet: GetFleetResponse, status: GetClusterStatusR
   };
 }
 
-/** Describes the current repair and retention times, followed by one line for each task, drill or pause. */
+/** Returns a line about the repair delay and the retention time, followed by a line for each task, drill or pause. */
 export function fleetSentences(fleet: GetFleetResponse, status: GetClusterStatusResponse): readonly string[] {
   return [
     timesSentence(fleet),

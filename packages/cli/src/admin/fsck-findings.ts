@@ -13,9 +13,7 @@ import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 
 const pollMs = 250;
-/**
- * The number of polls, taking about a second in total, after which the user is told what the command is waiting for.
- */
+/** After this many polls (about one second), the command tells the user what it is waiting for. */
 const pollsBeforeNote = 4;
 
 /** One run of `admin fsck`. */

@@ -19,16 +19,16 @@ export function readOverview(session: Session, signal?: AbortSignal): Promise<Ge
   return withRetries(() => session.overview.getOverview({}), signal);
 }
 
-/** Requests the overview together with the status, as the Admin page does. Errors: denied, unavailable. */
+/** Requests the overview and the status in one call, so that they match. Errors: denied, unavailable. */
 export async function readSnapshot(session: Session, signal?: AbortSignal): Promise<Snapshot> {
   const overview = await withRetries(() => session.overview.getOverview({ withStatus: true }), signal);
   return { overview, status: must(overview.status, "the status was requested") };
 }
 
 /**
- * Like `readSnapshot`, but waits until a new leader has either heard from every machine and node or declared it
- * offline. If that has not happened by `untilMs` (a `performance.now` time), `isComplete` is false and problems may be
- * missing. Errors: denied, unavailable.
+ * Like `readSnapshot`, but waits until a new leader knows the state of every machine and node. If the leader is still
+ * waiting for reports at `untilMs` (a `performance.now` time), `isComplete` is false and the overview may omit some
+ * problems. Errors: denied, unavailable.
  */
 export async function readCompleteSnapshot(
   session: Session,
@@ -43,7 +43,7 @@ export async function readCompleteSnapshot(
   }
 }
 
-/** Names the offline machines and nodes, with a space after the sentence. The result is empty if there are none. */
+/** Returns a sentence that names the offline machines and nodes, followed by a space. Returns "" if none is offline. */
 export function offlineSentence({ problems }: GetOverviewResponse): string {
   const offline = problems.filter(({ kind }) => kind === "machine_away" || kind === "node_away");
   if (offline.length < 2) return offline.map(({ title }) => `${title}. `).join("");
@@ -58,8 +58,8 @@ export function filesSentence({ files }: GetClusterStatusResponse, { capacity }:
   return `${counted(totalCount - trashedCount, "file")}${trash}: ${formatBytes(Number(files?.bytes ?? 0n))} in total.`;
 }
 
-/** Says how much space is left for files. The result is empty while that is not known. */
-export function roomForFilesSentence({ capacity }: GetOverviewResponse): string {
+/** Returns a sentence about the free space for new files, or "" if the free space is not known yet. */
+export function freeSpaceSentence({ capacity }: GetOverviewResponse): string {
   if (capacity?.roomBytes === undefined) return "";
   const room = `Free space for new files: ${formatBytes(Number(capacity.zoneRoomBytes ?? capacity.roomBytes))}`;
   if (capacity.zoneRoomBytes === undefined) return `${room}.`;

@@ -170,8 +170,8 @@ export function mastersTable(status: GetClusterStatusResponse): string {
 }
 
 /**
- * Shows the log index of the master's snapshot. If the master is joining the cluster or receiving a snapshot, shows
- * that status instead.
+ * Returns the text for the SNAPSHOT column. This is the log index of the master's snapshot, unless the master is
+ * joining the cluster or receiving a snapshot.
  */
 function snapshotCell(master: Master): string {
   if (master.isReceivingSnapshot) return `receiving, ${master.snapshotPercent} %`;
@@ -220,7 +220,7 @@ export function healthSentence(status: GetClusterStatusResponse): string {
 }
 
 /** Summarises the disk space in one sentence. */
-export function roomSentence(status: GetClusterStatusResponse): string {
+export function diskSpaceSentence(status: GetClusterStatusResponse): string {
   const { usedBytes, waitingBytes, freeBytes } = sumDisks(measureDisks(status.nodes));
   const waiting = waitingBytes === 0 ? "" : `, ${formatBytes(waitingBytes)} waiting to be deleted`;
   return `Disks: ${formatBytes(usedBytes)} used by replicas${waiting}, ${formatBytes(freeBytes)} free.${deadPacksSentence(status)}`;
@@ -232,7 +232,7 @@ function deadPacksSentence({ deadPackBytes }: GetClusterStatusResponse): string 
   return ` Deleted small files still use ${formatBytes(Number(deadPackBytes))}, which is reclaimed automatically when free space runs low.`;
 }
 
-/** Describes the repair in progress; empty if there is none. */
+/** Describes the repair that is in progress. Returns "" if nothing is being repaired. */
 export function repairSentence({ repair }: GetClusterStatusResponse): string {
   if (repair === undefined) return "";
   if (repair.stoppedReason !== "") return `Repair is stopped: ${repair.stoppedReason}`;

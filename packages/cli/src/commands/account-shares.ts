@@ -1,6 +1,6 @@
 /**
- * Shared by `user disable` and `user delete`: shows an account's shares and public links, and asks whether to revoke
- * them.
+ * `user disable` and `user delete` use this module to show an account's shares and public links, and to ask whether to
+ * revoke them.
  */
 import { counted, listWords } from "@holdfast/base";
 import type { AccountShares } from "@holdfast/proto/master/v1/shares";
@@ -21,12 +21,15 @@ export const sharesOption = {
   help: "whether to keep or revoke the shares and public links of the user's files (default: ask on a terminal, otherwise keep)",
 } as const;
 
-/** Requests a summary of what an account shares. Returns undefined if the server's answer lacks one. */
+/** Requests a summary of an account's shares and public links. Returns undefined if the response has no summary. */
 export async function accountSharesOf(session: Session, { userId }: User): Promise<AccountShares | undefined> {
   return (await withRetries(() => session.teamAdmin.getAccountShares({ userId }))).shares;
 }
 
-/** Describes what other people would lose access to without this account. The list is empty if there is nothing. */
+/**
+ * Returns warnings about the items that this account shares and the team folders that only this account manages. The
+ * list is empty if there is nothing to warn about.
+ */
 export function describeShares({ email }: User, shares: AccountShares | undefined): readonly string[] {
   if (shares === undefined) return [];
   const { entryCount, linkCount, grantees, granteeCount, soleTeamFolders } = shares;

@@ -107,7 +107,8 @@ export const userCreate = defineCommand({
 });
 
 /**
- * Whether no profile is stored. An unreadable or invalid profile is an error, since the user probably meant a server.
+ * Whether the user is signed out, which means that no profile is stored. If a profile exists but cannot be read, this
+ * function throws, because the user probably wants to create the account on a server instead of in a file.
  */
 async function isSignedOut(): Promise<boolean> {
   return (await loadProfile().catch(ignoringKinds("unauthenticated"))) === undefined;

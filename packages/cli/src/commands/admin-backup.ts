@@ -9,7 +9,7 @@ import { sendBytes } from "../transfer/http-bytes.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { localEntry } from "../values.ts";
 
-/** The library is loaded on demand, so that other commands start faster. */
+/** Loads the encryption library on demand, so that other commands start faster. */
 const age = () => import("age-encryption");
 const secretFile = { mode: 0o600, flag: "wx", flush: true } as const;
 
@@ -43,7 +43,7 @@ export const adminBackup = defineCommand({
     await locally(folder, "written", () => mkdir(folder, { recursive: true, mode: 0o700 }));
     try {
       await writeFile(unfinished, response, secretFile).catch((cause: unknown) => {
-        // This code only reads from the connection, so an error from any other system call concerns the local file.
+        // The only system call on the connection is `read`, so an error from any other call comes from the local file.
         if (isSystemError(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
         throw new HoldfastError("unavailable", "The backup was interrupted and has been discarded. Try again.", {
           cause,
@@ -53,7 +53,7 @@ export const adminBackup = defineCommand({
       if (isKeyNew) await locally(keyFile, "written", () => writeFile(keyFile, `${key}\n`, secretFile));
       await rename(unfinished, file);
     } finally {
-      // A failed cleanup must not hide why the backup failed.
+      // Ignore a failure of this cleanup, because it would hide the error that made the backup fail.
       await rm(unfinished, { force: true }).catch(ignoreSystemError);
     }
     const { syncFolder } = await import("@holdfast/runtime/node");
@@ -75,7 +75,7 @@ export const adminBackup = defineCommand({
   },
 });
 
-/** A backup never replaces anything: its target must be a new file, or a folder that is new or empty. */
+/** Throws unless the target is a new file or a new or empty folder, because a backup must never overwrite anything. */
 async function requireUnused(target: string, { isFile }: { readonly isFile: boolean }): Promise<void> {
   if (!existsSync(target)) return;
   if (isFile) throw new HoldfastError("nameTaken", `${target} already exists. Choose a new file name for the backup.`);
@@ -92,7 +92,7 @@ async function readKey(keyFile: string): Promise<string> {
   );
 }
 
-/** Decrypts the whole file, which makes age check its integrity. Errors: `checksumMismatch`. */
+/** Decrypts the whole file, because decryption also checks the file's integrity. Errors: `checksumMismatch`. */
 async function verify(file: string, key: string): Promise<void> {
   const decrypter = new (await age()).Decrypter();
   decrypter.addIdentity(key);

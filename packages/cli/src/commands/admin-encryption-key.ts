@@ -21,7 +21,7 @@ export const adminNewEncryptionKey = defineCommand({
     });
     const file = path.join(dataPath, "sealing.keys");
     const former = existsSync(file) ? await readFile(file, "utf8") : "";
-    // Imported here so that other commands start faster.
+    // The module is imported on demand, so that other commands start faster.
     const { writeFileDurably } = await import("@holdfast/runtime/node");
     await writeFileDurably(file, `${randomBytes(32).toString("hex")}\n${former}`);
     // When the command runs under sudo, the new file belongs to root. Change its owner, because the service's user

@@ -1,5 +1,6 @@
-import { drillWord } from "@holdfast/proto/fleet-words";
-import { sendCommand } from "../admin/carry-out.ts";
+import { drillKinds, drillWord, drillWords } from "@holdfast/proto/fleet-words";
+import { sendCommand, type AdminCommand } from "../admin/carry-out.ts";
+import { changeNode } from "../admin/change-node.ts";
 import { findNode, nodeName } from "../admin/find-node.ts";
 import { readFleet } from "../admin/fleet-view.ts";
 import { readStatus } from "../admin/status-view.ts";
@@ -7,7 +8,36 @@ import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { openSession } from "../session.ts";
-import { anyText, nodeArgument } from "../values.ts";
+import { anyText, duration, nodeArgument, oneOf, yesOption } from "../values.ts";
+
+export const adminFaultStart = defineCommand({
+  name: "admin fault start",
+  summary: "run a failure drill that makes a node fail temporarily",
+  arguments: { node: nodeArgument },
+  options: {
+    kind: {
+      value: { ...oneOf(...drillWords), name: "KIND" },
+      isRequired: true,
+      help: "the failure to simulate: stop (the process stops), partition (network packets are lost), slow (the disk is slow) or corrupt (one bit of one replica is flipped)",
+    },
+    for: { value: duration, default: "60s", help: "how long the drill lasts, from 5s to 1h" },
+    delay: { value: duration, default: "200ms", help: "with --kind slow, the delay added to each disk operation" },
+    yes: yesOption,
+  },
+  examples: ["holdfast admin fault start node-2 --kind stop --for 2m"],
+  async run({ kind, for: durationMs, delay: delayMs, ...given }, context) {
+    const commandFor = (nodeId: number): AdminCommand => ({
+      case: "startDrill",
+      value: { nodeId, kind: drillKinds[kind], durationMs: BigInt(durationMs), delayMs },
+    });
+    const { name } = await changeNode(
+      given,
+      { describe: (node) => `run a failure drill on ${node}`, commandFor },
+      context,
+    );
+    context.output.line(`The drill on ${name} has started. To stop it, run: holdfast admin fault stop ${name}`);
+  },
+});
 
 export const adminFaultStop = defineCommand({
   name: "admin fault stop",
@@ -23,7 +53,7 @@ export const adminFaultStop = defineCommand({
     if (isNodeNamed === all) throw new UsageError("Specify either a node or --all.");
     const session = await openSession();
     const nodeId = isNodeNamed ? findNode(await readStatus(session), word).nodeId : undefined;
-    // Without a node id and a drill id, the command stops every drill.
+    // If the command names neither a node nor a drill, the master stops every drill.
     const { index } = await sendCommand(
       session,
       { case: "stopDrill", value: nodeId === undefined ? {} : { nodeId } },

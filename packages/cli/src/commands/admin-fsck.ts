@@ -9,7 +9,7 @@ import { confirm } from "../terminal.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { duration, yesOption } from "../values.ts";
 
-/** How long to wait for the leader, which releases the chunks of large deleted files in several steps. */
+/** How long to wait for the leader to release the chunks of deleted files. Large files take several steps. */
 const releaseWaitMs = 10_000;
 
 export const adminFsck = defineCommand({

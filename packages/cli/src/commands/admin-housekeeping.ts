@@ -80,7 +80,8 @@ export const adminReplication = defineCommand({
     const session = await openSession();
     const status = await readStatus(session);
     const command: AdminCommand = { case: "setReplication", value: { replication } };
-    const consent = { question: askAbout(command), action: `keep ${replication} replicas`, isYes: yes };
+    const action = `keep ${counted(replication, "replica")} of each chunk`;
+    const consent = { question: askAbout(command), action, isYes: yes };
     await requireConsent(session, consent, { context, status });
     const { index } = await sendCommand(session, command, context);
     context.output.document({ replication, index });

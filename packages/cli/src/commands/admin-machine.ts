@@ -89,16 +89,16 @@ export const adminMachineRemove = defineCommand({
 });
 
 /**
- * Whether a machine has finished changing roles: its master is neither joining nor leaving, and its gateway is as
- * requested.
+ * Whether a machine has finished changing its roles. Its master, if it has one, must be neither joining nor leaving,
+ * and a gateway must be running exactly if the machine is meant to have one.
  */
 function hasSettledRoles({ masterRole, hasGateway, gatewayUrl }: Machine): boolean {
   return ["", "leader", "master", "standby"].includes(masterRole) && hasGateway === (gatewayUrl !== "");
 }
 
 /**
- * Polls the overview until `isDone` returns true for the machines, and then prints it. Throws `ExitSignal` after the
- * timeout.
+ * Polls the overview until `isDone` accepts its list of machines, and then prints the overview. Throws `ExitSignal`
+ * after the timeout.
  */
 async function untilDone(
   session: Session,

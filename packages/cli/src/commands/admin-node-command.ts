@@ -1,43 +1,11 @@
-import { drillKinds, drillWords } from "@holdfast/proto/fleet-words";
-import { askAbout, requireConsent, sendCommand, type AdminCommand } from "../admin/carry-out.ts";
+import { sendCommand, type AdminCommand } from "../admin/carry-out.ts";
+import { changeNode } from "../admin/change-node.ts";
 import { waitForDrain } from "../admin/drain-wait.ts";
 import { findNode } from "../admin/find-node.ts";
-import { predictionDocument } from "../admin/prediction.ts";
 import { readStatus } from "../admin/status-view.ts";
-import { defineCommand, type CommandContext } from "../command.ts";
+import { defineCommand } from "../command.ts";
 import { openSession } from "../session.ts";
-import { anyText, duration, nodeArgument, oneOf, yesOption } from "../values.ts";
-
-/** A change to one node that needs confirmation. */
-interface NodeChange {
-  /** Describes the change to the named node. The result completes the question "Do you want to ...?". */
-  readonly describe: (name: string) => string;
-  readonly commandFor: (nodeId: number) => AdminCommand;
-}
-
-/** Shows the predicted effect, asks for confirmation and makes the change. Returns the node and the open session. */
-async function changeNode(
-  given: { readonly node: string; readonly yes: boolean },
-  { describe, commandFor }: NodeChange,
-  context: CommandContext,
-) {
-  const session = await openSession();
-  const status = await readStatus(session);
-  const { name, nodeId } = findNode(status, given.node);
-  const command = commandFor(nodeId);
-  const consent = { question: askAbout(command), action: describe(name), isYes: given.yes };
-  const prediction = await requireConsent(session, consent, { context, status });
-  const { index, outcome } = await sendCommand(session, command, context);
-  context.output.document({
-    node: name,
-    nodeId,
-    order: command.case,
-    index,
-    drillId: command.case === "startDrill" ? outcome?.drillId : undefined,
-    prediction: predictionDocument(prediction, status),
-  });
-  return { session, name, nodeId };
-}
+import { anyText, duration, nodeArgument, yesOption } from "../values.ts";
 
 const reasonOption = { value: anyText(), help: "a note for other administrators" } as const;
 const forceOption = { help: "continue even if some files would have no readable replica" } as const;
@@ -128,34 +96,5 @@ export const adminNodeUndrain = defineCommand({
     const { index } = await sendCommand(session, command, context);
     context.output.document({ node: node.name, nodeId: node.nodeId, order: command.case, index });
     context.output.line(`${node.name} is active.`);
-  },
-});
-
-export const adminFaultStart = defineCommand({
-  name: "admin fault start",
-  summary: "run a failure drill that makes a node fail temporarily",
-  arguments: { node: nodeArgument },
-  options: {
-    kind: {
-      value: { ...oneOf(...drillWords), name: "KIND" },
-      isRequired: true,
-      help: "the failure to simulate: stop (the process stops), partition (network packets are lost), slow (the disk is slow) or corrupt (one bit of one replica is flipped)",
-    },
-    for: { value: duration, default: "60s", help: "how long the drill lasts, from 5s to 1h" },
-    delay: { value: duration, default: "200ms", help: "with --kind slow, the delay added to each disk operation" },
-    yes: yesOption,
-  },
-  examples: ["holdfast admin fault start node-2 --kind stop --for 2m"],
-  async run({ kind, for: durationMs, delay: delayMs, ...given }, context) {
-    const commandFor = (nodeId: number): AdminCommand => ({
-      case: "startDrill",
-      value: { nodeId, kind: drillKinds[kind], durationMs: BigInt(durationMs), delayMs },
-    });
-    const { name } = await changeNode(
-      given,
-      { describe: (node) => `run a failure drill on ${node}`, commandFor },
-      context,
-    );
-    context.output.line(`The drill on ${name} has started. To stop it, run: holdfast admin fault stop ${name}`);
   },
 });

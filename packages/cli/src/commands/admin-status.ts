@@ -7,7 +7,7 @@ import {
   problemLines,
   readCompleteSnapshot,
   readSnapshot,
-  roomForFilesSentence,
+  freeSpaceSentence,
   toleranceText,
 } from "../admin/overview.ts";
 import {
@@ -16,7 +16,7 @@ import {
   mastersTable,
   nodesTable,
   repairSentence,
-  roomSentence,
+  diskSpaceSentence,
   statusDocument,
 } from "../admin/status-view.ts";
 import { defineCommand } from "../command.ts";
@@ -41,8 +41,8 @@ export const adminStatus = defineCommand({
       toleranceText(overview),
       ...status.cautions,
       repairSentence(status),
-      roomSentence(status),
-      roomForFilesSentence(overview),
+      diskSpaceSentence(status),
+      freeSpaceSentence(overview),
       ...fleetSentences(fleet, status),
       overview.featureLevel?.sentence ?? "",
       ...problemLines(overview),

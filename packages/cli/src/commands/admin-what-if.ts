@@ -1,4 +1,4 @@
-import { listWords } from "@holdfast/base";
+import { counted, listWords } from "@holdfast/base";
 import type { WeakPoint } from "@holdfast/proto/fleet/v1/fleet";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { askAbout, replacementCommand, type AdminCommand } from "../admin/carry-out.ts";
@@ -14,7 +14,7 @@ import { anyText, commaList, duration, nodeArgument, oneOf, wholeNumber } from "
 /** The largest number of replicas that the masters accept. */
 export const replicaCountMax = 9;
 
-/** A command-line value that is a number of replicas. */
+/** Parses a number of replicas on the command line. */
 export const replicaCount = wholeNumber(replicaCountMax);
 
 const whatIfArguments = {
@@ -123,6 +123,6 @@ function weakSentence(point: WeakPoint, status: GetClusterStatusResponse): strin
   const lost =
     point.chunksLost === 0n
       ? "all files would remain readable"
-      : `${point.filesLost} files and ${point.chunksLost} chunks would have no readable replica`;
-  return `${who}: ${lost}, and ${point.chunksAtOne} chunks would have only one replica left.`;
+      : `${counted(Number(point.filesLost), "file")} and ${counted(Number(point.chunksLost), "chunk")} would have no readable replica`;
+  return `${who}: ${lost}, and ${counted(Number(point.chunksAtOne), "chunk")} would have only one replica left.`;
 }

@@ -36,7 +36,7 @@ export const appPasswordCreate = defineCommand({
   async run(given, { output }) {
     if (given.bypassTrash && !given.allowPermanentDelete)
       throw new UsageError("--bypass-trash deletes files permanently, so it also requires --allow-permanent-delete.");
-    const { session, request } = await prepare(given);
+    const { session, request } = await prepareCreation(given);
     const { password } = await session.security.createAppPassword({ ...request, bypassesTrash: given.bypassTrash });
     output.document({ name: given.name, password });
     output.line(password);
@@ -95,7 +95,7 @@ export const s3KeyCreate = defineCommand({
     "holdfast s3-key create DuckDB --read-only --json",
   ],
   async run(given, { output }) {
-    const { session, request } = await prepare(given);
+    const { session, request } = await prepareCreation(given);
     const { name, accessKeyId, secretAccessKey, s3Endpoint } = await session.devices.createS3Key({
       ...request,
       mayLockObjects: given.allowObjectLock,
@@ -148,8 +148,11 @@ export const s3KeyRevoke = defineCommand({
   },
 });
 
-/** Validates the restrictions, opens a session and returns it with the fields that both kinds of request share. */
-async function prepare(given: {
+/**
+ * Validates the restrictions and opens a session. Returns the session together with the request fields that are the
+ * same for app passwords and S3 keys.
+ */
+async function prepareCreation(given: {
   readonly name: string;
   readonly readOnly: boolean;
   readonly allowPermanentDelete: boolean;
@@ -176,7 +179,7 @@ async function listOwn(session: Session): Promise<Record<"appPasswords" | "s3Key
 
 type OwnCredential = AppPasswordInfo & { readonly isSuspended: boolean };
 
-/** Lists the app passwords or the S3 keys, and marks those that a restore has suspended. */
+/** Lists the user's app passwords or S3 keys. Each result says whether it was suspended after a restore. */
 async function listWithSuspension(kind: "appPasswords" | "s3Keys"): Promise<readonly OwnCredential[]> {
   const session = await openSession();
   const own = await listOwn(session);

@@ -46,11 +46,11 @@ const isLocked = (entry: Entry): boolean => activeLocks(entry, []).length > 0;
 interface Row {
   readonly path: string;
   readonly entry: Entry;
-  /** When and how the user last used the file. Only the rows of `--recent` have this. */
+  /** When and how the user last used the file. It is only set with `--recent`. */
   readonly recent?: { readonly atMs: number; readonly reason: string };
 }
 
-/** Lists a folder, with paths relative to it. For a file, the only row is the file itself. */
+/** Lists a folder, with paths that are relative to the folder. If `path` is a file, lists only that file. */
 async function rowsAt(session: Session, path: string, isRecursive: boolean): Promise<readonly Row[]> {
   const [top, shared] = await Promise.all([
     entryAt(session, path),
@@ -118,7 +118,7 @@ export const ls = defineCommand({
       );
       return;
     }
-    // Scripts read bare names from standard output.
+    // Standard output contains only the names, so that scripts can read it. Warnings go to standard error.
     for (const row of rows) output.line(markFolder(row.entry, row.path));
     if (output.isJson) return;
     for (const row of rows)

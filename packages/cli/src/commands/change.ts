@@ -22,7 +22,8 @@ import { placementArguments, placements } from "./placements.ts";
 export async function makeFolder(session: Session, path: string, withParents: boolean): Promise<bigint> {
   if (path === "/") return (await entryAt(session, "/")).entryId;
   const { folder, name } = splitPath(path);
-  // Nothing can be created directly in "Shared with me", but a folder that is already there counts as existing.
+  // Folders cannot be created directly in "Shared with me". Look the path up first, so that `mkdir -p` still succeeds
+  // for a shared folder that is already there.
   const received = [path, folder].includes(sharedWithMePath) ? await findEntry(session, path) : undefined;
   if (received !== undefined) {
     if (withParents && isFolder(received)) return received.entryId;

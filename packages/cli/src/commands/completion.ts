@@ -3,8 +3,8 @@ import { shells, type Shell } from "../shell-words.ts";
 import { oneOf } from "../values.ts";
 
 /**
- * Each script runs `holdfast __complete` (../completion.ts) whenever Tab is pressed, so it stays correct after an
- * upgrade.
+ * The completion script for each shell. A script contains no list of commands. It runs `holdfast __complete`
+ * (../completion.ts) whenever Tab is pressed, so it stays correct after an upgrade.
  */
 const scripts: Record<Shell, string> = {
   bash: `_holdfast() {

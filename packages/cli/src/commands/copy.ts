@@ -15,8 +15,8 @@ const pollMs = 200;
 const pollsPerNote = 25;
 
 /**
- * Waits until the server has finished copying into the new folder `entryId` at the path `target`. Throws the error that
- * stopped the copy, or `cancelled`.
+ * Waits until the server has finished copying a folder. `entryId` and `target` are the id and the path of the new
+ * folder. Throws the error that stopped the copy, or `cancelled` if the user presses Ctrl+C.
  */
 export async function awaitCopy(
   session: Session,
@@ -61,7 +61,7 @@ export const cp = defineCommand({
       const { entryId } = must(copy.entry, "the answer names the copy");
       if (copy.isCopying) await awaitCopy(session, { entryId, target, source: entry }, { output, signal });
       output.record({ source, target, entryId: String(entryId) });
-      // The server also copies files whose content is lost, so those files are reported to the user.
+      // A copied folder can contain files whose content is lost. Search the copy for such files, and report them.
       if (!isFolder(entry)) continue;
       for await (const below of walk(session, entryId)) {
         if (signal.aborted) throw new HoldfastError("cancelled", `Interrupted. The copy ${target} is complete.`);

@@ -12,8 +12,8 @@ interface Details {
 }
 
 /**
- * Collects what `stat` shows in addition to a listing: the star, the locks, and a folder's totals or a file's replicas.
- * A detail that the server could not provide is shown as "unknown", or as `null` in JSON.
+ * Collects the details that `stat` shows but `ls` does not: the star, the locks, and a folder's totals or a file's
+ * replicas. A detail that the server could not provide is shown as "unknown", or as `null` in JSON.
  */
 export async function entryDetails({ drive, locks }: Session, entry: Entry): Promise<Details> {
   const { entryId } = entry;
@@ -32,8 +32,8 @@ export async function entryDetails({ drive, locks }: Session, entry: Entry): Pro
 }
 
 /**
- * Treats a refused request, such as a request that an older server does not support, as an unknown detail. The other
- * details are still shown.
+ * Turns a failed request into an unknown detail, so that the other details are still shown. For example, an older
+ * server may not support the request.
  */
 function asUnknown(error: unknown): undefined {
   if (!isHoldfastError(error) || error.kind === "cancelled") throw error;

@@ -106,7 +106,7 @@ export const cat = defineCommand({
   },
 });
 
-/** Downloads a single file. Any error ends the command, which is not the case when several files are downloaded. */
+/** Downloads a single file. Unlike a download of several files, it stops at the first error. */
 async function downloadOne(session: Session, file: Wanted, report: TransferReport, signal: AbortSignal): Promise<void> {
   const content = contentOf(file.entry);
   const progress = report.file(file.path, content.sizeBytes);
@@ -116,7 +116,7 @@ async function downloadOne(session: Session, file: Wanted, report: TransferRepor
   report.done(file, content.sizeBytes);
 }
 
-/** Writes files to standard output. If there are several, an unreadable one is reported and skipped, as cat(1) does. */
+/** Writes files to standard output. Like cat(1), it reports an unreadable file and continues with the next file. */
 async function streamAll(session: Session, remotes: readonly string[], context: CommandContext): Promise<void> {
   const openings = new Openings(session);
   let errorCount = 0;
@@ -139,7 +139,7 @@ function isUnreadable(error: unknown): error is HoldfastError {
   return error instanceof FinalError || isHoldfastError(error, "dataLoss");
 }
 
-/** Puts the path before the message if the error is about that file. */
+/** Adds the file's path to the message of an error that says that the file is unreadable. */
 function withPath(remote: string, error: unknown): unknown {
   return isUnreadable(error) ? new HoldfastError(error.kind, `${remote}: ${error.message}`, { cause: error }) : error;
 }

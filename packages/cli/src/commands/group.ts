@@ -23,7 +23,7 @@ export const groupLs = defineCommand({
   examples: ["holdfast group ls", "holdfast group ls --user ada@example.org"],
   async run({ user }, { output }) {
     const session = await openSession();
-    // The user id 0 lists all groups.
+    // If the user id is 0, the server lists all groups.
     const [userId = 0n] = user === undefined ? [] : await userIdsOf(session, [user]);
     const { groups } = await withRetries(() => session.teamAdmin.listGroups({ userId }));
     output.document({ groups: groups.map(groupDocument) });
@@ -148,7 +148,10 @@ async function findGroup(session: Session, word: string): Promise<Group> {
   return findNamed(groups, word, "There is no group");
 }
 
-/** Looks up all accounts before any change is made, so that an unknown address changes nothing. Errors: `notFound`. */
+/**
+ * Returns the user ids for e-mail addresses. Call it before making a change, so that nothing is changed if an address
+ * is unknown. Errors: `notFound`.
+ */
 async function userIdsOf(session: Session, emails: readonly string[]): Promise<readonly bigint[]> {
   const { users } = await withRetries(() => session.admin.listUsers({}));
   return emails.map((email) => userWith(users, email).userId);

@@ -61,7 +61,7 @@ export const join = defineCommand({
   },
 });
 
-/** Checks a token before a process is started with it. Errors: `UsageError`. */
+/** Throws `UsageError` if a join token is malformed, so that no process is started with it. */
 export function requireValidJoinToken(token: string): void {
   const decoded = decodeJoinToken(token);
   if (!decoded.ok) throw new UsageError(`${decoded.error} Nothing was changed.`);

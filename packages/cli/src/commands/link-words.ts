@@ -32,7 +32,8 @@ export function settingsLabel(link: Link): string {
   const words = [
     link.isUploadOnly ? `upload only, ${received} of ${sizeMax}` : "view",
     link.hasPassword && "password",
-    // Like the web app, show the last minute in which the link works, because midnight would name the next day.
+    // A link that expires at midnight would appear to last until the next day. To avoid that, show the last minute in
+    // which the link works, as the web app does.
     link.expiresAtMs !== 0n && `expires ${formatTime(Number(link.expiresAtMs) - 1)}`,
     link.visitorsMax !== 0 && `${link.visitorCount} of ${link.visitorsMax} visitors`,
   ];
@@ -78,8 +79,8 @@ export function linkTable(links: readonly Link[]): string {
 }
 
 /**
- * Adds the path prefix of the profile's server to a link's URL. A gateway without `--public-url` does not know under
- * which path a reverse proxy serves it.
+ * Adds the server's path prefix, such as /drive, to a link's URL. This is necessary behind a reverse proxy, because a
+ * gateway does not know its path prefix unless `--public-url` is set.
  */
 export function withServerPath({ profile }: Session, link: Link): Link {
   const address = URL.parse(link.address);

@@ -42,7 +42,8 @@ export const login = defineCommand({
     const answer = code === undefined ? await signIn(account, context) : await finishWithCode(account, code);
     await saveProfile({ server, token: answer.token });
     await removePendingSignIn();
-    // The answer to a signed-in request names the other gateways, which are then saved in the profile for failover.
+    // Send one request with the new token, because the response lists the other gateways. The client saves that list in
+    // the profile, and uses it if this gateway fails.
     await edgeClient(SessionService, { server, token: answer.token }).whoAmI({}).catch(ignoreHoldfastError);
     output.document({ server, email: answer.account?.email, isAdmin: answer.account?.isAdmin });
     output.line(`Signed in to ${server} as ${answer.account?.email ?? email}.`);
@@ -77,7 +78,7 @@ async function signIn({ server, email }: AccountAtServer, context: CommandContex
   );
 }
 
-/** Finishes the sign-in that an earlier run of `login` left waiting for a two-factor code. */
+/** Finishes a sign-in that an earlier `holdfast login` started, and that is waiting for a two-factor code. */
 async function finishWithCode({ server, email }: AccountAtServer, code: string): Promise<SignedIn> {
   const pending = await loadPendingSignIn(server, email);
   if (pending === undefined)
@@ -89,7 +90,7 @@ async function finishWithCode({ server, email }: AccountAtServer, code: string):
   });
 }
 
-/** Asks until a code is accepted. The user can also type the name of a channel to have a new code sent there. */
+/** Prompts for a two-factor code until the server accepts it. The user can type "email" or "sms" to get a new code. */
 async function askForCode(
   server: string,
   secondStep: SecondStep,

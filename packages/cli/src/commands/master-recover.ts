@@ -8,7 +8,7 @@ import { localFolder, wholeNumber, yesOption } from "../values.ts";
 
 const script = path.resolve(import.meta.dirname, "../../../master/src/recovery/main.ts");
 
-/** The answer of the recovery script. `MasterKnowledge` in packages/master documents the fields. */
+/** The master's state, as the recovery script reports it. `MasterKnowledge` in packages/master documents the fields. */
 interface Knowledge {
   readonly id: number;
   readonly otherIds: readonly number[];
@@ -47,7 +47,7 @@ export const masterRecover = defineCommand({
         "denied",
         `Run this command as the owner of ${data}. Otherwise Holdfast would not be able to read the new files.`,
       );
-    // Imported here so that other commands start faster.
+    // The module is imported on demand, so that other commands start faster.
     const { askScript } = await import("@holdfast/runtime/node");
     const place = discardFrom === undefined ? [data] : [data, String(discardFrom)];
     const known = (await askScript(script, ["inspect", ...place])) as Knowledge;

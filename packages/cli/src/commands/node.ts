@@ -54,7 +54,7 @@ export const nodeStart = defineCommand({
   examples: ["holdfast node start --join TOKEN --data /mnt/disk1 --data /mnt/disk2"],
   async run(given, { output }) {
     const { parameters, settings } = chunkserverCall(given);
-    // Imported here so that other commands start faster.
+    // The module is imported on demand, so that other commands start faster.
     const { bulkOptions, ignoreDebugSignal, isShownInTerminal, spawnWithSettings } =
       await import("@holdfast/runtime/node");
     ignoreDebugSignal();
@@ -95,7 +95,7 @@ export function chunkserverCall(values: Pick<NodeOptions, "data"> & Partial<Node
   return { parameters, settings: token ? { HOLDFAST_JOIN: token } : {} };
 }
 
-/** Asks the node to stop at the first signal, and kills it at a later signal. */
+/** Asks the node to stop when the first signal arrives. If another signal arrives later, kills the node. */
 function passOnSignals(child: ChildProcess, signals: readonly NodeJS.Signals[]): void {
   let firstAtMs: number | undefined;
   const onSignal = (): void => {
@@ -104,7 +104,7 @@ function passOnSignals(child: ChildProcess, signals: readonly NodeJS.Signals[]):
       child.kill("SIGTERM");
     } else if (performance.now() - firstAtMs > repeatedSignalMs) child.kill("SIGKILL");
   };
-  // By default Ctrl+C ends the command immediately, but the node must stop first.
+  // Remove the default handler, which ends the command immediately at Ctrl+C. The node has to stop first.
   process.removeAllListeners("SIGINT");
   // SIGHUP must not end this process, even when it is not among the forwarded signals.
   process.on("SIGHUP", () => undefined);
@@ -142,7 +142,7 @@ function failureFrom(entry: LogEntry): HoldfastError | undefined {
   return undefined;
 }
 
-/** Converts a log event to a sentence for people; undefined for unimportant events. */
+/** Converts a log event to a sentence for the terminal. Returns undefined if the event is not worth showing. */
 export function sentenceOf(entry: LogEntry): string | undefined {
   const text = (name: string): string => String(entry[name] ?? "");
   switch (entry["event"]) {

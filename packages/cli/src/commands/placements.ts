@@ -30,7 +30,8 @@ export const placementArguments = {
 } as const;
 
 /**
- * Yields the destination of each source: inside the target if that is a folder, and otherwise the target path itself.
+ * Yields the destination of each source. If the target is an existing folder, the sources go into it. Otherwise, the
+ * target is the new path of the only source.
  */
 export async function* placements(
   session: Session,

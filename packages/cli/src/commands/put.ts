@@ -79,7 +79,7 @@ export const put = defineCommand({
 
 /**
  * Normalises the remote target of an upload. Throws `UsageError` if the target is a relative path that also exists
- * locally, because `put *.jpg` would otherwise treat the last image as the target for the other images.
+ * locally. Without this check, `put *.jpg` would use the last image as the target for the other images.
  */
 function remoteTarget(target: string): string {
   if (target.startsWith("/") || !existsSync(target)) return remotePath(target);
@@ -104,7 +104,8 @@ interface Place {
   readonly remote: string;
   readonly existing: Entry | undefined;
   /**
-   * Whether `remote` is the folder to upload into, which is created if needed, rather than the path of the new entry.
+   * True if `remote` is the folder to upload into, which is created if necessary. False if `remote` is the path of the
+   * new file or folder itself.
    */
   readonly isInto: boolean;
   readonly conflict: UploadTarget["conflict"];
@@ -117,7 +118,10 @@ async function requireNoFolders(sources: readonly string[]): Promise<void> {
   }
 }
 
-/** Returns the default name on the server. It is empty for "folder/.", which means the contents of the folder. */
+/**
+ * Returns the name that a source gets on the server. Returns "" for "folder/.", because only the contents of that
+ * folder are uploaded.
+ */
 function ownName(source: string): string {
   if (/(^|\/)\.\/?$/.test(source)) return "";
   return escapeName(Buffer.from(path.basename(path.resolve(source))));
@@ -181,8 +185,8 @@ async function putMany(
   const found = (): ReturnType<typeof findAll> => findAll(what, place.isInto ? undefined : name);
   const report = new TransferReport(context);
   const { signal } = context;
-  // The totals are needed only for the percentage on a terminal, so do not wait for them. Errors are ignored here,
-  // because the upload visits the same files and reports them.
+  // Count the files in the background, because the totals are only needed to show a percentage. Errors are ignored
+  // here, because the upload visits the same files and reports the same errors.
   if (process.stderr.isTTY) countAll(found(), report, signal).catch(handledElsewhere);
   try {
     const { comparesContent } = what;
@@ -224,7 +228,7 @@ async function* findAll(
   }
 }
 
-/** Removes the "." parts of a path, which would otherwise appear in the reported path of every item inside it. */
+/** Removes the "." components of a folder's path, so that they do not appear in the paths that are printed. */
 function withoutDots(source: string): string {
   return source.replaceAll(/(?<=.)\/\.(?=\/|$)/g, "");
 }

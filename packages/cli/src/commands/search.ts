@@ -20,7 +20,7 @@ const pollMs = 500;
 
 type Question = Pick<SearchRequest, "text" | "filter" | "isNamesOnly">;
 
-/** A reason why matches inside files may be missing, with its name for `--json` and its note for people. */
+/** A reason why the search may have missed matches inside files. `state` is for `--json`, and `note` is for people. */
 interface IndexGap {
   readonly state: "filling" | "scanning" | "full" | "off";
   readonly note: string;
@@ -43,7 +43,8 @@ const indexGaps: Partial<Record<IndexState, IndexGap>> = {
 };
 
 /**
- * A date, meaning the start of that day in the local time zone, or an age such as "7d". It is parsed to ms since 1970.
+ * Parses a date or an age such as "7d" to milliseconds since 1970. A date means the start of that day in the local time
+ * zone.
  */
 const moment: Value<bigint> = {
   name: "WHEN",
@@ -120,7 +121,10 @@ export const search = defineCommand({
   },
 });
 
-/** Suggests similar names. The search itself has succeeded, so a failure of this request only omits the suggestions. */
+/**
+ * Returns the "Nothing found" message, with suggestions of similar names. If the request for suggestions fails, they
+ * are omitted, because the search itself has succeeded.
+ */
 export async function nothingFoundNote(session: Session, question: Question, signal: AbortSignal): Promise<string> {
   const request = { ...question, allowsTypos: true, limit: nearNamesMax };
   const near = await session.drive.search(request, { signal }).catch(ignoreHoldfastError);

@@ -11,7 +11,10 @@ import { anyText, duration, optionalBigInt, orZero, size, wholeNumber, type Valu
 import { readPassword } from "./account.ts";
 import { linkDocument, linkTable, settingsLabel, stateLabel, withServerPath } from "./link-words.ts";
 
-/** An expiry in ms since 1970: a duration from now such as "7d", or the end of a local day such as "2027-01-31". */
+/**
+ * Parses an expiry time to milliseconds since 1970. A duration such as "7d" counts from now, and a date such as
+ * "2027-01-31" means the end of that day in the local time zone.
+ */
 const endTime: Value<number> = {
   name: "DURATION|DATE",
   parse(text) {
@@ -206,13 +209,14 @@ async function ownLinks(session: Session): Promise<readonly Link[]> {
 }
 
 /**
- * Lists the links of every entry that has a stopped link, within the team folders and shares that the caller manages.
+ * Lists the links of all entries that have a stopped link. Only the team folders and shares that the caller manages are
+ * searched.
  */
 async function linksOfStoppedEntries(session: Session): Promise<readonly Link[]> {
   const all: Link[] = [];
   for (const { entry } of (await withRetries(() => session.shares.listSharedWithMe({}))).shares) {
     if (entry?.role === undefined || entry.role < Role.MANAGER) continue;
-    // A review has no URLs, so each entry's links are listed again.
+    // The result of `reviewAccess` does not contain URLs, so request the links of each entry separately.
     const review = await withRetries(() => session.links.reviewAccess({ entryId: entry.entryId }));
     for (const entryId of new Set(review.links.map((link) => link.entryId)))
       all.push(...(await linksReaching(session, entryId)));

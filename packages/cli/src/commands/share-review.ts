@@ -42,8 +42,9 @@ export const shareReview = defineCommand({
 });
 
 /**
- * Runs `change`. Then, for each person or group in `who` that was a manager before the change, lists that manager's
- * links and shares. The lists go to standard error, so they do not affect scripts.
+ * Runs `change`, which removes or lowers the roles of the people and groups in `who`. If any of them was a manager,
+ * this function then lists the links and shares that should be reviewed. The lists go to standard error, so they do not
+ * affect scripts.
  */
 export async function withReview(
   { session, output }: { readonly session: Session; readonly output: Output },
@@ -55,8 +56,7 @@ export async function withReview(
   const managerNames = new Set(managers.map(({ grantee }) => (grantee?.email || grantee?.name)?.toLowerCase()));
   await change();
   for (const granteeName of who.filter((name) => managerNames.has(name.trim().toLowerCase()))) {
-    // The review may be denied, because a manager who has just removed their own share no longer has the right to
-    // review access.
+    // Ignore a refusal, because a manager who has just removed their own share may no longer review access.
     const review = await withRetries(() => session.links.reviewAccess({ entryId, granteeName })).catch(
       ignoringKinds("denied", "notFound"),
     );

@@ -38,8 +38,7 @@ export const shareTransfer = defineCommand({
       await confirm(terminal, `Transfer ${path} to ${to}? Only the new owner can transfer it back.`);
     const keptRole: Role = keep === "none" ? Role.UNSPECIFIED : roles[keep];
     const { name } = await sendChange(session.teams.offerTransfer, { entryId, receiverName: to, keptRole });
-    // The response contains the entry's new name only if the transfer took effect without the recipient having to
-    // accept it.
+    // The response has a name only if the transfer took effect immediately. Otherwise, an offer was created.
     const isOffered = name === "";
     output.document({ path, entryId: String(entryId), to, keep, state: isOffered ? "offered" : "transferred" });
     output.line(

@@ -11,7 +11,7 @@ export function profileDocument(profile: Profile | undefined): Record<string, un
   return kind === ProfileKind.GROUP ? { kind: "group", name, memberCount } : { kind: "teamFolder", name };
 }
 
-/** Formats a person, group or team folder as text, beginning with the name that commands accept for it. */
+/** Formats a person, group or team folder as text. The text begins with the name that the user types in commands. */
 export function profileLabel(profile: Profile | undefined): string {
   if (profile === undefined) return "a deleted account";
   const { kind, name, email, memberCount, isDisabled } = profile;
@@ -20,8 +20,8 @@ export function profileLabel(profile: Profile | undefined): string {
 }
 
 /**
- * Finds an item by name, ignoring case. If there is none, it throws `notFound` with a message that begins with
- * `errorStart`.
+ * Finds an element of `all` by name, ignoring case. If nothing matches, throws `notFound` with a message that begins
+ * with `errorStart`, such as "There is no group".
  */
 export function findNamed<T extends { readonly name: string }>(all: readonly T[], word: string, errorStart: string): T {
   const wanted = normaliseGranteeName(word).toLowerCase();

@@ -79,7 +79,8 @@ async function listAccess(session: Session, path: string, output: Output): Promi
   const { entryId } = await entryAt(session, path);
   const isSuspended = await readShareSuspensions(session);
   const { owner, shares, role } = await withRetries(() => session.shares.listShares({ entryId }));
-  // Only managers can list links, except that editors can still see their own links to items that they moved here.
+  // Ignore a refusal, because usually only managers may list links. (An editor may list their own links to items that
+  // they moved here.)
   const links = await linksReaching(session, entryId).catch(ignoringKinds("denied"));
   output.document({
     path,
@@ -102,7 +103,7 @@ async function listAccess(session: Session, path: string, output: Output): Promi
 
 type SuspensionTest = (share: Share) => boolean;
 
-/** Returns a function that tells whether a restore has suspended a share. */
+/** Returns a function that tells whether a share was suspended after a restore. */
 async function readShareSuspensions(session: Session): Promise<SuspensionTest> {
   const suspendedIds = await readSuspendedIds(session);
   return ({ entryId, grantee }) => suspendedIds.has(`share-${entryId}-${grantee?.id}`);
@@ -166,7 +167,7 @@ async function sharedByMe(session: Session): Promise<readonly (SharedEntry & Loc
   for await (const page of pagesOf((paging) => session.shares.listSharedByMe(paging))) {
     for (const one of page.entries) {
       const entry = must(one.entry, "a row has its entry");
-      // Each row in the listing includes only the entry's first few shares.
+      // A row of the listing contains only the first few shares of its entry, so request the rest if there are more.
       const isPart = one.shareCount > one.shares.length;
       const { shares } = isPart ? await withRetries(() => session.shares.listShares({ entryId: entry.entryId })) : one;
       const path = joinPath(one.folderPath, entry.name);
@@ -176,7 +177,7 @@ async function sharedByMe(session: Session): Promise<readonly (SharedEntry & Loc
   return all;
 }
 
-/** Lists the shares that the user has received. A hidden share is listed under the path it would have if unhidden. */
+/** Lists the shares that the user has received, including hidden shares. Every path is inside "Shared with me". */
 async function sharedWithMe(session: Session): Promise<readonly (ReceivedShare & Located)[]> {
   const { shares } = await withRetries(() => session.shares.listSharedWithMe({}));
   return shares.map((share) => {

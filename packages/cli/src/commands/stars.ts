@@ -18,8 +18,8 @@ function starCommand(name: string, summary: string, isStarred: boolean): Command
   });
 }
 
-/** Stars entries. It is not an error if one is already starred. */
+/** Adds stars to entries. It is not an error if an entry already has a star. */
 export const star = starCommand("star", "star files or folders; ls --starred lists them", true);
 
-/** Removes stars. It is not an error if an entry has none. */
+/** Removes stars from entries. It is not an error if an entry has no star. */
 export const unstar = starCommand("unstar", "remove stars", false);

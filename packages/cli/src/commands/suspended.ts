@@ -18,24 +18,24 @@ const kindNames: Readonly<Record<string, string>> = {
 };
 
 /**
- * The warning about sync clients. A sync client stores a data fingerprint only after it has completed a run without
- * errors, and until then it cannot detect a restore.
+ * Tells users how to reset a sync client that has not noticed the restore. A client detects a restore by a changed data
+ * fingerprint, but it only stores that fingerprint after a run without errors.
  */
 const syncWarning =
   "If a desktop sync client then reports that it is paused, or keeps reporting errors, remove its account and add it again. " +
   "For a command-line client, delete .sync_*.db in the synced folder, and use a new app password.";
 
-/** Marks a suspended item in a listing. */
+/** The label for a suspended item in a listing. */
 export const suspendedLabel = "suspended (see holdfast suspended ls)";
 
-/** Returns the ids of the items that a restore has suspended and that the user can confirm. */
+/** Returns the ids of the items that were suspended after a restore and that this user can confirm. */
 export async function readSuspendedIds(session: Session): Promise<ReadonlySet<string>> {
   try {
     const { credentials } = await withRetries(() => session.security.listSuspended({}));
     return new Set(credentials.map(({ credentialId }) => credentialId));
   } catch (error) {
-    // An older master or gateway does not know this request, and never suspends anything. An app password may list
-    // shares, but is denied this request.
+    // Two failures are expected. An older master or gateway does not support this request, but it never suspends
+    // anything either. An app password is denied this request, but must still be able to list shares.
     if (isHoldfastError(error, "precondition", "denied") || isUnknownRequest(error)) return new Set();
     throw error;
   }

@@ -44,7 +44,10 @@ export const teamLs = defineCommand({
   },
 });
 
-/** Names the user's role in a team folder, if they are a member. The server reports its managers as owners. */
+/**
+ * Returns the user's role in a team folder, or undefined if the user is not a member. The server reports a manager of a
+ * team folder as `OWNER`, so that role is shown as "manager".
+ */
 function memberRole({ role }: TeamFolder): string | undefined {
   return role === Role.UNSPECIFIED ? undefined : roleName(role === Role.OWNER ? Role.MANAGER : role);
 }

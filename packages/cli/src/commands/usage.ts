@@ -30,7 +30,7 @@ export const du = defineCommand({
     const folders: Usage[] = [];
     if (isFolder(top)) {
       for await (const entry of childrenOf(session, top.entryId)) {
-        // The server lists folders first, so the rest are files.
+        // The server lists folders before files, so no folder follows the first file.
         if (!isFolder(entry)) break;
         folders.push(usageOf(entry, joinPath(path, entry.name)));
       }

@@ -270,7 +270,10 @@ export const userPasswordLink = defineCommand({
   },
 });
 
-/** Finds an account, runs `work` on it, and prints its address followed by `done`, such as "was updated". */
+/**
+ * Finds an account and runs `work` on it. Then prints the account's e-mail address, followed by the words in `done`,
+ * such as "was updated".
+ */
 async function withUser(
   email: string,
   { output }: CommandContext,

@@ -28,7 +28,10 @@ async function namedFile(remote: string) {
   return { session, remote, entry, versions };
 }
 
-/** Like `namedFile`, but also finds one version and prepares a request that changes it. Errors: `notFound`. */
+/**
+ * Like `namedFile`, but also finds one version, and returns the fields of a request that changes that version. Errors:
+ * `notFound`.
+ */
 async function namedVersion({ path: remote, id }: { readonly path: string; readonly id: string }) {
   const file = await namedFile(remote);
   const version = file.versions.find(({ versionId }) => String(versionId) === id);

@@ -11,8 +11,8 @@ const markPattern = /\u201b([0-9A-F]{2})/g;
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * Converts a local name to one for the server. Different names give different results, unless they only differ in their
- * Unicode form.
+ * Converts a local file name to a name that the server accepts. Two different local names have the same result only if
+ * they differ in nothing but Unicode normalisation.
  */
 export function escapeName(local: Uint8Array): string {
   const plain = Buffer.from(local).toString("latin1");
@@ -28,14 +28,20 @@ export function escapeName(local: Uint8Array): string {
   return normaliseName(name);
 }
 
-/** Like `escapeName`, but escapes all non-ASCII bytes. It is used when two names differ only in their Unicode form. */
+/**
+ * Like `escapeName`, but escapes all non-ASCII bytes. This keeps two names apart if they differ only in Unicode
+ * normalisation.
+ */
 export function escapeNameWhole(local: Uint8Array): string {
   let name = "";
   for (const byte of local) name += byte < 0x20 || byte >= 0x7f ? escapeBytes([byte]) : String.fromCharCode(byte);
   return name;
 }
 
-/** Converts a name from the server to a local one. Only escapes that the functions above create are restored. */
+/**
+ * Converts a name from the server to a local file name. A name is only unescaped if `escapeName` or `escapeNameWhole`
+ * could have produced it.
+ */
 export function unescapeName(name: string): Buffer {
   const plain = Buffer.from(name);
   if (!name.includes(mark)) return plain;
@@ -46,7 +52,7 @@ export function unescapeName(name: string): Buffer {
     end = match.index + match[0].length;
   }
   const local = Buffer.concat([...pieces, Buffer.from(name.slice(end))]);
-  // This also excludes "/" and NUL, which are not allowed in local names.
+  // Never unescape to "/" or NUL, because a local name cannot contain these bytes.
   const isOurs =
     !local.includes(0x2f) && !local.includes(0) && [escapeName(local), escapeNameWhole(local)].includes(name);
   return isOurs ? local : plain;
@@ -82,7 +88,7 @@ function escapeBytes(bytes: Iterable<number>): string {
   return text;
 }
 
-/** Decodes the character at a position; undefined if the bytes are not UTF-8. */
+/** Decodes the character at a byte position. Returns undefined if the bytes there are not valid UTF-8. */
 function characterAt(bytes: Uint8Array, at: number): string | undefined {
   const first = bytes[at] ?? 0;
   if (first < 0x80) return String.fromCharCode(first);
@@ -91,7 +97,7 @@ function characterAt(bytes: Uint8Array, at: number): string | undefined {
   return isUtf8(encoded) ? strictUtf8.decode(encoded) : undefined;
 }
 
-/** The server refuses control characters and the two line separators. */
+/** Whether the server refuses a character in names. It refuses control characters, U+2028 and U+2029. */
 function isRefused(character: string): boolean {
   return /[\p{Cc}\u2028\u2029]/u.test(character);
 }

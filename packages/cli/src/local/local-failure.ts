@@ -1,7 +1,7 @@
 import { HoldfastError, isHoldfastError, isSystemError, type ErrorKind } from "@holdfast/base";
 import { displayPath } from "./escaped-name.ts";
 
-/** The error kind, which determines the exit code, and the message for each system error code. */
+/** Maps each system error code to an error kind and a message. The kind determines the exit code. */
 const meanings: Readonly<Record<string, readonly [ErrorKind, string]>> = {
   EACCES: ["denied", "permission denied"],
   EPERM: ["denied", "permission denied"],

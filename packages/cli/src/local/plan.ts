@@ -18,7 +18,7 @@ export type LocalChoice =
   | { readonly kind: "folder" | "file" | "follow" | "ignore" }
   | { readonly kind: "leaveOut"; readonly reason: string };
 
-/** Decides whether something in a local folder is uploaded. */
+/** Decides what an upload does with an item that it finds in a local folder. */
 export function chooseLocal(info: LocalInfo, links: LinkPolicy): LocalChoice {
   if (info.isFolder) return { kind: "folder" };
   if (info.isFile) return { kind: "file" };

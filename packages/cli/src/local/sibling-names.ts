@@ -14,7 +14,7 @@ interface Claim {
  * same name, so the second file would replace the first.
  */
 export class SiblingNames {
-  /** The claims so far, grouped by `nameCollisionKey`. */
+  /** The names that have been reserved so far, grouped by `nameCollisionKey`. */
   readonly #claims = new Map<string, readonly Claim[]>();
 
   /**

@@ -9,14 +9,16 @@ import { chooseLocal, type LinkPolicy } from "./plan.ts";
 /** A local folder that is uploaded. */
 export interface LocalFolder {
   readonly path: Buffer;
-  /** Name on the server. */
+  /** The folder's name on the server. */
   readonly name: string;
   /** The parent folder, or undefined for a folder that was named on the command line. */
   readonly parent: LocalFolder | undefined;
   readonly modifiedAtMs: number;
-  /** Device and inode, to detect loops of symbolic links. */
+  /** The folder's device and inode numbers, which are used to detect loops of symbolic links. */
   readonly identity: string;
-  /** Set to true to skip the rest of this folder, because it could not be created on the server. */
+  /**
+   * The uploader sets this flag if the folder could not be created on the server. The walk then skips the rest of it.
+   */
   isGivenUp: boolean;
 }
 
@@ -24,9 +26,10 @@ export interface LocalFolder {
 export type Found =
   | { readonly kind: "folder"; readonly folder: LocalFolder }
   | { readonly kind: "file"; readonly folder: LocalFolder; readonly path: Buffer; readonly name: string }
-  /** `failure` names the path. */
+  /** An item that is skipped. The message of `failure` includes its path. */
   | { readonly kind: "leftOut"; readonly path: Buffer; readonly failure: HoldfastError };
 
+/** The folder at which a walk starts, and how the walk handles symbolic links. */
 export interface WalkStart {
   readonly path: Buffer;
   readonly name: string;
@@ -50,12 +53,12 @@ export async function* walkLocal(start: WalkStart): AsyncGenerator<Found, void, 
     }
     const modifiedAtMs = keptModifiedAtMs(Number(info.mtimeMs));
     folder = { path, name, parent, modifiedAtMs, identity, isGivenUp: false };
-    // Node's types do not know that names can be Buffers.
+    // The cast is necessary because Node's type declarations omit the "buffer" encoding.
     listing = await opendir(path, { encoding: "buffer" as BufferEncoding });
   } catch (thrown) {
     return yield { kind: "leftOut", path, failure: localFailure(thrown, path, "read") };
   }
-  // The loop below closes the listing, but the consumer may stop before the loop has begun.
+  // Close the directory even if the consumer stops at the next `yield`, before the loop below has started.
   await using opened = listing;
   yield { kind: "folder", folder };
   try {
@@ -98,8 +101,8 @@ async function* lookAt(
 }
 
 /**
- * Returns the name to use on the server. A name that only needs Unicode normalisation stays readable, unless another
- * local file already has the normalised name.
+ * Returns the name to use on the server. Normally, a name is simply converted to Unicode NFC. If another local file
+ * already has that NFC name, the name is escaped instead, so that the two files do not overwrite each other.
  */
 async function remoteNameOf(folder: Buffer, local: Buffer): Promise<string> {
   const name = escapeName(local);
@@ -108,7 +111,7 @@ async function remoteNameOf(folder: Buffer, local: Buffer): Promise<string> {
   const [own, neighbour] = await Promise.all(
     [local, back].map((one) => lstat(joinLocal(folder, one), { bigint: true }).catch(ignoreSystemError)),
   );
-  // Some disks ignore the Unicode form, so both names may be the same file.
+  // Some file systems ignore Unicode normalisation, so both names may refer to the same file.
   const isAlone = own === undefined || neighbour === undefined || identityOf(own) === identityOf(neighbour);
   return isAlone ? name : escapeNameWhole(local);
 }

@@ -1,10 +1,11 @@
-/** nginx's default limit for a request body, and the smallest part that a gateway accepts. */
+/** The default limit of nginx for a request body. It is tried first after a larger request has been refused. */
 const smallBodyBytes = 1024 * 1024;
+/** The smallest part of an upload that a gateway accepts. */
 const bodyBytesMin = 64 * 1024;
 
 /**
- * The largest request body that the proxies accept. The limit is reduced each time a proxy refuses a request as too
- * large.
+ * Tracks the largest request body that a proxy in front of the server accepts. The limit is reduced each time the proxy
+ * refuses a request as too large.
  */
 export class BodyLimit {
   #bytesMax = Infinity;

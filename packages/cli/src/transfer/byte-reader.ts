@@ -2,13 +2,13 @@ import type { FileHandle } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { HoldfastError } from "@holdfast/base";
 
-/** Sequential input; the reader chooses the size of each piece. */
+/** Reads a file or a stream from start to end, in pieces whose size the caller chooses. */
 export interface ByteReader {
-  /** Total size; undefined if unknown. */
+  /** The total size of the input, or undefined if it is not known. */
   readonly sizeBytes: number | undefined;
-  /** Returns `lengthBytes`, or less at the end. */
+  /** Returns the next `lengthBytes` bytes, or fewer at the end of the input. */
   read(lengthBytes: number): Promise<Uint8Array>;
-  /** The next `read` returns these bytes again. */
+  /** Puts back the bytes that were read last, so that the next `read` returns them again. */
   unread(bytes: Uint8Array): void;
 }
 

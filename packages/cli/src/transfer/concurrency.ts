@@ -37,10 +37,12 @@ export async function forEachConcurrently<T>(
   if (failure !== undefined) throw failure.thrown;
 }
 
-/** Runs `work` as soon as a slot is free. Throws `cancelled` if the signal has aborted by then. */
+/** Runs `work` as soon as a slot is free. Throws `cancelled` instead if the signal was aborted during the wait. */
 export type Limit = <T>(work: () => Promise<T>, signal: AbortSignal) => Promise<T>;
 
-/** Lets at most `concurrencyMax` pieces of work run at a time, in the order of their arrival. */
+/**
+ * Creates a `Limit` that runs at most `concurrencyMax` tasks at a time. Waiting tasks start in the order of arrival.
+ */
 export function createLimit(concurrencyMax: number): Limit {
   const waiting: (() => void)[] = [];
   let runningOrWaitingCount = 0;

@@ -12,21 +12,21 @@ import { sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
 import { checkAfterFailure, requireWorthTrying, type ListedVersion } from "./unreadable.ts";
 
-/** Immutable content on the server: a version of a file, or a zip. */
+/** Content on the server that never changes, which is either a version of a file or a zip file. */
 export interface RemoteContent {
-  /** For error messages. */
+  /** The file name, which is used in error messages. */
   readonly name: string;
   /** The URL path, beginning with "/api". */
   readonly address: string;
   readonly sizeBytes: number;
-  /** Empty if unknown. */
+  /** The SHA-256 of the content, or an empty array if it is not known. */
   readonly sha256: Uint8Array;
   readonly modifiedAtMs: number;
   /** The version that has this content. It is absent for a zip. */
   readonly file?: ListedVersion;
 }
 
-/** Content of the current version in `entry`. */
+/** Describes the content of a file's current version. */
 export function contentOf(entry: Entry): RemoteContent {
   return {
     name: entry.name,
@@ -38,6 +38,7 @@ export function contentOf(entry: Entry): RemoteContent {
   };
 }
 
+/** Where a download is saved, and how it reports progress and is cancelled. */
 export interface DownloadTarget {
   readonly localPath: Buffer;
   readonly progress: FileProgress;
@@ -45,8 +46,8 @@ export interface DownloadTarget {
 }
 
 /**
- * Downloads to a temporary file next to the target and renames it, so that an unfinished file never has the final name.
- * Continues after a broken connection, and verifies the SHA-256 if it is known.
+ * Downloads to a temporary file next to the target and then renames that file, so that an unfinished file never has the
+ * final name. The download resumes if the connection breaks. The SHA-256 is verified if it is known.
  */
 export async function downloadFile(session: Session, content: RemoteContent, target: DownloadTarget): Promise<void> {
   const { localPath, progress, signal } = target;
@@ -74,7 +75,7 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
     });
     progress.done();
   } catch (error) {
-    // A failed cleanup must not hide why the download failed.
+    // Ignore a failure of this cleanup, because it would hide the error that made the download fail.
     await file.close().catch(ignoreSystemError);
     await rm(temporary, { force: true }).catch(ignoreSystemError);
     throw error;
@@ -89,7 +90,9 @@ async function writeFully(file: FileHandle, bytes: Uint8Array, position: number)
   }
 }
 
-/** Passes the whole content to `write`, part by part. After a temporary error it resumes where it stopped. */
+/**
+ * Passes the whole content to `write`, part by part. After a temporary error, the download resumes where it stopped.
+ */
 async function readResuming(
   session: Session,
   content: RemoteContent,
@@ -107,7 +110,7 @@ async function readResuming(
   }, signal);
 }
 
-/** Yields the content from `offset` on. */
+/** Yields the content, starting at the byte `offset`. */
 async function* readContent(
   session: Session,
   content: RemoteContent,

@@ -17,11 +17,12 @@ import { hasSameContent } from "./same-content.ts";
 import type { TransferReport } from "./transfer-report.ts";
 import { filesInFlightMax, timesOf } from "./upload-tree.ts";
 
+/** The settings that all files of one download share. */
 export interface TreeDownload {
   readonly session: Session;
   readonly report: TransferReport;
   readonly signal: AbortSignal;
-  /** Compare files by their bytes instead of by size and time. */
+  /** Whether files are compared by their content instead of their size and modification time. */
   readonly comparesContent: boolean;
 }
 
@@ -102,8 +103,8 @@ async function* filesBelow(
 
 /**
  * Returns the local path for a remote entry. macOS writes names in decomposed Unicode form (NFD), so the local folder
- * may already contain the file under the decomposed name. In that case the existing file's path is returned, unless
- * another remote entry maps to the same file.
+ * may already contain the file under its decomposed name. In that case, the path of that file is returned, unless the
+ * file belongs to a different remote entry.
  */
 export async function placeIn(folder: Buffer, session: Session, path: string, name: string): Promise<Buffer> {
   const decomposed = safeLocalName(name.normalize("NFD"));
@@ -112,7 +113,7 @@ export async function placeIn(folder: Buffer, session: Session, path: string, na
   return (await findEntry(session, joinPath(splitPath(path).folder, escapeNameWhole(decomposed)))) ? usual : other;
 }
 
-/** Creates a folder. Returns false if it existed. */
+/** Creates a local folder. Returns false if the folder already exists. */
 async function makeLocal(localPath: Buffer): Promise<boolean> {
   try {
     await mkdir(localPath);
@@ -154,7 +155,7 @@ class MadeFolder {
   readonly #path: Buffer;
   readonly #modifiedAtMs: number | undefined;
   readonly #parent: MadeFolder | undefined;
-  /** Counts the unfinished files and subfolders, plus one for the listing of the folder itself. */
+  /** The number of files and subfolders that are still being downloaded, plus one while the folder is being listed. */
   #heldCount = 1;
 
   /** If the folder already existed, pass undefined for `modifiedAtMs`, so that its modification time is not set. */
@@ -164,6 +165,7 @@ class MadeFolder {
     this.#parent = parent?.hold();
   }
 
+  /** Postpones setting the modification time until `release` has been called one more time. */
   hold(): this {
     this.#heldCount++;
     return this;
@@ -172,7 +174,7 @@ class MadeFolder {
   async release(): Promise<void> {
     this.#heldCount--;
     if (this.#heldCount > 0) return;
-    // A wrong modification time is not worth an error.
+    // Ignore errors, because a wrong modification time of a folder should not make the download fail.
     if (this.#modifiedAtMs !== undefined)
       await utimes(this.#path, new Date(), fileTime(this.#modifiedAtMs)).catch(ignoreSystemError);
     await this.#parent?.release();

@@ -13,13 +13,13 @@ import { requireNoProblems } from "./transfer-report.ts";
 import { unreadableError } from "./unreadable.ts";
 
 interface Zip extends RemoteContent {
-  /** Files that can't be read. */
+  /** The files that are missing from the zip file because they are unreadable. */
   readonly leftOut: readonly { readonly path: string; readonly reason: UnreadableReason }[];
 }
 
 /**
- * Downloads files and folders as one zip, either to a file or, for "-", to standard output. The download resumes after
- * a lost connection. Unreadable files are reported and skipped, and `ExitSignal` (8) is then thrown at the end.
+ * Downloads files and folders as one zip file. If `local` is "-", the zip file goes to standard output. The download
+ * resumes if the connection breaks. Unreadable files are reported and skipped, and the command then exits with code 8.
  */
 export async function downloadZip(
   session: Session,
@@ -29,7 +29,7 @@ export async function downloadZip(
   const entryIds: string[] = [];
   for (const remote of remotes) {
     const { entryId } = await entryAt(session, remote);
-    // The server cannot zip the "Shared with me" folder itself, so its entries are named instead.
+    // The server cannot zip the "Shared with me" folder itself, so request each entry in that folder instead.
     if (isSharedWithMe(entryId))
       for await (const one of childrenOf(session, entryId)) entryIds.push(String(one.entryId));
     else entryIds.push(String(entryId));
@@ -47,7 +47,8 @@ export async function downloadZip(
     return requireNoProblems(content.leftOut.length);
   }
   const isFolder = local.endsWith("/") || (await isLocalFolder(local));
-  // The server chooses the name, and a malicious one must not be able to write outside the folder.
+  // The name comes from the server. Use only its last component, so that a malicious server cannot write outside the
+  // folder.
   const target = path.resolve(isFolder ? path.join(local, path.basename(content.name)) : local);
   const progress = new Progress(output);
   progress.setTotals(1, content.sizeBytes);

@@ -9,7 +9,7 @@ const agents = {
 };
 const idleTimeoutMs = 60_000;
 
-/** A proxy refused the request body as too large. */
+/** The error for a request that a proxy refused because its body was too large. */
 export class BodyRefusedError extends HoldfastError {
   readonly bodyBytes: number;
 
@@ -55,8 +55,8 @@ export async function sendBytes(profile: Profile, request: BytesRequest): Promis
     let incoming: IncomingMessage | undefined;
     outgoing.setTimeout(idleTimeoutMs);
     outgoing.on("timeout", () => {
-      // If unread data is buffered, the delay is caused by our own reader (such as `cat` into a pager) and not by the
-      // server, so the timeout is restarted.
+      // If received data is still waiting to be read, the server is not at fault: our own output is blocked, for
+      // example by a pager. In that case, restart the timeout.
       if (incoming !== undefined && incoming.readableLength > 0) outgoing.socket?.setTimeout(idleTimeoutMs);
       else outgoing.destroy(new Error("no data was transferred for 60 s"));
     });

@@ -19,13 +19,13 @@ export class Openings {
     this.#session = session;
   }
 
-  /** A file that is lost or unavailable does not count as opened. */
+  /** Adds a file to the Recent list, unless the file is lost or unavailable. */
   record({ entryId, unreadable }: Entry): void {
     if (this.#requests.length < filesMax && unreadableReason(unreadable) === undefined)
       this.#requests.push(this.#session.drive.recordOpening({ entryId }).catch(ignoreHoldfastError));
   }
 
-  /** Waits briefly for unanswered requests, which the end of the process would cancel. Call it after the last read. */
+  /** Waits briefly for the requests to finish, because they are cancelled when the process exits. Call it last. */
   async finish(): Promise<void> {
     await Promise.race([Promise.all(this.#requests), delay(waitMsMax, undefined, { ref: false })]);
   }

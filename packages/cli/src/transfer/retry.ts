@@ -23,7 +23,10 @@ export function newRequestId(): string {
   return randomBytes(16).toString("hex");
 }
 
-/** Calls a method that changes something. Every retry has the same request id, so the change is made exactly once. */
+/**
+ * Calls a method that changes something on the server. Every retry uses the same request id, so the change is made only
+ * once.
+ */
 export function sendChange<Request extends { readonly requestId?: string | undefined }, Answer>(
   method: (request: Request, options: CallOptions) => Promise<Answer>,
   fields: NoInfer<Request>,

@@ -14,14 +14,14 @@ export interface HashedRange {
   readonly sha256: Uint8Array;
 }
 
-/** Describes bytes as a range. */
+/** Returns the length and the hash of some bytes. */
 export function hashedRange(bytes: Uint8Array): HashedRange {
   return { lengthBytes: bytes.length, sha256: hash("sha256", bytes, "buffer") };
 }
 
 /**
- * Whether a file begins with these ranges. Throws a disk error if reading fails, or `precondition` if the file shrinks
- * while it is being read.
+ * Whether the first bytes of a file match the hashes in `ranges`. Throws a disk error if reading fails, or
+ * `precondition` if the file shrinks while it is being read.
  */
 export async function beginsWith(file: FileHandle, ranges: readonly HashedRange[]): Promise<boolean> {
   const reader = readerOfFile(file, (await file.stat()).size);
@@ -39,7 +39,7 @@ export async function hasSameContent(
   localPath: Buffer,
   { entryId, versionId, sizeBytes }: Entry,
 ): Promise<boolean> {
-  // O_NONBLOCK, because opening a pipe would wait for its writer.
+  // Use O_NONBLOCK, because if the path is a named pipe, `open` would otherwise wait for a writer.
   const file = await locally(localPath, "read", () => open(localPath, constants.O_RDONLY | constants.O_NONBLOCK));
   try {
     if ((await file.stat()).size !== Number(sizeBytes)) return false;

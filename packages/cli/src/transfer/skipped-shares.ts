@@ -6,9 +6,9 @@ import type { Session } from "../session.ts";
 import { withRetries } from "./retry.ts";
 
 /**
- * Reports the team folders and shares that a download of "/" skips, except any that the user requested separately. Team
- * folders and shares have other owners, so they are not part of the user's root folder. `isStdoutTaken` is true if the
- * download itself goes to standard output.
+ * Tells the user which team folders and shares a download of "/" does not include. They have other owners, so they are
+ * not part of the user's root folder. A share is not reported if the user has also named it explicitly. `isStdoutTaken`
+ * is true if the download itself goes to standard output.
  */
 export async function reportSkippedShares(
   session: Session,

@@ -7,7 +7,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
 import { conflictPolicies, requestIdFor, type UploadTarget } from "./upload-parts.ts";
 
-/** The gateway packs files up to this size. */
+/** The gateway stores files up to this size together in shared chunks (packs). */
 const smallFileBytesMax = 128 * 1024;
 
 /** These limits keep a request, including the names, below the 1 MiB that the gateway and nginx allow. */
@@ -18,20 +18,20 @@ const timeoutMs = 60_000;
 
 type FolderRequest = MessageInitShape<typeof CreateFolderRequestSchema>;
 
-/** A request that is being filled. */
+/** The files and folders that have been collected for the next request. */
 interface Batch {
   readonly files: MessageInitShape<typeof SmallFileSchema>[];
   readonly folders: FolderRequest[];
   sizeBytes: number;
   readonly timer: NodeJS.Timeout;
-  /** Undefined if the request failed. */
+  /** Resolves to the server's response, or to undefined if the request failed. */
   readonly answer: PromiseWithResolvers<PutFilesResponse | undefined>;
 }
 
 /**
- * Collects the small files and folders that are found within `gatherMs`, and sends them in one request. Errors are not
- * reported here. The caller sends a failed item again on its own, with the same request id. That slower path retries,
- * works with strict proxies and older gateways, and reports the error.
+ * Collects the small files and folders that are found within `gatherMs`, and sends them in one request. This class does
+ * not report errors. If an item fails, the caller sends it again in a separate request with the same request id. That
+ * separate request is retried, works with strict proxies and older gateways, and reports its error.
  */
 export class SmallFiles {
   readonly #session: Session;
@@ -41,15 +41,15 @@ export class SmallFiles {
   #isRefused = false;
 
   /**
-   * Only `signal` can abort a request. If the failure of another file could abort it too, some files would be stored on
-   * the server without being counted as uploaded.
+   * `signal` must be the signal of the whole command. If the failure of an unrelated file could abort a batch, the
+   * server might store files that the command does not count as uploaded.
    */
   constructor(session: Session, signal: AbortSignal) {
     this.#signal = signal;
     this.#session = session;
   }
 
-  /** Returns whether the file was stored. */
+  /** Tries to upload a file as part of a batch. Returns false if the caller must upload the file separately. */
   async tryPut(path: Buffer, found: Stats, target: UploadTarget): Promise<boolean> {
     if (this.#isRefused || target.signal.aborted || !found.isFile() || found.size > smallFileBytesMax) return false;
     const content = readUnchanged(path, found);
@@ -69,7 +69,7 @@ export class SmallFiles {
     return ((await answer.promise)?.results[position]?.entryId ?? 0n) !== 0n;
   }
 
-  /** Returns the folder, or undefined if it was not created. */
+  /** Tries to create a folder as part of a batch. Returns undefined if the caller must create the folder separately. */
   async tryCreateFolder(request: FolderRequest, signal: AbortSignal): Promise<Entry | undefined> {
     if (this.#isRefused || signal.aborted) return undefined;
     const { folders, answer } = this.#withRoomFor(0);
@@ -109,8 +109,8 @@ function hasRoomFor({ files, folders, sizeBytes }: Batch, addedBytes: number): b
 }
 
 /**
- * Reads a small file. Returns undefined if the file is unreadable or no longer matches `found`. The read is
- * synchronous, because four trips through the thread pool would cost more than the read itself.
+ * Reads a small file. Returns undefined if the file is unreadable or no longer matches `found`. The calls are
+ * synchronous, because passing four asynchronous calls to the thread pool would take longer than reading the file.
  */
 function readUnchanged(path: Buffer, found: Stats): Uint8Array | undefined {
   let descriptor: number | undefined;
@@ -120,7 +120,7 @@ function readUnchanged(path: Buffer, found: Stats): Uint8Array | undefined {
     const isSame = readSync(descriptor, buffer) === found.size && fstatSync(descriptor).ctimeMs === found.ctimeMs;
     return isSame ? buffer.subarray(0, found.size) : undefined;
   } catch (error) {
-    // The file is then uploaded on its own, which reports the error.
+    // The caller then uploads the file separately, and that upload reports the error.
     return ignoreSystemError(error);
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);

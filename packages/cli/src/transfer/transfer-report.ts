@@ -5,7 +5,7 @@ import { displayPath } from "../local/escaped-name.ts";
 import { Progress, type FileProgress } from "../progress.ts";
 import { FinalError } from "./retry.ts";
 
-/** After these errors every other file would fail too, so the command ends. */
+/** The errors that end the whole command, because every remaining file would fail in the same way. */
 const endingKinds: readonly ErrorKind[] = [
   "unauthenticated",
   "unavailable",
@@ -18,14 +18,17 @@ const endingKinds: readonly ErrorKind[] = [
   "cancelled",
 ];
 
+/** The file or folder that a line of the report is about. */
 export interface Subject {
-  /** Path on the server. */
+  /** The path on the server. */
   readonly path?: string;
-  /** Path on this machine. */
+  /** The path on this machine. */
   readonly localPath?: Uint8Array;
 }
 
-/** Reports the files of a transfer, to people or as JSON Lines, and a summary at the end. */
+/**
+ * Reports the result for each file of a transfer, and prints a summary at the end. With `--json`, it prints JSON Lines.
+ */
 export class TransferReport {
   readonly #context: CommandContext;
   readonly #progress: Progress;
@@ -48,13 +51,13 @@ export class TransferReport {
     this.#context.output.record({ messageType: "file", ...shown(subject), sizeBytes });
   }
 
-  /** Reports a file that was skipped because it exists on both sides. */
+  /** Reports a file that was skipped because the target already has the same file. */
   unchanged(subject: Subject, sizeBytes: number): void {
     this.#progress.counts.filesUnchanged++;
     this.#context.output.record({ messageType: "unchanged", ...shown(subject), sizeBytes });
   }
 
-  /** Reports a failed file. Throws if the whole command must end. */
+  /** Reports a file that failed. If the error affects the other files too, it is thrown instead, to end the command. */
   failed(subject: Subject, thrown: unknown): void {
     const { output, signal } = this.#context;
     const error = toHoldfastError(thrown);
@@ -66,7 +69,7 @@ export class TransferReport {
     output.record({ messageType: "error", ...shown(subject), kind, message });
     if (output.isJson) return;
     const local = subject.localPath === undefined ? undefined : displayPath(subject.localPath);
-    // Local errors contain their path already.
+    // The message of a local error already contains the path, so do not repeat it.
     const isNamed = local !== undefined && message.includes(local);
     this.#progress.interject(`skipped: ${isNamed ? "" : `${subject.path ?? local ?? ""}: `}${message}`);
   }
@@ -78,7 +81,8 @@ export class TransferReport {
   }
 
   /**
-   * Prints the summary of an aborted transfer. Returns its error, extended with the command that resumes the transfer.
+   * Prints the summary of a transfer that ended early. Returns an error whose message includes the command that resumes
+   * the transfer. `nextWords` are the words of that command after "holdfast".
    */
   broken(thrown: unknown, nextWords: readonly string[]): HoldfastError {
     this.#progress.finish();

@@ -13,10 +13,11 @@ import { FinalError } from "./retry.ts";
 export type ListedVersion = Pick<Entry, "entryId" | "versionId" | "unreadable">;
 
 /**
- * How long a whole command waits for offline nodes. They may be starting, or the leader may be scanning them after a
- * restore.
+ * The total time that a command waits for files whose nodes are offline. The nodes may be starting, or the leader may
+ * still be scanning them after a restore.
  */
 const retryForMs = 20_000;
+/** When each session first encountered an unavailable file, as a `performance.now` time. */
 const firstAwayAtMs = new WeakMap<Session, number>();
 
 /** Returns the error for a single file that is unreadable although the server is working. */
@@ -37,8 +38,8 @@ export function requireWorthTrying(session: Session, { unreadable }: Pick<Listed
 }
 
 /**
- * After a download has failed as `unavailable`, checks whether the file is at fault rather than the server. Throws the
- * errors of `requireWorthTrying`.
+ * Checks why a download failed with `unavailable`. If the server works but the file is unreadable, this function
+ * applies `requireWorthTrying`, which may throw `FinalError`.
  */
 export async function checkAfterFailure(session: Session, file: ListedVersion, error: unknown): Promise<void> {
   if (!isHoldfastError(error, "unavailable")) return;

@@ -13,14 +13,16 @@ import { beginsWith, hashedRange, type HashedRange } from "./same-content.ts";
 import { openUploadMemory } from "./upload-memory.ts";
 import { putInParts, requestIdFor, type Upload, type UploadTarget } from "./upload-parts.ts";
 
-/** Smaller files are uploaded in a single request. */
+/** Files up to this size are uploaded in a single request. */
 const singleRequestMaxBytes = 8 * 1024 * 1024;
 
 /**
- * Uploads a local file. A small file is sent in one request. A larger file is sent in parts, which survive the loss of
- * a gateway or master. If such an upload is interrupted (see `isInterruption`), the next call for the same file sends
- * only the missing parts. Throws the server's errors, or `precondition` if the file changes while it is being read. A
- * changed file is stored only if it still begins with the bytes that were read, as a growing log does.
+ * Uploads a local file. A small file is sent in one request. A larger file is sent in parts, so that the upload can
+ * continue if a gateway or master fails. If the command is interrupted (see `isInterruption`), the next call for the
+ * same file sends only the missing parts.
+ *
+ * Throws the server's errors, or `precondition` if the file changes during the upload. If data was only appended, as
+ * happens with a log file, the bytes that were read are still stored.
  */
 export async function uploadFile(
   session: Session,
@@ -28,7 +30,7 @@ export async function uploadFile(
   target: UploadTarget & { readonly progress: FileProgress },
 ): Promise<void> {
   const onDisk = <T>(work: () => Promise<T>): Promise<T> => locally(localPath, "read", work);
-  // O_NONBLOCK, because opening a pipe would wait for its writer.
+  // Use O_NONBLOCK, because if the path is a named pipe, `open` would otherwise wait for a writer.
   const file = await onDisk(() => open(localPath, constants.O_RDONLY | constants.O_NONBLOCK));
   try {
     const before = await file.stat();
@@ -47,7 +49,7 @@ export async function uploadFile(
     });
     const changed = `${displayPath(localPath)} was modified during the upload.`;
     const requireUnchanged = async (ranges: readonly HashedRange[]): Promise<void> => {
-      // Programs can set the modification time back, but not the ctime.
+      // Compare the ctime instead of the modification time, because programs cannot set the ctime back.
       if ((await file.stat()).ctimeMs === before.ctimeMs || (await onDisk(() => beginsWith(file, ranges)))) return;
       throw new HoldfastError(
         "precondition",
@@ -72,7 +74,7 @@ export async function uploadStream(session: Session, source: Readable, target: U
   await upload({ session, target, onStored: () => undefined }, readerOfStream(source));
 }
 
-/** If a proxy refuses a request as too large, the data is sent again in smaller ones. */
+/** Uploads the source. If a proxy refuses a request as too large, the upload starts again with smaller requests. */
 async function upload(work: Upload, source: ByteReader): Promise<void> {
   const { bodyLimit } = work.session;
   for (;;) {
@@ -86,7 +88,9 @@ async function upload(work: Upload, source: ByteReader): Promise<void> {
   }
 }
 
-/** Returns the rest of a source if it is at most `bytesMax`; otherwise reads nothing and returns undefined. */
+/**
+ * Reads and returns the rest of the source if it fits in `bytesMax`. Otherwise, consumes nothing and returns undefined.
+ */
 async function readWhole(source: ByteReader, bytesMax: number): Promise<Uint8Array | undefined> {
   if (source.sizeBytes !== undefined && source.sizeBytes > bytesMax) return undefined;
   const bytes = await source.read(bytesMax + 1);

@@ -7,7 +7,7 @@ import { profileFolder } from "../profile.ts";
 /** The server deletes unfinished uploads after a week. */
 const lifetimeMs = 7 * dayMs;
 
-/** Stores the id of an unfinished upload, so that the same command can continue it. */
+/** Stores the id of an unfinished upload, so that running the same command again resumes the upload. */
 export interface UploadMemory {
   recall(): Promise<string | undefined>;
   remember(uploadId: string): Promise<void>;
@@ -45,7 +45,7 @@ export function openUploadMemory(identity: UploadIdentity): UploadMemory {
         await forgetOld(folder);
         await writeFile(file, uploadId, { mode: 0o600 });
       } catch (error) {
-        // The upload also works without the file.
+        // Ignore disk errors, because the file is only needed to resume the upload.
         if (!isSystemError(error)) throw error;
       }
     },

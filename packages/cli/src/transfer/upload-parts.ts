@@ -18,12 +18,12 @@ import type { UploadMemory } from "./upload-memory.ts";
 
 const partsInFlightMax = 4;
 
-/** The protocol's values for what an upload does when its name is taken. */
+/** Maps the choices for an upload whose name already exists to the protocol's values. */
 export const conflictPolicies = { replace: ConflictPolicy.REPLACE, fail: ConflictPolicy.FAIL } as const;
 
-/** Where a file is uploaded to. */
+/** The destination of an upload. */
 export interface UploadTarget {
-  /** The id of an earlier attempt that may already have stored the file; see `requestIdFor`. */
+  /** The request id of an earlier attempt that may already have stored the file. See `requestIdFor`. */
   readonly requestId?: string;
   readonly parentId: bigint;
   readonly name: string;
@@ -31,10 +31,11 @@ export interface UploadTarget {
   readonly signal: AbortSignal;
 }
 
+/** The state and the callbacks of one file's upload. */
 export interface Upload {
   readonly session: Session;
   readonly target: UploadTarget;
-  /** Called with the number of bytes that became durable. */
+  /** Called with the number of bytes each time the server has stored more data. */
   readonly onStored: (bytes: number) => void;
   /**
    * The file's modification time. It is undefined for a stream, in which case the server uses the time of the upload.
@@ -65,7 +66,7 @@ export function isInterruption(error: unknown): boolean {
 interface BegunUpload {
   readonly uploadId: string;
   readonly partSizeBytes: number;
-  /** SHA-256 in hex of each part that the server has. */
+  /** The SHA-256 of each part that the server already has, in hex, by part number. */
   readonly storedSha256: ReadonlyMap<number, string>;
 }
 
@@ -85,7 +86,7 @@ async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
   const uploadId = randomBytes(16).toString("hex");
   await memory?.remember(uploadId);
   const { bytesMax } = session.bodyLimit;
-  // In the request, 0 stands for an unknown size, no body limit, and the time of the upload.
+  // In the request, 0 means "not set". The server then assumes an unknown size, no body limit and the current time.
   const wanted = {
     uploadId,
     parentId: target.parentId,
@@ -121,7 +122,8 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
   };
   try {
     const options = { concurrencyMax: partsInFlightMax, signal: target.signal };
-    // Send the first part alone, to see whether a proxy accepts this size. A stream cannot be read twice.
+    // Send the first part before reading any more, to find out whether a proxy accepts parts of this size. If the proxy
+    // refuses, the part can still be put back, even if the source is a stream.
     const first = await source.read(partSizeBytes);
     await putPart({ part: 0, bytes: first }, target.signal).catch((error: unknown) => {
       source.unread(first);
@@ -146,8 +148,9 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
 }
 
 /**
- * Rethrows the error of a part after the first. The earlier parts have been consumed, so the caller must not get a
- * `BodyRefusedError`: it would start again and store only the rest of the source.
+ * Rethrows an error from any part except the first, replacing a `BodyRefusedError` with an ordinary error. The caller
+ * would respond to `BodyRefusedError` by starting again. The earlier parts cannot be read a second time, so only the
+ * end of the file would be stored.
  */
 function failWithoutRetry(error: unknown): never {
   if (!(error instanceof BodyRefusedError)) throw error;

@@ -21,28 +21,32 @@ import type { UploadTarget } from "./upload-parts.ts";
  */
 export const filesInFlightMax = 16;
 
-/** This many small files are enough to fill several batched requests. */
+/** The maximum number of small files that are uploaded at a time. It is enough to fill several batched requests. */
 const smallFilesInFlightMax = 512;
 
 /**
- * The maximum number of items by which the scan of the local folders may run ahead of the uploads. Each level of
- * folders costs a round trip, so scanning further ahead lets each request create more folders.
+ * The maximum number of items that the local scan may find before they are uploaded. The limit is high because each
+ * level of folders costs a round trip, and a request can only create the folders that have already been found.
  */
 const foundAheadMax = 2048;
 
+/** A folder on the server that files are uploaded into. */
 export interface RemoteFolder {
   readonly id: bigint;
   readonly path: string;
-  /** Returns an entry that existed before the upload. The folder is listed once, at the first call. */
+  /**
+   * Looks up a child that existed before the upload. The first call lists the folder, and later calls reuse the list.
+   */
   readonly childNamed: (name: string) => Promise<Entry | undefined>;
 }
 
+/** The settings that all files of one upload share. */
 export interface TreeUpload {
   readonly session: Session;
   readonly report: TransferReport;
   readonly signal: AbortSignal;
   readonly conflict: UploadTarget["conflict"];
-  /** Compare files by their bytes instead of by size and time. */
+  /** Whether files are compared by their content instead of their size and modification time. */
   readonly comparesContent: boolean;
   /** The target for everything named on the command line. */
   readonly into: RemoteFolder;
@@ -61,7 +65,8 @@ export interface NamedFile {
  */
 export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found | NamedFile>): Promise<void> {
   const { session, report, into } = upload;
-  // Files wait here until their folder has been created. The result is undefined if that failed, which was reported.
+  // Each file waits for the promise of its folder. The promise resolves to undefined if the folder could not be
+  // created; that error has already been reported.
   const remotes = new WeakMap<LocalFolder, Promise<RemoteFolder | undefined>>();
   const senders: Senders = {
     smallFiles: new SmallFiles(session, upload.signal),
@@ -95,10 +100,11 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
 
 interface Senders {
   readonly smallFiles: SmallFiles;
-  /** Limits the files whose content may be in memory. */
+  /** Limits the number of files whose content is in memory at the same time. */
   readonly limitReadFiles: Limit;
-  /** These two limiters apply to the files and the folders that need a separate request. */
+  /** Limits the requests for files that are not sent in a batch. */
   readonly limitFileRequests: Limit;
+  /** Limits the requests for folders that are not created in a batch. */
   readonly limitFolderRequests: Limit;
 }
 
@@ -130,7 +136,7 @@ async function makeRemote(
   return remoteFolder({ session, signal }, must(entry, "the answer has the new folder"), joinPath(above.path, name));
 }
 
-/** Wraps an existing folder. */
+/** Returns a `RemoteFolder` for a folder that exists on the server. */
 export function remoteFolder(
   { session, signal }: Pick<TreeUpload, "session" | "signal">,
   entry: Entry,
@@ -191,7 +197,7 @@ async function putFile(
   }
 }
 
-/** Size and modification time, for `isUnchanged`. */
+/** Returns an entry's size and modification time in the form that `isUnchanged` compares. */
 export function timesOf(entry: Entry): { readonly sizeBytes: number; readonly modifiedAtMs: number } {
   return { sizeBytes: Number(entry.sizeBytes), modifiedAtMs: Number(entry.modifiedAtMs) };
 }
