@@ -33,7 +33,7 @@ export const serviceInstall = defineCommand({
       throw new UsageError(
         "Do not put a join token in the unit file, because every user can read it. Run `holdfast join TOKEN` once, stop it, and then install the service without the token.",
       );
-    const once = flags.find((flag) => /^--(restore|recover-account|new-backup-key|moved)\b/.test(flag));
+    const once = flags.find((flag) => /^--(restore|rolled-back|recover-account|new-backup-key|moved)\b/.test(flag));
     if (once !== undefined)
       throw new UsageError(
         `${once} must be used only once, but the service would repeat it at every boot. Install the service without it.`,
