@@ -178,3 +178,10 @@ test("user create does not write to the accounts file when the server's address 
   expect(await codeOf("user", "create", "edsger@example.org", "--password", password)).toBe(2);
   await expect(readFile(store)).rejects.toThrow("ENOENT");
 });
+
+test("an invitation or reset link to 127.0.0.1 comes with a warning that other people cannot open it", async () => {
+  for (const subcommand of ["invite", "password-link"]) {
+    const { notes } = await run(["user", subcommand, "barbara@example.org"]);
+    expect(notes).toEqual([expect.stringContaining("barbara@example.org cannot open it from another computer")]);
+  }
+});

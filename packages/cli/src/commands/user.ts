@@ -1,8 +1,8 @@
-import { formatBytes, HoldfastError, must } from "@holdfast/base";
+import { formatBytes, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
 import type { User } from "@holdfast/proto/master/v1/users";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatTable, formatTime, isoTimeIfSet } from "../output.ts";
+import { formatTable, formatTime, isoTimeIfSet, type Output } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { withRetries } from "../transfer/retry.ts";
@@ -92,6 +92,7 @@ export const userInvite = defineCommand({
     output.document({ email, userId, link, expiresAt: isoTimeIfSet(expiresAtMs), isSent });
     const next = isSent ? "This link was sent to them by e-mail" : "Send them this link";
     output.line(`Invited ${email}. ${next}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`);
+    warnIfLoopback(link, email, output);
   },
 });
 
@@ -267,8 +268,17 @@ export const userPasswordLink = defineCommand({
     output.line(
       `Send this link only to ${email}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`,
     );
+    warnIfLoopback(link, email, output);
   },
 });
+
+/** Warns if a link for another person is useless to them because it points to an address such as 127.0.0.1. */
+function warnIfLoopback(link: string, email: string, output: Output): void {
+  if (!isLoopbackUrl(link)) return;
+  output.note(
+    `This link only works on this computer, so ${email} cannot open it from another computer. To get a link that works elsewhere, sign in using the server's network address, and then run: holdfast user password-link ${email}`,
+  );
+}
 
 /**
  * Finds an account and runs `work` on it. Then prints the account's e-mail address, followed by the words in `done`,
