@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
@@ -184,4 +184,19 @@ test("an invitation or reset link to 127.0.0.1 comes with a warning that other p
     const { notes } = await run(["user", subcommand, "barbara@example.org"]);
     expect(notes).toEqual([expect.stringContaining("barbara@example.org cannot open it from another computer")]);
   }
+});
+
+test("an interrupted folder transfer prints a command that resumes it", async () => {
+  const interrupt = (...words: readonly string[]): Promise<void> => {
+    const { command, rest } = requireCommand(words);
+    return command.run(rest, { ...recordedContext(), signal: AbortSignal.abort() });
+  };
+  // The source and the target have the same path, and only the source may change in the printed command.
+  const [down, up] = [path.join(directory, "down"), path.join(directory, "up")];
+  await run(["mkdir", "-p", down]);
+  await mkdir(up);
+  const other = path.join(directory, "other");
+  await expect.soft(interrupt("get", "-r", `${down}/.`, other)).rejects.toThrow(`get -r ${down}/. ${other}`);
+  await expect.soft(interrupt("get", "-r", down, down)).rejects.toThrow(/get -r \S+\/down\/\. \S+\/down$/);
+  await expect.soft(interrupt("put", "-r", up, up)).rejects.toThrow(/put -r \S+\/up\/\. \S+\/up$/);
 });

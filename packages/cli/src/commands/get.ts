@@ -17,7 +17,7 @@ import { downloadZip } from "../transfer/download-zip.ts";
 import { Openings } from "../transfer/openings.ts";
 import { FinalError } from "../transfer/retry.ts";
 import { reportSkippedShares } from "../transfer/skipped-shares.ts";
-import { requireNoProblems, TransferReport } from "../transfer/transfer-report.ts";
+import { requireNoProblems, TransferReport, withFolderContents } from "../transfer/transfer-report.ts";
 import { localEntry, remoteText } from "../values.ts";
 
 export const get = defineCommand({
@@ -85,9 +85,7 @@ export const get = defineCommand({
     } else {
       const download = { session, report, signal: context.signal, comparesContent: checksum };
       await downloadTree(download, wanted).catch((thrown: unknown) => {
-        // The local folder now exists, so repeating the same command would create a second folder inside it. The
-        // command for resuming therefore names the folder's contents instead.
-        const resumeWords = words.map((word) => (!isInto && word === sources[0] ? `${remotePath(word)}/.` : word));
+        const resumeWords = isInto ? words : withFolderContents(words, sources[0] ?? "");
         throw report.broken(thrown, ["get", ...resumeWords, ...(target === undefined ? [local] : [])]);
       });
     }

@@ -13,7 +13,7 @@ import type { LinkPolicy } from "../local/plan.ts";
 import { walkLocal, type Found } from "../local/walk-local.ts";
 import { entryAt, findEntry, folderAt, isFolder, joinPath, remotePath, splitPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
-import { TransferReport } from "../transfer/transfer-report.ts";
+import { TransferReport, withFolderContents } from "../transfer/transfer-report.ts";
 import { uploadFile, uploadStream } from "../transfer/upload-file.ts";
 import { isInterruption, type UploadTarget } from "../transfer/upload-parts.ts";
 import { remoteFolder, uploadTree, type NamedFile } from "../transfer/upload-tree.ts";
@@ -192,10 +192,8 @@ async function putMany(
     const { comparesContent } = what;
     await uploadTree({ session, report, signal, conflict: place.conflict, comparesContent, into }, found());
   } catch (thrown) {
-    // The remote folder now exists, so repeating the same command would create a second folder inside it. The command
-    // for resuming therefore names the folder's contents instead.
-    const again = what.words.map((word) => (!place.isInto && word === what.sources[0] ? `${word}/.` : word));
-    throw report.broken(thrown, ["put", ...again]);
+    const resumeWords = place.isInto ? what.words : withFolderContents(what.words, what.sources[0] ?? "");
+    throw report.broken(thrown, ["put", ...resumeWords]);
   }
   tellBodyLimit(session, context);
   report.finish();

@@ -107,6 +107,15 @@ export function requireNoProblems(errorCount: number): void {
   );
 }
 
+/**
+ * Changes the source `folder` on a command line to "folder/.", which means the folder's contents. This is necessary to
+ * resume a transfer that has created its target folder, because the original command would now create a second folder
+ * inside the target. Only the first matching word is changed, because the target may have the same path.
+ */
+export function withFolderContents(words: readonly string[], folder: string): readonly string[] {
+  return words.with(words.indexOf(folder), `${folder.replace(/\/\.?$/, "")}/.`);
+}
+
 /** Quotes an argument for the shell. */
 function quoted(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
