@@ -57,6 +57,12 @@ export function wholeNumber(max = Number.MAX_SAFE_INTEGER): Value<number> {
   return { name: "N", parse };
 }
 
+/** The largest number of replicas that the masters accept. */
+export const replicaCountMax = 9;
+
+/** Accepts a number of replicas. */
+export const replicaCount = wholeNumber(replicaCountMax);
+
 /** Accepts the same numbers as `value`, and also a word such as "none", which is parsed as 0. */
 export function orZero(word: string, value: Value<number>): Value<number> {
   return { name: `${value.name}|${word}`, parse: (text) => (text === word ? 0 : value.parse(text)), choices: [word] };

@@ -6,11 +6,10 @@ import { createSimulatedNodes } from "../../../gateway/src/testing/simulated-nod
 import type { Command } from "../command.ts";
 import { exitCodeOf, exitCodes } from "../exit-code.ts";
 import { recordedContext, type RecordedContext } from "../testing/recorded-context.ts";
-import { adminFaultStop } from "./admin-fault.ts";
+import { adminFaultStart, adminFaultStop } from "./admin-fault.ts";
 import { adminBalance, adminChunk, adminRepair, adminReplication } from "./admin-housekeeping.ts";
 import { adminJoinTokenCreate, adminJoinTokenLs, adminJoinTokenRevoke } from "./admin-join-token.ts";
 import {
-  adminFaultStart,
   adminNodeDrain,
   adminNodeFail,
   adminNodeMaintenance,

@@ -7,8 +7,7 @@ import { defineCommand } from "../command.ts";
 import { formatDuration, formatTable, formatTime } from "../output.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
-import { oneOf, orZero, wholeNumber, yesOption } from "../values.ts";
-import { replicaCount, replicaCountMax } from "./admin-what-if.ts";
+import { oneOf, orZero, replicaCount, replicaCountMax, wholeNumber, yesOption } from "../values.ts";
 
 export const adminBalance = defineCommand({
   name: "admin balance",

@@ -9,13 +9,7 @@ import { defineCommand, type Given } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
-import { anyText, commaList, duration, nodeArgument, oneOf, wholeNumber } from "../values.ts";
-
-/** The largest number of replicas that the masters accept. */
-export const replicaCountMax = 9;
-
-/** Parses a number of replicas on the command line. */
-export const replicaCount = wholeNumber(replicaCountMax);
+import { anyText, commaList, duration, nodeArgument, oneOf, replicaCount } from "../values.ts";
 
 const whatIfArguments = {
   action: {
