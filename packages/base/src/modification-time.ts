@@ -1,10 +1,12 @@
 /** The last millisecond of the year 9999. */
 const modifiedAtMsMax = 253_402_300_799_999;
 
-/** Returns an error message if a modification time (in ms since 1970) is invalid, and undefined otherwise. */
-export function checkModifiedAt(atMs: number): string | undefined {
+/**
+ * Returns an error message if a modification or creation time (in ms since 1970) is invalid, and undefined otherwise.
+ */
+export function checkModifiedAt(atMs: number, kind: "modification" | "creation" = "modification"): string | undefined {
   if (Number.isSafeInteger(atMs) && atMs >= 0 && atMs <= modifiedAtMsMax) return undefined;
-  return `A modification time must be a whole number of milliseconds since 1970, at most ${modifiedAtMsMax} (the end of the year 9999)`;
+  return `A ${kind} time must be a whole number of milliseconds since 1970, at most ${modifiedAtMsMax} (the end of the year 9999)`;
 }
 
 /**

@@ -3,7 +3,7 @@ import { must, type Principal } from "@holdfast/base";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { WriteBuffer } from "../application/write-buffer.ts";
 import { answerQuery, decide, evolveBatch, type DeclaredQuery } from "../domain/features.ts";
-import type { Writer } from "../domain/files/tree/usage.ts";
+import type { Writer } from "../domain/files/tree/version-retention.ts";
 import type { CommandOutcome, DomainCommand, WrittenChunk } from "../domain/kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, ObservedNode } from "../domain/kernel/decision.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";

@@ -1,5 +1,5 @@
 import { ok } from "@holdfast/base";
-import { entryName } from "../../files/tree/lookup.ts";
+import { entryName } from "../../files/tree/entry-names.ts";
 import {
   aboutFiles,
   accountEvent,

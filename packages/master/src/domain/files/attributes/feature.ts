@@ -7,9 +7,9 @@ import { decideSetAttributes } from "../changes/set-attributes.ts";
 import { aliveEntry, idOrPath } from "../tree/access.ts";
 import { propertiesOf, propertiesTable, propertyBytes, withChanges } from "../tree/dead-properties.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
+import { entryName } from "../tree/entry-names.ts";
 import { touchFolders } from "../tree/etags.ts";
 import { entryOf } from "../tree/evolve-entries.ts";
-import { entryName } from "../tree/lookup.ts";
 import { addMetadata } from "../tree/sums.ts";
 import { readVersion, writeVersion } from "../tree/versions.ts";
 
@@ -39,7 +39,8 @@ function evolveVisible(tables: Tables, event: AttributesSet, context: EvolveCont
 }
 
 function evolveProperties(tables: Tables, { entryId, propertiesSourceId, propertyChanges }: AttributesSet): void {
-  // The properties start from those of the source entry, or from none if its id is 0.
+  // The changes apply to the properties of the source entry, which defaults to the entry itself. A source id of 0 means
+  // that the changes apply to an empty list.
   const sourceId = propertiesSourceId ?? entryId;
   const before = sourceId === 0 ? [] : propertiesOf(tables, sourceId, entryOf(tables, sourceId));
   const properties = withChanges(before, propertyChanges);
@@ -57,9 +58,14 @@ export const attributesFeature = [
   defineCommand("setAttributes", {
     since: "first",
     onFullDisk: "refuse",
-    identify: (set) => [
-      ...[set.entryId, set.path, set.ifTag],
-      ...[set.modifiedAtMs, set.birthAtMs, set.clientChecksums, set.propertyChanges],
+    identify: ({ entryId, path, ifTag, modifiedAtMs, birthAtMs, clientChecksums, propertyChanges }) => [
+      entryId,
+      path,
+      ifTag,
+      modifiedAtMs,
+      birthAtMs,
+      clientChecksums,
+      propertyChanges,
     ],
     access: ({ entryId, path }) => ({ found: aliveEntry("edit", idOrPath(entryId, path)) }),
     decide: (tables, set, { found }) => decideSetAttributes(tables, set, found),

@@ -1,7 +1,7 @@
 /**
- * When an editor moves their own files into another owner's folder, the shares and links on those files come along and
- * are called "carried". The editor, who is called the sponsor, could not have created shares or links in that folder. A
- * carried share or link therefore lasts only as long as its sponsor can still edit the entry (ADR 82).
+ * When an editor moves their own files into another owner's folder, the files keep their shares and links. These are
+ * called carried shares and links, and the editor is called their sponsor. An editor is not allowed to create shares or
+ * links in that folder, so a carried share or link lasts only as long as its sponsor can still edit the entry (ADR 82).
  */
 import { roles } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
@@ -38,8 +38,8 @@ export const carriedAccessTable = defineTable({
 const carriedSet: OrderedSet = { family: orderedFamily.carriedAccess, group: 0 };
 
 /**
- * The last entry that the review checked. The review cycles through `carriedSet`, so frequent changes cannot starve an
- * entry.
+ * Stores the id of the last entry that the review checked. The review always continues after this entry, so it reaches
+ * every entry even if it is restarted frequently.
  */
 const reviewedIdCounter = "carried:reviewedId";
 /** How many entries the review still has to check. */
@@ -86,7 +86,9 @@ export function evolveCarriedAccessSet(tables: Tables, event: EventOf<"carriedAc
   }
 }
 
-/** Starts the review again for all entries. Call it when a sponsor may have lost the right to edit. */
+/**
+ * Schedules a review of all entries with carried shares. Call this function when a sponsor may have lost edit access.
+ */
 export function scheduleCarriedReview(tables: Tables): void {
   const count = orderedCount(tables, carriedSet);
   if (count > 0) setCounter(tables, uncheckedCounter, count);

@@ -61,7 +61,7 @@ export function decideSaveVersionHash(
   return version.sha256.length === 0 ? decided(hashed) : unchanged;
 }
 
-/** Stores the checksums in the version, and in its file if the version is current. No ETag changes. */
+/** Stores the checksums in the version, and also in the file's row if the version is current. ETags do not change. */
 export function evolveVersionHashed(tables: Tables, event: EventOf<"versionHashed">): void {
   const { versionId, sha256, clientChecksums } = event;
   const checksums = { sha256, ...(clientChecksums !== undefined && { clientChecksums }) };
@@ -75,12 +75,10 @@ export function evolveVersionHashed(tables: Tables, event: EventOf<"versionHashe
 /** Returns a refusal unless client checksums are in the format of ownCloud's `OC-Checksum` header. */
 export function checkClientChecksums(checksums: string | undefined): Refused | undefined {
   if (checksums === undefined) return undefined;
-  if (
-    checksums.length > clientChecksumsLengthMax ||
-    !checksums.split(" ").every((one) => /^[\w-]+:[\w+/=-]+$/.test(one))
-  )
-    return invalid(
-      `Checksums must have the form "SHA1:value MD5:value" and at most ${clientChecksumsLengthMax} characters`,
-    );
-  return undefined;
+  const isWellFormed =
+    checksums.length <= clientChecksumsLengthMax && checksums.split(" ").every((one) => /^[\w-]+:[\w+/=-]+$/.test(one));
+  if (isWellFormed) return undefined;
+  return invalid(
+    `Checksums must have the form "SHA1:value MD5:value" and at most ${clientChecksumsLengthMax} characters`,
+  );
 }

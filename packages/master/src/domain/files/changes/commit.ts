@@ -1,4 +1,4 @@
-/** Stores content as a new file, or as a new version of the file that already has the name. */
+/** Stores content as a new file, or as a new version if a file with the same name already exists. */
 import { crc32OfSmall, ok, type AccountPrincipal, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { trimGranted } from "../../cluster/chunks/decide-replicas.ts";
@@ -10,8 +10,9 @@ import type { MayDraft } from "../../kernel/feature.ts";
 import type { Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { mayReplace } from "../tree/access.ts";
+import { checkEntryName, nameTaken } from "../tree/entry-names.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { checkEntryName, nameTaken } from "../tree/lookup.ts";
 import { withWriterIn } from "../tree/version-retention.ts";
 import { nextFileIds } from "../tree/versions.ts";
 import { checkContent } from "./check-content.ts";
@@ -28,7 +29,7 @@ import { checkStagingRoom } from "./staging.ts";
 import { transience, type MayBeSaving } from "./transient-entries.ts";
 import { contentOf } from "./version-content.ts";
 import { checkVersionLimit } from "./version-limit.ts";
-import { checkExpectedVersion, mayReplace, replacedBy, type WriteTarget } from "./write-target.ts";
+import { checkExpectedVersion, replacedBy, type WriteTarget } from "./write-target.ts";
 
 /** Content that is about to be stored, together with its destination. Its chunks are already durable. */
 export interface Content extends IncomingContent, MayBeSaving, Omit<WriteTarget, "parentId"> {
@@ -107,8 +108,8 @@ function checkStorable(tables: TableReader, content: Content): Refused | undefin
 }
 
 /**
- * Stores the content in an existing file if an app has just deleted that file, or renamed it away from this name, as
- * part of saving it.
+ * Some apps save a file by deleting or renaming it, and then writing a new file under the old name. If this write
+ * completes such a save, the content is stored as a new version of the original file. Otherwise, returns undefined.
  */
 function decideAsFormerFile(tables: TableReader, content: Content, context: ContentContext): DecideResult | undefined {
   const { parent, name, clientId, startedAtMs: atMs = context.atMs } = content;

@@ -3,7 +3,7 @@ import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
-/** The versions that refer to a chunk but do not fit into the list in its row; keys by `idKey`. */
+/** The versions that refer to a chunk, if they do not fit into the list in the chunk's row; keys by `idKey`. */
 export function furtherHoldersSet(chunkId: number): OrderedSet {
   return { family: orderedFamily.furtherHolders, group: chunkId };
 }

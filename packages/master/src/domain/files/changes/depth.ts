@@ -24,8 +24,8 @@ type Target = Pick<AccessTarget, "ancestorIds">;
 type Subtree = Pick<LocatedEntry, "entryId" | "entry" | "ancestorIds">;
 
 /**
- * Returns a refusal unless `levelCount` nested folders can be created in `target`. A file needs 0 levels, and is refused
- * only in a folder that an earlier release placed too deep.
+ * Returns a refusal unless `levelCount` nested folders can be created in `target`. Pass 0 for a file. A file is refused
+ * only if an earlier release allowed `target` to be nested too deeply.
  */
 export function checkDepth(target: Target, levelCount: number): Refused | undefined {
   const depthMax = levelCount === 0 ? inheritedDepthMax : folderDepthMax;
@@ -43,7 +43,7 @@ export function checkDepth(target: Target, levelCount: number): Refused | undefi
  * users can break up a tree that is already too deep.
  */
 export function checkSubtreeFits(tables: TableReader, subtree: Subtree, target: Target): Refused | undefined {
-  // An entry that was put into the trash has no ancestors. It may always return to a root folder.
+  // A trashed entry has no ancestors, but may always be restored into a root folder.
   if (target.ancestorIds.length < Math.max(1, subtree.ancestorIds.length)) return undefined;
   const levelCount = levelsOf(tables, subtree, folderDepthMax - target.ancestorIds.length);
   return levelCount === undefined ? notMeasuredYet : checkDepth(target, levelCount);

@@ -10,8 +10,7 @@ import { entryTable, versionTable } from "../tree/entries.ts";
 import { evictableByAppSet, evictableSet, indexedVersionIds } from "../tree/eviction-index.ts";
 import { memoised } from "../tree/ids.ts";
 import { ownersOf } from "../tree/new-owners.ts";
-import type { Writer } from "../tree/usage.ts";
-import { isDispensable, protectedMs, rankOf, versionRank } from "../tree/version-retention.ts";
+import { isDispensable, protectedMs, rankOf, versionRank, type Writer } from "../tree/version-retention.ts";
 import { versionsOf, type Version } from "../tree/versions.ts";
 import { purgeBatchCostMax, purgesOfOneBatch } from "./purge.ts";
 import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "./quota.ts";
@@ -92,8 +91,8 @@ export function decideContinueEviction(tables: TableReader, atMs: number): Decis
 }
 
 /**
- * Takes candidates in order until they free enough space, then drops any that a later, larger candidate made
- * unnecessary.
+ * Chooses the candidates to delete. Candidates are taken in order until they free enough space. A candidate is then
+ * dropped again if the others free enough space without it.
  */
 function choose(inOrder: Iterable<Candidate>, neededBytes: number, countMax = Infinity): readonly Candidate[] {
   if (neededBytes <= 0) return [];
@@ -142,8 +141,8 @@ function* candidates(tables: TableReader, request: RoomRequest): Generator<Candi
 }
 
 /**
- * Yields versions in eviction order. Versions that were replaced within the same hour come first, followed by daily
- * versions that are no longer protected, and then hourly versions.
+ * Yields versions in eviction order. Versions that were replaced within the hour of their creation come first. Next
+ * comes the last version of each day, if it is no longer protected, and finally the last version of each hour.
  */
 function* evictable(tables: TableReader, request: RoomRequest): Generator<Version, void, undefined> {
   const { appPasswordId } = request.writer;
@@ -174,6 +173,7 @@ export function evictingKey({
 }: Writer & { readonly ownerId: number }): Uint8Array {
   return concatBytes([ownerId, folderId, appPasswordId].map(idKey));
 }
+
 function parseEvictingKey(key: Uint8Array): Writer & { readonly ownerId: number } {
   const idAt = (position: number) => idAtEnd(key.subarray(0, 8 * (position + 1)));
   return { ownerId: idAt(0), folderId: idAt(1), appPasswordId: idAt(2) || undefined };

@@ -31,7 +31,7 @@ import type { Holding } from "./holders.ts";
 import { forgetCopy } from "./running-copies.ts";
 import { isStaged } from "./staging.ts";
 
-/** Frees some chunks of a deleted version. Returns these chunks. */
+/** Removes some chunks from a deleted version, and returns them so that the caller can release them. */
 export function evolveChunksFreed(tables: Tables, event: EventOf<"chunksFreed">): readonly Holding[] {
   const { versionId, chunkCount } = event;
   const version = must(tables.get(versionTable, [versionId]), "a version that is being freed exists");
@@ -55,8 +55,8 @@ export function evolveTrashEmptied(tables: Tables, { ownerId }: EventOf<"trashEm
 }
 
 /**
- * Deletes an entry. A folder with children stays hidden until the last of them is deleted. Returns the chunks to
- * release.
+ * Deletes an entry permanently, and returns the chunks to release. If the entry is a folder with children, its row is
+ * hidden and remains until the last child has been deleted.
  */
 export function evolveEntryPurged(
   tables: Tables,
@@ -129,7 +129,10 @@ function forgetFile(
   return released;
 }
 
-/** Deletes a version, and returns the chunks to release. It returns none if a controller will free them in steps. */
+/**
+ * Deletes a version, and returns the chunks to release. If `isFreedLater` is set, the list is empty, because a
+ * controller frees the chunks in steps.
+ */
 export function forgetVersion(
   tables: Tables,
   purged: { readonly versionId: number; readonly version: VersionRecord; readonly isFreedLater: boolean },
@@ -140,7 +143,7 @@ export function forgetVersion(
     tables.delete(versionTable, [versionId]);
     return [{ ...version, versionId }];
   }
-  // The row stays until its chunks are freed. Without an entry id, nobody can request the version in the meantime.
+  // The row stays until its chunks are freed. Its entry id is cleared, so that nobody can read the version meanwhile.
   tables.set(versionTable, [versionId], { ...version, entryId: 0, newerVersionId: 0 });
   orderedInsert(tables, freeingSet, idKey(versionId));
   return [];

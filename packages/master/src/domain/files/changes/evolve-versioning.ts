@@ -26,8 +26,8 @@ export function evolveVersioningSet(tables: Tables, event: EventOf<"versioningSe
 }
 
 /**
- * Replaces the Object Lock of a version. If the bucket did not list the version yet, it is listed as "null" from now
- * on.
+ * Replaces the Object Lock of a version. A version that did not appear in the bucket's version listing before now
+ * appears there with the version id "null".
  */
 export function setLock(tables: Tables, versionId: number, lock: ObjectLock): void {
   const version = versionWithId(tables, versionId);
@@ -71,6 +71,7 @@ export function evolveMarkerRemoved(tables: Tables, { bucketId, key, markerId }:
 export function evolveFileHidden(tables: Tables, event: EventOf<"fileHidden">, context: EvolveContext): void {
   const { entryId, bucketId: parentId } = event;
   const { versionId } = entryOf(tables, entryId);
+  // The lock itself does not change. `setLock` is called because it also adds the version to the listing.
   setLock(tables, versionId, versionWithId(tables, versionId));
   const hiddenKey = hiddenKeyOf({ ...event, kind: hiddenKind.file, entryId });
   relocate(tables, entryId, { parentId, hiddenKey }, context);

@@ -51,9 +51,7 @@ export function evolveVersionCommitted(
   const onlyVersion = isCreatedWithFile ? onlyVersionOf(version) : undefined;
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
   if (isStaged(version)) orderedInsert(tables, stagedSet, idKey(versionId));
-  let former = entry.versionId === 0 ? undefined : readVersion(tables, entry.versionId);
-  if (former !== undefined && version.listedAs !== undefined && event.recordedRow === undefined)
-    former = { ...former, listedAs: former.listedAs ?? listedAs.null };
+  const former = replacedVersion(tables, entry, version.listedAs !== undefined && event.recordedRow === undefined);
   if (former !== undefined) {
     writeVersion(tables, entry.versionId, { ...former, newerVersionId: versionId });
     indexVersion(tables, { ownerId: entry.ownerId, version: { ...former, versionId: entry.versionId }, next: version });
@@ -83,6 +81,15 @@ export function evolveVersionCommitted(
   noteProtection(tables, entryId, { id: versionId, afterMs: protectionEndOf(version) });
 }
 
+/**
+ * Reads the version that a new version replaces, if the file has one. With `mustBeListed`, a version that the bucket
+ * has not listed so far gets the version id "null", as it does in S3.
+ */
+function replacedVersion(tables: Tables, { versionId }: EntryRecord, mustBeListed: boolean): VersionRecord | undefined {
+  const former = versionId === 0 ? undefined : readVersion(tables, versionId);
+  return former !== undefined && mustBeListed ? { ...former, listedAs: former.listedAs ?? listedAs.null } : former;
+}
+
 function rowOfNewVersion(event: EventOf<"versionCommitted">, createdAtMs: number): VersionRecord {
   return {
     entryId: event.entryId,
@@ -106,6 +113,7 @@ function rowOfNewVersion(event: EventOf<"versionCommitted">, createdAtMs: number
     isFromS3: event.isFromS3,
   };
 }
+
 /** Encodes a version's row for a recovery record, without its content. */
 export function encodeRecordedRow(version: VersionRecord): Uint8Array {
   const noBytes = new Uint8Array(0);
@@ -171,8 +179,8 @@ export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResa
     clientChecksums: event.clientChecksums ?? version.clientChecksums,
   };
   const { objectEtag, objectMetadata } = event;
-  // If the same content has been saved both through S3 and by other means, in either order, an S3 delete request may no
-  // longer remove it permanently.
+  // A save through any other protocol clears `isFromS3`, and a later save through S3 does not set the flag again. An S3
+  // delete request therefore cannot permanently delete content that was also saved by other means.
   const asObject =
     event.isFromS3 === true ? { objectEtag, objectMetadata, storedAtMs: dateOf(context) } : { isFromS3: undefined };
   const formerBytes = versionMetadataBytes(version);

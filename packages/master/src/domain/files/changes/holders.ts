@@ -21,6 +21,7 @@ export interface Holding extends Pick<VersionContent, "chunkIds" | "offsetBytes"
  */
 const moreHoldersMax = 127;
 
+/** The holder fields of a chunk that no version holds. */
 const noVersion = { holderEntryId: 0, holderVersionId: 0 } as const;
 
 /** Returns the ids of up to `limit` versions that hold a chunk. */
@@ -76,7 +77,8 @@ export function releaseForVersions(tables: Tables, holdings: readonly Holding[],
       if (row === undefined || row.holderVersionId === 0) continue;
       const holder = removeHolder(tables, { chunkId, row }, holding.versionId);
       changeHolders(tables, chunkId, row, { ...holder, packedBytes: packedBytesAfter(row, holding, -1) });
-      if (holder !== noVersion || row.holderUploadId !== "") continue;
+      const isStillHeld = holder.holderVersionId !== 0 || row.holderUploadId !== "";
+      if (isStillHeld) continue;
       tables.set(garbageTable, [chunkId], { reason: "purged", sinceMs: atMs });
       if (row.compactionId !== undefined) tables.delete(compactedTable, [row.compactionId]);
     }

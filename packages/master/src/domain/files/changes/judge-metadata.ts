@@ -13,8 +13,8 @@ import { entryTable } from "../tree/entries.ts";
 import { ownerOf } from "../tree/new-owners.ts";
 
 /**
- * An upper bound on the bytes of metadata that any single decision, other than a transfer, can add. The limit check is
- * skipped if the account has more than this amount of room left.
+ * An upper bound on the metadata that a single decision can add, unless the decision is a transfer. The limit is not
+ * checked for an account that is at least this far below it.
  */
 const decisionBytesMax = 32_000_000;
 
@@ -34,7 +34,9 @@ export function judgeMetadata(
   const draft = createDraft(tables, context);
   draft.add(events);
   const addedBytes = (ownerId: number) => metadataBytesOf(draft.tables, ownerId) - metadataBytesOf(tables, ownerId);
-  return checkedIds.map((ownerId) => checkMetadataLimit(tables, ownerId, addedBytes(ownerId))).find(Boolean);
+  return checkedIds
+    .map((ownerId) => checkMetadataLimit(tables, ownerId, addedBytes(ownerId)))
+    .find((refusal) => refusal !== undefined);
 }
 
 function isNearLimit(tables: TableReader, ownerId: number): boolean {
@@ -43,7 +45,8 @@ function isNearLimit(tables: TableReader, ownerId: number): boolean {
 }
 
 /**
- * Returns the owner to whom an event may add metadata. `decideDeleteObjects` checks delete markers itself, key by key.
+ * Returns the owner whose metadata may grow because of an event. Delete markers are not covered here, because
+ * `decideDeleteObjects` checks the limit for each key.
  */
 function chargedOwnerOf(tables: TableReader, event: DomainEvent, context: ReadsDeclarations): number | undefined {
   if (event.kind === "fileCreated" || event.kind === "folderCreated" || event.kind === "entryTransferred")

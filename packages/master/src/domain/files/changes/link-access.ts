@@ -27,8 +27,8 @@ import { isSponsor } from "./carried-shares.ts";
 import { sha256Bytes } from "./checksums.ts";
 
 /**
- * The refusal for a link that is unknown or does not work. Both get the same message, so visitors cannot tell them
- * apart.
+ * The refusal for a link that is unknown or does not work. The message is the same in both cases, so that visitors
+ * cannot find out whether a link exists.
  */
 export const linkGone = refuseVerbatim("notFound", linkGoneMessage);
 
@@ -45,7 +45,7 @@ export function readLink(tables: TableReader, linkId: number): FoundLink | undef
   return link && { ...link, linkId };
 }
 
-/** Returns the link whose token has this hash, even if it does not work at the moment. */
+/** Returns the link whose token has this hash, even if the link does not currently work. */
 export function linkByToken(tables: TableReader, tokenSha256: Uint8Array): FoundLink | undefined {
   const key =
     tokenSha256.length === sha256Bytes ? orderedFirstWithPrefix(tables, linkTokensSet, tokenSha256) : undefined;
@@ -86,21 +86,24 @@ export function reasonToStop(
   return isRevoked ? stopReason.appPasswordRevoked : undefined;
 }
 
-/** Returns whether a link in this state works again only after an owner or manager takes it over. */
+/**
+ * Returns whether a link in this state is stopped. A stopped link works again only if an owner or manager takes it
+ * over.
+ */
 export function isStopped(state: LinkState): boolean {
   return state === LinkState.CREATOR_LOST_ACCESS || state === LinkState.APP_PASSWORD_REVOKED;
 }
 
 /**
- * Returns whether the policy allows an expiry date. It grants an extra day, so that a link can last until local
- * midnight.
+ * Returns whether the link policy allows an expiry date. A link may last one day longer than the policy's maximum, so
+ * that it can expire at local midnight.
  */
 export function isExpiryAllowed(
   { requiresExpiry, expiryDaysMax }: LinkPolicy,
   { expiresAtMs, expirySetAtMs }: Pick<LinkRecord, "expiresAtMs" | "expirySetAtMs">,
 ): boolean {
   if (!requiresExpiry) return true;
-  // The extra hour covers the end of daylight saving time.
+  // The additional hour allows for the 25-hour day on which daylight saving time ends.
   const lifetimeMsMax = expiryDaysMax === 0 ? Infinity : (expiryDaysMax + 1) * dayMs + hourMs;
   return hasExpiryDate(expiresAtMs) && expiresAtMs - expirySetAtMs <= lifetimeMsMax;
 }
@@ -111,8 +114,8 @@ export function needsPlace(link: LinkRecord, visitorId: number, nowMs: number): 
 }
 
 /**
- * Returns whether a link works for a visitor. Once its visitor limit is reached, it works only for visitors already
- * counted.
+ * Returns whether a link works for a visitor. A link that has reached its visitor limit works only for visitors who
+ * have already been counted.
  */
 export function worksFor(tables: TableReader, link: LinkRecord, visitorId: number, nowMs: number): boolean {
   const state = stateOf(tables, link, nowMs);
@@ -125,11 +128,11 @@ export function worksFor(tables: TableReader, link: LinkRecord, visitorId: numbe
  */
 export function workingLink(tables: TableReader, principal: LinkPrincipal, nowMs: number): Result<FoundLink, Refusal> {
   const link = readLink(tables, principal.linkId);
-  const isTheirs =
+  const matchesPrincipal =
     link?.entryId === principal.entryId &&
     link.isUploadOnly === (principal.role === "uploader") &&
     link.passwordRevision === principal.passwordRevision;
-  return isTheirs && worksFor(tables, link, principal.visitorId, nowMs) ? ok(link) : linkGone;
+  return matchesPrincipal && worksFor(tables, link, principal.visitorId, nowMs) ? ok(link) : linkGone;
 }
 
 /** A visitor with their link. */
@@ -153,8 +156,8 @@ export function managedLink(linkId: number): Resource<FoundLink> {
 }
 
 /**
- * Resolves an entry whose links the principal may list. They must be allowed to share the entry, or be the sponsor of
- * its carried links. Errors: `notFound`, `denied`.
+ * Resolves an entry whose links the principal may list. The principal must be allowed to share the entry, or must be
+ * the sponsor of its carried links. Errors: `notFound`, `denied`.
  */
 export function entryWithLinks(ref: EntryRef): Resource<LocatedEntry> {
   return (tables, principal) => {

@@ -6,7 +6,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { readVersion } from "../tree/versions.ts";
 
-/** Returns whether any of these chunks has no intact replica on any node. */
+/** Returns whether any of these chunks is lost, which means that no node has an intact replica of it. */
 export function isLost(tables: TableReader, chunkIds: readonly number[]): boolean {
   return chunkIds.some((chunkId) => {
     const row = tables.get(chunkTable, [chunkId]);
@@ -15,8 +15,8 @@ export function isLost(tables: TableReader, chunkIds: readonly number[]): boolea
 }
 
 /**
- * Returns a refusal if a file's content is lost and so cannot be copied or moved onto another file. Folders always
- * pass.
+ * Returns a refusal if a file's content is lost, because such a file cannot be copied or moved onto another file.
+ * Folders are never refused.
  */
 export function checkNotLost(tables: TableReader, entry: EntryRecord): Refused | undefined {
   if (entry.kind !== entryKind.file || !isLost(tables, readVersion(tables, entry.versionId)?.chunkIds ?? []))

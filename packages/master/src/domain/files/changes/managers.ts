@@ -1,4 +1,4 @@
-/** A team folder has no owner who can sign in, so it must always keep at least one manager who can. */
+/** Nobody can sign in as the owner of a team folder, so a team folder must always have a manager who can sign in. */
 import { phrase, roles } from "@holdfast/base";
 import { peopleOf } from "../../kernel/groups.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
@@ -8,7 +8,10 @@ import type { TableReader } from "../../store/tables.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { granteesSet, shareTable } from "../tree/shares.ts";
 
-/** Returns the grantees who manage a team folder and include an enabled account other than `exceptId`. */
+/**
+ * Returns the people and groups that manage a team folder. A manager is listed only if it is, or contains, an enabled
+ * account other than `exceptId`.
+ */
 export function managersOf(tables: TableReader, rootEntryId: number, exceptId?: number): readonly number[] {
   const canAct = (userId: number) => userId !== exceptId && personOf(tables, userId)?.isDisabled === false;
   const isManager = (granteeId: number) => tables.get(shareTable, [rootEntryId, granteeId])?.role === roles.manager;

@@ -3,33 +3,36 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { Destination } from "../tree/access.ts";
+import { mayReplace, type Destination } from "../tree/access.ts";
 import { childNamed } from "../tree/children.ts";
+import { checkEntryName } from "../tree/entry-names.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
-import { locate, trashing, type LocatedEntry } from "../tree/locate.ts";
-import { checkEntryName } from "../tree/lookup.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { withWriterIn } from "../tree/version-retention.ts";
 import { currentVersionOf, modificationTimeOf } from "../tree/versions.ts";
 import { decideContent, type ContentContext } from "./commit.ts";
 import { checkSubtreeFits } from "./depth.ts";
+import { changedMeanwhile, checkEtag } from "./etag-conditions.ts";
 import { checkNotLost } from "./lost-content.ts";
-import { changedMeanwhile, checkEtag, chooseName, decideIn } from "./new-entries.ts";
+import { chooseName, decideIn } from "./new-entries.ts";
 import { purgeEvents } from "./purge.ts";
 import { continuedFile, isBackupMove, removalOf, vacating } from "./saves.ts";
 import { withAttributesOf, withTimes } from "./set-attributes.ts";
 import { starHandedOver } from "./stars.ts";
 import { decideTransferringMove, type Move } from "./transferring-move.ts";
 import { isRecent, isSaving, isTransientName, mayDrop, type MayBeSaving } from "./transient-entries.ts";
+import { trashing } from "./trashing.ts";
 import { contentOf } from "./version-content.ts";
-import { checkExpectedVersion, mayReplace, replacedBy } from "./write-target.ts";
+import { checkExpectedVersion, replacedBy } from "./write-target.ts";
 
 type MoveOrCopy = CommandOf<"moveEntry" | "copyEntry">;
 
 /**
- * Runs the steps that moves and copies share: it creates missing folders, removes the item that is overwritten, and
- * sets the times that the client supplied. `decideRest` decides the move or copy itself.
+ * Runs the steps that are common to moves and copies. The function creates missing folders, removes the item that is
+ * overwritten, and sets the times that the client supplied. `decideRest` decides the move or copy itself.
  */
 export function decideMoveOrCopy<C extends MoveOrCopy>(
   tables: TableReader,
@@ -58,8 +61,8 @@ export function decideMoveOrCopy<C extends MoveOrCopy>(
 }
 
 /**
- * Returns the entry that must be removed to free the target name. A file that is replaced by another file is not
- * removed, because it gets a new version instead.
+ * Returns the entry that must be removed to free the target name. If one file replaces another, nothing is removed,
+ * because the target file gets a new version instead.
  */
 function overwrittenBy(tables: TableReader, command: MoveOrCopy, { source, parent }: Move): LocatedEntry | undefined {
   if (command.overwrites !== true) return undefined;
@@ -85,6 +88,7 @@ export function checkMovable(
   if (parentId === 0) return invalid(phrase("The root folder can't be moved or renamed."));
   return ifRevision === 0 || ifRevision === revision ? undefined : changedMeanwhile();
 }
+
 /** Moves or renames an entry. If the target folder has another owner, the caller must have checked `isTransfer`. */
 export function decideMoveEntry(
   tables: TableReader,
@@ -113,6 +117,8 @@ export function decideMoveEntry(
   const place = { parent, name: wantedName, sourceId: entryId };
   if (!isFolder && mayReplace(wanted) && replacedBy(tables, wanted) !== undefined)
     return decideMoveOntoFile(tables, { source, parent }, wantedName, step);
+  // If an app has just deleted or renamed the file with this name in order to save it, the move completes that save.
+  // If the original file cannot take a new version, the command falls back to an ordinary move.
   if (continuedFile(tables, place, step) !== undefined) {
     const continued = decideMoveOntoFile(tables, { source, parent }, wantedName, step);
     if (continued.ok) return continued;
@@ -121,17 +127,31 @@ export function decideMoveEntry(
   if (!name.ok) return name;
   if (source.ownerId !== parent.ownerId)
     return decideTransferringMove(tables, { source, parent }, { name: name.value, mover: context.writer });
-  const from = { sourceParentId: entry.parentId, sourceName: entry.name };
   const isBackup = isBackupMove(entry, place);
+  const events = moveEvents({ source, parent }, { targetName: name.value, isBackup }, step);
+  return ok({ events, outcome: { entryId, name: name.value } });
+}
+
+/**
+ * Returns the events of a move within one owner's files. `isBackup` is set if the new name marks the file as an app's
+ * backup of a document.
+ */
+function moveEvents(
+  { source, parent }: Move,
+  { targetName, isBackup }: { readonly targetName: string; readonly isBackup: boolean },
+  step: ContentContext & MayBeSaving,
+): readonly DomainEvent[] {
+  const { entryId, entry } = source;
+  const from = { sourceParentId: entry.parentId, sourceName: entry.name };
+  const to = { targetParentId: parent.entryId, targetName };
+  const isFolder = entry.kind === entryKind.folder;
+  // A move to a temporary name during a save is quiet, which means that it does not appear in the activity log.
   const isQuiet =
-    isSaving(step) && (isBackup || entry.isTransient === true) && isTransientName(name.value, { isFolder });
-  return ok({
-    events: [
-      { kind: "entryMoved", entryId, ...from, targetParentId, targetName: name.value, ...(isQuiet ? { isQuiet } : {}) },
-      ...(isBackup ? vacating(source, step) : []),
-    ],
-    outcome: { entryId, name: name.value },
-  });
+    isSaving(step) && (isBackup || entry.isTransient === true) && isTransientName(targetName, { isFolder });
+  return [
+    { kind: "entryMoved", entryId, ...from, ...to, ...(isQuiet ? { isQuiet } : {}) },
+    ...(isBackup ? vacating(source, step) : []),
+  ];
 }
 
 /**

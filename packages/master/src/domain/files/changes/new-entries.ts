@@ -3,7 +3,6 @@ import {
   featureLevels,
   must,
   ok,
-  phrase,
   sharedWithMeId,
   sharedWithMeName,
   type Result,
@@ -15,7 +14,7 @@ import { createDraft, type Draft } from "../../kernel/draft.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
-import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
+import { invalid } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -23,16 +22,15 @@ import type { Destination } from "../tree/access.ts";
 import { checkEntryLimit } from "../tree/account-limits.ts";
 import { childNamed } from "../tree/children.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
-import { isEtagOf } from "../tree/etags.ts";
+import { checkEntryName, nameTaken } from "../tree/entry-names.ts";
 import { keepBothName } from "../tree/keep-both.ts";
 import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
-import { checkEntryName, nameTaken } from "../tree/lookup.ts";
 import { checkDepth } from "./depth.ts";
 import { transience } from "./transient-entries.ts";
 
 /**
- * If a path needs up to this many new folders, each folder is recorded individually. For a longer path, the folder
- * totals and the activity are updated only once.
+ * If a path needs at most this many new folders, the folder totals and the activity are updated for each new folder.
+ * For a longer path, they are updated only once.
  */
 const singleFoldersMax = 8;
 
@@ -147,17 +145,4 @@ function isReserved(tables: TableReader, parentId: number, name: string): boolea
 /** Replaces a requested file name with the file's real name, which can differ from its name in "Shared with me". */
 export function named<T extends { readonly name: string }>(file: T, { fileName }: Destination): T {
   return fileName === undefined ? file : { ...file, name: fileName };
-}
-
-/** Returns the refusal for a request whose ETag, version or revision is out of date. */
-export function changedMeanwhile(): Refused {
-  return refuse(
-    "versionConflict",
-    phrase("Somebody else has changed this file or folder in the meantime. Check its current state and try again."),
-  );
-}
-
-/** Returns a refusal if a request expects an ETag that the entry does not have. */
-export function checkEtag(tables: TableReader, { entryId, entry }: LocatedEntry, etag?: string): Refused | undefined {
-  return etag === undefined || isEtagOf(tables, entryId, entry, etag) ? undefined : changedMeanwhile();
 }

@@ -88,7 +88,7 @@ function spellingOf({ name, spelling = name }: EntryRecord): string {
   return spelling;
 }
 
-/** Returns the object at a key. That is a file or, if the key ends with "/", a folder that is not merely implied. */
+/** Returns the object at a key. An object is a file or, if the key ends with "/", a folder that is not implied. */
 export function objectAt(tables: TableReader, bucketId: number, key: string): Child | undefined {
   const { names, child } = followKey(tables, bucketId, key);
   if (child === undefined || names.length > 1 || spellingOf(child.entry) !== names[0]) return undefined;
@@ -97,8 +97,8 @@ export function objectAt(tables: TableReader, bucketId: number, key: string): Ch
 }
 
 /**
- * Returns the last existing folder on a key's path and the folders missing below it, or undefined if the path is
- * occupied.
+ * Returns the last existing folder on a key's path, and the names of the missing folders below it. Returns undefined if
+ * an existing entry has the key or blocks its path.
  */
 export function freeWayTo(tables: TableReader, bucketId: number, key: string) {
   const { folderId, names, child } = followKey(tables, bucketId, key);

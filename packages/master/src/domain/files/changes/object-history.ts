@@ -119,23 +119,29 @@ export function findItem(tables: TableReader, place: KeyInBucket, text: string |
   if (text === undefined || text === "null")
     return findFirst(historyOf(tables, place), (one) => text === undefined || one.isNull);
   if (!/^[1-9]\d{0,14}$/.test(text)) return undefined;
-  const { bucket, key, object } = place;
   const versionId = Number(text);
   const version = readVersion(tables, versionId);
-  if (version === undefined) {
-    const prefix = markerPrefix(key, versionId);
-    const isThere = orderedFirstWithPrefix(tables, hiddenSet(bucket.entryId), prefix) !== undefined;
-    const first = isThere ? hiddenItems(tables, place, prefix).next().value : undefined;
-    return first?.id === versionId ? first : undefined;
-  }
+  // Versions and delete markers take their ids from the same sequence.
+  return version === undefined
+    ? findMarker(tables, place, versionId)
+    : itemOfKey(tables, place, { ...version, versionId });
+}
+
+function findMarker(tables: TableReader, place: KeyInBucket, markerId: number): Item | undefined {
+  const prefix = markerPrefix(place.key, markerId);
+  if (orderedFirstWithPrefix(tables, hiddenSet(place.bucket.entryId), prefix) === undefined) return undefined;
+  const first = hiddenItems(tables, place, prefix).next().value;
+  return first?.id === markerId ? first : undefined;
+}
+
+/** Returns the history item for a version, or undefined if S3 does not list the version under this key. */
+function itemOfKey(tables: TableReader, { bucket, key, object }: KeyInBucket, version: Version): Item | undefined {
   const { entryId } = version;
   const entry = tables.get(entryTable, [entryId]);
-  if (entry === undefined || !isListed(entry, { ...version, versionId })) return undefined;
-  const isHiddenHere =
-    entry.parentId === bucket.entryId && entry.hiddenKey && parseHiddenKey(entry.hiddenKey).key === key;
-  return isHiddenHere === true || entryId === object?.entryId
-    ? itemOf({ entryId, entry }, { ...version, versionId })
-    : undefined;
+  if (entry === undefined || !isListed(entry, version)) return undefined;
+  const { parentId, hiddenKey } = entry;
+  const isHiddenHere = parentId === bucket.entryId && hiddenKey !== undefined && parseHiddenKey(hiddenKey).key === key;
+  return isHiddenHere || entryId === object?.entryId ? itemOf({ entryId, entry }, version) : undefined;
 }
 
 /**
@@ -178,7 +184,7 @@ export type Named = { readonly bucket: LocatedEntry } & (
   | { readonly item: MarkerItem; readonly found?: undefined }
 );
 
-/** Returns whether an item is the current object of its key. Viewers can see no other items. */
+/** Returns whether an item is the current object of its key. Viewers can see only the current object. */
 function isCurrent({ id, entry }: Item): boolean {
   return entry !== undefined && entry.hiddenKey === undefined && id === entry.versionId;
 }

@@ -44,9 +44,10 @@ export function isOwnerOf(bucket: LocatedEntry, { userId }: AccountPrincipal): b
 
 /**
  * Returns a refusal unless the request comes from the folder's owner and uses a key with the Object Lock permission.
- * `operation` is a verb phrase for the error message. Set `isLockedBucket` if the bucket is new or already has Object
- * Lock. In that case, a key that covers all of the owner's files does not need the permission, because S3 tools expect
- * to create and configure their own locked buckets.
+ * `operation` is a verb phrase for the error message.
+ *
+ * Set `isLockedBucket` if the bucket is new or already has Object Lock. A key that covers all of the owner's files then
+ * does not need the permission, because S3 tools expect to create and configure their own locked buckets.
  */
 export function checkConsent(
   { folder, writer }: { readonly folder: LocatedEntry; readonly writer: AccountPrincipal },
@@ -73,7 +74,7 @@ export const versioningIsInherited = wrongState(
   phrase("A folder above this one has versioning, and its settings also apply here."),
 );
 
-/** Changes either the versioning state or the Object Lock settings of a bucket, and keeps the other. */
+/** Changes either the versioning state or the Object Lock settings of a bucket, but never both. */
 export function decideSetVersioning(
   tables: TableReader,
   { versioning: wanted = {} }: CommandOf<"setVersioning">,
@@ -147,9 +148,9 @@ function checkLimit(tables: TableReader, days: number): Refused | undefined {
 }
 
 /**
- * Returns a refusal if a requested lock is malformed, in the past, or longer than the administrator allows. A lock that
- * goes beyond the default retention in `folder` also needs the owner's consent. `present` is the version's current
- * lock.
+ * Returns a refusal if a requested lock is malformed, ends in the past, or lasts longer than the administrator allows.
+ * A lock that is stricter than the default retention of `folder` must also pass `checkConsent`. `present` is the
+ * version's current lock.
  */
 export function checkStatedLock(
   tables: TableReader,
@@ -159,17 +160,19 @@ export function checkStatedLock(
 ): Refused | undefined {
   const { folder, writer, atMs } = context;
   const versioning = versioningIn(tables, folder.entryId);
-  // If Object Lock is on without a default retention, the owner evidently wants their keys to lock objects
-  // individually.
+  // If a bucket has Object Lock but no default retention, locks can only be set on individual objects. The owner's keys
+  // may then do so without additional consent.
   const isLeftToKeys = versioning?.defaultMode === undefined && isOwnerOf(folder, writer);
   const checkBeyondDefault = (operation: string) =>
     isLeftToKeys ? undefined : checkConsent(context, operation, { isLockedBucket: true });
   const isNewHold = hasLegalHold === true && present.hasLegalHold !== true;
   const holdRefusal = isNewHold ? checkBeyondDefault("set a legal hold") : undefined;
-  if (holdRefusal !== undefined || (retentionMode === undefined && retainUntilMs === undefined)) return holdRefusal;
+  if (holdRefusal !== undefined) return holdRefusal;
+  if (retentionMode === undefined && retainUntilMs === undefined) return undefined;
   if (!isRetentionMode(retentionMode) || retainUntilMs === undefined)
     return invalid("A retention needs the mode GOVERNANCE or COMPLIANCE and a date");
   if (retainUntilMs <= atMs) return invalid("The retention date must be in the future");
+  // A retention is within a lock if it ends no later and its mode is no stricter.
   const isWithin = (lock: ObjectLock) =>
     retainUntilMs <= (lock.retainUntilMs ?? 0) &&
     (retentionMode === retentionModes.governance || lock.retentionMode === retentionModes.compliance);
@@ -182,7 +185,7 @@ export function checkStatedLock(
   );
 }
 
-/** Changes either the retention or the legal hold of a version, and keeps the other. */
+/** Changes either the retention or the legal hold of a version, but never both. */
 export function decideSetObjectLock(
   tables: TableReader,
   { lock = {}, bypassesGovernance }: CommandOf<"setObjectLock">,

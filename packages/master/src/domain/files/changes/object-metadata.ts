@@ -26,7 +26,10 @@ export function summaryOf(tables: TableReader, entry: EntryRecord): Omit<ListedO
   return { etag: entry.objectEtag ?? foreignEtag(tables, versionId), sizeBytes, storedAtMs };
 }
 
-/** S3 clients expect 32 hex digits, so this ETag is the cluster's digits followed by the padded version id. */
+/**
+ * Builds the ETag of a file that was not stored through S3. Clients expect 32 hex digits, so the ETag consists of the
+ * digits that identify the cluster, followed by the padded version id.
+ */
 function foreignEtag(tables: TableReader, versionId: number): string {
   const clusterDigits = clusterEtagSuffix(tables).replace("-c", "");
   return `${clusterDigits}${versionId.toString(16).padStart(32 - clusterDigits.length, "0")}-1`;

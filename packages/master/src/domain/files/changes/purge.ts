@@ -1,4 +1,7 @@
-/** Purging is permanent deletion. Entries disappear immediately, and a controller frees large amounts of data in steps. */
+/**
+ * Purging means deleting permanently. Entries disappear immediately, but a controller frees large amounts of data in
+ * steps.
+ */
 import { must, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
@@ -24,15 +27,16 @@ import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { ownerOf, resolveOwnerId } from "../tree/new-owners.ts";
 import { versionsOf, type Version } from "../tree/versions.ts";
-import { checkEtag } from "./new-entries.ts";
+import { checkEtag } from "./etag-conditions.ts";
 
 /** The most chunks that one event may release. A controller frees the chunks of larger files in steps. */
 export const freedAtOnceMax = 16;
-/** The most work in one batch of deleted versions. Each version and each released chunk counts as 1. */
+/** The maximum cost of one batch of version deletions. Each deleted version and each released chunk costs 1. */
 export const purgeBatchCostMax = 64;
+
 /**
- * A file with more versions than this, which versioned buckets allow, is deleted in steps, starting with its oldest
- * versions.
+ * A file with more versions than this is deleted in steps, starting with its oldest versions. Only files in versioned
+ * buckets can have so many versions.
  */
 const purgedAtOnceMax = 256;
 
@@ -70,7 +74,8 @@ export function decideEmptyTrash(tables: TableReader, userId: number): DecideRes
 }
 
 /**
- * Returns the number of entries that an owner sees in their trash. In `trashSet`, these precede the emptied entries.
+ * Returns the number of entries that an owner sees in their trash. In `trashSet`, the visible entries come before those
+ * that are waiting to be deleted because the trash was emptied.
  */
 export function trashCount(tables: TableReader, ownerId: number): number {
   const emptied = tables.get(emptiedTable, [ownerId]);
@@ -78,7 +83,10 @@ export function trashCount(tables: TableReader, ownerId: number): number {
   return orderedRank(tables, trashSet(ownerId), newestFirstKey(emptied.throughMs, 0));
 }
 
-/** Counts the chunks of versions. If they are too many to release at once, counting stops and `isFreedLater` is set. */
+/**
+ * Counts the chunks of some versions. If there are too many chunks to release in one event, counting stops and
+ * `isFreedLater` is set.
+ */
 function weighVersions(versions: Iterable<Version>): { readonly isFreedLater: boolean; readonly chunkCount: number } {
   let chunkCount = 0;
   for (const version of versions) {

@@ -5,7 +5,8 @@ import type { TableReader } from "../../store/tables.ts";
 import { refuseOverLimit } from "../tree/account-limits.ts";
 import { addSums, noSums } from "../tree/sums.ts";
 import { unfinishedTable } from "../tree/upload-tables.ts";
-import { folderSumsTable, trashSumsTable, type SumsRecord, type Writer } from "../tree/usage.ts";
+import { folderSumsTable, trashSumsTable, type SumsRecord } from "../tree/usage.ts";
+import type { Writer } from "../tree/version-retention.ts";
 
 /**
  * Returns the number of bytes used by an account's files, older versions and trash. It takes only a few reads, however
@@ -27,8 +28,8 @@ function accountSums(tables: TableReader, userId: number): SumsRecord {
 }
 
 /**
- * Returns by how much an account exceeds its quota. The result is negative while space is free, and -Infinity without a
- * quota.
+ * Returns the number of bytes by which an account exceeds its quota. The result is negative if the account has free
+ * space, and -Infinity if it has no quota.
  */
 export function bytesOverQuota(tables: TableReader, userId: number): number {
   const quotaBytes = tables.get(usersTable, [userId])?.quotaBytes ?? 0;
@@ -44,6 +45,7 @@ export function fitsQuota(tables: TableReader, userId: number, moreBytes: number
 export function checkQuota(tables: TableReader, ownerId: number, moreBytes: number): Refused | undefined {
   return fitsQuota(tables, ownerId, moreBytes) ? undefined : quotaRefusal(tables, { ownerId, moreBytes });
 }
+
 /** An attempt to store more than an account's quota allows. */
 export interface Shortage {
   readonly ownerId: number;
@@ -53,8 +55,8 @@ export interface Shortage {
 }
 
 /**
- * Returns the refusal for a full quota. The message avoids showing two sizes that look identical, because users would
- * take that for a mistake.
+ * Returns the refusal for a full quota. The message never shows two sizes that look identical, because users would
+ * think that it contained a mistake.
  */
 export function quotaRefusal(tables: TableReader, { ownerId, moreBytes, writer }: Shortage): Refused {
   const quotaBytes = tables.get(usersTable, [ownerId])?.quotaBytes ?? 0;

@@ -58,9 +58,9 @@ export interface Merge {
 }
 
 /**
- * Plans the merge of a trashed folder with its recreated counterpart in `parentId`. The original folder is the one that
- * is kept, because it can be of any size and its id may be in use. Returns undefined if no folder was recreated, if the
- * two folders contain conflicting names, if the merge does not fit into one batch, or if a folder is shared or
+ * Plans the merge of a trashed folder with its recreated counterpart in `parentId`. The original folder is kept,
+ * because it may be too large to move and its id may still be in use. Returns undefined if no folder was recreated, if
+ * the two folders contain conflicting names, if the merge does not fit into one batch, or if a folder is shared or
  * otherwise in use.
  */
 export function planMerge(
@@ -76,6 +76,7 @@ export function planMerge(
   const removals: DomainEvent[] = [];
   let versionCount = 0;
   const inUse = new Set([userId, ownerOf(tables, original)].flatMap((id) => [...foldersInUse(tables, id)]));
+  // The loop appends to `pairs` when it finds a subfolder that was recreated too.
   for (const { fromId, toId } of pairs) {
     const from = recordOf(tables, fromId);
     // Items in the recreated folder must neither lose their shares nor silently gain those of the original.

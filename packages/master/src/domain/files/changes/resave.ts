@@ -45,7 +45,10 @@ export function decideResave(
   };
 }
 
-/** Returns whether content of this size could turn out to be the file's current version, and so need no space. */
+/**
+ * Returns whether content of this size might equal the file's current version. Such content would need no additional
+ * space.
+ */
 export function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: number): boolean {
   if (entry.sizeBytes !== sizeBytes) return false;
   // In a versioned bucket every write creates a version, and a listed version never changes.

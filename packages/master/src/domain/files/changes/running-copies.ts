@@ -19,7 +19,9 @@ import { firstIds } from "../tree/ids.ts";
 
 /** A folder copy that is still in progress. */
 export type RunningCopy = Omit<EventOf<"copyAdvanced">, "kind"> & {
-  /** Only with `trashesSource`: the log index at which the copy started. It is undefined during the first step. */
+  /**
+   * The log index at which the copy started. It is set only if `trashesSource` is set, and only after the first step.
+   */
   readonly startIndex?: number | undefined;
 };
 

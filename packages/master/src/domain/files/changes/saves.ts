@@ -14,12 +14,13 @@ import { isVersioningEnabled } from "../tree/bucket-versioning.ts";
 import { childNamed, holdsAnything } from "../tree/children.ts";
 import { hasSharesOrLinks } from "../tree/entries.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
-import { locate, trashing, type LocatedEntry } from "../tree/locate.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { withWriterIn } from "../tree/version-retention.ts";
 import { currentVersionOf, modificationTimeOf, nextFileIds } from "../tree/versions.ts";
 import { purgeEvents, versionPurged } from "./purge.ts";
 import { fitsQuota } from "./quota.ts";
 import { isRecent, isSaving, isTransientName, mayDrop, type MayBeSaving } from "./transient-entries.ts";
+import { trashing } from "./trashing.ts";
 import { formerFile, savePauseMsMax } from "./vacated-names.ts";
 import { contentOf } from "./version-content.ts";
 
@@ -56,8 +57,8 @@ function hasNoHistory(entry: EntryRecord): boolean {
 }
 
 /**
- * Returns the event that records that a file has vacated its name, in case the same client is about to save a file
- * under that name.
+ * Returns the event that records that a file has just given up its name. The record is needed if the same client is
+ * about to save a new file under that name. The list is empty if this step cannot be part of a save.
  */
 export function vacating({ entryId, entry }: LocatedEntry, step: Step): readonly DomainEvent[] {
   const { clientId = 0, writer } = step;
@@ -73,15 +74,17 @@ export function isBackupMove(entry: EntryRecord, { parent, name }: Place): boole
   return isDocument && entry.parentId === parent.entryId && (name === `${entry.name}.bak` || isTransientName(name));
 }
 
-/** Returns whether a file was only just written as part of a save, so that it has no identity worth keeping. */
+/**
+ * Returns whether a file was written a moment ago as part of a save. Such a file has no history or shares to preserve.
+ */
 function isFreshlyWritten(entry: EntryRecord, atMs: number): boolean {
   const isFresh = entry.isTransient === true || atMs - entry.createdAtMs <= savePauseMsMax;
   return entry.kind === entryKind.file && isFresh && hasNoHistory(entry);
 }
 
 /**
- * Returns the file that has just vacated a name, if new content under that name should become the file's next version.
- * `sourceId` is the file that the content is moved or copied from.
+ * Returns the file that has just given up a name, if new content under that name should become that file's next
+ * version. `sourceId` is the file that the content is moved or copied from.
  */
 export function continuedFile(
   tables: TableReader,
@@ -156,8 +159,8 @@ function outOfBackup(
 }
 
 /**
- * Returns the event that deletes the version replaced by a save, if that version is not worth keeping. This applies to
- * transient files, and to an empty placeholder that the same writer has just created.
+ * Returns the event that deletes the version that a save replaces, if that version is not worth keeping. A version is
+ * not worth keeping if the file is transient, or if it is an empty placeholder that the same writer has just created.
  *
  * The caller must already have adapted `step` to the file's owner with `withWriterIn`. Otherwise a guest would be
  * treated like the owner, and could permanently delete a version that someone else wrote.

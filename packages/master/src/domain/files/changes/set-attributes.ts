@@ -16,7 +16,7 @@ import type { LocatedEntry } from "../tree/locate.ts";
 import { hasLocks } from "../tree/locks.ts";
 import type { NumberedEntry } from "../tree/lookup.ts";
 import { checkClientChecksums } from "./checksums.ts";
-import { checkEtag } from "./new-entries.ts";
+import { checkEtag } from "./etag-conditions.ts";
 
 /** The times that a client supplies for an entry. */
 type StatedTimes = Pick<EventOf<"attributesSet">, "modifiedAtMs" | "birthAtMs">;
@@ -56,8 +56,8 @@ export function decideSetAttributes(
 }
 
 /**
- * Returns the smallest list of changes that turns one list of properties into another. The result is at most twice as
- * large as the properties that one entry may have.
+ * Returns the smallest list of changes that turns one list of properties into another. The list is bounded, because it
+ * can only remove every old property and add every new one.
  */
 function differences(before: readonly DeadProperty[], after: readonly DeadProperty[]) {
   const find = (all: readonly DeadProperty[], { namespace, name }: DeadProperty) =>
@@ -77,7 +77,7 @@ function storedTime(atMs: number | undefined): number | undefined {
 }
 
 function checkTimes({ modifiedAtMs = 0, birthAtMs = 0 }: StatedTimes): Refused | undefined {
-  const problem = checkModifiedAt(modifiedAtMs) ?? checkModifiedAt(birthAtMs)?.replace("modification", "creation");
+  const problem = checkModifiedAt(modifiedAtMs) ?? checkModifiedAt(birthAtMs, "creation");
   return problem === undefined ? undefined : invalid(problem);
 }
 

@@ -44,10 +44,11 @@ export const granteeNameLengthMax = 300;
 export const sharesOfEntryMax = 2000;
 /** The most shares that a person or a group can receive, because listing "Shared with me" reads them all. */
 export const sharesOfGranteeMax = 5000;
+
 /**
- * If a grantee has reached `sharesOfGranteeMax`, an owner with fewer than this many shared entries may still share with
- * them, up to twice `sharesOfGranteeMax`. This prevents one account from using up a grantee's limit and blocking shares
- * from everybody else.
+ * An owner with fewer than this many shared entries may still share with a grantee who has reached
+ * `sharesOfGranteeMax`, until the grantee has twice that many shares. One account therefore cannot use up a grantee's
+ * limit and block shares from everybody else.
  */
 const fewSharedEntries = 1000;
 /**
@@ -139,7 +140,10 @@ function checkShareRequest(
   );
 }
 
-/** Returns whether a share was granted by a former manager or suspended by a restore. Sharing again confirms such a share. */
+/**
+ * Returns whether a share needs to be confirmed, because it was granted by a former manager or suspended by a restore.
+ * Granting the same share again confirms it.
+ */
 function needsConfirmation(tables: TableReader, found: LocatedEntry, share: ShareRecord): boolean {
   if (!hasLevel(tables, featureLevels.isolation)) return false;
   return !mayShare(tables, share.grantedById, found) || isShareSuspended(tables, found.entryId, share);
@@ -172,8 +176,8 @@ function checkNewShare(
 }
 
 /**
- * Decides a user's request to share. Managers cannot add or raise a share for themselves, because that share would
- * outlast the share or group membership that made them a manager.
+ * Decides a user's request to share an entry. Managers cannot give themselves a new share or a stronger role, because
+ * they would keep that access after losing the share or group membership that made them a manager.
  */
 export function decideShareWithOthers(
   tables: TableReader,
@@ -199,8 +203,8 @@ export function isLowering(
 }
 
 /**
- * Removes one of an entry's own shares. Errors: `notFound`, `precondition` (the share is inherited, or is the last
- * manager's).
+ * Removes a share from an entry. Errors: `notFound`, `precondition` (the share is on a folder above the entry, or
+ * belongs to the last manager of a team folder).
  */
 export function decideRemoveShare(
   tables: TableReader,

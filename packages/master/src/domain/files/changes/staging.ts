@@ -1,4 +1,7 @@
-/** A small file is staged: its content is stored in the log first, and the leader later moves it to a pack (ADR 62). */
+/**
+ * Small files can be staged. The content of a staged file is first stored in the log, and the leader later moves it to
+ * a pack (ADR 62).
+ */
 import { inlineContentBytesMax, must, ok, phrase, stagedContentBytesMax } from "@holdfast/base";
 import { decideChunksWritten, decideReleaseChunks } from "../../cluster/chunks/decide.ts";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
@@ -14,9 +17,10 @@ import type { VersionContent } from "./version-content.ts";
 
 /** Uploads are staged only while fewer than this many versions are waiting to be packed. */
 export const stagedUploadsMax = 256;
+
 /**
- * The absolute limit on the number of staged versions. It is higher than `stagedUploadsMax` because a copy of a staged
- * version has to be staged too, whereas an upload can write a chunk instead.
+ * The absolute limit on the number of staged versions. It is higher than `stagedUploadsMax` because copying a staged
+ * file always creates another staged version, whereas an upload can write a chunk instead.
  */
 const stagedVersionsMax = 1024;
 const packFilesMax = 128;
@@ -92,7 +96,7 @@ export function decideStagedPacked(
   context: DecideContext,
 ): DecideResult {
   const { chunkId } = pack;
-  const extents = [];
+  const extents: { readonly versionId: number; readonly offsetBytes: number }[] = [];
   let offsetBytes = 0;
   for (const { versionId, content } of files) {
     if (orderedHas(tables, stagedSet, idKey(versionId))) extents.push({ versionId, offsetBytes });

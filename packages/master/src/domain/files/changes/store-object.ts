@@ -50,9 +50,9 @@ const noBytes = new Uint8Array(0);
 const noContent: VersionContent = { sizeBytes: 0, sha256: noBytes, crc32: 0, chunkIds: [], inlineContent: noBytes };
 
 /**
- * Stores content at an S3 key. It checks the conditions, creates the missing folders, calls `decideFile` to store an
- * ordinary file, and adds the S3 metadata to the new version. `context.target` must come from `accessToPut`. A refusal
- * creates no folder.
+ * Stores content at an S3 key. The function checks the conditions, creates the missing folders, calls `decideFile` to
+ * store an ordinary file, and adds the S3 metadata to the new version. `context.target` must come from `accessToPut`.
+ * If the request is refused, no folders are created.
  */
 export function decideStoreObject(
   tables: TableReader,
@@ -76,8 +76,8 @@ export function decideStoreObject(
 }
 
 /**
- * While versioning is suspended, a new object replaces the key's "null" delete marker, or a "null" version that S3
- * stored.
+ * Returns the events that remove a key's previous "null" item. While versioning is suspended, a new object replaces the
+ * key's "null" delete marker, or its "null" version if that version was stored through S3.
  */
 function formerNullRemoval(
   { before, after }: { readonly before: TableReader; readonly after: TableReader },
@@ -98,10 +98,14 @@ function formerNullRemoval(
   return entry.versionId === former.id || readVersion(after, former.id) === undefined ? [] : [versionPurged(version)];
 }
 
-/** Returns whether S3 may delete a version permanently. It may only if the version came through S3 and is not pinned. */
+/**
+ * Returns whether an S3 request may delete a version permanently. The version must have been stored through S3, and
+ * must not be pinned.
+ */
 export function isDeletableByS3({ isFromS3, isKept }: Version): boolean {
   return isFromS3 === true && !isKept;
 }
+
 /**
  * Deletes a version of a hidden file. Deleting the last listed version removes the file itself. If the file still has
  * other versions that S3 may not delete permanently, it is moved to the trash instead.
@@ -197,8 +201,8 @@ export function decideCopyObject(
   const { tags } = command.replacesTags ? stated : own;
   const { etag, sizeBytes } = summaryOf(tables, entry);
   const checksum = stated.checksum ?? own.checksum;
-  // The checksums of the parts match the source's overall checksum, so they are dropped if the request supplies a new
-  // one.
+  // The checksums of the parts belong to the source's overall checksum. They are dropped if the request supplies a new
+  // overall checksum, because they would no longer match it.
   const parts = stated.checksum === undefined ? own.parts : own.parts.map((part) => ({ ...part, checksum: "" }));
   const write = { ...target, etag, sizeBytes, metadata: encodeMetadata({ ...own, headers, tags, checksum, parts }) };
   const content =

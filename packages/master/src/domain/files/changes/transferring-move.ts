@@ -1,4 +1,7 @@
-/** Moves into another owner's folder. Such a move transfers ownership if the mover may give the entry away (ADR 82). */
+/**
+ * Decides moves into another owner's folder. Such a move transfers ownership if the mover may give the entry away (ADR
+ * 82).
+ */
 import {
   asAccount,
   featureLevels,
@@ -52,8 +55,8 @@ export function isTransfer(tables: TableReader, { source, parent }: Move, mover:
 }
 
 /**
- * Returns whether the mover may share the target folder. If so, the shares and links that they bring along are
- * permanent.
+ * Returns whether the mover may share the target folder. If so, the shares and links on the moved entry stay
+ * permanently, and need no sponsor.
  */
 export function managesTarget(tables: TableReader, parent: LocatedEntry, mover: AccountPrincipal): boolean {
   const shares = sharesReaching(tables, holderOf(tables, mover.userId), parent);
@@ -102,8 +105,8 @@ function checkSharedLimit(tables: TableReader, { source, parent }: Move): Refuse
 }
 
 /**
- * Returns the events that make the mover the sponsor of an entry's shares and links. Managers are lowered to editors,
- * so that nobody keeps a stronger role than the mover has.
+ * Returns the events that make the mover the sponsor of an entry's shares and links. Managers become editors, so that
+ * nobody keeps a stronger role than the mover has.
  */
 function carrying(
   tables: TableReader,
@@ -138,7 +141,8 @@ function carrying(
 /** Returns the entries with shares or links in a subtree, or undefined if finding them would take too many reads. */
 function sharedWithin(tables: TableReader, { entryId, entry, ownerId }: LocatedEntry): readonly number[] | undefined {
   if (!holdsAnything(entry)) return hasSharesOrLinks(entry) ? [entryId] : [];
-  // Caches the answer for every folder visited. A walk upwards ends at the subtree's top, or above a root (id 0).
+  // The map remembers whether each visited folder is inside the subtree. Each walk up the tree stops at a known folder,
+  // at the latest at the top of the subtree or at the parent of a root folder (id 0).
   const isWithin = new Map([
     [0, false],
     [entryId, true],
@@ -146,11 +150,11 @@ function sharedWithin(tables: TableReader, { entryId, entry, ownerId }: LocatedE
   const foundIds: number[] = [];
   for (const storedId of ownersOf(tables, ownerId))
     for (const sharedId of firstIds(tables, sharedBySet(storedId), searchedRowsMax)) {
-      const wayIds: number[] = [];
+      const visitedIds: number[] = [];
       let id = sharedId;
-      for (; !isWithin.has(id); id = tables.get(entryTable, [id])?.parentId ?? 0) wayIds.push(id);
+      for (; !isWithin.has(id); id = tables.get(entryTable, [id])?.parentId ?? 0) visitedIds.push(id);
       const verdict = isWithin.get(id) === true;
-      for (const wayId of wayIds) isWithin.set(wayId, verdict);
+      for (const visitedId of visitedIds) isWithin.set(visitedId, verdict);
       if (isWithin.size >= searchedRowsMax) return undefined;
       if (verdict) foundIds.push(sharedId);
     }

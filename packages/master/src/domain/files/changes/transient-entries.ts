@@ -1,9 +1,10 @@
 /**
- * Transient entries are the temporary and helper files that apps create on a mounted drive. They appear in neither the
- * activity nor Recent. When a mounted drive replaces or deletes one, it is deleted permanently instead of becoming an
- * older version or going to the trash.
+ * Transient entries are the temporary and helper files that apps create on a mounted drive. They do not appear in the
+ * activity log or in the Recent list. When a mounted drive replaces or deletes a transient entry, the entry is deleted
+ * permanently instead of becoming an older version or going to the trash.
  *
- * Only the name at creation counts, so a document that is later renamed to such a name keeps its history.
+ * An entry is transient only if it was created with a typical temporary name. A document that is later renamed to such
+ * a name keeps its history.
  */
 import { hourMs, type AccountPrincipal } from "@holdfast/base";
 import type { VersionRecord } from "../tree/entry-record.ts";

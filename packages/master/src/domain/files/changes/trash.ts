@@ -15,15 +15,16 @@ import type { LocatedEntry } from "../tree/locate.ts";
 import { originalLocation } from "../tree/lookup.ts";
 import { ownerOf } from "../tree/new-owners.ts";
 import { checkSubtreeFits } from "./depth.ts";
-import { checkEtag, chooseName } from "./new-entries.ts";
+import { checkEtag } from "./etag-conditions.ts";
+import { chooseName } from "./new-entries.ts";
 import { purgeEvents } from "./purge.ts";
 import { planMerge, remakeFolders } from "./remade-folders.ts";
 import type { SaveContext } from "./save-space.ts";
 import { removalOf, vacating } from "./saves.ts";
 
 /**
- * Moves an entry to its owner's trash, or deletes it permanently if the command may bypass the trash. An item of
- * "Shared with me" is hidden instead.
+ * Moves an entry to its owner's trash, or deletes it permanently if the command may bypass the trash. An item that is
+ * directly in "Shared with me" is hidden instead.
  */
 export function decideTrashEntry(
   tables: TableReader,
@@ -98,7 +99,8 @@ export function decideRestoreEntry(
 }
 
 /**
- * Returns the folder to restore an entry to. If its original location is now too deep, that is the owner's root folder.
+ * Returns the folder into which an entry is restored. If the entry no longer fits into its original location because of
+ * the depth limit, the owner's root folder is used instead.
  */
 function restoredPlace(
   tables: TableReader,

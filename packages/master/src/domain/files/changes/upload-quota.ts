@@ -1,15 +1,19 @@
-/** Quota checks for a file that has not been uploaded completely, so that a client learns of a refusal early. */
+/**
+ * Checks the quota before a file has been uploaded completely, so that the client finds out early if the file will not
+ * fit.
+ */
 import type { Refused } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { mayReplace } from "../tree/access.ts";
 import { checkMetadataLimit } from "../tree/account-limits.ts";
-import { nameTaken } from "../tree/lookup.ts";
+import { nameTaken } from "../tree/entry-names.ts";
 import { chunkListBytes } from "../tree/metadata-bytes.ts";
 import { withWriterIn } from "../tree/version-retention.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "./quota.ts";
 import { mayBeResave } from "./resave.ts";
 import { decideSpaceForFile, decideSpaceForVersion, type SaveContext } from "./save-space.ts";
-import { mayReplace, replacedBy, type WriteTarget } from "./write-target.ts";
+import { replacedBy, type WriteTarget } from "./write-target.ts";
 
 type PlannedFile = WriteTarget & { readonly sizeBytes: number };
 
@@ -41,8 +45,8 @@ export function checkPlannedQuota(
 }
 
 /**
- * Returns a refusal if the first `sizeBytes` of an upload would not fit even after deleting all older versions. It runs for
- * every part, so it reads only totals.
+ * Returns a refusal if the first `sizeBytes` of an upload would not fit even after deleting all older versions. This
+ * check runs for every part, so it reads only totals.
  */
 export function checkPartialUpload(
   tables: TableReader,

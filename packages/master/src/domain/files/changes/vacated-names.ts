@@ -6,7 +6,9 @@ import { defineTable, type TableReader, type Tables } from "../../store/tables.t
 import { listOf, nested, record, remembered, uint } from "../../store/value-codec.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 
-/** The longest pause between two steps of a save. davfs2 sends a file 10 s after it was closed. */
+/**
+ * The longest pause allowed between two steps of a save. For example, davfs2 waits 10 s before it sends a closed file.
+ */
 export const savePauseMsMax = 30_000;
 /** The number of vacated names that are kept per account. Apps save only a few files at a time. */
 const namesMax = 16;
@@ -21,11 +23,13 @@ interface VacatedName {
    */
   readonly nameCrc32: number;
   readonly atMs: number;
-  /** The file's revision after it left the name. */
+  /** The file's revision immediately after it was deleted or renamed. */
   readonly revision: number;
 }
 
-/** The names from which an account's clients most recently deleted or renamed a file, newest first; key: user id. */
+/**
+ * The names that an account's clients most recently freed by deleting or renaming a file, newest first; key: user id.
+ */
 export const vacatedNamesTable = defineTable({
   name: "vacatedNames",
   tag: 0x45,

@@ -2,9 +2,10 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { mayReplace } from "../tree/access.ts";
 import { childNamed } from "../tree/children.ts";
 import { entryKind } from "../tree/entry-record.ts";
-import { changedMeanwhile } from "./new-entries.ts";
+import { changedMeanwhile } from "./etag-conditions.ts";
 
 /** The name that a request writes to, and what should happen if a file already has this name. */
 export interface WriteTarget {
@@ -31,11 +32,6 @@ export function checkExpectedVersion(
   // accepted.
   const isMet = ifVersionId === anyVersionId || ifVersionId === file.versionId || ifVersionId === file.etagVersionId;
   return isMet ? undefined : changedMeanwhile();
-}
-
-/** Returns whether a request may replace the content of an existing file. */
-export function mayReplace({ conflict, ifVersionId }: Pick<WriteTarget, "conflict" | "ifVersionId">): boolean {
-  return conflict === ConflictPolicy.REPLACE || ifVersionId !== undefined;
 }
 
 /** Returns the existing file that a write replaces or is compared with, or undefined if there is none. */

@@ -20,20 +20,21 @@ import { extentsOf, type Extent } from "../changes/version-content.ts";
 import type { VersionRecord } from "../tree/entry-record.ts";
 import { readVersion, writeVersion, writeVersionCompactly } from "../tree/versions.ts";
 
-/** The limits of one compaction. The first pack is always included, even if it alone exceeds `holdersMax`. */
+/** The maximum number of packs that one compaction reads. */
 const packsMax = 64;
+/** The maximum number of versions that one compaction moves. The first pack is included even if it has more. */
 const holdersMax = 256;
 
 const noBytes = new Uint8Array(0);
 
-/** An extent with the oldest version that holds it. */
+/** An extent, together with the id of the oldest version that uses it. */
 export interface HeldExtent extends Extent {
   readonly oldestVersionId: number;
 }
 
 /**
- * Returns the distinct extents that are still in use in the next sparse packs. It includes as many packs as fit into
- * one new chunk.
+ * Chooses the sparse packs for the next compaction, and returns their distinct extents that are still in use. As many
+ * packs are chosen as fit into one new chunk.
  */
 export function planCompaction(tables: TableReader, afterChunkId: number): readonly HeldExtent[] {
   const planned: HeldExtent[] = [];
@@ -74,8 +75,8 @@ export function isDamagedPack(tables: TableReader, chunkId: number, row: ChunkRo
 }
 
 /**
- * Moves versions to a newly written pack. It uses the current holders of the old packs, because files may have been
- * copied or deleted while the new pack was being written.
+ * Moves versions to a newly written pack. The versions are looked up again instead of being taken from the plan,
+ * because files may have been copied or deleted while the new pack was being written.
  */
 export function decideCompactPacks(
   tables: TableReader,
@@ -117,7 +118,7 @@ function replicaCount(tables: TableReader, chunk: { readonly confirmedNodeIds: r
   return Math.min(counted.size, tables.get(clusterTable, [])?.replication ?? 1);
 }
 
-/** Points versions to a new pack. Their ids do not change, and so neither do the ETags of their files. */
+/** Points versions to a new pack. The version ids do not change, so the ETags of the files stay the same. */
 export function evolveExtentsMoved(
   tables: Tables,
   { chunkId, extents, compactionId, indexBytes = 0 }: EventOf<"extentsMoved">,

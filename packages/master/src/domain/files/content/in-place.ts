@@ -9,8 +9,9 @@ import type { TableReader } from "../../store/tables.ts";
 /** A pack that contains bytes of deleted files. */
 export interface PackWithDeadBytes {
   readonly chunkId: number;
-  /** The bytes in use and the dead bytes, both per replica. */
+  /** The bytes that are still in use in each replica. */
   readonly heldBytes: number;
+  /** The bytes of deleted files in each replica. */
   readonly deadBytes: number;
   readonly confirmedNodeIds: readonly number[];
 }
@@ -28,16 +29,16 @@ export interface InPlacePlan {
   /** The pack to rewrite next. */
   readonly packId: number | undefined;
   /**
-   * The dead bytes on these nodes that cannot be freed now, because too little space is left or too few nodes are
-   * online.
+   * The dead bytes on the nodes that are low on space, if those bytes cannot be freed at the moment. This happens when
+   * too little space is left or too few nodes are online.
    */
   readonly blockedBytes: number;
 }
 
 /**
- * Chooses the next pack to rewrite in place, which means on the nodes that already store it, using their reserved space
- * (ADR 35). The pack with the fewest bytes in use is chosen first, because rewriting it needs the least space and makes
- * room for larger packs.
+ * Chooses the next pack to rewrite in place. Such a pack is rewritten on the nodes that already store it, using their
+ * reserved space (ADR 35). The pack with the fewest bytes in use is chosen first, because rewriting it needs the least
+ * space and makes room for larger packs.
  */
 export function planInPlace(tables: TableReader, context: InPlaceContext): InPlacePlan {
   const cluster = tables.get(clusterTable, []);

@@ -16,9 +16,9 @@ import { shownEntry, type SeenEntry } from "../tree/shown.ts";
 import { modificationTimeOf, readVersion } from "../tree/versions.ts";
 
 /**
- * Resolves a file for downloading. Only editors may read an older version, unless a running download is continuing with
- * that version. An account can also resolve a file that a delete marker hides, by its entry id and version id, because
- * an S3 download may have to ask for its layout again.
+ * Resolves a file for downloading. Only editors may read an older version, unless the request continues a download that
+ * started with that version. An account can also request a file that a delete marker hides, by giving its entry id and
+ * version id. This is needed because an S3 download may have to ask for the file's layout again.
  */
 export function fileToRead(
   ref: EntryRef,
@@ -31,11 +31,11 @@ export function fileToRead(
       const isCurrent = versionId === BigInt(found.value.entry.versionId);
       return isCurrent || isContinuing === true || mayReadHistory(principal, found.value) ? found : notFound("version");
     }
-    if (typeof ref !== "number" || principal.kind !== "account") return found;
-    const entry = tables.get(entryTable, [ref]);
-    const action = isContinuing === true ? "read" : "readHistory";
-    const bucket = entry?.hiddenKey && aliveEntry(action, entry.parentId)(tables, principal);
-    return entry !== undefined && bucket?.ok === true ? ok(hiddenIn(bucket.value, { entryId: ref, entry })) : found;
+    const canReachHidden = typeof ref === "number" && principal.kind === "account";
+    const entry = canReachHidden ? tables.get(entryTable, [ref]) : undefined;
+    if (!canReachHidden || entry?.hiddenKey === undefined) return found;
+    const bucket = aliveEntry(isContinuing === true ? "read" : "readHistory", entry.parentId)(tables, principal);
+    return bucket.ok ? ok(hiddenIn(bucket.value, { entryId: ref, entry })) : found;
   };
 }
 

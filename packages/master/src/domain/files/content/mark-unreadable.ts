@@ -7,7 +7,10 @@ import { readVersion } from "../tree/versions.ts";
 /** The query yields to other work after this many chunks. */
 const sliceChunks = 200;
 
-/** Sets `unreadable` in the messages of an answer. It reads every chunk's row, so it regularly yields to other work. */
+/**
+ * Sets the `unreadable` field in each of these messages. The function reads the row of every chunk, so it regularly
+ * yields to other work.
+ */
 export function* markUnreadable(
   tables: TableReader,
   messages: readonly (FileMessage | undefined)[],
@@ -16,11 +19,11 @@ export function* markUnreadable(
   for (const message of messages) {
     if (message === undefined || message.versionId === 0n) continue;
     const steps = worstAvailability(tables, readVersion(tables, Number(message.versionId))?.chunkIds ?? []);
-    for (let isDone = false; !isDone;) {
-      const step = steps.next();
-      if (step.done === true) message.unreadable = unreadableToWire[step.value];
-      isDone = step.done === true;
+    let step;
+    do {
+      step = steps.next();
       if (++readCount % sliceChunks === 0) yield;
-    }
+    } while (step.done !== true);
+    message.unreadable = unreadableToWire[step.value];
   }
 }

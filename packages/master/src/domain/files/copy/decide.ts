@@ -9,19 +9,20 @@ import { isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { decideContent, type Content, type ContentContext } from "../changes/commit.ts";
 import { checkDepth } from "../changes/depth.ts";
+import { checkEtag } from "../changes/etag-conditions.ts";
 import { judgeMetadata } from "../changes/judge-metadata.ts";
 import { checkNotLost } from "../changes/lost-content.ts";
 import { checkMovable } from "../changes/move.ts";
-import { checkEtag } from "../changes/new-entries.ts";
 import { checkQuota } from "../changes/quota.ts";
 import { runningCopies } from "../changes/running-copies.ts";
 import type { SaveContext } from "../changes/save-space.ts";
 import { starHandedOver } from "../changes/stars.ts";
+import { trashing } from "../changes/trashing.ts";
 import { findFor } from "../tree/access.ts";
 import { checkEntryLimit } from "../tree/account-limits.ts";
 import { entryKind } from "../tree/entries.ts";
 import { heightOf } from "../tree/heights.ts";
-import { locate, trashing, type LocatedEntry } from "../tree/locate.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { sumsOf } from "../tree/sums.ts";
 import { copyEnded, type CopyFailure } from "./failures.ts";
 import { copyStep, decideCopyOne, firstCursor, keepingEtag, mayFill, predates, sourceIdOf } from "./step.ts";
@@ -164,9 +165,9 @@ function failureOf({ kind }: Refusal): CopyFailure {
 }
 
 /**
- * Resolves the conflict that arises when an entry is about to be moved or deleted while a running copy still has it in
- * its source. The copy would otherwise silently skip the entry. If a guest started the copy, the copy is stopped, so
- * that a viewer can never block the owner. If the owner started the copy, the move or deletion is refused instead.
+ * Decides what happens if an entry is about to be moved or deleted while it is part of the source of a running copy.
+ * Without this check, the copy would silently skip the entry. If a guest started the copy, the copy is stopped, so that
+ * a viewer can never block the owner. If the owner started the copy, the move or deletion is refused instead.
  */
 export function decideLeaving(tables: TableReader, entryId: number): Result<readonly EventOf<"copyEnded">[], Refusal> {
   const affected = runningCopies(tables).filter(

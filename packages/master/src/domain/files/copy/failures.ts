@@ -3,7 +3,10 @@ import { joinSentences, phrase, type Phrase } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import type { RunningCopy } from "../changes/running-copies.ts";
 
-/** `stored` is the text in the `CopyEnded` event. Existing rows contain it, so it must not change. */
+/**
+ * The texts for each failure. `stored` is written to the `CopyEnded` event, and must not change because existing rows
+ * contain it. `explanation` is shown to users.
+ */
 const failures = {
   diskFull: {
     stored: "the leading master's disk is nearly full",

@@ -11,8 +11,8 @@ import { decideMoveOrCopy } from "../changes/move.ts";
 import { identifyMoveOrCopy } from "../changes/request-identity.ts";
 import { folderCopyTable, forgetCopy, runningSet } from "../changes/running-copies.ts";
 import { accessToMoveOrCopy, anyEntry, idOrPath } from "../tree/access.ts";
+import { entryName } from "../tree/entry-names.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { entryName } from "../tree/lookup.ts";
 import { sumsOf } from "../tree/sums.ts";
 import { decideContinueCopy, decideCopyEntry } from "./decide.ts";
 import { explainFailure } from "./failures.ts";
@@ -68,8 +68,8 @@ export const copyFeature = [
 ];
 
 /**
- * Returns the user who started the copy that an action belongs to. That includes trashing the source at the end of a
- * move.
+ * Returns the user who started the copy that caused an event. Moving the source to the trash at the end of a move also
+ * counts as part of the copy.
  */
 function requesterOf(tables: TableReader, event: DomainEvent, { ownerId, folder }: Action): number | undefined {
   if (event.kind === "entryTrashed") return event.guestId ?? ownerId;

@@ -11,19 +11,20 @@ import { decideFileOfFolderCopy, type Content } from "../changes/commit.ts";
 import { chooseName, decideCreateFolder } from "../changes/new-entries.ts";
 import type { CopyCursor, RunningCopy } from "../changes/running-copies.ts";
 import { withAttributesOf } from "../changes/set-attributes.ts";
+import { trashing } from "../changes/trashing.ts";
 import { contentOf } from "../changes/version-content.ts";
 import { skippingRecent } from "../recent/list.ts";
 import { findFor } from "../tree/access.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
 import { etagVersionOf } from "../tree/etags.ts";
-import { locateFolder, trashing } from "../tree/locate.ts";
+import { locateFolder } from "../tree/locate.ts";
 import { hasLocksWithin } from "../tree/locks.ts";
 import type { NumberedEntry } from "../tree/lookup.ts";
 import { currentVersionOf, modificationTimeOf } from "../tree/versions.ts";
 import { copyEnded } from "./failures.ts";
 
-/** The most entries that one step examines. Each can add up to 32 KiB of inline content to the log entry. */
+/** The most entries that one step examines. Each copied file can add up to 32 KiB of inline content to the Raft log. */
 export const stepEntriesMax = 100;
 /** A step ends as soon as it has changed this many rows. */
 const stepRowsMax = 800;
@@ -81,13 +82,13 @@ export function mayFill(tables: TableReader, { userId }: RunningCopy, folderId: 
 }
 
 /**
- * Adds the next entries of a copy to the draft, depth first, followed by its progress. Returns a refusal if the copy
- * must stop.
+ * Adds the events that copy the next entries to the draft, in depth-first order. A final event records the progress or
+ * ends the copy. Returns a refusal if the copy must stop.
  */
 export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
   const { tables } = draft;
   const { entryId, userId, trashesSource } = copy;
-  // New folders that have been deleted in the meantime are skipped.
+  // If one of the copy's new folders has been deleted in the meantime, nothing more is copied into it.
   const cursors = copy.cursors.filter(({ targetId }) => mayFill(tables, copy, targetId));
   const storeFile = (file: Content) => decideFileOfFolderCopy(tables, file, asAccount(userId));
   for (let count = 0; count < stepEntriesMax && draft.rowCount() < stepRowsMax; count++) {

@@ -37,6 +37,7 @@ import {
   trashOwner,
 } from "../tree/access.ts";
 import { propertiesOf } from "../tree/dead-properties.ts";
+import { entryName } from "../tree/entry-names.ts";
 import {
   entryOf,
   evolveEntryMoved,
@@ -47,7 +48,6 @@ import {
 } from "../tree/evolve-entries.ts";
 import { evolveFoldersMeasured } from "../tree/heights.ts";
 import { locate } from "../tree/locate.ts";
-import { entryName } from "../tree/lookup.ts";
 import {
   creationActivity,
   emptyTrashActivity,

@@ -16,8 +16,8 @@ import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { entryWithLinks, managedLink, ownVisit, readLink, revocableLink } from "../changes/link-access.ts";
 import { inboxChanged, ownersOfEntry } from "../notifications/recipients.ts";
 import { aliveEntry, idOrPath, ownView } from "../tree/access.ts";
+import { entryName } from "../tree/entry-names.ts";
 import { linkPolicyTable, type LinkPolicy } from "../tree/links.ts";
-import { entryName } from "../tree/lookup.ts";
 import {
   linkActivity,
   revokeActivity,

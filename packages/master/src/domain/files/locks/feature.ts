@@ -15,8 +15,8 @@ import { orderedCount } from "../../store/ordered-index.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
 import { actionOn } from "../activity/actions.ts";
 import { aliveEntry, idOrPath, ownView } from "../tree/access.ts";
+import { entryName } from "../tree/entry-names.ts";
 import { lockedBelowSet, lockExpirySet, ownLocks, writeLocks } from "../tree/locks.ts";
-import { entryName } from "../tree/lookup.ts";
 import { entryWithFolderPath } from "../tree/shown.ts";
 import {
   breakableLocks,

@@ -25,13 +25,14 @@ import {
 import { isOwnerOf } from "../changes/object-lock.ts";
 import { purgeEvents, versionPurged } from "../changes/purge.ts";
 import { impliedFolder, isDeletableByS3 } from "../changes/store-object.ts";
+import { trashing } from "../changes/trashing.ts";
 import { findFor } from "../tree/access.ts";
 import { checkEntryLimit, checkMarkerLimit, checkMetadataLimit } from "../tree/account-limits.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
 import { holdsAnything } from "../tree/children.ts";
 import { entryTable } from "../tree/entries.ts";
 import { entryKind } from "../tree/entry-record.ts";
-import { hiddenIn, locateFolder, trashing, type LocatedEntry } from "../tree/locate.ts";
+import { hiddenIn, locateFolder, type LocatedEntry } from "../tree/locate.ts";
 import { markerBytes } from "../tree/metadata-bytes.ts";
 import { checkObjectLock } from "./judge-object-lock.ts";
 import { removalEvents, removeWithImplied, type Removal } from "./removal.ts";

@@ -5,10 +5,11 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { purgeEvents } from "../changes/purge.ts";
 import { isDeletableByS3 } from "../changes/store-object.ts";
+import { trashing } from "../changes/trashing.ts";
 import { findFor } from "../tree/access.ts";
 import { entryTable, hasSharesOrLinks } from "../tree/entries.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
-import { locateFolder, trashing, type LocatedEntry } from "../tree/locate.ts";
+import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
 import { versionsOf } from "../tree/versions.ts";
 
 /** Up to this many implied folders are removed one by one when their last object is deleted. */

@@ -8,7 +8,7 @@ import {
   setLock,
 } from "../changes/evolve-versioning.ts";
 import { inboxChanged, ownersOfEntry } from "../notifications/recipients.ts";
-import { entryName } from "../tree/lookup.ts";
+import { entryName } from "../tree/entry-names.ts";
 import {
   hideActivity,
   lockActivity,

@@ -1,6 +1,6 @@
 import { defineEvent, unannounced } from "../../kernel/feature.ts";
 import { evolveNameVacated } from "../changes/vacated-names.ts";
-import { entryName } from "../tree/lookup.ts";
+import { entryName } from "../tree/entry-names.ts";
 
 /**
  * Lets a file keep its identity when an app saves it in several steps (ADR 57). `entriesFeature` defines the commands.

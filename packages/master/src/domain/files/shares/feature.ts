@@ -23,8 +23,8 @@ import {
   isLowering,
 } from "../changes/sharing.ts";
 import { aliveEntry, destination, idOrPath, ownView } from "../tree/access.ts";
+import { entryName } from "../tree/entry-names.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { entryName } from "../tree/lookup.ts";
 import { decideExpireHistories, evolveShareHistoryExpired, firstHistoryExpiryMs } from "../tree/share-history.ts";
 import { shareActivity, shareNotification, unshareActivity } from "./activity.ts";
 import { evolveShareHidden, evolveShareRemoved, evolveShareSet } from "./evolve.ts";

@@ -163,7 +163,7 @@ export function* listHeldShares(
     role: roleOf(account.userId, found),
     sinceMs: shareOf(tables, holder, found.entryId)?.atMs,
     name: found.entry.name,
-    shownName: name,
+    shownName: name ?? "",
     ancestorIds: found.ancestorIds,
     ownerId: found.ownerId,
   }));

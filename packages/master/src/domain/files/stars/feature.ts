@@ -10,8 +10,8 @@ import { userName } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { starredIds, starsTable } from "../changes/stars.ts";
 import { aliveEntry, anyEntry, findFor, ownView, type View } from "../tree/access.ts";
+import { entryName } from "../tree/entry-names.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { entryName } from "../tree/lookup.ts";
 import { entryWithFolderPath } from "../tree/shown.ts";
 
 /** The most items that one account can star, including items in the trash. */

@@ -14,8 +14,8 @@ import { wholeAccount } from "../../kernel/resources.ts";
 import { teamOf, userName } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry } from "../tree/access.ts";
+import { entryName } from "../tree/entry-names.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { entryName } from "../tree/lookup.ts";
 import { offerNotification, transferActivity, transferNotifications } from "./activity.ts";
 import {
   decideAccept,

@@ -73,8 +73,9 @@ export function listedEntry(ref: EntryRef): Resource<LocatedEntry | AccountPrinc
 }
 
 /**
- * Resolves an entry that the principal wants to move to the trash. `isReceived` is set if the item is in the account's
- * "Shared with me" folder, because such items are hidden instead of trashed. The errors are the same as for `anyEntry`.
+ * Resolves an entry that the principal wants to move to the trash. `isReceived` is set if the item is directly in the
+ * account's "Shared with me" folder. The caller then hides the item instead of trashing it. Fails with the same errors
+ * as `anyEntry`.
  */
 export function trashableEntry(ref: EntryRef): Resource<LocatedEntry & { readonly isReceived?: true }> {
   return (tables, principal) => {
@@ -94,7 +95,8 @@ export function trashableEntry(ref: EntryRef): Resource<LocatedEntry & { readonl
 export function trashOwner(teamFolderId: number): Resource<number> {
   return (tables, principal) => {
     const account = wholeAccount(tables, principal);
-    if (!account.ok || teamFolderId === 0) return account.ok ? ok(account.value.userId) : account;
+    if (!account.ok) return account;
+    if (teamFolderId === 0) return ok(account.value.userId);
     const found = aliveEntry("share", teamFolderId)(tables, principal);
     if (!found.ok) return found;
     return found.value.entry.parentId === 0 ? ok(found.value.ownerId) : invalid("The folder is not a team folder");
@@ -147,6 +149,11 @@ export interface FilePlace {
   readonly ifVersionId?: number | undefined;
 }
 
+/** Returns whether a request may replace the content of an existing file. */
+export function mayReplace({ conflict, ifVersionId }: Pick<FilePlace, "conflict" | "ifVersionId">): boolean {
+  return conflict === ConflictPolicy.REPLACE || ifVersionId !== undefined;
+}
+
 /**
  * Resolves the destination folder for a file, like `destination`. To replace a file, the principal needs edit access
  * only to the file itself, so the folder does not have to be shared.
@@ -154,14 +161,13 @@ export interface FilePlace {
 export function fileDestination(file: FilePlace): Resource<Destination> {
   return (tables, principal) => {
     const ref = idOrPath(file.parentId, file.parentPath);
-    const whole = destination(ref, file.createParents)(tables, principal);
-    const isReplacing = file.conflict === ConflictPolicy.REPLACE || file.ifVersionId !== undefined;
-    if (whole.ok || !isReplacing) return whole;
+    const ordinary = destination(ref, file.createParents)(tables, principal);
+    if (ordinary.ok || !mayReplace(file)) return ordinary;
     const parent = follow(tables, principal, ref);
-    if (!parent.ok || parent.value.missingNames.length > 0 || checkName(file.name) !== undefined) return whole;
+    if (!parent.ok || parent.value.missingNames.length > 0 || checkName(file.name) !== undefined) return ordinary;
     const fileId = childIdOf(tables, principal, parent.value.entryId, file.name);
     const entry = fileId === undefined ? undefined : findAllowed(tables, principal, "edit", fileId)?.entry;
-    if (entry?.kind !== entryKind.file) return whole;
+    if (entry?.kind !== entryKind.file) return ordinary;
     return ok({ folder: locateFolder(tables, entry.parentId), missingNames: [], fileName: entry.name });
   };
 }

@@ -12,10 +12,10 @@ import { folderSumsTable, trashSumsTable } from "./usage.ts";
  * The limit exists because an empty file uses no quota but still takes up space on every master.
  */
 const defaultEntries = { quotaBytesEach: 1000, min: 1000, max: 5_000_000 } as const;
-/** An account may have 1 kB of metadata for each file or folder that it may have, and at least 1 MB. */
-const metadataAllowance = { bytesEach: 1000, bytesMin: 1_000_000 } as const;
+/** An account may store 1 kB of metadata for each item that its limit allows, and at least 1 MB in total. */
+const metadataAllowance = { bytesEach: 1000, bytesMin: 1_000_000, bytesMax: 2 ** 52 } as const;
 const defaultUploadsMax = 1000;
-/** While the cluster has this many unfinished uploads, each account is limited to `assuredUploads`. */
+/** If the cluster has this many unfinished uploads or more, each account is limited to `assuredUploads`. */
 export const clusterUploadsMax = 100_000;
 const assuredUploads = 16;
 
@@ -46,7 +46,8 @@ export function checkEntryLimit(tables: TableReader, userId: number, moreCount: 
   const user = tables.get(usersTable, [userId]);
   if (user === undefined) return undefined;
   const entriesMax = entriesMaxOf(user);
-  // An account cannot have more entries than the cluster has issued ids, so most uploads can skip the count.
+  // An account cannot have more entries than the number of ids that the cluster has issued. If that number is within
+  // the limit, there is no need to count the account's entries.
   if (readCounter(tables, "id:entry") + moreCount <= entriesMax) return undefined;
   const entryCount = entryCountOf(tables, userId, user);
   if (entryCount + moreCount <= entriesMax) return undefined;
@@ -69,6 +70,7 @@ export function checkEntryLimit(tables: TableReader, userId: number, moreCount: 
 export function refuseOverLimit(accountId: number, message: Phrase | string): Refused {
   return refused({ ...refuseVerbatim("quotaExceeded", message).error, accountId });
 }
+
 /**
  * Returns a refusal if a bucket cannot take another delete marker. `hiddenCount` is the number of delete markers and
  * hidden files in the bucket. These do not count towards the account's limit on files and folders.
@@ -149,10 +151,11 @@ export function entriesMaxOf({ entriesMax, quotaBytes }: UserRecord): number {
  * size.
  */
 export function metadataBytesMaxOf(user: UserRecord): number {
-  return Math.max(metadataAllowance.bytesMin, Math.min(entriesMaxOf(user) * metadataAllowance.bytesEach, 2 ** 52));
+  const { bytesEach, bytesMin, bytesMax } = metadataAllowance;
+  return Math.max(bytesMin, Math.min(entriesMaxOf(user) * bytesEach, bytesMax));
 }
 
-/** Returns the size of the metadata of an account's files and folders, including the trash. */
+/** Returns the total metadata size of an account's files and folders, including those in the trash. */
 export function metadataBytesOf(tables: TableReader, userId: number): number {
   const rootId = tables.get(usersTable, [userId])?.rootEntryId ?? 0;
   const inFolders = tables.get(folderSumsTable, [rootId])?.metadataBytes ?? 0;

@@ -46,7 +46,8 @@ export type PlacedVersioning = Versioning & { readonly entryId: number };
 /**
  * Returns the versioning settings that apply in a folder. The nearest folder with Object Lock takes precedence, so that
  * no outer folder can turn Object Lock off. If no folder has Object Lock, the settings of the outermost versioned
- * folder apply. `strictestDefault` combines the default retention settings of all these folders.
+ * folder apply. With Object Lock, the default retention is the strictest combination of the defaults of all enclosing
+ * buckets.
  */
 export function versioningIn(tables: TableReader, folderId: number): PlacedVersioning | undefined {
   if (!isVersioningUsed(tables)) return undefined;

@@ -14,7 +14,7 @@ export interface JournalRow {
   readonly emptiedOwnerId: number;
   /** Log index of the change. */
   readonly index: number;
-  /** From feature level 10: the key of a row that was written or deleted. See `recorded-rows.ts`. */
+  /** The key of a row that was written or deleted in another table (feature level 10). See `recorded-rows.ts`. */
   readonly rowKey?: Uint8Array | undefined;
 }
 
@@ -54,7 +54,8 @@ export function journalRow(tables: Tables, rowKey: Uint8Array, { index }: Evolve
 }
 
 /**
- * The `journal` declaration for events that change an entry's S3 attributes. These are recorded from feature level 10.
+ * The `journal` declaration for events that change an entry's S3 attributes. The journal records such changes only at
+ * feature level 10 or higher.
  */
 export function journalObject({ entryId }: { readonly entryId: number }, tables: TableReader): JournalChange {
   return { entryId: hasLevel(tables, featureLevels.isolation) ? entryId : 0 };

@@ -21,8 +21,8 @@ export function childNamed(tables: TableReader, parentId: number, name: string):
 }
 
 /**
- * Adds a stored entry to its parent's children. If `isCountedLater` is set, a folder does not count towards the heights
- * of its ancestors until its first subfolder is attached.
+ * Adds a stored entry to its parent's children. If the entry is a folder and `isCountedLater` is set, the heights of
+ * its ancestors are not updated until a subfolder is attached to the new folder.
  */
 export function attach(tables: Tables, entryId: number, entry: EntryRecord, { isCountedLater = false } = {}): void {
   const { parentId, name } = entry;

@@ -50,8 +50,8 @@ function writeName(name: string): void {
 }
 
 /**
- * Writes "0", the number of significant digits, and those digits. The leading "0" makes a number sort where digits do,
- * and the length makes numbers sort by value.
+ * Writes a number as the character "0", followed by its length and its significant digits. The "0" places numbers where
+ * digits would sort among other characters, and the length makes shorter numbers sort before longer ones.
  */
 function writeNumber(run: string): void {
   const digits = run.replace(/^0+/, "");
@@ -61,7 +61,7 @@ function writeNumber(run: string): void {
 }
 
 /**
- * Case and accents are removed only below this code point, which covers Latin, Greek and Cyrillic. Unicode's tables no
+ * `fold` changes only characters below this code point, which covers Latin, Greek and Cyrillic. Unicode's tables no
  * longer change in this range, so the sort order stays stable.
  */
 const foldedBelow = 0x0530;

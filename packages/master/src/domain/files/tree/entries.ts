@@ -83,6 +83,7 @@ export function trashedByGuestSet(userId: number): OrderedSet {
 export function hasSharesOrLinks({ shareCount, linkCount }: EntryRecord): boolean {
   return shareCount !== undefined || linkCount !== undefined;
 }
+
 /**
  * Records that a trash was emptied. Entries that were trashed up to the leader time `throughMs` are hidden from the
  * owner and deleted in the background.

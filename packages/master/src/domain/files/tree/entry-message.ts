@@ -36,7 +36,7 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     kind: isFolder ? EntryKind.FOLDER : EntryKind.FILE,
     ownerId: wireInteger(ownerOf(tables, entry)),
     createdAtMs: wireInteger(entry.createdAtMs),
-    modifiedAtMs: wireInteger(entry.modifiedAtMs === 0 ? arrivedAtMs : entry.modifiedAtMs),
+    modifiedAtMs: wireInteger(modificationTime(entry, arrivedAtMs)),
     sizeBytes: wireInteger(entry.sizeBytes),
     sha256: entry.sha256,
     versionId: wireInteger(entry.versionId),
@@ -62,8 +62,8 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
 }
 
 /**
- * Returns the same fields as `entryToWire` for an ordinary file outside the trash, in half the time. Returns undefined
- * for a folder, and for a file with shares, links or locks.
+ * A faster alternative to `entryToWire` for an ordinary file outside the trash, which takes about half the time.
+ * Returns undefined for a folder, and for a file with shares, links or locks.
  */
 export function usualFileFields(
   tables: TableReader,
@@ -80,7 +80,7 @@ export function usualFileFields(
     name: entry.name,
     ownerId,
     createdAtMs: entry.createdAtMs,
-    modifiedAtMs: entry.modifiedAtMs === 0 ? arrivedAtMs : entry.modifiedAtMs,
+    modifiedAtMs: modificationTime(entry, arrivedAtMs),
     arrivedAtMs,
     sizeBytes: entry.sizeBytes,
     sha256: entry.sha256,
@@ -101,13 +101,18 @@ export const unreadableToWire: Readonly<Record<Availability, Unreadable>> = {
   lost: Unreadable.LOST,
 };
 
+/** Returns the modification time that the client supplied, or the arrival time if the client supplied none. */
+function modificationTime({ modifiedAtMs }: EntryRecord, arrivedAtMs: number): number {
+  return modifiedAtMs === 0 ? arrivedAtMs : modifiedAtMs;
+}
+
 function arrivalOf(tables: TableReader, entry: EntryRecord): number {
   return arrivalInRow(entry) ?? readVersion(tables, entry.versionId)?.createdAtMs ?? entry.createdAtMs;
 }
 
 /**
- * Returns the time at which an entry's content was stored, if the entry's row is enough to tell. Returns undefined if
- * the caller has to read the version.
+ * Returns the time at which an entry's content was stored, if that time can be determined from the entry's row alone.
+ * Otherwise, returns undefined, and the caller must read the version.
  */
 export function arrivalInRow(entry: EntryRecord): number | undefined {
   const isKnown = entry.versionId === 0 || entry.changedAtMs === entry.createdAtMs || entry.onlyVersion !== undefined;

@@ -75,8 +75,8 @@ export interface VersionRecord extends ObjectFields, ObjectLock {
   /** Versions that were restored from one another share this id, so that the quota counts their content only once. */
   readonly contentId?: number | undefined;
   /**
-   * Set if a versioned bucket lists the version, either by its id or as "null" (ADR 66). Listed versions are never
-   * deleted automatically.
+   * Set if the version appears in a versioned bucket's listing. The value says whether it appears under its id or as
+   * "null" (ADR 66). Listed versions are never deleted automatically.
    */
   readonly listedAs?: number | undefined;
   /** The previous version of the file. It is recorded only if versioning was enabled when this version was stored. */
@@ -109,7 +109,7 @@ export interface EntryRecord extends ObjectFields {
   readonly trashedAtMs: number;
   /** The folder from which the entry was trashed, or 0. */
   readonly originParentId: number;
-  /** Number of versions including the current one. They form a chain from the oldest by `newerVersionId`. */
+  /** The number of versions, including the current one. Each version points to the next through `newerVersionId`. */
   readonly versionCount: number;
   readonly oldestVersionId: number;
   /** Set for a deleted folder while its children are being deleted in the background. */
@@ -119,7 +119,7 @@ export interface EntryRecord extends ObjectFields {
   /** Folders only: the log index of the last change below the folder. Absent if no such change has been recorded. */
   readonly treeRevision?: number | undefined;
   readonly clientChecksums?: string | undefined;
-  /** The numbers of the entry's own shares and links. Zero is stored as undefined. */
+  /** The number of shares and the number of links on the entry itself. Zero is stored as undefined. */
   readonly shareCount?: number | undefined;
   readonly linkCount?: number | undefined;
   /** Set if the entry has a row in `lockTable`. */
@@ -140,11 +140,11 @@ export interface EntryRecord extends ObjectFields {
   readonly isTransient?: boolean | undefined;
   /** The name as it is spelled in the S3 key, if that spelling is not in Unicode form NFC. */
   readonly spelling?: string | undefined;
-  /** Folders only: the folder exists only because of the S3 keys below it, so it is never empty. */
+  /** Set on a folder that exists only because of the S3 keys below it. Such a folder is never empty. */
   readonly isImplied?: boolean | undefined;
   /**
-   * Folders only: the children are indexed in `childrenByKeySet`. The index is incomplete while the folder has a row in
-   * `keyIndexingTable`.
+   * Set on a folder whose children are indexed in `childrenByKeySet`. The index is incomplete while the folder has a
+   * row in `keyIndexingTable`.
    */
   readonly hasKeyIndex?: boolean | undefined;
   /** Folders with `isFromS3` only: the number of former children that are in the trash. Zero is stored as undefined. */
@@ -165,13 +165,15 @@ export interface EntryRecord extends ObjectFields {
    * `version-protection.ts`.
    */
   readonly protectedUntilMs?: number | undefined;
-  /** Changes the ETags of the entry and of everything below it. See `restoreMarkFor`. */
+  /**
+   * Set when the entry is restored from the trash, if it and all its descendants need new ETags. See `restoreMarkFor`.
+   */
   readonly restoreMark?: number | undefined;
   /** The version that the file's ETag is based on, if that is not the current version. See `keepingEtag`. */
   readonly etagVersionId?: number | undefined;
   /**
-   * Set while the file's only version is embedded in this row. `readVersion` reads embedded and separate versions
-   * alike.
+   * Set while the file's only version is embedded in this row. `readVersion` handles both embedded and separately
+   * stored versions.
    */
   readonly onlyVersion?: OnlyVersion | undefined;
 }

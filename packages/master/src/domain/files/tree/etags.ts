@@ -6,8 +6,8 @@ import { entryKind, entryTable } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
 
 /**
- * Returns an entry's ETag without its quotes; see `holdfast.model.v1.Entry.tag`. `markAbove` is the highest restore mark of
- * the folders above it.
+ * Returns an entry's ETag without its quotes (see `holdfast.model.v1.Entry.tag`). `markAbove` is the highest
+ * `restoreMark` among the entry's ancestors.
  */
 export function etagOf(tables: TableReader, entryId: number, entry: EntryRecord, markAbove = 0): string {
   if (entry.kind === entryKind.folder)
@@ -15,7 +15,7 @@ export function etagOf(tables: TableReader, entryId: number, entry: EntryRecord,
   return `v${etagVersionOf(entry)}${clusterEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
 }
 
-/** Returns the id of the version that a file's ETag names. */
+/** Returns the version id that appears in a file's ETag. */
 export function etagVersionOf({ versionId, etagVersionId }: EntryRecord): number {
   return etagVersionId ?? versionId;
 }
@@ -50,7 +50,7 @@ function markSuffix(entry: EntryRecord, markAbove: number): string {
 export function isEtagOf(tables: TableReader, entryId: number, entry: EntryRecord, etag: string): boolean {
   if (entry.kind === entryKind.file && etag === `v${entry.versionId}`) return true;
   const own = etagOf(tables, entryId, { ...entry, restoreMark: undefined });
-  return own !== "" && (etag === own || etag.startsWith(entry.kind === entryKind.folder ? `${own}-` : `${own}-t`));
+  return etag === own || etag.startsWith(entry.kind === entryKind.folder ? `${own}-` : `${own}-t`);
 }
 
 /**
@@ -68,8 +68,8 @@ export function restoreMarkFor(tables: Tables, entry: EntryRecord, folderId: num
 }
 
 /**
- * Returns whether a folder or any folder above it was ever moved or renamed. That includes team folders, which are
- * roots.
+ * Returns whether a folder or any of its ancestors was ever moved or renamed. Root folders are checked too, because a
+ * team folder is a root and can be renamed.
  */
 function hasMoved(tables: TableReader, folderId: number): boolean {
   for (let id = folderId; id !== 0;) {

@@ -17,9 +17,9 @@ import { isDispensable, rankOf, versionRank, type DatedVersion, type VersionRank
 import { versionsOf, type Version } from "./versions.ts";
 
 /**
- * An older version of a file, together with the next version, which determines the older version's rank. Versions that
- * may be deleted automatically are indexed by rank and age, so that an upload into a full account can find them without
- * reading the account's files.
+ * An older version of a file, together with the version that replaced it. Both are needed to compute the older
+ * version's rank. Versions that may be deleted automatically are indexed by rank and age, so that an upload to a full
+ * account can find them without reading all the account's files.
  */
 export interface OlderVersion {
   /** `ownerId` of the file's entry. */
@@ -77,7 +77,7 @@ export function* indexedVersionIds(
   for (let after = evictionKey(rank, 0, 0); ;) {
     const keys = orderedPageAfter(tables, set, { key: after, limit: pageKeys });
     for (const key of keys) {
-      if (key[0] !== rank || idAtEnd(key.subarray(1, 9)) >= replacedBeforeMs) return;
+      if (key[0] !== rank || replacementTimeIn(key) >= replacedBeforeMs) return;
       yield idAtEnd(key);
       after = key;
     }
@@ -116,6 +116,12 @@ function placesOf({
   return places;
 }
 
+/** Reads the replacement time from a key that was built by `evictionKey`. */
+function replacementTimeIn(key: Uint8Array): number {
+  return idAtEnd(key.subarray(1, 9));
+}
+
+/** Returns an index key: 1 byte for the rank, 8 bytes for the replacement time and 8 bytes for the version id. */
 function evictionKey(rank: VersionRank, replacedAtMs: number, versionId: number): Uint8Array {
   const writer = new ByteWriter(17);
   writer.byte(rank);

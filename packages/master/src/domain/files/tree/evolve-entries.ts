@@ -135,11 +135,9 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
   assert(entry.parentId === event.sourceParentId, "a trashed entry was where the event says");
   const sums = sumsOf(tables, event.entryId, entry);
   addToFolders(tables, entry.parentId, sums, -1);
-  addToTrash(
-    tables,
-    entry.ownerId,
-    entry.hiddenKey === undefined ? sums : sumsOf(tables, event.entryId, { ...entry, hiddenKey: undefined }),
-  );
+  const sumsInTrash =
+    entry.hiddenKey === undefined ? sums : sumsOf(tables, event.entryId, { ...entry, hiddenKey: undefined });
+  addToTrash(tables, entry.ownerId, sumsInTrash);
   detach(tables, event.entryId, entry);
   touchFolders(tables, event.sourceParentId, context);
   countTrashedChild(tables, event.sourceParentId, 1);
@@ -188,8 +186,8 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
 }
 
 /**
- * Moves an entry to another owner in all indexes and totals, and returns its new row for the caller to store. The
- * entries inside a folder keep their stored owner.
+ * Updates all indexes and totals for an entry's change of owner. Returns the entry's new row, which the caller must
+ * store. The entries inside a folder keep their stored owner.
  */
 export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord, ownerId: number): EntryRecord {
   if (entry.ownerId === ownerId) return entry;
@@ -217,9 +215,9 @@ export function followTransfer(tables: Tables, entryId: number, entry: EntryReco
 }
 
 /**
- * Returns the row of an entry that is about to leave its folder, for the caller to store. If an ownership transfer has
- * not reached the entry yet, the entry's owner is updated now, because the transfer would not find the entry in its new
- * location.
+ * Returns the row of an entry that is about to leave its folder. The caller must store this row. If an ownership
+ * transfer has not reached the entry yet, the entry's owner is updated now, because the transfer would not find the
+ * entry in its new location.
  */
 export function leavingEntry(tables: Tables, entryId: number): EntryRecord {
   const entry = entryOf(tables, entryId);

@@ -67,7 +67,7 @@ export function countFolder(tables: Tables, folderId: number): void {
   replaceSubfolder(tables, parentId, { after: heightIn(row) });
 }
 
-/** Removes a folder from the heights of its former parent and of the folders above that. */
+/** Recomputes the heights of a folder's former parent and its ancestors without that folder. */
 export function uncountFolder(tables: Tables, folderId: number, parentId: number): void {
   const row = readRecord(tables, folderId);
   if (!row.isCounted) return;
@@ -80,7 +80,10 @@ export function forgetHeight(tables: Tables, folderId: number): void {
   if (tables.get(heightTable, [folderId]) !== undefined) tables.delete(heightTable, [folderId]);
 }
 
-/** Counts folders of earlier releases. Some of them may have been counted or deleted since they were listed. */
+/**
+ * Records the heights of folders that earlier releases created. Folders that have been counted or deleted since the
+ * leader listed them are skipped.
+ */
 export function evolveFoldersMeasured(tables: Tables, { folderIds, throughId }: EventOf<"foldersMeasured">): void {
   // Subfolders are usually newer than their parents, so this order visits each parent only once.
   for (const folderId of folderIds.toReversed()) countFolder(tables, folderId);

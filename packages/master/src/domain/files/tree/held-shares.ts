@@ -38,7 +38,10 @@ export function isShareSuspended(tables: TableReader, entryId: number, share: Sh
   return !(isTeamFolder && share.role === roles.manager);
 }
 
-/** If a suspension hides any share from a person, returns the owner of one such share. Otherwise returns undefined. */
+/**
+ * Looks for a share that a person cannot use because it is suspended. Returns the owner of the shared entry, or
+ * undefined if there is no such share.
+ */
 export function ownerOfSuspendedShare(tables: TableReader, userId: number): number | undefined {
   if (!hasSuspension(tables)) return undefined;
   const holder = holderOf(tables, userId);
@@ -52,7 +55,8 @@ export function ownerOfSuspendedShare(tables: TableReader, userId: number): numb
 }
 
 /**
- * Combines a person's direct and group shares of an entry. The result is their oldest share with their strongest role.
+ * Combines the shares that a person holds on an entry, both directly and through groups. The result is a copy of the
+ * oldest share, with the strongest role of all these shares.
  */
 export function shareOf(
   tables: TableReader,
@@ -105,8 +109,9 @@ function sharesAmong(
 }
 
 /**
- * Returns whether a person may share an entry outside the trash, either as its owner or as a manager with an enabled
- * account. Suspended shares count, so that a suspension does not permanently stop the links that managers created.
+ * Returns whether a person may share an entry that is not in the trash, either as its owner or as a manager with an
+ * enabled account. Suspended shares are included in the check, because a suspension would otherwise permanently stop
+ * the links that managers created.
  */
 export function mayShare(tables: TableReader, userId: number, located: LocatedEntry): boolean {
   if (userId === located.ownerId) return true;
@@ -160,8 +165,8 @@ export function hiddenFor(tables: TableReader, userId: number): IsHidden {
 }
 
 /**
- * Returns the shared entry that forms the start of a person's path to an item. The topmost share that is not hidden is
- * chosen. If all shares are hidden, the topmost share is chosen anyway.
+ * Chooses the shared entry through which a person reaches an item in "Shared with me". This is the outermost shared
+ * entry that the person has not hidden, or the outermost shared entry if all of them are hidden.
  */
 export function topOf(shares: readonly HeldShare[], isHidden: IsHidden): number | undefined {
   return (shares.findLast(({ entryId }) => !isHidden(entryId)) ?? shares.at(-1))?.entryId;

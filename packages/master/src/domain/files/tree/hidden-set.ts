@@ -34,9 +34,8 @@ export interface HiddenFile {
 export type Hidden = Marker | HiddenFile;
 
 /**
- * The size of a field pair in a key. Each key has two pairs, each consisting of a one-byte field and an eight-byte
- * field. The first pair holds the separator and the marker id. The second holds the kind and either the creation time
- * or the entry id.
+ * The size of a one-byte field and an eight-byte field together. In `hiddenSet`, two such pairs follow the S3 key:
+ * first a separator and the marker id, and then the kind and either the creation time or the entry id.
  */
 const fieldPairBytes = 9;
 const pageKeys = 32;

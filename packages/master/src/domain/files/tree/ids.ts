@@ -7,12 +7,12 @@ export function firstIds(tables: TableReader, set: OrderedSet, limit: number): r
   return orderedIds(tables, set, { offset: 0, limit });
 }
 
-/** Returns whether a text is well formed as the id of an upload or an archive, which is 32 hex digits. */
+/** Returns whether a string consists of 32 hex digits, which is the format of upload ids and archive ids. */
 export function isHexId(text: string): boolean {
   return /^[0-9a-f]{32}$/.test(text);
 }
 
-/** Wraps a lookup so that it runs at most once for each id. The tables must not change while the result is in use. */
+/** Wraps a lookup so that it runs at most once for each id. The tables must not change while the wrapper is in use. */
 export function memoised<T>(lookUp: (id: number) => T): (id: number) => T {
   const results = new Map<number, { readonly value: T }>();
   return (id) => {

@@ -1,14 +1,16 @@
 import { nameBytesMax, utf8Length } from "@holdfast/base";
 
+/** This many numbers are tried in order before the search switches to doubling and bisection. */
 const triedOneByOne = 64;
+/** The search gives up when it finds that a number above this limit is taken. */
 const numberMax = 2 ** 40;
 /** If the text after the last dot is longer than this, it is treated as part of the name and not as an extension. */
 const extensionBytesMax = 32;
 
 /**
- * Finds a free name of the form "name (2).ext", "name (3).ext" and so on. The first 64 numbers are tried in order.
- * Larger numbers are found by doubling and bisection, so that a folder full of copies needs few lookups, although the
- * result may not be the smallest free number. Folders have no extension, so "v1.2" becomes "v1.2 (2)".
+ * Finds a free name of the form "name (2).ext", "name (3).ext" and so on, or returns undefined if the search gives up.
+ * In a folder with many copies, the search skips numbers to save lookups, so the result may not have the smallest free
+ * number. Folders have no extension, so "v1.2" becomes "v1.2 (2)".
  */
 export function keepBothName(
   name: string,

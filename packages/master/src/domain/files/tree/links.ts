@@ -1,4 +1,4 @@
-/** The tables of links, their visits, and the administrator's policy for them. */
+/** The tables that store public links, their visits and the administrator's link policy. */
 import { concatBytes, hourMs } from "@holdfast/base";
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart } from "../../store/key-codec.ts";
@@ -29,7 +29,7 @@ export interface Place {
   readonly untilMs: number;
 }
 
-/** Why a link was stopped. The numbers are stored. */
+/** The reasons why a link can be stopped. The numbers are stored in rows, so they must not change. */
 export const stopReason = { creatorLostAccess: 1, appPasswordRevoked: 2 } as const;
 export type StopReason = (typeof stopReason)[keyof typeof stopReason];
 
@@ -113,7 +113,10 @@ export interface Visit {
 
 /** How many visits are kept for each link. Stored rows depend on this value, so it must never change. */
 export const visitsMax = 50;
-/** A visitor who returns after this long starts a new visit. Stored rows depend on this value too. */
+
+/**
+ * A visitor who returns after this long starts a new visit. Stored rows depend on this value, so it must never change.
+ */
 export const visitMs = 12 * hourMs;
 
 /** The most recent visits of each link, newest first; key: link id. */
@@ -179,8 +182,9 @@ export function linksSet(entryId: number): OrderedSet {
   return { family: orderedFamily.linksOfEntry, group: entryId };
 }
 
-/** All links of the cluster; keys by `idKey`. No entry has the id 0. */
+/** All links in the cluster; keys by `idKey`. The set uses the id 0, which never belongs to an entry. */
 export const allLinksSet = linksSet(0);
+
 /** Returns the ids of an entry's links, oldest first. */
 export function linkIdsOf(tables: TableReader, entryId: number): readonly number[] {
   return idsIn(tables, linksSet(entryId));

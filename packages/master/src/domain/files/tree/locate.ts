@@ -1,5 +1,4 @@
 import { must, type AccessTarget } from "@holdfast/base";
-import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "./entries.ts";
@@ -71,14 +70,4 @@ export function hiddenIn(
  */
 export function locateFolder(tables: TableReader, folderId: number | undefined): LocatedEntry {
   return must(locate(tables, folderId ?? 0), "the folder exists");
-}
-
-/** Returns the event that moves an entry to its owner's trash on behalf of the account `userId`. */
-export function trashing({ entryId, entry, ownerId }: LocatedEntry, userId: number): EventOf<"entryTrashed"> {
-  return {
-    kind: "entryTrashed",
-    entryId,
-    sourceParentId: entry.parentId,
-    ...(userId === ownerId ? {} : { guestId: userId }),
-  };
 }

@@ -18,7 +18,9 @@ import { blob, flag, listOf, nested, record, text, uint } from "../../store/valu
 import { entryTable } from "./entries.ts";
 import { locate } from "./locate.ts";
 
-/** How long the token of an expired lock remains usable. A document can stay open for a working day and a night. */
+/**
+ * How long the token of an expired lock remains usable. One day is enough for a document that is left open overnight.
+ */
 export const lapsedKeptMs = dayMs;
 
 /** See `holdfast.model.v1.Lock`. */
@@ -98,7 +100,7 @@ export function lockedBelowSet(folderId: number): OrderedSet {
   return { family: orderedFamily.lockedBelow, group: folderId };
 }
 
-/** Stands for a folder above all root folders, so its `lockedBelowSet` lists every locked entry. */
+/** The id of an imaginary folder above all root folders. Its `lockedBelowSet` therefore lists every locked entry. */
 export const aboveAllFoldersId = 0;
 /** Entries by the next time at which one of their locks expires or is removed; keys by `oldestFirstKey`. */
 export const lockExpirySet: OrderedSet = { family: orderedFamily.lockExpiry, group: 0 };
@@ -187,8 +189,8 @@ export function lockMessages(tables: TableReader, entryId: number): Lock[] {
 }
 
 /**
- * Returns the deep locks of the folders above an entry as if they were on the entry, for users who cannot see these
- * folders.
+ * Returns the deep locks on an entry's ancestors as if they were on the entry itself. This form is for users who cannot
+ * see the ancestors.
  */
 export function inheritedLockMessages(tables: TableReader, entryId: number, aboveIds: readonly number[]): Lock[] {
   if (aboveIds.length === 0 || !hasLocks(tables)) return [];

@@ -1,14 +1,12 @@
-import { checkName, invalidNameMessage, phrase } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { emptiedTable, entryTable } from "./entries.ts";
 import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
 import { ownerOf } from "./new-owners.ts";
 
 /**
- * The maximum number of trashed folders that `originalLocation` follows. Without a limit, a single restore might have
- * to read an unbounded number of folders.
+ * The maximum number of folders that `originalLocation` and `formerPath` follow. Without a limit, a single restore
+ * might have to read an unbounded number of folders.
  */
 const trashedAncestorsMax = 1024;
 
@@ -41,19 +39,6 @@ export function lineageOf(tables: TableReader, entryId: number): readonly Number
   return lineage;
 }
 
-/** Returns a refusal if a file or folder cannot have this name. */
-export function checkEntryName(name: string): Refused | undefined {
-  return checkName(name) === undefined ? undefined : invalid(invalidNameMessage);
-}
-
-/** Returns the refusal for a name that is already in use. */
-export function nameTaken(name: string): Refused {
-  return refuse(
-    "nameTaken",
-    phrase('This folder already contains an item named "{name}". Choose another name.', { name }),
-  );
-}
-
 /**
  * Returns a folder's path, using the original locations of trashed folders. The result is empty if one of the folders
  * was deleted permanently or the path is too long.
@@ -69,13 +54,6 @@ export function formerPath(tables: TableReader, folderId: number): string {
     id = aboveId;
   }
   return "";
-}
-
-/** Returns a description of an entry for messages to administrators. */
-export function entryName(tables: TableReader, entryId: number): string {
-  const entry = tables.get(entryTable, [entryId]);
-  if (entry === undefined) return `entry ${entryId}`;
-  return entry.name === "" ? "the root folder" : `"${entry.name}"`;
 }
 
 /**

@@ -12,8 +12,8 @@ import { shareHistoryLifetimeMs, type Period } from "./share-history.ts";
 const periodsMax = 100;
 
 /**
- * The periods in which new names could match those of lost shares, oldest first. The single row is absent until a
- * restore.
+ * The periods during which a new share could get the name of a lost share, oldest first. The table has a single row,
+ * which the first restore creates.
  */
 export const lostSharesTable = defineTable({
   name: "lostShares",
@@ -30,12 +30,12 @@ export function mayBeLostName(tables: TableReader, claimedAtMs: number): boolean
 }
 
 /**
- * Starts the period after a restore in which new names could match those of lost shares. The period lasts as long as
- * the name of a removed share stays reserved.
+ * Starts a period during which a new share could get the name of a share that the restore lost. The period lasts for
+ * the same time that the name of a removed share stays reserved.
  */
 export function beginLostSharesPeriod(tables: Tables, context: EvolveContext): void {
-  // During a restore, the leader time is still that of the backup. The period starts later, so that recovered shares
-  // keep their names.
+  // During a restore, the leader time is still the time of the backup. The period starts after both that time and the
+  // current date, so that recovered shares keep their names.
   const sinceMs = Math.max(context.atMs, dateOf(context)) + 1;
   const periods = [...periodsIn(tables), { sinceMs, untilMs: sinceMs + shareHistoryLifetimeMs }];
   tables.set(lostSharesTable, [], { periods: periods.slice(-periodsMax) });

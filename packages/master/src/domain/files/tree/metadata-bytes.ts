@@ -10,12 +10,15 @@ import { propertiesOf, propertyBytes } from "./dead-properties.ts";
 import { entryKind, type EntryRecord, type VersionRecord } from "./entry-record.ts";
 import { hiddenAfter, hiddenKind } from "./hidden-set.ts";
 
-/** The estimated size of one older version, delete marker or share, and of each chunk of a version after the first. */
+/**
+ * The estimated size of one older version, delete marker or share. Each chunk of a version, except the first chunk,
+ * adds the same amount.
+ */
 export const rowBytes = 250;
 /** A link counts for more than a share, because it also stores its recent visits. */
 const linkBytes = 4000;
 
-/** The metadata of one version, in bytes. */
+/** Returns the metadata size of one version, in bytes. */
 export function versionMetadataBytes(version: VersionRecord): number {
   const { objectMetadata, chunkIds, newerVersionId } = version;
   const olderBytes = newerVersionId === 0 ? 0 : olderVersionSurcharge(version);
@@ -27,35 +30,35 @@ export function versionMetadataBytes(version: VersionRecord): number {
  * any content stored in that row.
  */
 export function olderVersionSurcharge({ inlineContent }: VersionRecord): number {
-  // Larger inline content does not count, because it is only staged and leaves the masters within seconds.
+  // Larger inline content is not counted, because it belongs to a staged file and moves to a pack within seconds.
   return rowBytes + (inlineContent.length > inlineContentBytesMax ? 0 : inlineContent.length);
 }
 
-/** The metadata of a version with this many chunks, in bytes. */
+/** Returns the metadata size of a version's chunk list, in bytes. */
 export function chunkListBytes(chunkCount: number): number {
   return Math.max(0, chunkCount - 1) * rowBytes;
 }
 
-/** The metadata of a delete marker for an S3 key, in bytes. */
+/** Returns the metadata size of a delete marker for an S3 key, in bytes. */
 export function markerBytes(key: string): number {
   return rowBytes + utf8Length(key);
 }
 
 /**
- * Returns the additional metadata of a file that is hidden by a delete marker. It is counted here because hidden files
- * do not count towards the file limit.
+ * Returns the additional metadata size of a file that a delete marker hides. Hidden files count as metadata because
+ * they do not count towards the limit on files and folders.
  */
 export function hiddenFileBytes({ hiddenKey, sizeBytes }: Pick<EntryRecord, "hiddenKey" | "sizeBytes">): number {
   if (hiddenKey === undefined) return 0;
   return rowBytes + hiddenKey.length + (sizeBytes > inlineContentBytesMax ? 0 : sizeBytes);
 }
 
-/** The metadata of an entry's shares and links, in bytes. */
+/** Returns the metadata size of an entry's shares and links, in bytes. */
 export function sharingBytes({ shareCount = 0, linkCount = 0 }: EntryRecord): number {
   return shareCount * rowBytes + linkCount * linkBytes;
 }
 
-/** The metadata of an entry without its versions, delete markers and children, in bytes. */
+/** Returns the metadata size of an entry in bytes, excluding its versions, delete markers and children. */
 export function entryMetadataBytes(tables: TableReader, entryId: number, entry: EntryRecord): number {
   const common = propertyBytes(propertiesOf(tables, entryId, entry)) + sharingBytes(entry);
   if (entry.kind === entryKind.file) return common + hiddenFileBytes(entry);

@@ -1,7 +1,8 @@
 /**
  * Entries get a new owner when an account is removed or a folder is transferred. That can affect any number of entries,
- * so the event does not update their stored `ownerId`. After a removal the old id stays permanently, and after a
- * transfer a controller updates it in the background. Always use `ownerOf` to find an entry's owner.
+ * so the event does not update their stored `ownerId`. After an account is removed, its entries keep the old id
+ * permanently. After a transfer, a controller updates the ids in the background. Always use `ownerOf` to find an
+ * entry's owner.
  */
 import { concatBytes } from "@holdfast/base";
 import { idPart } from "../../store/key-codec.ts";
@@ -128,7 +129,8 @@ export function markPending(tables: Tables, folderId: number): void {
 }
 
 /**
- * Records that all children of a folder have been updated. After the last pending folder, all transfers are complete.
+ * Records that all children of a folder have their new owner. If no other folder is pending, all transfers are marked
+ * as complete.
  */
 export function unmarkPending(tables: Tables, folderId: number): void {
   tables.delete(pendingFolderTable, [folderId]);

@@ -18,11 +18,9 @@ export interface StoredNotification {
   readonly atMs: number;
   /** The date that readers are shown. */
   readonly datedAtMs: number;
-  /**
-   * The actor who caused the notification (see `activity/actors.ts`). For a link visitor, `sender` is the name that
-   * they gave.
-   */
+  /** Identifies who caused the notification (see `activity/actors.ts`). */
   readonly actorId: number;
+  /** The name that a link visitor entered, if the actor is a visitor. */
   readonly sender: string;
   readonly entryId: number;
   readonly role: number;
@@ -31,7 +29,8 @@ export interface StoredNotification {
 }
 
 /**
- * The notifications of a person or a group, newest first; key: their id. People also read the inboxes of their groups.
+ * The notifications of a person or a group, newest first; key: user id or group id. A person also sees the
+ * notifications in the inboxes of their groups.
  */
 export const inboxTable = defineTable({
   name: "inbox",
@@ -54,19 +53,18 @@ export const inboxTable = defineTable({
   }),
 });
 
-/** Which notifications a person or a group has read or been sent, and when their next e-mail is due. */
+/** Tracks which of a recipient's notifications have been read or e-mailed, and when the next e-mail is due. */
 export interface Recipient {
   readonly readThroughNumber: number;
   readonly emailedThroughNumber: number;
   readonly refusesEmails: boolean;
   /** The leader time at which the next e-mail is due, or 0 if the recipient is not in `waitingEmailsSet`. */
   readonly dueAtMs: number;
-  /** Leader times of the last e-mails, oldest first. */
+  /** The leader times at which the most recent e-mails were sent, oldest first. */
   readonly emailedAtMs: readonly number[];
-  /**
-   * Groups only: the last member who was queued for an e-mail, and whether all members must be queued again afterwards.
-   */
+  /** For a group, the id of the last member who was queued for an e-mail. */
   readonly lastQueuedId: number;
+  /** For a group, whether all members must be queued again after the last member has been queued. */
   readonly isQueuedAgain: boolean;
 }
 
@@ -88,13 +86,13 @@ export const recipientTable = defineTable({
 
 const newRecipient = recipientTable.value.decode(new Uint8Array(0));
 
-/** Counter with the number of the newest notification. */
+/** Stores the number of the newest notification. */
 export const notificationCounter = "notifications";
 
-/** People and groups that wait for an e-mail; keys by `oldestFirstKey` of `dueAtMs`. */
+/** The people and groups that are waiting for an e-mail; keys by `oldestFirstKey` of `dueAtMs`. */
 export const waitingEmailsSet: OrderedSet = { family: orderedFamily.notificationEmails, group: 0 };
 
-/** People whose e-mail a gateway may claim; keys by `idKey`. */
+/** The people whose e-mail is due, so that a gateway may claim and send it; keys by `idKey`. */
 export const dueEmailsSet: OrderedSet = { family: orderedFamily.notificationEmails, group: 1 };
 
 /** Returns a recipient's row, or the default values if no row is stored. */

@@ -21,10 +21,16 @@ export interface Received {
   /** The entry, together with the shares through which the person reaches it. */
   readonly found: LocatedEntry;
   /**
-   * The entry's name in "Shared with me". It is empty if the entry is inside another shared folder or is in the trash.
+   * The entry's name in "Shared with me". It is undefined if the entry is inside another shared folder or is in the
+   * trash.
    */
-  readonly name: string;
+  readonly name: string | undefined;
   readonly isHidden: boolean;
+}
+
+/** A shared entry that appears directly in "Shared with me". */
+export interface NamedReceived extends Received {
+  readonly name: string;
 }
 
 /** Returns everything that is shared with a person, in no particular order. Suspended shares are skipped. */
@@ -45,19 +51,19 @@ export function* allReceived(tables: TableReader, holder: Holder): Slices<readon
     if (located === undefined || located.ownerId === holder.userId) continue;
     const shares = located.isInTrash ? [] : sharesReaching(tables, holder, located);
     if (shareOf(tables, holder, entryId) === undefined) continue;
-    const name = topOf(shares, isHidden) === entryId ? nameOf(located) : "";
+    const name = topOf(shares, isHidden) === entryId ? nameOf(located) : undefined;
     all.push({ found: { ...located, shares }, name, isHidden: isHidden(entryId) });
   }
   return all;
 }
 
 /**
- * Returns the entries that have a name in "Shared with me" with their sort keys, in the same order as a folder's
- * children.
+ * Returns the entries that have a name in "Shared with me", sorted like the children of a folder. Each entry comes with
+ * its sort key.
  */
-export function inFolderOrder(all: readonly Received[]): readonly (Received & { readonly key: Uint8Array })[] {
+export function inFolderOrder(all: readonly Received[]): readonly (NamedReceived & { readonly key: Uint8Array })[] {
   return all
-    .filter(({ name }) => name !== "")
+    .filter((one): one is NamedReceived => one.name !== undefined)
     .map((one) => ({
       ...one,
       key: childSortKey({ kind: one.found.entry.kind, name: one.name, entryId: one.found.entryId }),
@@ -97,7 +103,7 @@ export function bareSharedFolder(tables: TableReader, userId: number): Entry {
 
 /** Returns the message for "Shared with me" with its totals and ETag. `all` is the result of `allReceived`. */
 export function sharedFolder(tables: TableReader, userId: number, all: readonly Received[]): Entry {
-  const listed = all.filter(({ name, isHidden }) => name !== "" && !isHidden);
+  const listed = all.filter(({ name, isHidden }) => name !== undefined && !isHidden);
   const sums = listed.map(({ found }) => sumsOf(tables, found.entryId, found.entry));
   const total = (field: "bytes" | "fileCount" | "folderCount") =>
     BigInt(sums.reduce((sum, one) => sum + one[field], 0));
@@ -124,10 +130,10 @@ export function groupsEtag({ grantees }: Holder): string {
 function sharedEtag(tables: TableReader, userId: number, all: readonly Received[]): string {
   const visible = all.filter(({ found, isHidden }) => !found.isInTrash && !isHidden);
   const lines = visible.map(
-    ({ found, name }) =>
+    ({ found, name = "" }) =>
       `${name}/${roleOf(userId, found)}/${etagOf(tables, found.entryId, found.entry, found.restoreMark)}`,
   );
-  // The ETag includes the newest log index, so that a collision of checksums can't hide a change of content.
+  // The ETag includes the newest log index, so that a checksum collision cannot hide a change of content.
   const newest = visible.reduce(
     (index, { found: { entry } }) => Math.max(index, entry.revision, entry.treeRevision ?? 0),
     0,

@@ -1,9 +1,10 @@
 /**
- * Records the former names and removed shares of entries, and the groups that people have left. `share-names.ts`
- * derives from this history which names a person has had in "Shared with me", so no event has to write a row per group
- * member.
+ * Records the former names and removed shares of entries, and the groups that people have left. `share-names.ts` uses
+ * this history to work out which names a person has had in "Shared with me", so no event has to write a row for each
+ * member of a group.
  *
- * Each limit drops only the history of the owner or entry that exceeds it, so nobody can free another owner's names.
+ * When an owner or an entry exceeds a limit, only the history of that owner or entry is dropped. Nobody can therefore
+ * release the names that are reserved for another owner's entries.
  */
 import { crc32OfSmall, dayMs, encodeUtf8, featureLevels, nameCollisionKey, utf8Length } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
@@ -43,8 +44,8 @@ const formerMembershipsMax = 100;
 /** The estimated size of a former name or a removed share with its index key, not counting the strings. */
 const periodBytes = 50;
 /**
- * The maximum number of older histories that one event may expire early to keep an owner within the limits. Even if the
- * histories are as small as possible, expiring this many frees more bytes than one event can add.
+ * The maximum number of older histories that one event may expire early to keep an owner within the limits. This number
+ * is always enough, because even the smallest histories then free more bytes than one event can add.
  */
 const displacedAtOnceMax = 8;
 
@@ -71,8 +72,8 @@ interface ShareHistory {
   readonly ownerId: number;
   readonly kind: number;
   /**
-   * The leader time at which the history expires. It is set to 0 to expire the history early if its owner exceeds a
-   * limit.
+   * The leader time at which the history expires. When an owner exceeds a limit, the oldest history is displaced by
+   * setting this time to 0.
    */
   readonly expiresAtMs: number;
   readonly names: readonly FormerName[];
@@ -95,7 +96,7 @@ export const shareHistoryTable = defineTable({
   }),
 });
 
-/** The estimated size of an owner's histories that have not been displaced; key: owner id. */
+/** The estimated size of an owner's histories, excluding those that were expired early; key: owner id. */
 export const shareHistoryBytesTable = defineTable({
   name: "shareHistoryBytes",
   tag: 0xb4,
@@ -137,7 +138,7 @@ function historiesSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.shareHistories, group: ownerId };
 }
 
-/** The histories of all owners. No owner has the id 0. */
+/** The histories of all owners. The set uses the id 0, which never belongs to an owner. */
 const allHistoriesSet = historiesSet(0);
 
 /** Returns the groups that a person has left, in the order of leaving. */
@@ -145,7 +146,7 @@ export function formerMembershipsOf(tables: TableReader, userId: number): readon
   return tables.get(formerMembershipsTable, [userId])?.memberships ?? [];
 }
 
-/** Records that an entry is no longer shared under the name in `entry`, which it has had since `sinceMs`. */
+/** Records that an entry was shared under the name `entry.name` from `sinceMs` until now. */
 export function rememberName(
   tables: Tables,
   { entryId, entry, sinceMs }: { readonly entryId: number; readonly entry: EntryRecord; readonly sinceMs: number },
@@ -199,7 +200,7 @@ export function forgetMemberships(tables: Tables, userId: number): void {
   if (formerMembershipsOf(tables, userId).length > 0) tables.delete(formerMembershipsTable, [userId]);
 }
 
-/** Makes room in a full list by dropping the shortest period, which a sync client is least likely to have seen. */
+/** Makes room in a full list by dropping the shortest period, because a sync client is least likely to have seen it. */
 function withRoom<P extends Period>(periods: readonly P[], countMax: number): readonly P[] {
   if (periods.length < countMax) return periods;
   const durationsMs = periods.map(({ sinceMs, untilMs }) => untilMs - sinceMs);
@@ -287,7 +288,7 @@ export function decideExpireHistories(tables: TableReader, atMs: number): Decisi
   return { events, outcome: {} };
 }
 
-/** Deletes a history, so that other entries can get its names. */
+/** Deletes a history, so that other entries can use the names that it reserved. */
 export function evolveShareHistoryExpired(tables: Tables, { entryId }: EventOf<"shareHistoryExpired">): void {
   const history = tables.get(shareHistoryTable, [entryId]);
   if (history === undefined) return;

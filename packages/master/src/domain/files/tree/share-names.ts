@@ -2,8 +2,8 @@
  * Assigns the names in "Shared with me". Each name is based on the entry's own name, and is unique even on a
  * case-insensitive disk. A name stays reserved for the first entry that used it, even after that entry is unshared or
  * renamed. Sync clients upload by path, so without the reservation their pending files could end up in another entry
- * with the same name. Later entries get a number appended to the name, or their id after a restore (see
- * `lost-shares.ts`).
+ * with the same name. If a later entry has the same name, a number is appended to its name. After a restore from a
+ * backup, the entry's id is appended instead (see `lost-shares.ts`).
  */
 import { nameCollisionKey } from "@holdfast/base";
 import type { Slices } from "../../kernel/feature.ts";
@@ -34,8 +34,8 @@ const lookupsMax = 100;
 const sliceEntries = 50;
 
 /**
- * The periods in which each grantee's shares applied to a person. The grantees are the person and their current and
- * former groups.
+ * Maps each of a person's grantees to the periods in which its shares applied to the person. The grantees are the
+ * person and their current and former groups.
  */
 type GranteePeriods = ReadonlyMap<number, readonly Period[]>;
 
@@ -54,7 +54,7 @@ export function familyOf(tables: TableReader, name: string): readonly NamedShare
   return tables.get(nameFamilyTable, [nameFamilyOf(name)])?.entries ?? [];
 }
 
-/** Returns a person's current names in "Shared with me" for the entries in the family of `name`, by entry id. */
+/** Returns the current names in a person's "Shared with me" that are in the same family as `name`, by entry id. */
 export function receivedNames(tables: TableReader, holder: Holder, name: string): ReadonlyMap<number, string> {
   const present = namedClaims(tables, holder, name).filter(({ untilMs }) => untilMs === Infinity);
   return new Map(present.map(({ entryId, given }) => [entryId, given]));

@@ -40,7 +40,7 @@ export const shareTable = defineTable({
   }),
 });
 
-/** A shared entry, and the leader time since which it has been shared under its current name. */
+/** A shared entry. `sinceMs` is the leader time at which the entry was first shared under its current name. */
 export interface NamedShare {
   readonly entryId: number;
   readonly sinceMs: number;

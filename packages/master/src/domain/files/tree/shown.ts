@@ -16,7 +16,7 @@ import { hiddenFor, holderOf, shareOf, topOf, type Holder } from "./held-shares.
 import type { LocatedEntry } from "./locate.ts";
 import { inheritedLockMessages } from "./locks.ts";
 import { formerPath, originalLocation } from "./lookup.ts";
-import { bareSharedFolder, groupsEtag, type Received } from "./received-shares.ts";
+import { bareSharedFolder, groupsEtag, type NamedReceived } from "./received-shares.ts";
 import { receivedNames } from "./share-names.ts";
 
 /** A requested entry together with the view of the principal who requested it. */
@@ -27,7 +27,7 @@ export interface SeenEntry {
 
 /** The entry at which a principal's path to another entry starts. */
 interface Top {
-  /** It is 0 if the path starts at a root folder or at a trashed entry. */
+  /** The id of that entry, or 0 if the path starts at a root folder or at a trashed entry. */
   readonly entryId: number;
   /** Set if the top entry appears in this person's "Shared with me". */
   readonly receiverId?: number;
@@ -50,8 +50,8 @@ function nameOfTop(tables: TableReader, { entryId, receiverId }: Top, name: stri
 interface Presented extends SeenEntry {
   readonly top: Top;
   /**
-   * The entries on the path to `found` that are below the presented ancestor. Their shares do not apply to the
-   * ancestor.
+   * The ids of the entries between the presented ancestor and `found`, including `found`. Shares on these entries do
+   * not apply to the ancestor.
    */
   readonly belowIds: ReadonlySet<number>;
 }
@@ -116,7 +116,7 @@ export function showChildren(tables: TableReader, { found, view }: SeenEntry, ch
 }
 
 /** Returns the message of an entry as it appears in a person's "Shared with me". */
-export function receivedEntry(tables: TableReader, userId: number, { found, name }: Received): Entry {
+export function receivedEntry(tables: TableReader, userId: number, { found, name }: NamedReceived): Entry {
   const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
   message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
   showRole(message, roleOf(userId, found), () => holderOf(tables, userId));
@@ -124,8 +124,8 @@ export function receivedEntry(tables: TableReader, userId: number, { found, name
 }
 
 /**
- * Returns the messages of an entry and its visible ancestors, topmost first. In the trash, they start at the trashed
- * folder.
+ * Returns the messages of an entry and its visible ancestors, topmost first. For an entry in the trash, the first
+ * ancestor is the folder that was moved to the trash.
  */
 export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entry: Entry; ancestors: Entry[] } {
   const top = topFor(tables, seen.view.principal, seen.found);
@@ -178,13 +178,13 @@ export function shownFormerPath(tables: TableReader, view: View, folderId: numbe
   const { principal } = view;
   const folder = tables.get(entryTable, [folderId]);
   if (folder === undefined) return "";
-  const way = originalLocation(tables, { originParentId: 0, parentId: folderId });
-  const found = view.find(way.folderId);
+  const location = originalLocation(tables, { originParentId: 0, parentId: folderId });
+  const found = view.find(location.folderId);
   if (found === undefined) {
     const isOwn = principal.kind === "account" && principal.folderId === 0 && principal.userId === folder.ownerId;
-    return isOwn && way.folderId === 0 ? formerPath(tables, folderId) : "";
+    return isOwn && location.folderId === 0 ? formerPath(tables, folderId) : "";
   }
-  return `/${[...namesDownTo(tables, view, found), ...way.trashed.map(({ name }) => name)].join("/")}`;
+  return `/${[...namesDownTo(tables, view, found), ...location.trashed.map(({ name }) => name)].join("/")}`;
 }
 
 /** Returns the names in the path of an entry outside the trash. */

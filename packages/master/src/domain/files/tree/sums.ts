@@ -59,7 +59,10 @@ export function addToFolders(tables: Tables, folderId: number, change: Partial<S
     addToTrash(tables, folder.ownerId, change, sign);
 }
 
-/** Adds a chain of new nested folders to the totals. The innermost folder is a child of `parentId`. */
+/**
+ * Updates the totals for `folderCount` new folders that are nested inside one another. `parentId` is the parent of the
+ * innermost new folder.
+ */
 export function addNestedFolders(tables: Tables, parentId: number, folderCount: number): void {
   let id = parentId;
   for (let below = 1; below < folderCount; below++) {

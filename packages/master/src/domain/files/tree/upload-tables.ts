@@ -29,11 +29,11 @@ export interface UploadRecord {
   readonly conflict: number;
   /** The leader time at which the upload expires. It is 0 once the upload has been cancelled; see `isCancelled`. */
   readonly expiresAtMs: number;
-  /** Number of stored parts. */
+  /** The number of stored parts. */
   readonly partCount: number;
-  /** Highest stored part number + 1. */
+  /** The highest stored part number plus 1. */
   readonly partLimit: number;
-  /** Total size of the stored parts. */
+  /** The total size of the stored parts. */
   readonly storedBytes: number;
   /** The modification time that the client supplied for the file, or 0 if it supplied none. */
   readonly modifiedAtMs: number;
@@ -46,19 +46,20 @@ export interface UploadRecord {
   /** See `UploadStarted`. */
   readonly appPasswordId?: number | undefined;
   /**
-   * For an upload through a link: the owner of the destination folder when the upload started or received its last
-   * part.
+   * For an upload through a link, the owner of the destination folder. The value is set when the upload starts, and is
+   * updated with each part.
    */
   readonly receiverId?: number | undefined;
   /** See `UploadStarted`. */
   readonly clientName?: string | undefined;
   /**
-   * Set for an S3 multipart upload, which has a row in `multipartUploadTable`. `parentId` is then the bucket and `name`
-   * the key.
+   * Set for an S3 multipart upload, which has a row in `multipartUploadTable`. In such an upload, `parentId` is the
+   * bucket and `name` is the S3 key.
    */
   readonly isMultipart?: boolean | undefined;
   /**
-   * For an upload through a link: the leader time at which it received its last part. Recorded from feature level 10.
+   * For an upload through a link, the leader time at which the latest part arrived. This time is recorded only at
+   * feature level 10 or higher.
    */
   readonly activeAtMs?: number | undefined;
 }
@@ -67,9 +68,10 @@ export interface UploadRecord {
 export function isCancelled({ expiresAtMs }: UploadRecord): boolean {
   return expiresAtMs === 0;
 }
+
 /**
- * Returns whether an upload is a named or multipart upload. Its stored parts are then segments of client-numbered
- * pieces.
+ * Returns whether an upload is a named or multipart upload. In these uploads, the client sends numbered pieces, and
+ * each piece is stored as one or more parts.
  */
 export function hasPieces({ clientName, isMultipart }: UploadRecord): boolean {
   return clientName !== undefined || isMultipart === true;
@@ -103,8 +105,8 @@ export const uploadTable = defineTable({
 });
 
 /**
- * The encoded `ObjectWrite` of each multipart upload; key: upload id. It is kept out of `uploadTable` because every
- * part rewrites the row there.
+ * The encoded `ObjectWrite` of each multipart upload; key: upload id. This data has its own table because the row in
+ * `uploadTable` is rewritten for every part.
  */
 export const multipartUploadTable = defineTable({
   name: "multipartUpload",
@@ -177,7 +179,7 @@ export const uploadPartTable = defineTable({
   }),
 });
 
-/** The data that a client has sent under one piece number of a named or multipart upload. */
+/** The data that a client has sent as one numbered piece of a named or multipart upload. */
 export interface UploadPieceRecord {
   /** The id of the write that completed the piece, or 0 if no write has completed it. */
   readonly writeId: number;
@@ -212,8 +214,8 @@ export function namedUploadsSet(ownerId: number): OrderedSet {
 }
 
 /**
- * Returns a key of `namedUploadsSet`: the name, a zero byte, and the 16 bytes of the id. Without an id, it returns the
- * prefix of all keys with this name.
+ * Returns a key of `namedUploadsSet`, which consists of the name, a zero byte and the 16 bytes of the upload id. If
+ * `uploadId` is omitted, the result is the prefix of all keys with this name.
  */
 export function namedUploadKey(clientName: string, uploadId = ""): Uint8Array {
   return concatBytes([encodeUtf8(`${clientName}\0`), must(fromHex(uploadId), "an upload id is hex")]);

@@ -1,4 +1,3 @@
-import type { AccountPrincipal } from "@holdfast/base";
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, firstDerivedTag } from "../../store/tables.ts";
@@ -45,8 +44,8 @@ export const trashSumsTable = defineTable({
 });
 
 /**
- * Has a single row once all totals have been computed. Version 0.1.0 did not count metadata, and reads only
- * `hasCounts`.
+ * Records that all totals have been computed. The table is empty until then, and has a single row afterwards. There are
+ * two flags because Holdfast 0.1.0 did not count metadata, and reads only `hasCounts`.
  */
 export const sumsFilledTable = defineTable({
   name: "sumsFilled",
@@ -65,9 +64,3 @@ export const largeFileBytesMin = 64 * 1024;
 export function largeFilesSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.largeFiles, group: ownerId };
 }
-
-/**
- * The restrictions of the principal that stores a file. They determine which older versions may be deleted to free up
- * space.
- */
-export type Writer = Pick<AccountPrincipal, "folderId" | "appPasswordId" | "mayLockObjects">;

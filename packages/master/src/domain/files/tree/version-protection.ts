@@ -1,7 +1,7 @@
 /**
  * Tracks how long Object Lock protects each entry. Each file has an ordered set of its locked versions, and each folder
- * has an ordered set of its protected children. Both kinds of set put the latest end time first. That time is copied to
- * the entry's `protectedUntilMs`, so reading one row shows whether anything in a whole tree is protected.
+ * has an ordered set of its protected children. Both sets are sorted by end time, latest first. The latest end time is
+ * copied to the entry's `protectedUntilMs`, so reading one row shows whether anything in a whole tree is protected.
  */
 import { concatBytes, dayMs, must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
@@ -40,14 +40,11 @@ interface Change {
   readonly afterMs?: number | undefined;
 }
 
-/**
- * Updates `protectedUntilMs` in an entry and its ancestors. Rows that the caller read earlier are out of date
- * afterwards.
- */
+/** Updates `protectedUntilMs` in an entry and its ancestors. The caller must read these rows again afterwards. */
 export function noteProtection(tables: Tables, firstId: number, firstChange: Change): void {
   for (let entryId = firstId, change = firstChange; entryId !== 0 && change.beforeMs !== change.afterMs;) {
     const { id, beforeMs, afterMs } = change;
-    const set: OrderedSet = { family: orderedFamily.protectedBelow, group: entryId };
+    const set = protectedSet(entryId);
     if (beforeMs !== undefined) orderedRemove(tables, set, keyOf(beforeMs, id));
     if (afterMs !== undefined) orderedInsert(tables, set, keyOf(afterMs, id));
     const [first] = orderedPage(tables, set, { offset: 0, limit: 1 });
@@ -60,11 +57,17 @@ export function noteProtection(tables: Tables, firstId: number, firstChange: Cha
   }
 }
 
-/** Removes a version from the set of a file that is being deleted. */
+/**
+ * Removes a version from its file's set of locked versions. Use this function when the file itself is being deleted.
+ */
 export function forgetProtection(tables: Tables, entryId: number, version: ObjectLock, versionId: number): void {
   const endMs = protectionEndOf(version);
-  if (endMs !== undefined)
-    orderedRemove(tables, { family: orderedFamily.protectedBelow, group: entryId }, keyOf(endMs, versionId));
+  if (endMs !== undefined) orderedRemove(tables, protectedSet(entryId), keyOf(endMs, versionId));
+}
+
+/** The locked versions of a file, or the protected children of a folder; keys by `keyOf`. */
+function protectedSet(entryId: number): OrderedSet {
+  return { family: orderedFamily.protectedBelow, group: entryId };
 }
 
 function keyOf(endMs: number, id: number): Uint8Array {

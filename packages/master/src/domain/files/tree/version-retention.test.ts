@@ -8,8 +8,7 @@ import { usedBytes } from "../changes/quota.ts";
 import { decideThinVersions } from "../versions/thinning.ts";
 import { childNamed } from "./children.ts";
 import { decideIndexVersions } from "./eviction-index.ts";
-import type { Writer } from "./usage.ts";
-import { pushedOut, recentVersionsMax, type DatedVersion } from "./version-retention.ts";
+import { pushedOut, recentVersionsMax, type DatedVersion, type Writer } from "./version-retention.ts";
 import { versionsOf, type Version } from "./versions.ts";
 import fc from "fast-check";
 

@@ -18,7 +18,9 @@ export function isDispensable({ isKept, listedAs }: DatedVersion): boolean {
  */
 export const protectedMs = 30 * dayMs;
 
-/** The number of versions of a file that one writer can have, in addition to the last version of each hour. */
+/**
+ * The maximum number of versions that are kept for each writer of a file, not counting the last version of each hour.
+ */
 export const recentVersionsMax = 32;
 
 /** Ranks older versions from least to most valuable. The numbers are stored in keys, so they must not change. */
@@ -88,7 +90,13 @@ function isLastOf(periodMs: number, version: DatedVersion, next: DatedVersion): 
   return Math.floor(version.createdAtMs / periodMs) !== Math.floor(next.createdAtMs / periodMs);
 }
 
-/** Guests get writer ids from this value upwards. They cannot collide with app password ids, which have 48 bits. */
+/**
+ * The restrictions of the principal that stores a file. They determine which older versions may be deleted to free up
+ * space.
+ */
+export type Writer = Pick<AccountPrincipal, "folderId" | "appPasswordId" | "mayLockObjects">;
+
+/** The writer ids of guests start at this value. They cannot collide with app password ids, which have only 48 bits. */
 const firstGuestWriterId = 2 ** 49;
 
 /**

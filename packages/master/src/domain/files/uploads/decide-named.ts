@@ -21,9 +21,9 @@ import { checkPartialUpload, checkPlannedQuota } from "../changes/upload-quota.t
 import type { VersionContent } from "../changes/version-content.ts";
 import { findFor, type Destination } from "../tree/access.ts";
 import { checkUploadLimit, checkUploadMetadata } from "../tree/account-limits.ts";
+import { checkEntryName } from "../tree/entry-names.ts";
 import { holderOf, receivedIds } from "../tree/held-shares.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { checkEntryName } from "../tree/lookup.ts";
 import { unfinishedTable, uploadPieceTable, type UploadRecord } from "../tree/upload-tables.ts";
 import type { FoundUpload } from "./access.ts";
 import {

@@ -27,9 +27,9 @@ import { checkExpectedVersion } from "../changes/write-target.ts";
 import type { Destination } from "../tree/access.ts";
 import { checkUploadLimit, checkUploadMetadata } from "../tree/account-limits.ts";
 import { childNamed } from "../tree/children.ts";
+import { checkEntryName, nameTaken } from "../tree/entry-names.ts";
 import { isHexId } from "../tree/ids.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
-import { checkEntryName, nameTaken } from "../tree/lookup.ts";
 import {
   hasPieces,
   uploadPartTable,

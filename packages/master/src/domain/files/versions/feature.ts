@@ -35,10 +35,10 @@ import { noteSave } from "../recent/list.ts";
 import { lockActivity, lockNotification } from "../s3/activity.ts";
 import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../tree/access.ts";
 import { journalObject } from "../tree/change-journal.ts";
+import { entryName } from "../tree/entry-names.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { evolveVersionsIndexed } from "../tree/eviction-index.ts";
 import { locateFolder } from "../tree/locate.ts";
-import { entryName } from "../tree/lookup.ts";
 import type { SeenEntry } from "../tree/shown.ts";
 import {
   countedOlder,
