@@ -21,7 +21,7 @@ export async function issueDeviceToken(
   return mac && `${nonce}.${toHex(mac)}`;
 }
 
-/** Whether this account has signed in with this browser before. */
+/** Whether `deviceToken` was issued for this account, which means that the browser has signed in to it before. */
 export async function ownsDevice(
   { encryptor }: { readonly encryptor: Encryptor },
   { email, deviceToken }: { readonly email: string; readonly deviceToken: string },
@@ -29,5 +29,6 @@ export async function ownsDevice(
 ): Promise<boolean> {
   const [, nonce, mac] = /^([0-9a-f]{32})\.([0-9a-f]{64})$/.exec(deviceToken) ?? [];
   if (nonce === undefined || mac === undefined) return false;
-  return timingSafeEqual(encodeUtf8(toHex(await encryptor.mac(purpose, [email, nonce], signal))), encodeUtf8(mac));
+  const expected = await encryptor.mac(purpose, [email, nonce], signal).catch(ignoringPrecondition("NoUsableKey"));
+  return expected !== undefined && timingSafeEqual(encodeUtf8(toHex(expected)), encodeUtf8(mac));
 }
