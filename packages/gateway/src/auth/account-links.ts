@@ -30,7 +30,7 @@ export interface AccountLinks {
    * response time does not reveal which accounts exist. Errors: invalidArgument, tooBusy, unavailable.
    */
   request(asker: { readonly email: string; readonly ip: string | undefined }, scope: RequestScope): Promise<void>;
-  /** Returns the account of a link. Errors: denied (the link is wrong, was used or has expired), unavailable. */
+  /** Returns the account that a link belongs to. Errors: denied (the link is invalid, used or expired), unavailable. */
   open(token: string, scope: RequestScope): Promise<Pick<User, "email" | "name" | "isInvited">>;
   /**
    * Sets the password, and the account's name if `name` is given. Returns the e-mail address to sign in with. Errors:

@@ -3,7 +3,7 @@ import { ignoringKinds } from "@holdfast/base";
 import { GetUserRequestSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 
-/** Returns the account with its password hash; undefined if it does not exist. */
+/** Returns an account, including its password hash, or undefined if the account does not exist. */
 export async function findUser(
   masters: Masters,
   which: MessageInitShape<typeof GetUserRequestSchema>,

@@ -49,7 +49,9 @@ export interface AppPasswords {
    * folder), precondition (the account already has 100).
    */
   create(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<string>;
-  /** Stores the hash of a password that was generated elsewhere. Returns its name, as chosen by `freeName`. */
+  /**
+   * Adds an app password that was generated elsewhere, given its hash. Returns the name that `freeName` chose for it.
+   */
   addDevice(caller: Caller, device: DevicePassword, scope: RequestScope): Promise<string>;
   /** Returns the name `wanted`, with a number appended if the caller already has an app password with that name. */
   freeName(caller: Caller, wanted: string, scope: RequestScope): Promise<string>;
@@ -57,7 +59,7 @@ export interface AppPasswords {
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnAppPassword[]>;
   /** Revokes an app password or S3 key at all gateways. Errors: notFound. */
   end(caller: Caller, appPasswordId: string, scope: RequestScope): Promise<void>;
-  /** Revokes the app password with which the caller signed in, whatever its restrictions. Errors: notFound. */
+  /** Revokes the app password that the caller signed in with, even if it is restricted. Errors: notFound. */
   endOwn(caller: Caller, scope: RequestScope): Promise<void>;
 }
 
@@ -104,7 +106,8 @@ export function createAppPasswords(deps: {
     async endOwn(caller, scope) {
       const { tokenSha256, userId } = caller;
       const value = create(EndAppPasswordSchema, { tokenSha256, userId });
-      // The command has no principal, because an app password that is limited to a folder may not change accounts.
+      // The masters do not let an app password that is limited to a folder change its account. This command is
+      // therefore sent without a principal, which skips that check.
       await masters.execute({ case: "endAppPassword", value }, { ...scope, actor: actorOf(caller) });
       cache.drop(tokenSha256);
     },

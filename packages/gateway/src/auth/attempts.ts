@@ -19,7 +19,8 @@ import type { Encryptor } from "./encryptor.ts";
 import { tokenSha256 } from "./token.ts";
 
 /**
- * A rate-limited request waits for up to this long before it is refused, so that several devices can sign in at once.
+ * A rate-limited request waits for up to this long instead of being refused immediately. This lets several devices sign
+ * in at the same time.
  */
 const delayMsMax = 4000;
 /**
@@ -83,8 +84,9 @@ async function ownerAttemptOf(
 }
 
 /**
- * Adds the counter for authenticator codes to the result of `attemptsOf`. The counter's key depends on the password, so
- * once the owner changes a stolen password, the delays caused by the thief's wrong codes no longer apply.
+ * Adds the counter for authenticator codes to the result of `attemptsOf`. The counter's key includes the password hash.
+ * If a thief has the password and enters wrong codes, the owner can therefore end the resulting delay by changing the
+ * password.
  */
 export function withAuthenticatorAttempt(attempts: readonly Attempt[], passwordHash: string): readonly Attempt[] {
   return [...attempts, { kind: "authenticator", value: `${attempts[0]?.value} ${passwordHash}` }];
@@ -148,7 +150,7 @@ export function createAttempts(deps: {
   };
 }
 
-/** Longer waits are stated in minutes. */
+/** A wait that is longer than this is shown in minutes instead of seconds. */
 const shownSecondsMax = 120;
 
 function tooManyAttempts(waitMs: number, attempts: readonly Attempt[]): HoldfastError {

@@ -9,7 +9,7 @@ import { authenticatorSeedBytes, parseSeed, shownSeed, stepOfCode } from "./auth
 import { factorsOf } from "./factors.ts";
 import { typedCode } from "./one-time-code.ts";
 import type { SessionsDeps } from "./session-deps.ts";
-import { newRecoveryCode, plainRecoveryCode, tokenSha256 } from "./token.ts";
+import { newRecoveryCode, recoveryCodeSha256 } from "./token.ts";
 
 /** Manages the authenticator apps (TOTP) of accounts. */
 export interface Authenticators {
@@ -71,7 +71,7 @@ export function createAuthenticators(
       await new Requester(masters, caller, scope).execute("setAuthenticator", {
         sealedSeed: await encryptor.encrypt(seedPurpose, seed, scope.signal),
         lastStep: BigInt(lastStep),
-        recoveryCodes: recoveryCodes.map((recoveryCode) => tokenSha256(plainRecoveryCode(recoveryCode) ?? "")),
+        recoveryCodes: recoveryCodes.map(recoveryCodeSha256),
       });
       return recoveryCodes;
     },

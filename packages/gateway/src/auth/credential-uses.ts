@@ -25,7 +25,7 @@ const notedMax = 10_000;
  */
 export class CredentialUses {
   readonly #deps: CredentialUsesDeps;
-  /** The monotonic time at which each credential's use was last recorded, by its hash in hex. */
+  /** Maps the hex hash of each credential to the monotonic time at which its use was last recorded. */
   readonly #notedAtMs = new Map<string, number>();
 
   constructor(deps: CredentialUsesDeps) {
@@ -52,7 +52,8 @@ export class CredentialUses {
     const value = create(RecordUseSchema, { tokenSha256: caller.tokenSha256, address });
     // The client's request may end first, so its signal is not used. The master client applies its own deadline.
     const scope = { requestId: newRequestId(random), signal: new AbortController().signal };
-    // The command has no principal, because an app password that is limited to a folder may not change accounts.
+    // The masters do not let an app password that is limited to a folder change its account. This command is therefore
+    // sent without a principal, which skips that check.
     await masters.execute({ case: "recordUse", value }, { ...scope, actor: actorOf(caller) });
   }
 }

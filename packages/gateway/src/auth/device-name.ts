@@ -1,6 +1,6 @@
 /**
- * The maximum length of a device name. It leaves room for an appended number within the 100 bytes that an app
- * password's name may have.
+ * The maximum length of a device name. The name of an app password may have 100 bytes, so there is enough space to
+ * append a number.
  */
 const nameCharactersMax = 60;
 const userAgentCharactersMax = 300;

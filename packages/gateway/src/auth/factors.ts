@@ -3,7 +3,7 @@ import type { User } from "@holdfast/proto/master/v1/users";
 
 /** A second factor, with which a user proves their identity after entering the password. */
 export interface Factor {
-  /** "email" and "sms" send a code. The other kinds use a code from an authenticator app or a recovery code. */
+  /** For "email" and "sms", Holdfast sends a code. Otherwise, the user has an authenticator app or a recovery code. */
   readonly kind: ContactChannel | "authenticator" | "recovery";
   /** The address or number that receives the code. It is empty if the factor sends nothing. */
   readonly to: string;
@@ -32,13 +32,13 @@ function sentFactorsOf({ email, phone, channels }: Account): readonly Factor[] {
   return factors.length === 0 && channels.length > 0 ? [byEmail] : factors;
 }
 
-/** `maria@example.org` -> `m•••@example.org`. */
+/** Masks an e-mail address. For example, `maria@example.org` becomes `m•••@example.org`. */
 function shortenedEmail(email: string): string {
   const at = email.lastIndexOf("@");
   return `${Array.from(email)[0] ?? ""}•••${email.slice(at)}`;
 }
 
-/** `+4915112345678` -> `+49•••78`. */
+/** Masks a phone number. For example, `+4915112345678` becomes `+49•••78`. */
 function shortenedPhone(phone: string): string {
   return `${phone.slice(0, 3)}•••${phone.slice(-2)}`;
 }

@@ -27,7 +27,7 @@ import type { PasswordHasher } from "./password-hasher.ts";
 import { newToken, tokenSha256 } from "./token.ts";
 import type { ImportedAccount } from "./user-store.ts";
 
-/** Port that gives the one-time setup link to the person who started the cluster. */
+/** The port through which the person who started the cluster receives the one-time setup link. */
 export interface SetupLink {
   /**
    * Shows a setup link with this secret token, replacing the previous link. The function is undefined if this gateway
@@ -50,7 +50,10 @@ export interface FirstAccounts {
 /** Restores access for an administrator who has lost their password and second factors but controls the machine. */
 export interface AccountRecovery {
   readonly email: string;
-  /** Gives the link's token to the person who started the gateway. Not called if the account is missing or disabled. */
+  /**
+   * Gives the token of the recovery link to the person who started the gateway. This method is not called if the
+   * account does not exist or is disabled.
+   */
   publish(token: string): Promise<void>;
 }
 

@@ -56,12 +56,12 @@ export class LinkSecrets {
     let cursor: Uint8Array = new Uint8Array(0);
     do {
       const page = await masters.queries.listAllLinks(create(ListAllLinksRequestSchema, { cursor }), { signal });
-      for (const one of page.links) {
-        if (await encryptor.isCurrent(one.sealedToken, signal)) continue;
-        const token = await this.tokenOf(one, signal);
+      for (const sealed of page.links) {
+        if (await encryptor.isCurrent(sealed.sealedToken, signal)) continue;
+        const token = await this.tokenOf(sealed, signal);
         if (token === undefined) continue;
         const sealedToken = await encryptor.encrypt(purpose, encodeUtf8(token), signal);
-        const value = create(ResealLinkSchema, { linkId: one.link?.linkId ?? 0n, sealedToken });
+        const value = create(ResealLinkSchema, { linkId: sealed.link?.linkId ?? 0n, sealedToken });
         const options = { requestId: newRequestId(random), signal, actor: taskActors.reencryption };
         await masters.execute({ case: "resealLink", value }, options);
       }

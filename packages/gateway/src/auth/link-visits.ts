@@ -31,6 +31,8 @@ const unlockedMs = dayMs;
  * long.
  */
 const rememberedMs = 10 * minuteMs;
+/** The number of bytes from which a visitor's id or an origin's id is derived. */
+const idBytes = 6;
 const rememberedMax = 1000;
 
 /** The parts of a request to a link's URL that identify the visitor. */
@@ -53,7 +55,7 @@ export interface VisitorRequest {
   readonly intent?: "begin" | "resume" | undefined;
 }
 
-/** The content of a visitor's cookie, which is stored encrypted. */
+/** The content of a visitor's cookie. The cookie is encrypted, so the visitor cannot change it. */
 interface Pass {
   readonly visitorId: number;
   readonly senderName: string;
@@ -64,7 +66,7 @@ interface Pass {
 
 /** One request of a visitor to a valid link. */
 export interface Visit {
-  /** Nothing about the link may be revealed to the visitor while `caller` is undefined. */
+  /** The link's details. Do not reveal them to the visitor if `caller` is undefined. */
   readonly link: ResolveLinkResponse;
   /** Undefined if the link has a password that the visitor has not entered. */
   readonly caller: Caller | undefined;
@@ -79,7 +81,7 @@ type VisitsDeps = Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "attem
 /** Identifies the visitors of links. Links are never cached, so the masters authorise every request. */
 export class LinkVisits {
   readonly #deps: VisitsDeps;
-  /** Hashes of passwords that were verified recently, by link and IP address, oldest first. */
+  /** The hash of the password that was last verified for each link and IP address, oldest first. */
   readonly #remembered = new Map<string, { readonly hash: string; readonly untilMs: number }>();
 
   constructor(deps: VisitsDeps) {
@@ -123,8 +125,9 @@ export class LinkVisits {
 
   /**
    * Looks up the link and chooses the visitor's id. Requests without a cookie normally count as one visitor if they
-   * have the same origin (IP address and user agent). For upload links and links with a visitor limit, however, each
-   * such request counts as a new visitor, because other people on the same network must not inherit a visitor's rights.
+   * have the same origin (IP address and user agent). If the link is for uploads or has a visitor limit, each such
+   * request counts as a new visitor instead. Otherwise, other people on the same network would inherit a visitor's
+   * rights.
    */
   async #resolve(
     { token, intent }: VisitorRequest,
@@ -132,7 +135,7 @@ export class LinkVisits {
     scope: RequestScope,
   ): Promise<{ readonly link: ResolveLinkResponse; readonly visitorId: number }> {
     const { masters, random } = this.#deps;
-    const newId = () => idOf(random.bytes(6));
+    const newId = () => idOf(random.bytes(idBytes));
     const request = create(ResolveLinkRequestSchema, {
       tokenSha256: tokenSha256(token),
       visitorId: BigInt(who.priorPass?.visitorId ?? (intent === "begin" ? newId() : who.originId)),
@@ -175,9 +178,9 @@ function passPurpose(token: string): string {
   return `visit ${token}`;
 }
 
-/** Derives an id from 1 to 2^48 from the first six bytes. */
+/** Derives an id from the first `idBytes` bytes. The id is never 0, because the protocol uses 0 to mean "no id". */
 function idOf(bytes: Uint8Array): number {
-  return new ByteReader(bytes).bigEndian(6) + 1;
+  return new ByteReader(bytes).bigEndian(idBytes) + 1;
 }
 
 function callerOf(

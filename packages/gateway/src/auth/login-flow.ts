@@ -23,7 +23,8 @@ const requestCharactersMax = 1000;
 const declinedKeptMax = 10_000;
 
 /**
- * An app's request for access, which is waiting for approval. It is passed, encrypted, in the URL of the approval page.
+ * An app's request for access, which is waiting for approval. The URL of the approval page contains the request in
+ * encrypted form.
  */
 export interface DeviceRequest {
   readonly name: string;
@@ -53,8 +54,8 @@ export class LoginFlow {
   }
 
   /**
-   * Starts a login flow. Returns the app's secret poll token, and an encrypted request for the browser that reveals
-   * neither the token nor the password.
+   * Starts a login flow. Returns a secret poll token for the app, and an encrypted request for the browser. The request
+   * contains neither the poll token nor the password.
    */
   async start(
     { client, ip = "" }: SignInOrigin,

@@ -23,10 +23,10 @@ export interface Challenge {
 
 const challengeMsMax = 5 * minuteMs;
 
-/** Separates challenges for signing in from those for new passkeys. */
+/** The purpose of a challenge. A challenge for signing in cannot be used to add a passkey, or the other way round. */
 export type ChallengePurpose = "passkey sign-in" | "new passkey";
 
-/** Builds the request for the browser, with an encrypted copy of the challenge in `options`. */
+/** Builds the request for the browser. The request includes an encrypted copy of `options.challenge`. */
 export async function requestOf(
   { encryptor, clock }: SessionsDeps,
   asked: { readonly purpose: ChallengePurpose; readonly options: { readonly challenge: string } },

@@ -53,7 +53,7 @@ export interface Passkeys {
 type PasskeysDeps = SessionsDeps & { readonly passkeyDomain: string };
 
 const challengeBytes = 32;
-/** The COSE ids of Ed25519, ES256 and RS256. Not every supported Node.js version can verify newer algorithms. */
+/** The COSE ids of Ed25519, ES256 and RS256. Some supported Node.js versions cannot verify newer algorithms. */
 const algorithms = [-8, -7, -257];
 
 /** Implements `Passkeys` with the masters. */
@@ -185,8 +185,8 @@ function rpIdOf({ passkeyDomain }: PasskeysDeps, address: string): string {
 }
 
 /**
- * Returns the domain and origin of a URL. Browsers allow passkeys only over HTTPS or on localhost, and never for IP
- * addresses.
+ * Returns the domain and origin of a URL. Throws `precondition` if browsers do not allow passkeys at the URL. Passkeys
+ * require HTTPS or localhost, and never work with an IP address.
  */
 function siteOf(address: string): { readonly hostname: string; readonly origin: string } {
   const { hostname, origin, protocol } = new URL(address);
@@ -208,7 +208,7 @@ function refuseAnswer(cause: unknown): never {
   throw new HoldfastError("invalidArgument", message, { cause });
 }
 
-/** Copies bytes into an `ArrayBuffer` of their own, as the types of the WebAuthn library require. */
+/** Copies bytes into a separate `ArrayBuffer`, because the types of the WebAuthn library require it. */
 function copied(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   return new Uint8Array(bytes);
 }

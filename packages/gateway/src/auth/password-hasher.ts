@@ -2,7 +2,10 @@ import { HoldfastError, phrase, type ClientId } from "@holdfast/base";
 import type { Counter } from "@holdfast/observability";
 import { FairSemaphore } from "@holdfast/runtime";
 
-/** Port for password hashing: Argon2id in production, and a fast hash in tests. Clients are served in turn. */
+/**
+ * The port for password hashing. Production uses Argon2id, and tests use a fast hash. If several clients are waiting,
+ * they take turns.
+ */
 export interface PasswordHasher {
   /** Returns a PHC string with a new salt. Errors: tooBusy. */
   hash(password: string, client: ClientId): Promise<string>;
@@ -12,7 +15,8 @@ export interface PasswordHasher {
    */
   verify(password: string, phc: string, client: ClientId): Promise<boolean>;
   /**
-   * A hash to verify against if the account does not exist, so that the sign-in takes as long as for a real account.
+   * The hash that a password is checked against if the account does not exist. A sign-in then takes equally long for
+   * every e-mail address.
    */
   readonly dummyHash: string;
 }

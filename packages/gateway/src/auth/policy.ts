@@ -27,7 +27,7 @@ export function sessionLifetime(session: {
   return session.keepSignedIn ? lifetimes.keptUser : lifetimes.user;
 }
 
-/** Derives the idle limit from a stored session: a long absolute limit means that the user chose to stay signed in. */
+/** Derives the idle limit of a stored session. A long absolute limit means that the user chose to stay signed in. */
 export function sessionIdleMs(session: {
   readonly isAdmin: boolean;
   readonly channel: string;
@@ -50,8 +50,8 @@ const passwordCharactersMin = 8;
 const passwordCharactersMax = 256;
 
 /**
- * Returns why a password is not allowed, or undefined if it is. Only its length matters. Source: OWASP ASVS 6.2.1 to
- * 6.2.12.
+ * Returns the reason why a password is not allowed, or undefined if it is allowed. Only the password's length is
+ * checked. Source: OWASP ASVS 6.2.1 to 6.2.12.
  */
 export function checkPassword(password: string): Phrase | undefined {
   const characters = Array.from(password).length;
@@ -86,13 +86,13 @@ function hasControlCharacter(text: string): boolean {
 }
 
 /**
- * What a request requires of its sender.
- * - `nobody`: no sign-in.
- * - `read`, `write`: access to files, with a session or an app password.
- * - `purge`: deleting permanently, for which an app password needs its own permission.
- * - `readAll`, `writeAll`, `purgeAll`: the same, but not with an app password that is limited to a folder.
- * - `person`, `administrator`: a session, not an app password.
- * - `confirmedPerson`, `confirmedAdministrator`: a session whose user entered the password recently.
+ * The permission that a request requires.
+ * - `nobody`: The sender does not have to be signed in.
+ * - `read`, `write`: The sender needs access to files, with a session or an app password.
+ * - `purge`: The sender must be allowed to delete permanently. An app password needs a separate permission for this.
+ * - `readAll`, `writeAll`, `purgeAll`: These also exclude app passwords that are limited to a folder.
+ * - `person`, `administrator`: The sender needs a session. An app password is not enough.
+ * - `confirmedPerson`, `confirmedAdministrator`: The user must also have entered their password recently.
  */
 export type Permission =
   | "nobody"
@@ -122,7 +122,7 @@ export interface Permitted {
 
 const confirmedMsMax = 10 * minuteMs;
 
-/** Returns why a caller lacks a permission, or undefined if the caller has it. */
+/** Returns the reason why a caller lacks a permission, or undefined if the caller has the permission. */
 export function checkPermission(
   permission: Permission,
   caller: Permitted,

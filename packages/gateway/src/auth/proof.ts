@@ -10,16 +10,24 @@ import { typedCode } from "./one-time-code.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 import { plainRecoveryCode, tokenSha256 } from "./token.ts";
 
+/** Where a code comes from. "message" stands for both e-mail and SMS. */
+export type CodeSource = "authenticator" | "recovery" | "message";
+
+/** Converts the `way` of a request. Every value other than "authenticator" and "recovery" means a message. */
+export function codeSourceOf(way: string): CodeSource {
+  return way === "authenticator" || way === "recovery" ? way : "message";
+}
 /** The code that a user typed after the password, together with details of the sign-in attempt. */
 export interface TypedProof {
   readonly code: string;
-  /** See `Factor.kind`. */
-  readonly way: string;
+  readonly source: CodeSource;
   readonly user: User;
   readonly ticketSha256: Uint8Array;
   readonly attempts: readonly Attempt[];
 }
 
+/** The time step that tells the masters that an authenticator code was wrong. */
+const wrongCodeStep = 0;
 type Proof = Pick<MessageInitShape<typeof ContinueSignInSchema>, "codeMac" | "authenticatorStep" | "recoverySha256">;
 
 /**
@@ -27,8 +35,8 @@ type Proof = Pick<MessageInitShape<typeof ContinueSignInSchema>, "codeMac" | "au
  * does not count as an attempt), tooBusy.
  */
 export async function readProof(deps: SessionsDeps, typed: TypedProof, scope: RequestScope): Promise<Proof> {
-  const { code, way, user, ticketSha256, attempts } = typed;
-  if (way === "recovery") {
+  const { code, source, user, ticketSha256, attempts } = typed;
+  if (source === "recovery") {
     const plain = plainRecoveryCode(code);
     if (plain === undefined)
       throw malformedCode(phrase("A recovery code has 24 letters and digits. Check the code and try again."));
@@ -36,14 +44,13 @@ export async function readProof(deps: SessionsDeps, typed: TypedProof, scope: Re
   }
   const digits = typedCode(code);
   if (digits === undefined) throw malformedCode(phrase("The code must have six digits. Check the code and try again."));
-  if (way !== "authenticator") return { codeMac: await codeMacOf(deps, { ticketSha256, code: digits }, scope) };
+  if (source === "message") return { codeMac: await codeMacOf(deps, { ticketSha256, code: digits }, scope) };
   // Rate-limit these attempts too. The limit of five tries per sign-in is not enough, because an attacker can start a
   // new sign-in at any time.
   await deps.attempts.admit(attempts, scope.signal);
   const seed = await findSeed(deps, user, scope);
   const step = seed && stepOfCode(seed, digits, deps.clock.wallMs());
-  // Step 0 tells the masters that the code was wrong.
-  return { authenticatorStep: BigInt(step ?? 0) };
+  return { authenticatorStep: BigInt(step ?? wrongCodeStep) };
 }
 
 /** Returns the MAC that the masters store in place of a code that is sent by e-mail or SMS. */

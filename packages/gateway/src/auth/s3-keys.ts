@@ -25,12 +25,14 @@ export interface S3Key {
 
 type S3KeysDeps = Pick<SessionsDeps, "masters" | "encryptor" | "cache" | "uses" | "clock" | "random">;
 
-/** An invalid key id is remembered for up to this long, to avoid repeated queries to the masters. */
+/**
+ * The gateway remembers for up to this long that a key id is invalid, so that it does not ask the masters repeatedly.
+ */
 const periodMs = 2000;
 /**
- * Limits lookups of key ids that this gateway has not yet validated. The queue has room for a lookup from every
- * connection. A flood of invalid ids can therefore delay a valid key from the same IP address, but never causes that
- * key to be refused.
+ * Limits the lookups of key ids that this gateway has not yet validated. The queue is large enough for one lookup from
+ * every connection. A flood of invalid ids can therefore delay a request with a valid key, but cannot cause that
+ * request to be refused.
  */
 const firstLookupLimits = { runningMax: 2, waiting: { perClientMax: 2000, totalMax: 2000 } } as const;
 const knownMax = 10_000;
@@ -38,23 +40,27 @@ const knownMax = 10_000;
 /** Manages the app passwords that sign S3 requests (ADR 65). `AppPasswords` lists and revokes them. */
 export class S3Keys {
   readonly #deps: S3KeysDeps;
-  /** Maps each key id that has been valid to its hash in hex, least recently refreshed first. */
+  /** Maps each key id that was valid at its last lookup to the id's hash in hex. The oldest lookup comes first. */
   readonly #known = new Map<string, string>();
   /**
-   * The decrypted keys, by caller. A key's secret stays in memory only for as long as the session cache holds its
-   * caller.
+   * The decrypted key of each caller. The map is weak, so a secret stays in memory only while the session cache holds
+   * the caller.
    */
   readonly #keys = new WeakMap<Caller, S3Key>();
   /** The lookups that are waiting for the masters, by key id. */
   readonly #lookups = new Map<string, Promise<S3Key | undefined>>();
   readonly #firstLookups = new FairSemaphore(firstLookupLimits, tooManyUnknown);
+  /** The key ids that were found to be invalid during the current period of `periodMs`. */
   #period = newPeriod(-Infinity);
 
   constructor(deps: S3KeysDeps) {
     this.#deps = deps;
   }
 
-  /** Creates a key and returns its secret, which is never shown again. Throws as `AppPasswords.create` does. */
+  /**
+   * Creates a key and returns its id and secret. The secret is never shown again. Throws the same errors as
+   * `AppPasswords.create`.
+   */
   async create(
     caller: Caller,
     request: AppPasswordRequest & { readonly mayLockObjects?: boolean },
@@ -126,7 +132,7 @@ export class S3Keys {
     const hash = s3KeySha256(accessKeyId);
     const caller = await refreshCaller(this.#deps, hash, () => this.#ask(accessKeyId, hash, scope));
     this.#known.delete(accessKeyId);
-    // The key may have been revoked while the answer was on its way.
+    // The key may have been revoked while the gateway was waiting for the masters.
     if (caller === undefined || this.#deps.cache.isGone(hash)) {
       this.#period.absentIds.add(accessKeyId);
       return undefined;

@@ -8,8 +8,8 @@ export interface SessionCacheLimits {
   /** Entries older than this are refreshed from the masters. */
   readonly freshMsMax: number;
   /**
-   * While the masters are unreachable, entries are used for up to this long. This is also the longest that a revoked
-   * session can stay valid.
+   * While the masters are unreachable, entries are used for up to this long. A revoked session can therefore remain
+   * valid for at most this long.
    */
   readonly staleMsMax: number;
   readonly sessionsMax: number;
@@ -36,8 +36,8 @@ export class SessionCache {
    */
   readonly #gone = new Set<string>();
   /**
-   * The monotonic time at which any account last changed. Responses to queries that were sent before this time may be
-   * outdated.
+   * The monotonic time of the most recent change to any account. If a query was sent before this time, its response may
+   * be outdated.
    */
   #accountChangedAtMs = -Infinity;
 

@@ -30,7 +30,7 @@ export interface SessionsDeps {
 
 /** Where a sign-in comes from. */
 export interface SignInOrigin {
-  /** The client's address, for counting attempts; undefined if a proxy hides it. */
+  /** The client's IP address, which is used to count attempts. It is undefined if a proxy hides the address. */
   readonly ip: string | undefined;
   /** The user agent, which is shown in the list of sessions. */
   readonly client: string;
@@ -41,7 +41,7 @@ export interface StartedSession {
   readonly caller: Caller;
   readonly channel: SessionChannel;
   readonly token: string;
-  /** Identifies the browser at its next sign-in. Undefined if the cluster has no secret to create one. */
+  /** Identifies the browser at its next sign-in. It is undefined if the cluster has no encryption key. */
   readonly deviceToken: string | undefined;
 }
 
@@ -55,7 +55,7 @@ export function callerOf(
   return { userId, email, name, isAdmin, rootEntryId, access: fullAccess, ...session };
 }
 
-/** Returns the `Caller` for a session that starts at `nowMs`, from the client's IP `address`. */
+/** Returns the `Caller` for a session that starts at `nowMs`. `address` is the client's IP address. */
 export function callerOfNewSession(
   user: User,
   { tokenSha256, address }: { readonly tokenSha256: Uint8Array; readonly address: string },

@@ -15,7 +15,7 @@ import { needsSetUp } from "./first-accounts.ts";
 import type { SessionsDeps, StartedSession } from "./session-deps.ts";
 import { setUp, signIn, type SetUpRequest, type SignInAttempt } from "./sign-in.ts";
 
-/** A session as its owner sees it in their list. */
+/** A session in its owner's list of sessions. */
 export interface OwnSession {
   readonly sessionId: string;
   readonly session: Session;
@@ -43,8 +43,8 @@ export interface Sessions {
   /** Returns the owner of a token or an app password. Errors: unauthenticated, unavailable. */
   authenticate(token: string | undefined, scope: RequestScope): Promise<Caller>;
   /**
-   * Like `authenticate`, but also checks the request's permission, so it can additionally throw `denied` or
-   * `passwordNeeded`.
+   * Authenticates a request and checks that the caller has the required permission. Errors: unauthenticated, denied,
+   * passwordNeeded, unavailable.
    */
   authorise(request: AccessRequest, scope: RequestScope): Promise<Caller>;
   /** Ends the caller's current session. */

@@ -9,15 +9,17 @@ import type { Masters, RequestScope } from "../fs/ports.ts";
 import { Requester, type CommandFields } from "../fs/requester.ts";
 import type { LinkSecrets } from "./link-secrets.ts";
 
-/** A share or link with the number by which sync apps refer to it; see `shareNumberOf`. */
+/** A share or link, together with the number that sync apps use to identify it. See `shareNumberOf`. */
 export type Numbered<T> = T & { readonly shareNumber: number };
 
 type Secret = "tokenSha256" | "sealedToken" | "passwordHash";
 
+const pageEntriesMax = 1000;
+
 /**
- * Manages a caller's shares and links during one request. The request may make at most one change. This class encrypts
- * tokens and hashes passwords, but leaves authorisation to the masters, except that the mount must first check the
- * `writeAll` permission. Errors from the masters' commands are passed on.
+ * Manages a caller's shares and links during one request, which may make at most one change. This class encrypts tokens
+ * and hashes passwords, but does not authorise anything. The mount must check the `writeAll` permission first, and the
+ * masters check the caller's access to each entry.
  */
 export class Sharing {
   readonly #requester: Requester;
@@ -36,7 +38,7 @@ export class Sharing {
     this.#client = clientOf(caller);
   }
 
-  /** Creates a link. An empty `password` means that it has none. */
+  /** Creates a link. If `password` is empty, the link has no password. */
   async createLink(
     settings: Omit<CommandFields<"createLink">, Secret> & { readonly password: string },
   ): Promise<Numbered<Link>> {
@@ -48,7 +50,7 @@ export class Sharing {
       ...this.#credential(),
       passwordHash,
     });
-    return this.link(outcome?.linkId ?? 0n);
+    return this.link(must(outcome?.linkId, "a created link has an id"));
   }
 
   /** Changes a link. Settings that are omitted keep their values. */
@@ -61,6 +63,7 @@ export class Sharing {
     const { password, linkId } = changes;
     const passwordHash = password === undefined ? undefined : await this.#secrets.hashPassword(password, this.#client);
     const { outcome } = await this.#requester.execute("updateLink", { ...changes, passwordHash });
+    // A link that becomes upload-only is replaced by a link with a new id, which the outcome contains.
     return this.link(outcome?.linkId || linkId);
   }
 
@@ -86,7 +89,7 @@ export class Sharing {
     readonly policy: LinkPolicy | undefined;
   }> {
     const { links, inheritedLinks, policy } = await this.#requester.query("listLinks", { entryId });
-    const withAddresses = (all: readonly SealedLink[]) => Promise.all(all.map((one) => this.#withAddress(one)));
+    const withAddresses = (all: readonly SealedLink[]) => Promise.all(all.map((link) => this.#withAddress(link)));
     return { links: await withAddresses(links), inheritedLinks: await withAddresses(inheritedLinks), policy };
   }
 
@@ -103,7 +106,7 @@ export class Sharing {
     return { owner, shares: shares.filter(({ isInherited }) => !isInherited).map(numbered) };
   }
 
-  /** Shares an entry, or changes the role. */
+  /** Shares an entry with a person or group. If the share already exists, its role is changed. */
   async setShare(entryId: bigint, granteeId: bigint, role: Role): Promise<void> {
     await this.#requester.execute("setShares", { entryId, granteeIds: [granteeId], role });
   }
@@ -131,7 +134,7 @@ export class Sharing {
   async *sharedByMe(): AsyncGenerator<ListedEntry> {
     let cursor: Uint8Array = new Uint8Array(0);
     do {
-      const page = await this.#requester.query("listSharedByMe", { cursor, limit: 1000 });
+      const page = await this.#requester.query("listSharedByMe", { cursor, limit: pageEntriesMax });
       for (const { entry, folderPath } of page.entries) if (entry !== undefined) yield { entry, folderPath };
       ({ cursor } = page);
     } while (cursor.length > 0);

@@ -3,18 +3,21 @@ import type { Clock } from "@holdfast/runtime";
 import { tooManySignIns } from "./password-hasher.ts";
 
 export interface SignInPaceLimits {
-  /** How many passwords can be checked at once after a quiet period. */
+  /** The number of passwords that can be checked in quick succession when the token bucket is full. */
   readonly burstMax: number;
   readonly perSecond: number;
 }
 
-/** Once a client has made `firstTriesMax` attempts in a period, it may use only this fraction of the token bucket. */
+/**
+ * A client that has used up its first tries may empty only this fraction of the token bucket. The remaining tokens are
+ * reserved for other clients.
+ */
 const repeatedTriesShare = 0.5;
-/** In each period, a client may draw on the whole bucket for this many attempts. */
+/** The number of attempts per period for which a client may use any token in the bucket. */
 const firstTriesMax = 3;
 /**
- * In each period, a network may draw on the whole bucket for this many attempts. Networks are limited too, because an
- * attacker can own thousands of addresses.
+ * The number of attempts per period for which the clients of one network together may use any token in the bucket.
+ * Networks have a limit too, because an attacker can own thousands of IP addresses.
  */
 const networkFirstTriesMax = 30;
 const periodMs = 10 * minuteMs;
@@ -51,7 +54,7 @@ export class SignInPace {
     if (period !== this.#taken.period || this.#taken.counts.size >= clientsMax)
       this.#taken = { period, counts: new Map() };
     const count = this.#taken.counts.get(client) ?? 0;
-    // A `ClientId` is a path whose last part is the address, so its parent stands for the network.
+    // A `ClientId` is a path that ends with the IP address, so the rest of the path identifies the network.
     const network = `${client.replace(/\/[^/]*$/, "")}/*`;
     const networkCount = this.#taken.counts.get(network) ?? 0;
     const isFirstTry = count < firstTriesMax && networkCount < networkFirstTriesMax;

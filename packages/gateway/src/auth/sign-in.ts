@@ -69,8 +69,8 @@ export async function signIn(
 }
 
 /**
- * Unknown e-mail addresses and wrong passwords get the same error, so that the response does not reveal which accounts
- * exist.
+ * Returns the error for a failed sign-in. An unknown e-mail address and a wrong password get the same error, so that
+ * the response does not reveal which accounts exist.
  */
 function signInRefusal(areAccountsSeeded: boolean): HoldfastError {
   return areAccountsSeeded

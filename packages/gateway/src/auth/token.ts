@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { must } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 
 const tokenBytes = 32;
@@ -29,12 +30,12 @@ export function appPasswordOf(secret: Uint8Array): string {
 
 /** Returns the hash under which the masters store an app password. */
 export function appPasswordSha256(password: string): Uint8Array {
-  return tokenSha256(plainAppPassword(password) ?? "");
+  return tokenSha256(must(plainAppPassword(password), "an app password is well formed"));
 }
 
 /**
- * Creates an S3 key whose parts are as long as Amazon's. The id is "HF" followed by 88 random bits, and the secret has
- * 200 random bits.
+ * Creates an S3 key. Its id and secret have the same lengths as in Amazon S3. The id is "HF" followed by 88 random
+ * bits, and the secret has 200 random bits.
  */
 export function newS3Key(random: Random): { readonly accessKeyId: string; readonly secretAccessKey: string } {
   return {
@@ -49,8 +50,8 @@ export function isAccessKeyIdShaped(text: string): boolean {
 }
 
 /**
- * Returns the hash under which the masters store an S3 key. The colon prevents collisions with tokens and app
- * passwords, which never contain one.
+ * Returns the hash under which the masters store an S3 key. Tokens and app passwords never contain a colon, so their
+ * hashes cannot collide with this hash.
  */
 export function s3KeySha256(accessKeyId: string): Uint8Array {
   return tokenSha256(`s3:${accessKeyId}`);
@@ -74,6 +75,10 @@ export function newRecoveryCode(random: Random): string {
   return inGroupsOfFour(toBase32(random.bytes(recoveryCodeBytes)));
 }
 
+/** Returns the hash under which the masters store a recovery code. */
+export function recoveryCodeSha256(code: string): Uint8Array {
+  return tokenSha256(must(plainRecoveryCode(code), "a recovery code is well formed"));
+}
 /** Normalises a typed recovery code for hashing. Returns undefined if the text is malformed. */
 export function plainRecoveryCode(text: string): string | undefined {
   const plain = text.replaceAll(/[\s-]/g, "").toLowerCase();

@@ -25,7 +25,7 @@ import { factorsOf, type Factor } from "./factors.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { newCode } from "./one-time-code.ts";
 import { sessionChannelOf, sessionIdleMs, sessionLifetime, type SessionChannel } from "./policy.ts";
-import { codeMacOf, readProof } from "./proof.ts";
+import { codeMacOf, codeSourceOf, readProof, type CodeSource } from "./proof.ts";
 import { callerOfNewSession, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
@@ -35,16 +35,18 @@ export interface TwoFactorChallenge {
   readonly ticket: string;
   /** The account's factors, the preferred one first. */
   readonly ways: readonly Factor[];
-  /** How the first code was sent. Empty if none was sent, because the preferred factor is an authenticator app. */
+  /**
+   * How the first code was sent. The value is empty if no code was sent, because the account uses an authenticator app.
+   */
   readonly sentBy: ContactChannel | "";
-  /** Time until another code can be sent by the same factor. */
+  /** The time until another code can be sent by the same method. */
   readonly nextCodeInMs: number;
 }
 
 /** A request for another code. */
 export interface CodeRequest {
   readonly ticket: string;
-  /** See `Factor.kind`. */
+  /** The `Factor.kind` by which the code is to be sent. The value comes from the client and has not been validated. */
   readonly way: string;
   readonly deviceToken?: string | undefined;
 }
@@ -53,7 +55,7 @@ export interface CodeRequest {
 export interface CodeProof extends Omit<SignInOrigin, "client"> {
   readonly ticket: string;
   readonly code: string;
-  /** The `Factor.kind` that the code belongs to. An empty string means that the code was sent by e-mail or SMS. */
+  /** The `Factor.kind` that the code belongs to, as the client sent it. See `codeSourceOf`. */
   readonly way: string;
   readonly deviceToken?: string | undefined;
 }
@@ -144,8 +146,9 @@ export async function continueSignIn(
   const attempts = withAuthenticatorAttempt(await attemptsOf(deps, client, scope), user.passwordHash);
   const token = newToken(deps.random);
   const ticketSha256 = tokenSha256(request.ticket);
+  const source = codeSourceOf(request.way);
   const value = create(ContinueSignInSchema, {
-    ...(await readProof(deps, { ...request, user, ticketSha256, attempts }, scope)),
+    ...(await readProof(deps, { code: request.code, source, user, ticketSha256, attempts }, scope)),
     ticketSha256,
     tokenSha256: tokenSha256(token),
     successfulAttempts: keysOf([...attempts, await codeAttemptOf(deps, client, scope)]),
@@ -157,7 +160,7 @@ export async function continueSignIn(
   const { outcome } = await deps.masters.execute({ case: "continueSignIn", value }, optionsFor(deps, user, scope));
   // The command succeeds even if the code is wrong, so that the attempt is counted. In that case the outcome has no
   // user id.
-  if ((outcome?.userId ?? 0n) === 0n) throw wrongCode(request.way, outcome?.triesLeft ?? 0);
+  if ((outcome?.userId ?? 0n) === 0n) throw wrongCode(source, outcome?.triesLeft ?? 0);
   const absoluteMs = Number(lifetimeMs);
   const channel = sessionChannelOf(foundChannel);
   const idleMs = sessionIdleMs({ isAdmin: user.isAdmin, channel, absoluteMs });
@@ -165,16 +168,16 @@ export async function continueSignIn(
   return { caller, channel, token, deviceToken };
 }
 
-function wrongCode(factor: string, triesLeft: number): HoldfastError {
+function wrongCode(source: CodeSource, triesLeft: number): HoldfastError {
   if (triesLeft > 0) {
     const message = phrase("This code is incorrect. You have {count, plural, one {# more try} other {# more tries}}.", {
       count: triesLeft,
     });
     return new HoldfastError("unauthenticated", message);
   }
-  return factor === "authenticator" || factor === "recovery"
-    ? new HoldfastError("notFound", phrase("You entered too many incorrect codes. Sign in again with your password."))
-    : new HoldfastError("precondition", phrase("You entered too many incorrect codes. Request a new code."));
+  return source === "message"
+    ? new HoldfastError("precondition", phrase("You entered too many incorrect codes. Request a new code."))
+    : new HoldfastError("notFound", phrase("You entered too many incorrect codes. Sign in again with your password."));
 }
 
 async function findSignIn({ masters }: SessionsDeps, ticket: string, scope: RequestScope): Promise<GetSignInResponse> {

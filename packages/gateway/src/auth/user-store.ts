@@ -13,8 +13,9 @@ export interface ImportedAccount {
 }
 
 /**
- * Parses a `user_store.json`: `{ "version": 1, "users": [{ "email", "passwordHash", "phone"?, "channels"?, "isAdmin"?
- * }] }`. If there are errors, all of them are reported and no account is returned.
+ * Parses the text of `user_store.json`. The file contains an object with `"version": 1` and a list of `users`, and each
+ * user has the fields of `ImportedAccount`. Only `email` and `passwordHash` are required. If the file has errors, all
+ * of them are reported and no account is returned.
  */
 export function parseUserStore(text: string): Result<readonly ImportedAccount[], readonly string[]> {
   let file: unknown;
@@ -38,7 +39,7 @@ export function parseUserStore(text: string): Result<readonly ImportedAccount[],
   return problems.length > 0 ? refused(problems) : ok(accounts);
 }
 
-/** Reads one account, and appends its mistakes to `problems`. The result is valid only if there were none. */
+/** Reads one account, and appends any errors to `problems`. The result is valid only if no error was appended. */
 function accountOf(user: unknown, place: string, problems: string[]): ImportedAccount {
   if (!isRecord(user)) {
     problems.push(`${place} must be an object`);

@@ -97,11 +97,11 @@ beforeAll(async () => {
 afterAll(() => http.stop());
 
 function send(s3: S3Client, operation: Operation, aim: Aim): Promise<S3Answer> {
-  const { name, method, on, word, isCopy, parameters = [] } = operation;
+  const { name, method, on, selector, isCopy, parameters = [] } = operation;
   if (name === "PostObject") return postForm(s3, aim);
   const values: Record<string, string> = { uploadId: aim.uploadId, "list-type": "2" };
-  const query = new URLSearchParams(word === undefined ? {} : { [word]: values[word] ?? "" });
-  if (word === "uploadId" && parameters.includes("partNumber")) query.set("partNumber", "1");
+  const query = new URLSearchParams(selector === undefined ? {} : { [selector]: values[selector] ?? "" });
+  if (selector === "uploadId" && parameters.includes("partNumber")) query.set("partNumber", "1");
   if (aim.versionId !== undefined && parameters.includes("versionId")) query.set("versionId", aim.versionId);
   const path = { service: "/", bucket: `/${aim.bucket}`, object: `/${aim.bucket}/${aim.key}` }[on];
   const body = bodies[name] ?? "";
@@ -110,7 +110,7 @@ function send(s3: S3Client, operation: Operation, aim: Aim): Promise<S3Answer> {
     ...(body === "" ? {} : { "content-md5": hash("md5", body, "base64") }),
     ...(isCopy === true ? { "x-amz-copy-source": source } : {}),
     ...(name === "CopyObject" ? { "x-amz-metadata-directive": "REPLACE" } : {}),
-    ...(word === "attributes" ? { "x-amz-object-attributes": "ETag" } : {}),
+    ...(selector === "attributes" ? { "x-amz-object-attributes": "ETag" } : {}),
   };
   return s3.send(method, query.size === 0 ? path : `${path}?${query}`, { headers, body });
 }
@@ -186,7 +186,7 @@ test.for(Object.entries(outsiders))("%s has no access by name, by path or by id"
   const inOwn = { ...victim, bucket: "own" };
   await expectRefused(
     s3,
-    onExisting.filter(({ word }) => word === "uploadId"),
+    onExisting.filter(({ selector }) => selector === "uploadId"),
     inOwn,
     [404],
   );

@@ -45,7 +45,7 @@ export function splitPath(path: string): Pick<Address, "bucket" | "key"> {
   return slash < 0 ? { bucket: path, key: "" } : { bucket: path.slice(0, slash), key: path.slice(slash + 1) };
 }
 
-/** A host without its port. */
+/** Returns a host without its port. */
 export function hostNameOf(host: string): string {
   return host.replace(/:\d*$/, "");
 }

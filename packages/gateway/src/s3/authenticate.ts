@@ -41,7 +41,10 @@ export async function findKey({ gateway, ip, scope }: S3Exchange, accessKeyId: s
   );
 }
 
-/** Verifies a signature, and binds the request to the key's files. Errors: SignatureDoesNotMatch, AccessDenied. */
+/**
+ * Verifies a request's signature, and gives the request access to the key's files. Errors: SignatureDoesNotMatch,
+ * AccessDenied.
+ */
 export function authenticate(exchange: S3Exchange, claim: Claim, key: S3Key): S3Request {
   const { gateway, request, scope, ip } = exchange;
   const payload = claim.verify(key);
@@ -57,9 +60,9 @@ export function authenticate(exchange: S3Exchange, claim: Claim, key: S3Key): S3
 }
 
 /**
- * Derives a request id from the invocation id that AWS SDKs send with every attempt, so that a retry gets the result of
- * the first attempt from any gateway. A request without that header is never treated as a retry, because two identical
- * PUTs with a DELETE between them must both write.
+ * Derives a request id from the `amz-sdk-invocation-id` header, which AWS SDKs repeat when they retry a request. A
+ * retry then gets the result of the first attempt, even from another gateway. A request without this header is never
+ * treated as a retry, because a client may legitimately send the same PUT again after a DELETE.
  */
 function repeatableIdOf(exchange: S3Exchange, accessKeyId: string, payload: Payload): string | undefined {
   const { request, address, headers } = exchange;

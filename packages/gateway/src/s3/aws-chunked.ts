@@ -56,7 +56,7 @@ export class AwsChunkedDecoder {
   end(): ReadonlyMap<string, string> {
     if (this.#state !== "trailer") throw badFrames();
     const trailers = new Map<string, string>();
-    // Clients differ in their line ends and empty lines.
+    // Ignore the kind of line ending and any empty lines, because clients differ in both.
     for (const line of this.#text.match(/[^\r\n]+/g) ?? []) {
       const colon = line.indexOf(":");
       if (colon < 1) throw new S3Error("MalformedTrailerError", "The trailer must be name:value. Nothing was stored.");

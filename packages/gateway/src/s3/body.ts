@@ -29,11 +29,15 @@ export interface Digests {
 
 /** A body that is verified while it is read. It can be used as a `FileBody`. */
 export interface VerifiedBody {
-  /** Throws instead of ending if a check fails, so a reader that reaches the end may store the data. */
+  /**
+   * The data. If a check fails, the iterator throws instead of ending, so a reader that reaches the end may store the
+   * data.
+   */
   readonly source: AsyncIterable<Uint8Array>;
   readonly lengthBytes: number | undefined;
   /**
-   * The signed hash. `source` does not verify this hash, so pass it to the `FileSystem`, which hashes the bytes anyway.
+   * The SHA-256 that the client signed. `source` does not verify it. Pass it to the `FileSystem`, which has to hash the
+   * data anyway.
    */
   readonly sha256: Uint8Array | undefined;
   /** Call this only after `source` has ended. */
@@ -67,7 +71,10 @@ export function openBody(request: S3Request, options: BodyOptions = {}): Verifie
   return { ...verified, sha256: isHashed ? plainBytes(Buffer.from(payload.contentSha256, "hex")) : undefined };
 }
 
-/** Like `openBody`, but for a file from an upload form or a copy. `headers` contain the checksums to verify. */
+/**
+ * Verifies a file that comes from an upload form or is being copied, as `openBody` verifies a body. `headers` contain
+ * the expected checksums.
+ */
 export function verifiedFile(
   file: AsyncIterable<Uint8Array>,
   headers: S3Headers,
@@ -76,7 +83,10 @@ export function verifiedFile(
   return { ...verify(async () => file, { headers, checkCallerAgain }), sha256: undefined };
 }
 
-/** Reads a whole body and verifies all of it. Errors: MaxMessageLengthExceeded, checksumMismatch, those of `openBody`. */
+/**
+ * Reads a whole body into memory and verifies it, including its SHA-256. Throws `MaxMessageLengthExceeded`,
+ * `checksumMismatch` or any error of `openBody`.
+ */
 export async function readWholeBody(request: S3Request, bytesMax: number, options?: BodyOptions): Promise<Uint8Array> {
   const { source, lengthBytes = 0, sha256 } = openBody(request, options);
   const requireShort = (sizeBytes: number): void => {
@@ -156,7 +166,8 @@ function verify(
     const checksum = algorithm && hasher && { algorithm, value: hasher.digest() };
     for (const value of stated === undefined ? [] : valuesOf(stated, trailers)) {
       if (checksum === undefined || value === checksum.value) continue;
-      // The JavaScript SDK presigns an upload with the checksum of an empty body.
+      // Accept the checksum of an empty body for a presigned upload, because the JavaScript SDK puts that checksum in
+      // every URL that it presigns.
       const isOfEmptyBody = value === (await checksumOf(checksum.algorithm, new Uint8Array()));
       if (expected.isPresigned !== true || !isOfEmptyBody) throw badDigest(checksum.algorithm);
     }
@@ -189,7 +200,7 @@ export function statedChecksumOf(headers: S3Headers): StatedChecksum | undefined
     if (headers[name] !== undefined) found.push({ algorithm, value: headers[name] });
   const trailer = headers["x-amz-trailer"];
   const announced = trailer === undefined ? undefined : parseAlgorithm(trailer.replace(/^x-amz-checksum-/i, ""));
-  // The Java SDK announces a trailer even for a checksum that it sends as a header.
+  // Ignore an announced trailer if a header has the same checksum, because the Java SDK announces a trailer even then.
   if (announced !== undefined && announced !== found[0]?.algorithm)
     found.push({ algorithm: announced, isInTrailer: true });
   if (found.length > 1)
@@ -200,7 +211,9 @@ export function statedChecksumOf(headers: S3Headers): StatedChecksum | undefined
 
 /** Returns the values that the header and the trailer state for the checksum. */
 function valuesOf(stated: StatedChecksum, trailers: ReadonlyMap<string, string> | undefined): string[] {
-  const values = [stated.value, trailers?.get(checksumHeaderOf(stated.algorithm))].filter((one) => one !== undefined);
+  const values = [stated.value, trailers?.get(checksumHeaderOf(stated.algorithm))].filter(
+    (value) => value !== undefined,
+  );
   if (values.length > 0 || stated.isInTrailer !== true) return values;
   throw new S3Error("MalformedTrailerError", "The trailer that x-amz-trailer names is missing. Nothing was stored.");
 }

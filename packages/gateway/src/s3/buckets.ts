@@ -14,7 +14,10 @@ const configurationBytesMax = 16_384;
 /** The header with which CreateBucket enables Object Lock. */
 export const objectLockHeader = "x-amz-bucket-object-lock-enabled";
 
-/** Serves ListBuckets. The answer is paged only if the request asks for that. */
+/**
+ * Serves ListBuckets. The response is split into pages only if the request sets `max-buckets` or there are very many
+ * buckets.
+ */
 export async function listBuckets({ address: { query }, files, caller, response }: S3Request): Promise<void> {
   const prefix = query.get("prefix");
   const after = afterOfToken(query.get("continuation-token") ?? "");
@@ -34,7 +37,7 @@ export async function listBuckets({ address: { query }, files, caller, response 
   );
 }
 
-/** Serves CreateBucket. Like Amazon in us-east-1, it succeeds for a bucket that the caller already owns. */
+/** Serves CreateBucket. As in Amazon's us-east-1 region, the request succeeds if the caller already owns the bucket. */
 export async function createBucket(request: S3Request): Promise<void> {
   const { address, files, response } = request;
   const hasObjectLock = request.headers[objectLockHeader]?.toLowerCase() === "true";

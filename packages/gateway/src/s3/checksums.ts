@@ -1,4 +1,4 @@
-/** S3's ten checksums. Source: Amazon S3 User Guide, "Checking object integrity". */
+/** Computes the ten kinds of checksum that S3 supports. Source: Amazon S3 User Guide, "Checking object integrity". */
 import { createHash } from "node:crypto";
 import { crc32, crc32c } from "@node-rs/crc32";
 import type * as HashWasm from "hash-wasm";
@@ -27,7 +27,7 @@ const hashers = {
   XXHASH128: wasmHashers((library) => library.createXXHash128()),
 } as const satisfies Record<string, () => Hasher | Promise<Hasher>>;
 
-/** An algorithm as S3 names it in `x-amz-checksum-algorithm`, and after "Checksum" in XML elements. */
+/** The name of an algorithm, as it appears in the `x-amz-checksum-algorithm` header. */
 export type ChecksumAlgorithm = keyof typeof hashers;
 
 export interface Checksum {
@@ -36,7 +36,7 @@ export interface Checksum {
   readonly value: string;
 }
 
-/** The algorithms by the names of their headers. */
+/** Maps the name of each checksum header to its algorithm. */
 export const algorithmByHeader: ReadonlyMap<string, ChecksumAlgorithm> = new Map(
   (Object.keys(hashers) as ChecksumAlgorithm[]).map((algorithm) => [checksumHeaderOf(algorithm), algorithm]),
 );
@@ -46,7 +46,7 @@ export function checksumHeaderOf(algorithm: string): string {
   return `x-amz-checksum-${algorithm.toLowerCase()}`;
 }
 
-/** Parses the name of an algorithm, in any case. Errors: InvalidRequest. */
+/** Parses the name of an algorithm, ignoring case. Errors: InvalidRequest. */
 export function parseAlgorithm(name: string): ChecksumAlgorithm {
   const algorithm = algorithmByHeader.get(checksumHeaderOf(name));
   if (algorithm !== undefined) return algorithm;
@@ -88,8 +88,8 @@ function crcHasher(next: (bytes: Uint8Array, before: number) => number): Hasher 
 const idleInstancesMax = 16;
 
 /**
- * Returns a factory of hashers that loads the library on first use. Instances are reused, because creating one costs
- * more than hashing a small body.
+ * Returns a function that creates WebAssembly hashers. The library is loaded on first use. Its instances are reused,
+ * because creating an instance costs more than hashing a small body.
  */
 function wasmHashers(create: (library: typeof HashWasm) => Promise<HashWasm.IHasher>): () => Promise<Hasher> {
   const idle: HashWasm.IHasher[] = [];
@@ -117,9 +117,11 @@ export function isCrc(algorithm: string): algorithm is keyof typeof polynomials 
   return Object.hasOwn(polynomials, algorithm);
 }
 
+/** The number of bits in the largest safe integer, and therefore in the length of a part. */
+const lengthBitsMax = 53;
 /**
- * Computes a FULL_OBJECT checksum from the CRCs of the parts, without reading their bytes. Source: crc32_combine of
- * zlib.
+ * Computes a FULL_OBJECT checksum from the CRCs of the parts, without reading their bytes. Source: zlib's
+ * `crc32_combine`.
  */
 export function combineCrcs(
   algorithm: keyof typeof polynomials,
@@ -136,9 +138,10 @@ export function combineCrcs(
     }
     return product;
   };
-  // Appending n bytes multiplies a CRC by x^(8n). These are the factors for 1, 2, 4 ... bytes.
+  // Appending n bytes to the data multiplies its CRC by x^(8n). `squares` holds this factor for each n that is a power
+  // of two.
   const squares: bigint[] = [];
-  for (let square = one >> 8n; squares.length < 53; square = multiply(square, square)) squares.push(square);
+  for (let square = one >> 8n; squares.length < lengthBitsMax; square = multiply(square, square)) squares.push(square);
   const factorOf = (lengthBytes: number): bigint =>
     squares.filter((_, power) => Math.floor(lengthBytes / 2 ** power) % 2 === 1).reduce(multiply, one);
   let combined = 0n;

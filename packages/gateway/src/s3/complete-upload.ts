@@ -26,7 +26,10 @@ interface StatedPart {
   readonly checksums: readonly { readonly algorithm: string; readonly value: string }[];
 }
 
-/** Creates the object. Conditions are checked at the commit, and a retry gets the same answer. */
+/**
+ * Serves CompleteMultipartUpload. The request's conditions are checked when the object is committed. A retry gets the
+ * same response as the first attempt.
+ */
 export async function completeMultipartUpload(request: S3Request): Promise<void> {
   const { address, headers, response } = request;
   const { upload } = uploadOf(request);
@@ -50,8 +53,8 @@ export async function completeMultipartUpload(request: S3Request): Promise<void>
 }
 
 /**
- * Parses the list of parts. A client that has sent a part twice may list it twice, and the later entry wins. Errors:
- * MalformedXML, InvalidPartOrder.
+ * Parses the list of parts. A client that has uploaded a part twice may also list the part twice, in which case the
+ * later entry is used. Errors: MalformedXML, InvalidPartOrder.
  */
 function statedPartsOf(root: XmlElement): StatedPart[] {
   const parts: StatedPart[] = [];
@@ -80,8 +83,8 @@ async function join(uploaded: UploadedParts, stated: readonly StatedPart[], head
   const byNumber = new Map(uploaded.parts.map((part) => [part.number, part]));
   const parts = stated.map(({ number, etag, checksums }) => {
     const part = byNumber.get(number);
-    const isMismatch = (one: StatedPart["checksums"][number]) =>
-      one.algorithm === part?.checksum?.algorithm && one.value !== part.checksum.value;
+    const isMismatch = ({ algorithm, value }: StatedPart["checksums"][number]) =>
+      algorithm === part?.checksum?.algorithm && value !== part.checksum.value;
     if (part?.etag === etag && !checksums.some(isMismatch)) return part;
     throw new S3Error(
       "InvalidPart",
@@ -135,18 +138,20 @@ async function checksumOf(parts: readonly UploadedPart[], { metadata }: Uploaded
           algorithm,
           values.map((part) => part.value),
         );
-  // A composite checksum may be stated without the number of its parts.
+  // A composite checksum ends with "-" and the number of parts, but a client may omit that suffix.
   if (statedValue === undefined || [value, value.split("-")[0]].includes(statedValue))
     return { algorithm, value, type };
   throw new S3Error("BadDigest", `The parts do not match the object's ${algorithm}. Nothing was changed.`);
 }
 
 /**
- * Validates the type of a multipart object's checksum, or returns S3's default. Only a CRC can be FULL_OBJECT. Errors:
- * InvalidRequest.
+ * Returns the checksum type that the client stated for a multipart object, or S3's default type for the algorithm.
+ * Throws `InvalidRequest` if the algorithm does not support the stated type.
  */
-export function checksumTypeOf(algorithm: ChecksumAlgorithm, stated: string | undefined): string {
-  const type = stated?.toUpperCase() ?? (algorithm === "CRC64NVME" ? "FULL_OBJECT" : "COMPOSITE");
-  if (type === "FULL_OBJECT" ? isCrc(algorithm) : type === "COMPOSITE" && algorithm !== "CRC64NVME") return type;
+export function checksumTypeOf(algorithm: ChecksumAlgorithm, stated: string | undefined): "FULL_OBJECT" | "COMPOSITE" {
+  const supportsComposite = algorithm !== "CRC64NVME";
+  const type = stated?.toUpperCase() ?? (supportsComposite ? "COMPOSITE" : "FULL_OBJECT");
+  if (type === "FULL_OBJECT" && isCrc(algorithm)) return type;
+  if (type === "COMPOSITE" && supportsComposite) return type;
   throw new S3Error("InvalidRequest", `A ${algorithm} checksum cannot have the type ${type}. Nothing was changed.`);
 }

@@ -23,8 +23,8 @@ export function writeConditionsOf(headers: S3Headers): ObjectConditions | undefi
 }
 
 /**
- * Parses the four conditional headers of a read. With the prefix "x-amz-copy-source-", parses the conditions on the
- * source of a copy.
+ * Parses the four conditional headers of a read. To parse the conditions on the source of a copy instead, pass the
+ * prefix "x-amz-copy-source-".
  */
 export function readConditionsOf(headers: S3Headers, prefix = "") {
   return {
@@ -48,7 +48,7 @@ export function timeOf(text: string | undefined): number | undefined {
 export function isNotModified(headers: S3Headers, { etag, storedAtMs }: ObjectInfo, prefix = ""): boolean {
   const { ifMatch, ifNoneMatch, ifModifiedSinceMs, ifUnmodifiedSinceMs } = readConditionsOf(headers, prefix);
   const isAmong = (etags: readonly string[]): boolean => etags.includes(etag) || etags.includes("*");
-  // HTTP dates have whole seconds.
+  // Round down to whole seconds, because HTTP dates have no milliseconds.
   const shownMs = storedAtMs - (storedAtMs % secondMs);
   if (ifMatch.length > 0 ? !isAmong(ifMatch) : shownMs > (ifUnmodifiedSinceMs ?? Infinity))
     throw new S3Error("PreconditionFailed", "The object does not meet a condition of the request.");

@@ -88,16 +88,16 @@ function ruleOf(rule: XmlElement): Rule {
   };
 }
 
-/** Sets the CORS headers of an answer, if a rule of the bucket allows the request's origin. */
+/** Sets the CORS headers of a response, if one of the bucket's rules allows the request's origin. */
 export async function allowOrigin(request: S3Request): Promise<void> {
   const rules = await rulesOf(request.files, request.address.bucket);
   applyRules(request, rules, request.request.method ?? "", []);
 }
 
 /**
- * Answers a browser's preflight request. Different accounts can use the same bucket name, so the bucket's CORS rules
- * can be found only if the URL is presigned. Every other preflight request is allowed. This reveals nothing, because
- * the actual request needs a signature, and the web page can read the response only if the bucket's rules permit it.
+ * Responds to a browser's preflight request. Different accounts can use the same bucket name, so the gateway can find
+ * the bucket's CORS rules only if a presigned URL identifies the account. All other preflight requests are allowed.
+ * This is safe, because the actual request still needs a signature and is checked against the bucket's rules.
  */
 export async function preflight(exchange: S3Exchange): Promise<void> {
   const { address, headers, gateway, ip, scope } = exchange;

@@ -1,7 +1,7 @@
 import { HoldfastError, s3ReasonOf, type ErrorKind } from "@holdfast/base";
 import { outsideError } from "../http/error-response.ts";
 
-/** Every error code that is sent, with its status. Source: Amazon S3 API Reference, "Error responses". */
+/** The HTTP status of each error code that Holdfast sends. Source: Amazon S3 API Reference, "Error responses". */
 const statusByCode = {
   AccessDenied: 403,
   AccessForbidden: 403,
@@ -74,7 +74,9 @@ export class S3Error extends HoldfastError {
   }
 }
 
-/** Temporary failures always become SlowDown, which every SDK retries. */
+/**
+ * The S3 error code for each kind of error. Temporary failures map to SlowDown, because every SDK retries that code.
+ */
 const codeByKind = {
   invalidArgument: "InvalidArgument",
   notFound: "NoSuchKey",

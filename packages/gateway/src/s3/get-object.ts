@@ -1,5 +1,5 @@
 /** GetObject, HeadObject and GetObjectAttributes. */
-import { sumOf } from "@holdfast/base";
+import { secondMs, sumOf } from "@holdfast/base";
 import type { ObjectInfo, OpenObject } from "../fs/bucket.ts";
 import type { ByteRange } from "../fs/ports.ts";
 import { sendRange } from "../http/answer-content.ts";
@@ -17,14 +17,14 @@ import { acceptVersion, headVersion, versionIdOf } from "./versions.ts";
 import { checksumField, element, field, sendDocument } from "./xml.ts";
 
 /**
- * These media types are served without the sandbox policy. Browsers cannot show them in a sandbox, and the browsers'
- * viewers do not run the file's scripts in this origin.
+ * These media types are served without the sandbox policy, because browsers cannot display them in a sandbox. This is
+ * safe, because the browsers' built-in viewers do not run a file's scripts in the gateway's origin.
  */
 const shownWithoutSandbox = /^(application\/pdf|(audio|video)\/[\w.-]+)$/;
 const unbufferedBytesMin = 1024 * 1024;
 const pagePartsMax = 1000;
 
-/** Answers GET and HEAD. */
+/** Serves GetObject and HeadObject. */
 export async function getObject(request: S3Request): Promise<void> {
   const { address, headers, response } = request;
   const versionId = versionIdOf(request);
@@ -65,13 +65,13 @@ function setObjectHeaders({ address: { key, query }, response }: S3Request, obje
   response.setHeader("ETag", `"${object.etag}"`);
   response.setHeader("Last-Modified", httpDateOf(object.storedAtMs));
   response.setHeader("Accept-Ranges", "bytes");
-  if (object.modifiedAtMs !== undefined) response.setHeader(mtimeHeader, String(object.modifiedAtMs / 1000));
+  if (object.modifiedAtMs !== undefined) response.setHeader(mtimeHeader, String(object.modifiedAtMs / secondMs));
   for (const { name, value } of headers) response.setHeader(name, value);
   if (tags.length > 0) response.setHeader("x-amz-tagging-count", tags.length);
   if (object.lock !== undefined) setLockHeaders(response, object.lock);
   if (query.size > 0) {
-    // A page may display a presigned URL first and fetch it with CORS later, so the two answers must be cached
-    // separately.
+    // A web page may first display a presigned URL and later fetch it with CORS. `Vary` makes the browser cache the two
+    // responses separately.
     if (!response.hasHeader("vary")) response.setHeader("Vary", "Origin");
     for (const name of contentHeaders) {
       const value = query.get(`response-${name}`);
@@ -104,7 +104,10 @@ function pieceOf(request: S3Request, object: ObjectInfo): Piece | undefined {
   throw new S3Error("InvalidRange", "The range is outside the object.", headers);
 }
 
-/** Returns a part of the object. Parts are numbered consecutively from 1, whatever numbers they were uploaded with. */
+/**
+ * Returns one part of an object. Parts are numbered consecutively from 1, regardless of the numbers that they had
+ * during the upload.
+ */
 function partOf({ metadata: { parts, checksum }, sizeBytes }: ObjectInfo, number: number): Piece {
   if (parts.length === 0 && number === 1)
     return { offsetBytes: 0, lengthBytes: sizeBytes, checksum: checksum?.value ?? "" };
@@ -114,7 +117,7 @@ function partOf({ metadata: { parts, checksum }, sizeBytes }: ObjectInfo, number
   return { offsetBytes, lengthBytes: Number(part.sizeBytes), checksum: part.checksum, partCount: parts.length };
 }
 
-/** Answers with the attributes that `x-amz-object-attributes` names. */
+/** Serves GetObjectAttributes, which returns the attributes that are listed in the `x-amz-object-attributes` header. */
 export async function getObjectAttributes(request: S3Request): Promise<void> {
   const { headers, response } = request;
   const object = await headVersion(request);

@@ -18,8 +18,8 @@ export function headersOf(request: IncomingMessage, query: ReadonlyMap<string, s
   // The cast is safe because Node represents only Set-Cookie as a list.
   const sent = request.headers as S3Headers;
   let merged: Record<string, string | undefined> | undefined;
-  for (const [word, value] of query) {
-    const name = word.toLowerCase();
+  for (const [parameter, value] of query) {
+    const name = parameter.toLowerCase();
     if (!isHeaderInQuery(name)) continue;
     merged ??= { ...sent };
     merged[name] = headerValueOf(name, value);
@@ -28,7 +28,8 @@ export function headersOf(request: IncomingMessage, query: ReadonlyMap<string, s
 }
 
 /**
- * Converts text from a query or a form to a header value. Errors: InvalidArgument (HTTP does not allow its characters).
+ * Converts text from a query or a form to a header value. Throws `InvalidArgument` if the name or the text contains a
+ * character that HTTP does not allow in a header.
  */
 export function headerValueOf(name: string, text: string): string {
   const value = Buffer.from(text).toString("latin1");
@@ -39,7 +40,10 @@ export function headerValueOf(name: string, text: string): string {
   );
 }
 
-/** These headers either only describe the client, or are supported by every operation to which they apply. */
+/**
+ * These headers are always allowed. Some of them only describe the client, and the others are supported by every
+ * operation that they apply to.
+ */
 const alwaysAllowed = new RegExp(
   `^x-amz-(?:${[
     "date|content-sha256|algorithm|credential|expires|signedheaders|signature|security-token",
@@ -59,6 +63,7 @@ const allowedValues = new Map([
   ["x-amz-server-side-encryption-bucket-key-enabled", ["false"]],
 ]);
 
+/** The standard HTTP headers that change the meaning of a write. */
 const meaningfulInHttp = new Set(["if-match", "if-none-match", "if-unmodified-since", "content-range"]);
 
 /**
@@ -67,10 +72,10 @@ const meaningfulInHttp = new Set(["if-match", "if-none-match", "if-unmodified-si
  * can destroy data. For example, a server that ignored Amazon's append header would overwrite the object instead of
  * appending to it.
  */
-export function requireObeyed(headers: S3Headers, obeyed: readonly string[] = []): void {
+export function requireSupportedHeaders(headers: S3Headers, extraHeaders: readonly string[] = []): void {
   for (const name in headers) {
     if (name.startsWith("x-amz-") ? alwaysAllowed.test(name) : !meaningfulInHttp.has(name)) continue;
-    if (obeyed.includes(name)) continue;
+    if (extraHeaders.includes(name)) continue;
     const values = allowedValues.get(name);
     if (values === undefined) throw notImplemented(`The header ${name}`);
     if (!values.includes(headers[name] ?? "")) throw notImplemented(`${name}: ${headers[name]}`);

@@ -1,4 +1,4 @@
-/** ListObjects and ListObjectsV2, and the parts that all listings share. */
+/** Serves ListObjects and ListObjectsV2, and provides helpers for the other listings. */
 import { pageKeysMax } from "@holdfast/base";
 import type { ObjectPage } from "../fs/bucket.ts";
 import type { Caller } from "../fs/caller.ts";
@@ -19,7 +19,7 @@ export function tokenOf(after: string | undefined): string | undefined {
   return after === undefined ? undefined : Buffer.from(after).toString("base64url");
 }
 
-/** The inverse of `tokenOf`. Errors: InvalidArgument. */
+/** Returns the name that `tokenOf` encoded in a continuation token. Errors: InvalidArgument. */
 export function afterOfToken(token: string): string {
   const after = Buffer.from(token, "base64url").toString();
   if (tokenOf(after) === token) return after;
@@ -37,7 +37,7 @@ export interface ListingQuery {
   readonly delimiter: string;
   readonly limit: number;
   readonly encodingType: "url" | undefined;
-  /** Formats an element that contains a key or part of one, in the requested encoding. */
+  /** Formats an XML element that contains a key or a key prefix, using the encoding that the client requested. */
   readonly keyField: (name: string, key: string | undefined) => string;
 }
 
@@ -85,8 +85,8 @@ export async function listObjects(request: S3Request): Promise<void> {
   const asked = listingQueryOf(request);
   const marker = address.query.get("marker") ?? "";
   const page = await pageOf(request, asked, marker);
-  // Some SDKs percent-decode the `Prefix` element and boto3 does not, so only the characters that decoding would change
-  // are encoded.
+  // Some SDKs percent-decode the `Prefix` element, but boto3 does not. To suit both as far as possible, encode only "%"
+  // and "+", which decoding would change.
   const prefix = asked.encodingType === undefined ? asked.prefix : asked.prefix.replace(/[%+]/g, percentEncoded);
   sendDocument(
     response,

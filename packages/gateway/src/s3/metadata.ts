@@ -11,8 +11,8 @@ export interface NamedText {
 }
 
 /**
- * The standard headers that are stored in addition to `x-amz-meta-*`. A read can override each with `response-NAME` in
- * its query.
+ * The standard headers that are stored with an object, in addition to `x-amz-meta-*`. A read request can override a
+ * stored value with the query parameter `response-NAME`.
  */
 export const contentHeaders = [
   "cache-control",
@@ -27,8 +27,8 @@ export const contentHeaders = [
 export const mtimeHeader = "x-amz-meta-mtime";
 
 /**
- * The limit on an object's stored headers. It is four times Amazon's limit, and fits into the 16 KiB of headers that
- * clients accept.
+ * The maximum total size of an object's stored headers. This is four times Amazon's limit, but still well below the 16
+ * KiB of response headers that clients accept.
  */
 const keptBytesMax = 8192;
 
@@ -59,7 +59,9 @@ function withoutFraming(encodings: string): string {
     .trim();
 }
 
-/** The modification time that a write states, in ms since 1970. */
+/**
+ * Returns the modification time in `mtimeHeader`, in milliseconds since 1970, or undefined if there is no valid time.
+ */
 export function modifiedAtMsOf(headers: S3Headers): bigint | undefined {
   const [, seconds, fraction = ""] = /^(\d{1,11})(?:\.(\d+))?$/.exec(headers[mtimeHeader] ?? "") ?? [];
   return seconds === undefined ? undefined : BigInt(seconds + fraction.padEnd(3, "0").slice(0, 3));

@@ -5,20 +5,22 @@ import { parseAddress, serviceNamesOf } from "./address.ts";
 import { authenticate, claimOf, findKey } from "./authenticate.ts";
 import { allowOrigin } from "./cors.ts";
 import { notImplemented } from "./errors.ts";
-import { headersOf, requireNoCustomerKey, requireObeyed } from "./headers.ts";
+import { headersOf, requireNoCustomerKey, requireSupportedHeaders } from "./headers.ts";
 import { operations } from "./operations.ts";
 import type { Operation, S3Exchange } from "./request.ts";
 import { createRouter, isReading } from "./routing.ts";
 import { sendS3Error } from "./xml.ts";
 
 /**
- * Cookies are not separated by port: browsers send the web app's cookies to the S3 port too, and let pages on the S3
- * port set them. A file served from the S3 port must therefore not be able to run a script or submit a form.
+ * Prevents a file that is served from the S3 port from running scripts or submitting forms. This is necessary because
+ * browsers do not separate cookies by port, so a page on the S3 port could otherwise use or replace the web app's
+ * cookies.
  */
 const sandboxPolicy = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src 'self' data:";
 
 /**
- * Serves S3 (ADR 64). `hostNames` are the gateway's own names. A subdomain of one of these names addresses a bucket.
+ * Creates the mount that serves S3 (ADR 64). `hostNames` are the gateway's own host names. In a request to a subdomain
+ * of one of these names, the subdomain is the bucket name.
  */
 export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): PortMount {
   const serviceNames = serviceNamesOf(hostNames);
@@ -72,6 +74,6 @@ async function serve(exchange: S3Exchange, operation: Operation | undefined): Pr
   if (request.headers["origin"] !== undefined) await allowOrigin(request);
   if (operation === undefined) throw notImplemented("This operation");
   if (isReading(operation.method)) requireNoCustomerKey(request.headers);
-  else requireObeyed(request.headers, operation.obeys);
+  else requireSupportedHeaders(request.headers, operation.extraHeaders);
   return operation.serve(request);
 }

@@ -14,7 +14,7 @@ import { checksumField, element, field, sendDocument, sendEmpty, timeField } fro
 
 const pagePartsMax = 1000;
 
-/** Begins an upload with the headers that its object will have. */
+/** Serves CreateMultipartUpload. The request's headers are stored with the upload, and later apply to the object. */
 export async function createMultipartUpload({ address, headers, files, response }: S3Request): Promise<void> {
   const checksum = plannedChecksumOf(headers);
   const uploadId = await files.bucket(address.bucket).createUpload(address.key, {
@@ -44,7 +44,7 @@ function plannedChecksumOf(headers: S3Headers): { algorithm: string; type: strin
   return { algorithm, type: checksumTypeOf(algorithm, type) };
 }
 
-/** Deletes an upload with its parts. */
+/** Serves AbortMultipartUpload, which deletes an upload and its parts. */
 export async function abortMultipartUpload(request: S3Request): Promise<void> {
   await uploadOf(request).upload.abort();
   sendEmpty(request.response, 204);
@@ -81,7 +81,10 @@ export async function listParts(request: S3Request): Promise<void> {
   );
 }
 
-/** Returns the XML that describes an upload in both listings. Callers see only their own uploads. */
+/**
+ * Returns the XML that describes an upload in ListParts and ListMultipartUploads. The owner is always the caller,
+ * because callers see only their own uploads.
+ */
 function uploadXml({ caller }: S3Request, checksum: { algorithm: string; type: string } | undefined): string {
   return (
     element("Initiator", field("ID", caller.userId), field("DisplayName", caller.email)) +

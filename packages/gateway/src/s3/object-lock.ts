@@ -1,4 +1,7 @@
-/** Object Lock: a bucket's configuration, and the retention and legal hold of versions. The masters enforce them. */
+/**
+ * Serves Object Lock, which consists of a bucket's configuration and of the retention and legal hold of each version.
+ * The masters enforce the locks.
+ */
 import { isRetentionMode } from "@holdfast/base";
 import type { DeleteOptions, ObjectLock, Versioning } from "../fs/bucket.ts";
 import type { ServerResponse } from "../http/exchange.ts";
@@ -45,7 +48,7 @@ export function bypassOf(headers: S3Headers): DeleteOptions {
   return { bypassesGovernance: headers["x-amz-bypass-governance-retention"]?.toLowerCase() === "true" };
 }
 
-/** A retention has both a mode and a date, or neither. Returns undefined if it is malformed. */
+/** Parses a retention. Returns undefined if a value is invalid, or if only one of the mode and the date is given. */
 function parseRetention(retentionMode: string | undefined, date: string | undefined): ObjectLock | undefined {
   if (retentionMode === undefined && date === undefined) return {};
   const retainUntilMs = dateOf(date);

@@ -30,76 +30,76 @@ import { uploadPart, uploadPartCopy } from "./upload-part.ts";
 import { getBucketVersioning, listObjectVersions, putBucketVersioning } from "./versions.ts";
 
 const onBucket = { on: "bucket" } as const;
-const onLock = { on: "bucket", word: "object-lock" } as const;
+const onLock = { on: "bucket", selector: "object-lock" } as const;
 const onObject = { on: "object" } as const;
 const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
-const onUpload = { on: "object", word: "uploadId" } as const;
+const onUpload = { on: "object", selector: "uploadId" } as const;
 const toPart = { method: "PUT", ...onUpload, parameters: ["partNumber"] } as const;
 const partCopyHeaders = [...copySourceHeaders, "x-amz-copy-source-range"];
 const writeHeaders = [...writeConditionHeaders, ...lockHeaders];
 const copyHeaders = [...writeHeaders, ...copySourceHeaders];
 
-/** Every S3 operation that is served. Any other request gets 501 and changes nothing. */
+/** The S3 operations that Holdfast supports. Any other request gets status 501 and changes nothing. */
 export const operations: readonly Operation[] = [
   { name: "ListBuckets", method: "GET", on: "service", serve: listBuckets },
 
-  { name: "CreateBucket", method: "PUT", ...onBucket, obeys: [objectLockHeader], serve: createBucket },
+  { name: "CreateBucket", method: "PUT", ...onBucket, extraHeaders: [objectLockHeader], serve: createBucket },
   { name: "HeadBucket", method: "HEAD", ...onBucket, serve: headBucket },
   { name: "DeleteBucket", method: "DELETE", ...onBucket, serve: deleteBucket },
-  { name: "GetBucketLocation", method: "GET", ...onBucket, word: "location", serve: getBucketLocation },
-  { name: "GetBucketTagging", method: "GET", ...onBucket, word: "tagging", serve: getBucketTagging },
-  { name: "PutBucketTagging", method: "PUT", ...onBucket, word: "tagging", serve: putBucketTagging },
-  { name: "DeleteBucketTagging", method: "DELETE", ...onBucket, word: "tagging", serve: deleteBucketTagging },
-  { name: "GetBucketCors", method: "GET", ...onBucket, word: "cors", serve: getBucketCors },
-  { name: "PutBucketCors", method: "PUT", ...onBucket, word: "cors", serve: putBucketCors },
-  { name: "DeleteBucketCors", method: "DELETE", ...onBucket, word: "cors", serve: deleteBucketCors },
+  { name: "GetBucketLocation", method: "GET", ...onBucket, selector: "location", serve: getBucketLocation },
+  { name: "GetBucketTagging", method: "GET", ...onBucket, selector: "tagging", serve: getBucketTagging },
+  { name: "PutBucketTagging", method: "PUT", ...onBucket, selector: "tagging", serve: putBucketTagging },
+  { name: "DeleteBucketTagging", method: "DELETE", ...onBucket, selector: "tagging", serve: deleteBucketTagging },
+  { name: "GetBucketCors", method: "GET", ...onBucket, selector: "cors", serve: getBucketCors },
+  { name: "PutBucketCors", method: "PUT", ...onBucket, selector: "cors", serve: putBucketCors },
+  { name: "DeleteBucketCors", method: "DELETE", ...onBucket, selector: "cors", serve: deleteBucketCors },
   { name: "Preflight", method: "OPTIONS", ...onBucket, serveUnsigned: preflight },
   { name: "Preflight", method: "OPTIONS", ...onObject, serveUnsigned: preflight },
 
   { name: "ListObjects", method: "GET", ...onBucket, serve: listObjects },
-  { name: "ListObjectsV2", method: "GET", ...onBucket, word: "list-type", serve: listObjectsV2 },
-  { name: "ListObjectVersions", method: "GET", ...onBucket, word: "versions", serve: listObjectVersions },
+  { name: "ListObjectsV2", method: "GET", ...onBucket, selector: "list-type", serve: listObjectsV2 },
+  { name: "ListObjectVersions", method: "GET", ...onBucket, selector: "versions", serve: listObjectVersions },
 
   { name: "GetObject", method: "GET", ...onPart, serve: getObject },
   { name: "HeadObject", method: "HEAD", ...onPart, serve: getObject },
-  { name: "GetObjectAttributes", method: "GET", ...onVersion, word: "attributes", serve: getObjectAttributes },
-  { name: "PutObject", method: "PUT", ...onObject, obeys: writeHeaders, serve: putObject },
+  { name: "GetObjectAttributes", method: "GET", ...onVersion, selector: "attributes", serve: getObjectAttributes },
+  { name: "PutObject", method: "PUT", ...onObject, extraHeaders: writeHeaders, serve: putObject },
   { name: "PostObject", method: "POST", ...onBucket, serveUnsigned: postObject },
-  { name: "CopyObject", method: "PUT", ...onObject, isCopy: true, obeys: copyHeaders, serve: copyObject },
-  { name: "DeleteObject", method: "DELETE", ...onVersion, obeys: deleteConditionHeaders, serve: deleteObject },
-  { name: "DeleteObjects", method: "POST", ...onBucket, word: "delete", serve: deleteObjects },
-  { name: "GetObjectTagging", method: "GET", ...onVersion, word: "tagging", serve: getObjectTagging },
-  { name: "PutObjectTagging", method: "PUT", ...onVersion, word: "tagging", serve: putObjectTagging },
-  { name: "DeleteObjectTagging", method: "DELETE", ...onVersion, word: "tagging", serve: deleteObjectTagging },
+  { name: "CopyObject", method: "PUT", ...onObject, isCopy: true, extraHeaders: copyHeaders, serve: copyObject },
+  { name: "DeleteObject", method: "DELETE", ...onVersion, extraHeaders: deleteConditionHeaders, serve: deleteObject },
+  { name: "DeleteObjects", method: "POST", ...onBucket, selector: "delete", serve: deleteObjects },
+  { name: "GetObjectTagging", method: "GET", ...onVersion, selector: "tagging", serve: getObjectTagging },
+  { name: "PutObjectTagging", method: "PUT", ...onVersion, selector: "tagging", serve: putObjectTagging },
+  { name: "DeleteObjectTagging", method: "DELETE", ...onVersion, selector: "tagging", serve: deleteObjectTagging },
 
   {
     name: "CreateMultipartUpload",
     method: "POST",
     ...onObject,
-    word: "uploads",
-    obeys: lockHeaders,
+    selector: "uploads",
+    extraHeaders: lockHeaders,
     serve: createMultipartUpload,
   },
   { name: "UploadPart", ...toPart, serve: uploadPart },
-  { name: "UploadPartCopy", ...toPart, isCopy: true, obeys: partCopyHeaders, serve: uploadPartCopy },
+  { name: "UploadPartCopy", ...toPart, isCopy: true, extraHeaders: partCopyHeaders, serve: uploadPartCopy },
   {
     name: "CompleteMultipartUpload",
     method: "POST",
     ...onUpload,
-    obeys: writeConditionHeaders,
+    extraHeaders: writeConditionHeaders,
     serve: completeMultipartUpload,
   },
   { name: "AbortMultipartUpload", method: "DELETE", ...onUpload, serve: abortMultipartUpload },
   { name: "ListParts", method: "GET", ...onUpload, serve: listParts },
-  { name: "ListMultipartUploads", method: "GET", ...onBucket, word: "uploads", serve: listMultipartUploads },
+  { name: "ListMultipartUploads", method: "GET", ...onBucket, selector: "uploads", serve: listMultipartUploads },
 
-  { name: "GetBucketVersioning", method: "GET", ...onBucket, word: "versioning", serve: getBucketVersioning },
-  { name: "PutBucketVersioning", method: "PUT", ...onBucket, word: "versioning", serve: putBucketVersioning },
+  { name: "GetBucketVersioning", method: "GET", ...onBucket, selector: "versioning", serve: getBucketVersioning },
+  { name: "PutBucketVersioning", method: "PUT", ...onBucket, selector: "versioning", serve: putBucketVersioning },
   { name: "GetObjectLockConfiguration", method: "GET", ...onLock, serve: getObjectLockConfiguration },
   { name: "PutObjectLockConfiguration", method: "PUT", ...onLock, serve: putObjectLockConfiguration },
-  { name: "GetObjectRetention", method: "GET", ...onVersion, word: "retention", serve: getObjectRetention },
-  { name: "PutObjectRetention", method: "PUT", ...onVersion, word: "retention", serve: putObjectRetention },
-  { name: "GetObjectLegalHold", method: "GET", ...onVersion, word: "legal-hold", serve: getObjectLegalHold },
-  { name: "PutObjectLegalHold", method: "PUT", ...onVersion, word: "legal-hold", serve: putObjectLegalHold },
+  { name: "GetObjectRetention", method: "GET", ...onVersion, selector: "retention", serve: getObjectRetention },
+  { name: "PutObjectRetention", method: "PUT", ...onVersion, selector: "retention", serve: putObjectRetention },
+  { name: "GetObjectLegalHold", method: "GET", ...onVersion, selector: "legal-hold", serve: getObjectLegalHold },
+  { name: "PutObjectLegalHold", method: "PUT", ...onVersion, selector: "legal-hold", serve: putObjectLegalHold },
 ];

@@ -5,7 +5,7 @@ import { authenticate, findKey } from "./authenticate.ts";
 import { verifiedFile } from "./body.ts";
 import { allowOrigin } from "./cors.ts";
 import { S3Error } from "./errors.ts";
-import { headerValueOf, requireObeyed, type S3Headers } from "./headers.ts";
+import { headerValueOf, requireSupportedHeaders, type S3Headers } from "./headers.ts";
 import { contentHeaders } from "./metadata.ts";
 import { judgePolicy, type SizeLimits } from "./post-policy.ts";
 import { locationOf, storeObject } from "./put-object.ts";
@@ -18,7 +18,7 @@ import { field, parseDocument, sendDocument, sendEmpty } from "./xml.ts";
 
 type Fields = ReadonlyMap<string, string>;
 
-/** Serves PostObject. The file is streamed, and is read only after the fields before it have been verified. */
+/** Serves PostObject. The fields that precede the file are verified first, and the file is then streamed. */
 export async function postObject(exchange: S3Exchange): Promise<void> {
   const form = await openForm(exchange);
   try {
@@ -29,7 +29,7 @@ export async function postObject(exchange: S3Exchange): Promise<void> {
     if (exchange.headers["origin"] !== undefined) await allowOrigin(request);
     const limits = judgePolicy(required(fields, "policy"), fields, exchange.gateway.clock.wallMs());
     const headers = headersOfFields(fields);
-    requireObeyed(headers);
+    requireSupportedHeaders(headers);
     const tagging = fields.get("tagging");
     const tags =
       tagging === undefined ? tagsOfHeader(headers) : tagsOfDocument(parseDocument(Buffer.from(tagging), "Tagging"));
@@ -75,8 +75,8 @@ function claimOf(fields: Fields): Claim {
 }
 
 /**
- * Converts the fields to the headers that a PUT would have. The headers of the POST itself are unsigned, and are
- * ignored.
+ * Converts a form's fields to the headers of an equivalent PUT request. The POST request's own headers are ignored,
+ * because they are not signed.
  */
 function headersOfFields(fields: Fields): S3Headers {
   const headers: Record<string, string> = {};

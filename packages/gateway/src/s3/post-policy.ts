@@ -1,5 +1,6 @@
 /**
- * The policy of an upload form, which states what its signer allows. Source: Amazon S3 API Reference, "POST Policy".
+ * Checks an upload form against its policy, which is a signed document that says which uploads are allowed. Source:
+ * Amazon S3 API Reference, "POST Policy".
  */
 import { S3Error } from "./errors.ts";
 
@@ -16,8 +17,8 @@ interface FieldCondition {
 }
 
 /**
- * These fields need no condition in the policy, because they either belong to the signature or can do nothing except
- * make an upload fail.
+ * The policy does not need a condition for these fields, because they cannot change what is stored. They belong to the
+ * signature, state a checksum, or are ignored.
  */
 const needNoCondition = /^(policy|signature|awsaccesskeyid|x-amz-signature|x-amz-checksum-.*|x-ignore-.*)$/;
 
@@ -45,7 +46,7 @@ export function judgePolicy(policy: string, fields: ReadonlyMap<string, string>,
 function isMet({ name, value, isPrefix }: FieldCondition, sent: string): boolean {
   if (!isPrefix) return sent === value;
   // If Content-Type lists several types, all of them must match, because browsers use the last type.
-  return (name === "content-type" ? sent.split(/ *, */) : [sent]).every((one) => one.startsWith(value));
+  return (name === "content-type" ? sent.split(/ *, */) : [sent]).every((part) => part.startsWith(value));
 }
 
 function parsePolicy(policy: string): { expiresAtMs: number; conditions: (FieldCondition | SizeLimits)[] } {
@@ -76,7 +77,7 @@ function parseCondition(condition: unknown): FieldCondition | SizeLimits {
   throw invalid("each condition must be eq, starts-with or content-length-range");
 }
 
-/** `{"acl": "private"}` is short for `["eq", "$acl", "private"]`. */
+/** Expands the short form of a condition. For example, `{"acl": "private"}` becomes `["eq", "$acl", "private"]`. */
 function asList(condition: unknown): readonly unknown[] {
   if (Array.isArray(condition)) return condition;
   if (typeof condition !== "object" || condition === null) return [];

@@ -19,13 +19,13 @@ export const copySourceHeaders = ["", "-if-match", "-if-none-match", "-if-modifi
   (ending) => `x-amz-copy-source${ending}`,
 );
 
-/** Stores the body as an object. */
+/** Serves PutObject, which stores the request's body as an object. */
 export async function putObject(request: S3Request): Promise<void> {
   await storeObject(request, openBody(request), tagsOfHeader(request.headers));
   sendEmpty(request.response, 200);
 }
 
-/** Stores a body at the request's key, and sets the headers of the answer. Returns the ETag in quotes. */
+/** Stores a body under the request's key, and sets the response headers. Returns the ETag in quotes. */
 export async function storeObject(request: S3Request, body: VerifiedBody, tags: NamedText[]): Promise<string> {
   const { address, headers, files, response } = request;
   const kept = keptHeadersOf(headers);
@@ -56,9 +56,9 @@ interface CopySource {
 }
 
 /**
- * Parses `x-amz-copy-source`. Amazon reads "+" as a space, whereas MinIO reads it as a plus sign, and each behaviour
- * has clients that depend on it. Holdfast reads "+" as a space if an object with the resulting key exists. Errors:
- * InvalidArgument, InvalidURI.
+ * Parses `x-amz-copy-source`. Amazon reads "+" in this header as a space, but MinIO reads it as a plus sign, and there
+ * are clients that depend on each behaviour. Holdfast therefore tries a space first, and uses the plus sign if no
+ * object has the resulting key. Errors: InvalidArgument, InvalidURI.
  */
 export async function copySourceOf({ headers, files }: S3Request): Promise<CopySource> {
   const text = headers["x-amz-copy-source"] ?? "";
@@ -75,7 +75,7 @@ function parseCopySource(text: string): CopySource {
   throw new S3Error("InvalidArgument", "x-amz-copy-source must be bucket/key. Nothing was changed.");
 }
 
-/** Copies an object without writing its bytes again. */
+/** Serves CopyObject. The copy shares the source's data, so no bytes are written again. */
 export async function copyObject(request: S3Request): Promise<void> {
   const { address, headers, files, response } = request;
   const source = await copySourceOf(request);

@@ -11,14 +11,15 @@ import type { Payload } from "./signature.ts";
 export interface S3Exchange extends BareExchange {
   readonly gateway: Gateway;
   readonly address: Address;
-  /** Use these instead of the request's own headers, because a presigned URL carries some in its query. */
+  /** Use these headers instead of `request.headers`, because they include the headers in a presigned URL's query. */
   readonly headers: S3Headers;
   /** The client's IP address; undefined if a proxy hides it. */
   readonly ip: string | undefined;
 }
 
 /**
- * A request that has a valid signature, and whose key may use the request's method. Read its body through `body.ts`.
+ * A request with a valid signature from a key that may use the request's method. To read the body, use the functions in
+ * `body.ts`, which verify it.
  */
 export interface S3Request extends S3Exchange {
   readonly caller: Caller;
@@ -31,13 +32,13 @@ export interface S3Request extends S3Exchange {
 
 /** An entry in the table of operations. If a handler throws, `sendS3Error` sends the error response. */
 export type Operation = Route & {
-  /** The name in S3's API reference, which logs and metrics show. */
+  /** The operation's name in the S3 API Reference. The name appears in logs and metrics. */
   readonly name: string;
   /**
-   * The extra headers that this write operation supports, such as conditional headers. Headers that `requireObeyed`
+   * The extra headers that this write operation supports, such as conditional headers. Headers that `requireSupportedHeaders`
    * always allows do not need to be listed.
    */
-  readonly obeys?: readonly string[];
+  readonly extraHeaders?: readonly string[];
 } & (
     | { readonly serve: (request: S3Request) => Promise<void> }
     /** The handler for an operation that is unsigned, or that carries its signature in the body. */

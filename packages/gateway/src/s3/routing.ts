@@ -9,8 +9,11 @@ import { isHeaderInQuery, type S3Headers } from "./headers.ts";
 export interface Route {
   readonly method: string;
   readonly on: "service" | "bucket" | "object";
-  /** The query parameter that selects the operation. A route without one is the default for its method and target. */
-  readonly word?: string;
+  /**
+   * The query parameter that selects the operation. If it is omitted, the route is the default for its method and
+   * target.
+   */
+  readonly selector?: string;
   /** Whether the request has the header `x-amz-copy-source`. */
   readonly isCopy?: boolean;
   /** Other parameters that the query may have. */
@@ -36,29 +39,35 @@ export function isReading(method: string): boolean {
   return method === "GET" || method === "HEAD";
 }
 
-/** Returns a function that finds a request's route; undefined if there is none. */
+/** Returns a function that finds a request's route. That function returns undefined if no route matches. */
 export function createRouter<R extends Route>(
   routes: readonly R[],
 ): (method: string, address: Address, headers: S3Headers) => R | undefined {
-  const plainLast = routes.toSorted((a, b) => Number(a.word === undefined) - Number(b.word === undefined));
-  const groups = Map.groupBy(plainLast, ({ method, on }) => `${method} ${on}`);
+  const defaultsLast = routes.toSorted((a, b) => Number(a.selector === undefined) - Number(b.selector === undefined));
+  const groups = Map.groupBy(defaultsLast, ({ method, on }) => `${method} ${on}`);
   return (method, { bucket, key, query }, headers) => {
     const below = key === "" ? "bucket" : "object";
     const isCopy = headers["x-amz-copy-source"] !== undefined;
     const route = groups
       .get(`${method} ${bucket === "" ? "service" : below}`)
-      ?.find((one) => (one.word === undefined || query.has(one.word)) && (one.isCopy === true) === isCopy);
+      ?.find((candidate) => isSelectedBy(candidate, query) && (candidate.isCopy === true) === isCopy);
     if (route === undefined) return undefined;
-    for (const word of query.keys()) if (!allows(route, word)) return undefined;
+    for (const parameter of query.keys()) if (!allows(route, parameter)) return undefined;
     return route;
   };
 }
 
-function allows(route: Route, word: string): boolean {
-  // A preflight has the same URL as the request that it asks about.
+function isSelectedBy({ selector }: Route, query: Address["query"]): boolean {
+  return selector === undefined || query.has(selector);
+}
+
+function allows(route: Route, parameter: string): boolean {
+  // Allow any parameter in a CORS preflight request, because its URL is the URL of the actual request.
   if (route.method === "OPTIONS") return true;
-  if (word === route.word || route.parameters?.includes(word) === true) return true;
+  if (parameter === route.selector || route.parameters?.includes(parameter) === true) return true;
   // Ignore unknown query parameters in reads, because browsers and caches add their own parameters.
-  if (isReading(route.method)) return !subresources.has(word);
-  return commonParameters.has(word) || word.startsWith("response-") || isHeaderInQuery(word.toLowerCase());
+  if (isReading(route.method)) return !subresources.has(parameter);
+  return (
+    commonParameters.has(parameter) || parameter.startsWith("response-") || isHeaderInQuery(parameter.toLowerCase())
+  );
 }

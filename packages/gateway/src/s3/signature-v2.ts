@@ -3,6 +3,7 @@
  * version 2)".
  */
 import { createHmac } from "node:crypto";
+import { secondMs } from "@holdfast/base";
 import { S3Error } from "./errors.ts";
 import { subresources } from "./routing.ts";
 import {
@@ -33,7 +34,7 @@ export function queryClaimV2(parts: SignedParts, nowMs: number): Claim {
   );
   if (accessKeyId === undefined || signature === undefined || time === undefined)
     throw new S3Error("AccessDenied", "A presigned URL requires AWSAccessKeyId, Signature and Expires.");
-  requireUnexpired(/^\d+$/.test(time) ? Number(time) * 1000 : Number.NaN, nowMs);
+  requireUnexpired(/^\d+$/.test(time) ? Number(time) * secondMs : Number.NaN, nowMs);
   return claimOf(parts, { accessKeyId, signature, time });
 }
 
@@ -72,15 +73,16 @@ function claimOf(parts: SignedParts, stated: Readonly<Record<"accessKeyId" | "si
  * that Amazon added after Signature Version 2.
  */
 function resourcesOf({ address: { isHostStyle, bucket, key, sentPath, query } }: SignedParts): string[] {
-  const words = [...query]
+  const parameters = [...query]
     .filter(([name]) => subresources.has(name) || name.startsWith("response-"))
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => (value === "" ? name : `${name}=${value}`));
-  const signedQuery = words.length === 0 ? "" : Buffer.from(`?${words.join("&")}`).toString("latin1");
+  // The other parts of the signed text have one character for each byte, so convert the decoded query to that form.
+  const signedQuery = parameters.length === 0 ? "" : Buffer.from(`?${parameters.join("&")}`).toString("latin1");
   const path = isHostStyle ? `/${bucket}${sentPath}` : sentPath;
-  // For a bucket, boto3 signs a trailing slash that it does not send.
+  // In a request for a bucket, boto3 signs the path with a trailing slash, but sends the path without it.
   const paths = key === "" && !path.endsWith("/") ? [path, `${path}/`] : [path];
-  return paths.map((one) => one + signedQuery);
+  return paths.map((signedPath) => signedPath + signedQuery);
 }
 
 function sign(secretAccessKey: string, text: string): string {

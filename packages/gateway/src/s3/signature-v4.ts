@@ -3,6 +3,7 @@
  * region is accepted.
  */
 import { createHmac, hash } from "node:crypto";
+import { secondMs } from "@holdfast/base";
 import type { S3Key } from "../auth/s3-keys.ts";
 import { hostNameOf, percentDecoded, percentEncoded, percentEncodedPath } from "./address.ts";
 import { S3Error, type S3ErrorCode } from "./errors.ts";
@@ -40,7 +41,10 @@ interface StatedSignature {
   readonly contentSha256: string;
 }
 
-/** Reads an `Authorization` header. Errors: AuthorizationHeaderMalformed, InvalidRequest, and those of `requireRecent`. */
+/**
+ * Reads the signature in an `Authorization` header. Throws `AuthorizationHeaderMalformed`, `InvalidRequest` or any
+ * error of `requireRecent`.
+ */
 export function headerClaimV4(parts: SignedParts, authorization: string, nowMs: number): Claim {
   const { headers } = parts;
   const credential = /[ ,]Credential=([^, ]+)/.exec(authorization)?.[1];
@@ -78,7 +82,7 @@ export function queryClaimV4(parts: SignedParts, nowMs: number): Claim {
   if (!/^\d+$/.test(expires) || Number(expires) > expiresSecondsMax)
     throw new S3Error(code, `X-Amz-Expires must be from 0 to ${expiresSecondsMax} seconds.`);
   if (signedAtMs > nowMs + skewMsMax) throw new S3Error("AccessDenied", "Request is not valid yet.");
-  requireUnexpired(signedAtMs + Number(expires) * 1000, nowMs);
+  requireUnexpired(signedAtMs + Number(expires) * secondMs, nowMs);
   const signedHeaders = required("X-Amz-SignedHeaders");
   const isHashSigned = query.has("X-Amz-Content-Sha256") || signedHeaders.includes("x-amz-content-sha256");
   return claimOf(parts, {
@@ -111,8 +115,8 @@ function parseCredential(text: string, time: string, code: S3ErrorCode): Credent
 const basicTime = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 
 /**
- * Converts a time to the ISO 8601 basic format, in which it is signed. The `Date` header uses the HTTP date format
- * instead.
+ * Converts a time to the ISO 8601 basic format, which signatures use. The conversion is needed for the `Date` header,
+ * which contains an HTTP date. Returns an empty string if the text is not a time.
  */
 function basicTimeOf(text: string): string {
   if (basicTime.test(text)) return text;
@@ -120,7 +124,9 @@ function basicTimeOf(text: string): string {
   return Number.isNaN(ms) ? "" : new Date(ms).toISOString().replace(/[-:]|\.\d+/g, "");
 }
 
-/** Caches the last parsed time, which all requests within one second share. */
+/**
+ * The most recently parsed time. Requests that are signed in the same second have the same time, so it is parsed once.
+ */
 let lastParsed = { time: "", atMs: Number.NaN };
 
 function parseBasicTime(time: string): number {
@@ -222,7 +228,9 @@ function chainOf(signingKey: Uint8Array, context: string, seed: string): Signatu
   };
 }
 
-/** The most recent signing key of each cached S3 key. It is kept because deriving a signing key takes four HMACs. */
+/**
+ * The most recent signing key for each cached S3 key. Signing keys are cached because deriving one takes four HMACs.
+ */
 const signingKeys = new WeakMap<S3Key, { readonly scope: string; readonly bytes: Uint8Array }>();
 
 function signingKeyOf(key: S3Key, scope: string): Uint8Array {

@@ -17,15 +17,15 @@ export interface SignedParts {
 /** A signature that is well-formed and has not expired. */
 export interface Claim {
   readonly accessKeyId: string;
-  /** Errors: SignatureDoesNotMatch. */
+  /** Verifies the signature with the key's secret. Errors: SignatureDoesNotMatch. */
   verify(key: S3Key): Payload;
 }
 
-/** The information about the body that a valid signature covers. */
+/** What a valid signature states about the request's body. */
 export interface Payload {
-  /** The SHA-256 in hex, or a word such as `UNSIGNED-PAYLOAD`. */
+  /** The body's SHA-256 in hex, or a keyword such as `UNSIGNED-PAYLOAD`. */
   readonly contentSha256: string;
-  /** Verifies the signatures of chunks. Only Signature V4 has them. */
+  /** Verifies the signatures of the body's chunks. Only Signature Version 4 can sign chunks. */
   readonly chain?: SignatureChain;
 }
 
@@ -41,13 +41,13 @@ export const unsignedPayload = "UNSIGNED-PAYLOAD";
 /** The largest accepted difference between a client's clock and the gateway's clock. */
 export const skewMsMax = 15 * minuteMs;
 
-/** Compares in constant time. */
+/** Compares two signatures in constant time. */
 export function isSameSignature(expected: string, stated: string): boolean {
   const [a, b] = [Buffer.from(expected), Buffer.from(stated)];
   return a.length === b.length && timingSafeEqual(a, b);
 }
 
-/** The error for a wrong signature. */
+/** Returns the error for a signature that does not match. */
 export function wrongSignature(): S3Error {
   const message =
     "The signature does not match. Nothing was changed. Check the secret access key. If you use a proxy, it must forward the Host header and the path unchanged.";
@@ -61,7 +61,7 @@ export function wrongSignature(): S3Error {
 export function requireRecent(signedAtMs: number, nowMs: number): void {
   if (Number.isNaN(signedAtMs)) throw new S3Error("AccessDenied", "A signed request needs a valid x-amz-date or Date.");
   if (Math.abs(nowMs - signedAtMs) <= skewMsMax) return;
-  const message = `The request time differs by more than 15 minutes from the server time, ${new Date(nowMs).toISOString()}. Correct your clock.`;
+  const message = `The request time differs by more than ${skewMsMax / minuteMs} minutes from the server time, ${new Date(nowMs).toISOString()}. Correct your clock.`;
   throw new S3Error("RequestTimeTooSkewed", message);
 }
 

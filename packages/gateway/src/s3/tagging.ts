@@ -1,4 +1,4 @@
-/** The tags of objects and buckets. */
+/** Serves the operations that read and change the tags of objects and buckets. */
 import type { XmlElement } from "../http/xml-parser.ts";
 import { parseQuery } from "./address.ts";
 import { S3Error } from "./errors.ts";
@@ -13,7 +13,7 @@ const bucketTagsMax = 50;
 const keyLengthMax = 128;
 const valueLengthMax = 256;
 
-/** The tags in `x-amz-tagging`. Errors: InvalidTag, and those of `parseQuery`. */
+/** Parses the tags in the `x-amz-tagging` header. Throws `InvalidTag` or any error of `parseQuery`. */
 export function tagsOfHeader(headers: S3Headers): NamedText[] {
   const text = headers["x-amz-tagging"];
   if (text === undefined) return [];

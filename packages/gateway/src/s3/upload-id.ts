@@ -1,17 +1,17 @@
 /**
- * The upload id that clients receive ends with the name of the checksum algorithm. The gateway can therefore hash a
- * part without first asking the masters for the algorithm.
+ * If a multipart upload has a checksum algorithm, the gateway appends the algorithm's name to the upload id that
+ * clients receive. The gateway can then hash a part without first asking the masters for the algorithm.
  */
 import type { MultipartUpload } from "../fs/uploads/multipart-upload.ts";
 import { parseAlgorithm, type ChecksumAlgorithm } from "./checksums.ts";
 import type { S3Request } from "./request.ts";
 
-/** The id as clients see it. */
+/** Returns the upload id that clients receive. */
 export function shownUploadId(uploadId: string, algorithm: string | undefined): string {
   return algorithm === undefined ? uploadId : `${uploadId}-${algorithm}`;
 }
 
-/** The inverse of `shownUploadId`. */
+/** Splits the result of `shownUploadId` into the upload id and the algorithm. */
 export function parseUploadId(shown = ""): { readonly uploadId: string; readonly algorithm: string | undefined } {
   const [, uploadId = shown, algorithm] = /^([\da-f]{32})-(\w+)$/.exec(shown) ?? [];
   return { uploadId, algorithm };

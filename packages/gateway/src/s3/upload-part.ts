@@ -18,7 +18,7 @@ export function partNumberOf(text = ""): number {
   throw new S3Error("InvalidArgument", `The part number must be from 1 to ${partsMax}. Nothing was changed.`);
 }
 
-/** Stores the body as a part. */
+/** Serves UploadPart, which stores the request's body as a part. */
 export async function uploadPart(request: S3Request): Promise<void> {
   const { address, headers, response } = request;
   const number = partNumberOf(address.query.get("partNumber"));
@@ -39,7 +39,7 @@ function digestsOf(body: Pick<VerifiedBody, "digests">): PartDigests {
   return { etag: md5, checksum };
 }
 
-/** Stores an object, or a range of it, as a part. */
+/** Serves UploadPartCopy, which stores an object or a range of an object as a part. */
 export async function uploadPartCopy(request: S3Request): Promise<void> {
   const { address, headers, files, response, gateway } = request;
   const number = partNumberOf(address.query.get("partNumber"));
@@ -69,7 +69,7 @@ async function copyRange(
   async function* read(): AsyncGenerator<Uint8Array> {
     if (file !== undefined) yield* file.read(range, request.scope);
   }
-  // Only an ETag that is not the MD5 of the content, such as that of a multipart object, contains a hyphen.
+  // An ETag is the MD5 of the content unless it contains a hyphen, as the ETag of a multipart object does.
   const isEtagMd5 = !object.etag.includes("-");
   const describeShared = async (standIn: string) => ({
     etag: isEtagMd5 && range.lengthBytes === object.sizeBytes ? object.etag : standIn,

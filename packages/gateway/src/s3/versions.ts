@@ -45,7 +45,7 @@ export async function headVersion(request: S3Request): Promise<ObjectInfo> {
   return acceptVersion(request, await request.files.bucket(bucket).head(key, versionIdOf(request)));
 }
 
-/** Serves GetBucketVersioning. The answer has no status if versioning was never set. */
+/** Serves GetBucketVersioning. If versioning has never been configured, the response contains no status. */
 export async function getBucketVersioning({ address, files, response }: S3Request): Promise<void> {
   const { versioning } = await files.bucket(address.bucket).stat();
   const status = versioning && (versioning.isSuspended === true ? "Suspended" : "Enabled");
@@ -100,6 +100,6 @@ export async function listObjectVersions(request: S3Request): Promise<void> {
     field("EncodingType", encodingType),
     field("IsTruncated", page.nextAfter !== undefined),
     versions.join(""),
-    page.commonPrefixes.map((one) => element("CommonPrefixes", keyField("Prefix", one))).join(""),
+    page.commonPrefixes.map((common) => element("CommonPrefixes", keyField("Prefix", common))).join(""),
   );
 }

@@ -17,7 +17,10 @@ export interface DocumentLimits {
 
 const defaultLimits: DocumentLimits = { bytesMax: 64 * 1024, elementsMax: 4096 };
 
-/** Reads a request's verified body as a document with this root. Errors: MalformedXML, those of `readWholeBody`. */
+/**
+ * Reads and verifies a request's body, and parses it as a document with the given root element. Throws `MalformedXML`
+ * or any error of `readWholeBody`.
+ */
 export async function readDocument(
   request: S3Request,
   rootName: string,
@@ -26,7 +29,7 @@ export async function readDocument(
   return parseDocument(await readWholeBody(request, options.bytesMax, options), rootName, options);
 }
 
-/** Parses a document that must have this root. Errors: MalformedXML. */
+/** Parses a document and checks that its root element is `rootName`. Errors: MalformedXML. */
 export function parseDocument(bytes: Uint8Array, rootName: string, { elementsMax } = defaultLimits): XmlElement {
   let root: XmlElement | undefined;
   try {
@@ -48,7 +51,9 @@ export function childrenNamed(parent: XmlElement | undefined, name: string): Xml
   return parent?.content.filter((item): item is XmlElement => typeof item !== "string" && item.name === name) ?? [];
 }
 
-/** Returns the text of each child with this name. It is not trimmed, because spaces can be part of a key. */
+/**
+ * Returns the text of each child with this name. The text is not trimmed, because a key can begin or end with spaces.
+ */
 export function textsOf(parent: XmlElement | undefined, name: string): string[] {
   return childrenNamed(parent, name).map(({ content }) => content.filter((item) => typeof item === "string").join(""));
 }
@@ -83,22 +88,24 @@ export function timeField(name: string, atMs: number | bigint): string {
   return `<${name}>${isoDateTimeOf(atMs)}.000Z</${name}>`;
 }
 
-/** Answers with a document in S3's namespace, by default with 200. */
+/** Sends a document in S3's namespace. The status is 200 unless the caller has set another. */
 export function sendDocument(response: ServerResponse, rootName: string, ...children: readonly string[]): void {
   send(response, `<${rootName} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${children.join("")}</${rootName}>`);
 }
 
-/** Answers without a body. */
+/** Sends a response without a body. */
 export function sendEmpty(response: ServerResponse, status: 200 | 204): void {
   response.statusCode = status;
   response.end();
 }
 
-/** Matches the headers that were set for an object, and must be removed if an error is sent instead. */
+/**
+ * Matches the response headers that describe an object. They must be removed if an error is sent instead of the object.
+ */
 const objectHeaderPattern =
   /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp)-|etag|expires|last-modified|cache-control)/;
 
-/** Answers with an error. The headers must not have been sent yet. */
+/** Sends an error response. The response headers must not have been sent yet. */
 export function sendS3Error(response: ServerResponse, thrown: unknown, requestId: string): void {
   const { status, code, message, headers } = s3ErrorOf(thrown);
   for (const name of response.getHeaderNames()) if (objectHeaderPattern.test(name)) response.removeHeader(name);

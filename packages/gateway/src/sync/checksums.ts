@@ -1,6 +1,7 @@
 /**
- * The checksums that are shown to sync clients. Without a checksum, a desktop client assumes that two files with the
- * same size and modification time are equal, so the client and the server keep different content forever.
+ * Provides file checksums to sync clients. If there is no checksum, a desktop client assumes that two files with the
+ * same size and modification time are identical. A difference between the local file and the server's file would then
+ * never be noticed.
  */
 import { toHex } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -11,7 +12,7 @@ import type { DavRequest, LiveProperty, PrepareEntries, Resource } from "../webd
 import { isFolder } from "../webdav/properties.ts";
 import { isDesktopClient, isRclone } from "./clients.ts";
 
-/** The longest time that one listing waits for checksums in total. */
+/** The maximum total time for which one listing waits for checksums. */
 const waitMsMax = 5000;
 
 /**
@@ -22,8 +23,8 @@ const waitMsMax = 5000;
 const pendingChecksum = "ADLER32:pending";
 
 /**
- * Returns the checksums that were uploaded with the file. If none of them uses an algorithm that clients compare, the
- * file's SHA-256 is added. Returns undefined if the SHA-256 is needed but is not known yet.
+ * Returns the checksums that were uploaded with a file. Clients compare only SHA-1, SHA-256 and MD5, so if none of
+ * these was uploaded, the file's SHA-256 is added. Returns undefined if the SHA-256 is needed but is not known yet.
  */
 export function checksumsOf({ clientChecksums = "", sha256 }: Entry): string | undefined {
   if (/(^| )(SHA1|SHA256|MD5):/.test(clientChecksums)) return clientChecksums;

@@ -1,7 +1,7 @@
 /**
  * A client names the chunks of an upload in one of three ways: with sequence numbers starting at 0 or 1, with byte
- * offsets, or with byte ranges ("FROM-TO"). The sync protocol says "chunk" where the rest of Holdfast says "piece" of
- * an upload.
+ * offsets, or with byte ranges ("FROM-TO"). In this module, "chunk" has the meaning that the sync protocol gives it.
+ * The rest of Holdfast calls these chunks the pieces of an upload.
  */
 import { DavError } from "../webdav/errors.ts";
 

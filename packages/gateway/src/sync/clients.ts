@@ -30,14 +30,16 @@ export function isRclone(request: IncomingMessage): boolean {
 }
 
 /**
- * Adapts an error status to the client, so that the client retries soon after a temporary failure. A desktop client
- * retries within the same sync run only after 423, and a phone retries a photo upload only after 503. For ownCloud's
- * client, a refused DELETE is reported as 404, which makes the client forget the folder and download it again later. If
- * the status were 403, the client would keep retrying the deletion, and would delete the folder's items individually as
- * soon as any item changed.
+ * Adapts an error status to the client.
+ *
+ * After a temporary failure, the status is chosen so that the client retries soon. A desktop client retries within the
+ * same sync run only after 423, and a phone retries a photo upload only after 503.
+ *
+ * If ownCloud's client is not allowed to delete a folder, it gets 404 and later downloads the folder again. After a
+ * 403, it would keep retrying, and would eventually delete the items in the folder one by one.
  */
 export function statusForClient(status: number, request: IncomingMessage): number {
-  // Clients treat a failed listing the same way whatever its status is.
+  // Leave the status of a listing unchanged, because clients handle all failed listings in the same way.
   if (request.method === "PROPFIND") return status;
   if (status === 403 && request.method === "DELETE" && emptiesWhatItMayNotDelete(request)) return 404;
   if (isDesktopClient(request)) return status === 503 ? 423 : status;
@@ -45,17 +47,17 @@ export function statusForClient(status: number, request: IncomingMessage): numbe
 }
 
 /**
- * Whether the client uploads only finished files, never the intermediate steps of an application's save. For such a
- * client, a file like "notes.tmp" is a real user file that needs versions and the trash, and every deletion was made by
- * the user.
+ * Whether the client uploads only finished files. Such a client never sends the temporary files that an application
+ * creates while saving. A file such as "notes.tmp" is therefore a real file that needs versions and the trash, and
+ * every deletion comes from the user.
  */
 export function sendsOnlyResults(request: IncomingMessage): boolean {
   return isDesktopClient(request) || identify(request).kind === "phone";
 }
 
 /**
- * Whether this client expects the file name to be unused when it sends an unconditional upload. Desktop clients send
- * `If-Match` whenever they replace a file, and omit the condition only for a new file.
+ * Whether an upload without a condition means that the client expects to create a new file. This is true for desktop
+ * clients, because they send `If-Match` whenever they replace a file.
  */
 export function expectsFreeName(request: IncomingMessage): boolean {
   return isDesktopClient(request);
@@ -95,9 +97,9 @@ export function emptiesWhatItMayNotDelete(request: IncomingMessage): boolean {
 }
 
 /**
- * Whether the client deletes local files that have not been uploaded yet when a folder containing them disappears from
- * the server. ownCloud's desktop client behaves this way, but keeps the files if the folder is still listed and merely
- * cannot be opened.
+ * Whether the client can lose local files that it has not uploaded yet. ownCloud's desktop client deletes such files if
+ * their folder disappears from the server. It keeps them if the folder is still listed, even if the folder cannot be
+ * opened.
  */
 export function deletesUnsentFiles(request: IncomingMessage): boolean {
   return identify(request).kind === "owncloudDesktop";

@@ -1,4 +1,7 @@
-/** The caller's files below `/remote.php/dav/files/ID` and `/remote.php/webdav`, and the collections above them. */
+/**
+ * Serves the caller's files at `/remote.php/dav/files/ID` and `/remote.php/webdav`, and the parent collections of these
+ * paths.
+ */
 import { createHash } from "node:crypto";
 import { checksumAlgorithms } from "../fs/uploads/client-checksums.ts";
 import type { Gateway } from "../gateway.ts";
@@ -25,7 +28,7 @@ export const syncDialect: Dialect = {
     requireOwnId(user, caller);
     return 4;
   },
-  // The iOS app finds the properties only under exactly these prefixes.
+  // The iOS app recognises properties only if they use exactly these namespace prefixes.
   namespaces: {
     oc: "http://owncloud.org/ns",
     nc: "http://nextcloud.org/ns",
@@ -74,7 +77,7 @@ export async function recalculateHash(request: DavRequest): Promise<void> {
   response.writeHead(204, { "OC-Checksum": `${name}:${hash.digest("hex")}` }).end();
 }
 
-/** The methods of `serveCollection`. */
+/** The HTTP methods that `serveCollection` supports. */
 export const collectionMethods: readonly string[] = ["OPTIONS", "GET", "HEAD", "PROPFIND"];
 
 /** Serves a virtual collection, which is not a folder and contains only other virtual collections. */
@@ -86,7 +89,7 @@ export async function serveCollection(request: DavRequest, childNames: readonly 
   const respond = await responderFor(request, await readPropfind(request), collectionProperties);
   const names = namesOf(exchange.sentPath);
   const listed = [names, ...(depthOf(exchange) === 0 ? [] : childNames.map((child) => [...names, child]))];
-  await sendMultistatus(request, [listed.map((one) => respond(`${hrefOf(exchange, one)}/`, undefined))]);
+  await sendMultistatus(request, [listed.map((path) => respond(`${hrefOf(exchange, path)}/`, undefined))]);
 }
 
 /** Serves `/remote.php/dav` and its children `files` and `uploads`. Apps probe them to learn how to sign in. */
@@ -94,14 +97,13 @@ export async function serveParent(request: DavRequest, [kind]: readonly string[]
   const { request: incoming, response } = request.exchange;
   if (kind !== undefined) return serveCollection(request, [appUserIdOf(request.caller)]);
   if (incoming.method !== "OPTIONS") return serveCollection(request, ["files", "uploads"]);
-  // The Android app searches only if this answer lists SEARCH.
+  // The Android app uses search only if the response to OPTIONS lists the SEARCH method.
   response.setHeader("DASL", "<DAV:basicsearch>");
   sendOptions(response, [...collectionMethods, "SEARCH"]);
 }
 
 /**
- * Throws unless `Destination` is in the caller's `restore` collection for the trash or for versions. Errors: 400,
- * denied.
+ * Checks that the `Destination` header points into `KIND/USER/restore`, where USER is the caller. Errors: 400, denied.
  */
 export function requireRestoreDestination({ exchange, caller }: DavRequest, kind: "trashbin" | "versions"): void {
   const sentPath = sentPathOf(exchange, header(exchange.request, "destination") ?? "");

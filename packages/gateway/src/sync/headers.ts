@@ -1,5 +1,5 @@
 /** The headers that Nextcloud and ownCloud have added to WebDAV. */
-import { checkModifiedAt } from "@holdfast/base";
+import { checkModifiedAt, secondMs } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { TransferRules, WriteRules } from "../fs/refs.ts";
@@ -25,21 +25,21 @@ function timesOf(request: IncomingMessage): Times {
 }
 
 /**
- * Parses a header with a time in seconds, which may have decimals. Times before 1970-01-01 00:00:01 are ignored,
- * because apps cannot sync them.
+ * Parses a header that contains a time in seconds, possibly with decimals. A time before 1970-01-01 00:00:01 is
+ * ignored, because apps cannot sync it.
  */
 function timeMsOf(request: IncomingMessage, name: string): bigint | undefined {
   const text = header(request, name);
   if (text === undefined) return undefined;
   if (!/^-?[0-9]+(\.[0-9]+)?(e\+?[0-9]+)?$/i.test(text))
     throw new DavError(400, `${name} must be a number of seconds. Nothing was changed.`);
-  // Adding 0.001 corrects floating-point errors. Rounding instead could move the time into the next second, and clients
-  // compare whole seconds.
-  const atMs = Math.floor(Number(text) * 1000 + 0.001);
-  return atMs >= 1000 && checkModifiedAt(atMs) === undefined ? BigInt(atMs) : undefined;
+  // Add 0.001 ms to correct floating-point errors, and then round down. Rounding to the nearest millisecond could move
+  // the time into the next second, and clients compare whole seconds.
+  const atMs = Math.floor(Number(text) * secondMs + 0.001);
+  return atMs >= secondMs && checkModifiedAt(atMs) === undefined ? BigInt(atMs) : undefined;
 }
 
-/** The size of the whole file, if the request states it. Errors: 400. */
+/** Returns the size of the whole file, if the request states it. Errors: 400. */
 export function totalBytesOf(request: IncomingMessage): number | undefined {
   const text = header(request, "oc-total-length");
   if (text === undefined) return undefined;
@@ -54,9 +54,9 @@ function rulesOfClient<Rules extends WriteRules>({ exchange: { request } }: DavR
 }
 
 /**
- * Applies `rulesOfClient` to an upload. If two computers create a file with the same name at the same time, the second
- * upload is refused, so that the second computer creates a conflicted copy. Repeating an upload with the same content
- * still succeeds.
+ * Adapts the rules of an upload to the client. If two computers create different files with the same name, the second
+ * upload is refused, and the second computer then saves its file as a conflicted copy. Repeating an upload with the
+ * same content still succeeds.
  */
 export function uploadRulesOfClient(request: DavRequest, rules: WriteRules): WriteRules {
   const isUnconditional = rules.onConflict === ConflictPolicy.REPLACE && rules.ifVersionId === undefined;
@@ -67,7 +67,7 @@ export function uploadRulesOfClient(request: DavRequest, rules: WriteRules): Wri
 /** Implements `Dialect.prepareWrite`: applies the stated times, and verifies the stated checksums. Errors: 400. */
 export function prepareWrite(request: DavRequest, { body, rules }: Write): Write {
   const { request: incoming } = request.exchange;
-  // The old chunking protocol is refused, because each of its chunks would become a file.
+  // Refuse ownCloud's original chunking protocol, because each chunk would otherwise be stored as a separate file.
   if (header(incoming, "oc-chunked") !== undefined)
     throw new DavError(400, "Chunks must be uploaded to remote.php/dav/uploads. Nothing was stored.");
   const attributes = attributesOf(incoming);
@@ -99,7 +99,7 @@ export function setHeaders({ exchange: { request, response } }: DavRequest, { en
 }
 
 function setChecksum(response: ServerResponse, entry: Entry | undefined): void {
-  // ownCloud's clients read only one checksum.
+  // Send only the first checksum, because ownCloud's clients cannot read a list.
   const [first] = (entry && checksumsOf(entry))?.split(" ") ?? [];
   if (first !== undefined) response.setHeader("OC-Checksum", first);
 }

@@ -49,8 +49,8 @@ function routeOf({ sentPath, request: { method = "" } }: Exchange): SyncRoute | 
 
 /**
  * Prevents cross-site request forgery. A browser remembers a password that was typed into its sign-in prompt, and sends
- * that password even when another site submits a form. Only plain POST requests need this check, because another site
- * would need CORS permission to use any other modifying method or a custom header.
+ * that password even when another site submits a form. Only POST requests without a custom header are refused, because
+ * browsers do not let another site send any other modifying request without CORS permission.
  */
 function refuseForms({ request }: Exchange): void {
   const isFromPage = request.method === "POST" && header(request, "origin") !== undefined;
@@ -92,11 +92,12 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
       const route = routeOf(exchange);
       if (route !== undefined) {
         if (exchange.sentPath.startsWith("/remote.php/")) restoreGuard.admit(exchange, await exchange.caller());
-        const groups = route.pattern.exec(withoutTrailingSlashes(exchange.sentPath))?.slice(1) ?? [];
-        const decoded = groups.map((group) => group && namesOf(group).join("/"));
+        const match = route.pattern.exec(withoutTrailingSlashes(exchange.sentPath));
+        const groups: readonly (string | undefined)[] = match?.slice(1) ?? [];
+        const decoded = groups.filter((group) => group !== undefined).map((group) => namesOf(group).join("/"));
         return route.serve(gateway, exchange, decoded);
       }
-      const methods = routesAt(exchange.sentPath).flatMap((one) => one.methods ?? []);
+      const methods = routesAt(exchange.sentPath).flatMap((other) => other.methods ?? []);
       if (methods.length === 0) throw new HoldfastError("notFound", "There is nothing at this address.");
       refuseMethod(exchange, methods);
     },

@@ -1,4 +1,7 @@
-/** The envelope of the "Open Collaboration Services" below `/ocs/v1.php` and `/ocs/v2.php`, as JSON or XML. */
+/**
+ * Formats the responses of the Open Collaboration Services (OCS) API as JSON or XML. Apps reach this API at
+ * `/ocs/v1.php` and `/ocs/v2.php`.
+ */
 import { outsideError } from "../http/error-response.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
 import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
@@ -12,9 +15,12 @@ export type OcsValue =
   | readonly OcsValue[]
   | { readonly [key: string]: OcsValue | undefined };
 
-/** Answers with success. */
+/** The OCS status code for success in version 1. Version 2 uses HTTP's 200. */
+const okCodeOfVersionOne = 100;
+const notSignedInCode = 997;
+/** Sends a successful response. */
 export function sendOcs(response: ServerResponse, data: OcsValue): void {
-  const statuscode = isVersionOne(response.req) ? 100 : 200;
+  const statuscode = isVersionOne(response.req) ? okCodeOfVersionOne : 200;
   send(response, 200, { meta: { status: "ok", statuscode, message: "OK" }, data });
 }
 
@@ -23,8 +29,7 @@ export function sendOcs(response: ServerResponse, data: OcsValue): void {
  * that probes a URL and receives 200 assumes that the feature exists.
  */
 export function sendOcsError(response: ServerResponse, status: number, thrown: unknown): void {
-  // 997 is the code of OCS for "not signed in".
-  const statuscode = status === 401 ? 997 : status;
+  const statuscode = status === 401 ? notSignedInCode : status;
   send(response, status, { meta: { status: "failure", statuscode, message: outsideError(thrown).message }, data: [] });
 }
 
@@ -54,7 +59,7 @@ function elementOf(name: string, value: OcsValue | undefined): string {
   return content === "" ? `<${name}/>` : `<${name}>${content}</${name}>`;
 }
 
-/** Booleans are written as PHP writes them. */
+/** Formats the content of an XML element. As in PHP, true is written as "1" and false as an empty string. */
 function contentOf(value: OcsValue): string {
   if (value === null || typeof value === "boolean") return value === true ? "1" : "";
   if (typeof value !== "object") return escapeXml(String(value));

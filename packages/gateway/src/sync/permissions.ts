@@ -1,4 +1,5 @@
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { isLimitedToFolder } from "../fs/caller.ts";
 import { permissionsIn } from "../fs/permissions.ts";
 import type { IncomingMessage } from "../http/exchange.ts";
 import type { DavRequest, Resource, ValueOf } from "../webdav/dialect.ts";
@@ -15,15 +16,14 @@ export async function preparePermissionLetters({ caller, exchange }: DavRequest)
   // that they attempt the upload, receive 403, and keep the local file.
   const isAlwaysAddable = deletesWhatItMayNotUpload(exchange.request);
   const lettersOfShare = lettersOfEditableShare(exchange.request);
-  // The entries of a listing share their parent, so its permissions are computed once.
+  // All entries of a listing have the same parent, so the parent's permissions are computed only once.
   let cached = { parent: undefined as Entry | undefined, permissionsOf: permissionsIn(caller, undefined) };
   return ({ entry, ancestors }) => {
     const parent = ancestors.at(-1);
     if (parent !== cached.parent) cached = { parent, permissionsOf: permissionsIn(caller, parent) };
     const { mayAdd, mayEdit, mayMove, mayShare } = cached.permissionsOf(entry);
     const received = entry.ownerId === caller.userId ? "" : "S";
-    // An app password that is limited to one folder may not share.
-    const share = mayShare && caller.access.folderId === 0n ? "R" : "";
+    const share = mayShare && !isLimitedToFolder(caller.access) ? "R" : "";
     const editableShare = mayAdd && parent !== undefined ? lettersOfShare : "";
     const common = `${received}${share}G${mayMove ? "DNV" : editableShare}`;
     if (isFolder(entry)) return mayAdd || isAlwaysAddable ? `${common}CK` : common;
@@ -32,10 +32,10 @@ export async function preparePermissionLetters({ caller, exchange }: DavRequest)
 }
 
 /**
- * Returns the extra permission letters for a shared folder whose items the caller may move and delete. The caller may
- * not move or delete the folder itself, but without these letters, ownCloud's client would move or delete the items one
- * by one. With the letters, the client sends a single request for the whole folder. The server then refuses a MOVE, and
- * handles a DELETE by hiding the share.
+ * Returns additional permission letters for a shared folder that the caller can edit. The caller may move and delete
+ * the items in the folder, but not the folder itself. If ownCloud's client knew this, it would move or delete the items
+ * one by one instead. These letters therefore claim that the folder can be moved or deleted, so that the client sends a
+ * single request. The server then refuses a MOVE, and handles a DELETE by hiding the share.
  */
 function lettersOfEditableShare(request: IncomingMessage): string {
   if (emptiesWhatItMayNotDelete(request)) return "DV";

@@ -1,6 +1,6 @@
 /**
- * The properties that Nextcloud and ownCloud add to WebDAV. A property without a value gets 404, never an empty
- * element.
+ * Defines the properties that Nextcloud and ownCloud add to WebDAV. If a property has no value, it is reported with
+ * status 404 instead of as an empty element.
  */
 import { HoldfastError, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -30,15 +30,15 @@ export function entryIdOf(text: string): bigint {
 }
 
 /**
- * Returns the URL at which the web app shows a folder, or a file's folder. `address` is the web app's URL with a
- * trailing slash.
+ * Returns the URL of a folder in the web app. For a file, it returns the URL of the folder that contains the file.
+ * `address` is the web app's URL with a trailing slash.
  */
 export function pageAddressOf(entry: Entry, address: string): string {
   const folderId = isFolder(entry) ? entry.entryId : entry.parentId;
   return folderId === BigInt(sharedWithMeId) ? `${address}shared` : `${address}f/${folderId}`;
 }
 
-/** Returns the media type that apps expect: without parameters, and with a special type for folders. */
+/** Returns an entry's media type as apps expect it. The type has no parameters, and folders have a special type. */
 export function appContentTypeOf(entry: Entry): string {
   return isFolder(entry) ? "httpd/unix-directory" : contentTypeOf(entry.name).replace(/;.*/, "");
 }

@@ -11,7 +11,9 @@ import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Clock, Random } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
+import { evictOldest } from "../fs/evict-oldest.ts";
 import type { Masters } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
 import { actorOf } from "../fs/requester.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import { isDesktopClient } from "./clients.ts";
@@ -25,7 +27,7 @@ export interface RestoreGuardDeps {
 
 /** This gateway's observations of a client that is still in its first sync. */
 interface Observation {
-  /** The folder that the last request listed; undefined if that request did anything else. */
+  /** The folder that the client's last request listed, or undefined if that request was not a listing. */
   listedPath: string | undefined;
   requestCount: number;
   state: FirstSyncState;
@@ -45,14 +47,14 @@ const nothingObserved: Readonly<Observation> = {
 
 const observationsMax = 10_000;
 /**
- * A first sync with at least this many requests may still be far from complete. Such a sync counts as unfinished until
- * the gateway has seen a successful run.
+ * A first sync is considered brief until it has made this many requests. A longer sync may be far from complete, so it
+ * counts as unfinished until the gateway has seen a successful run.
  */
 const briefRequestsMax = 50;
 const multiStatus = 207;
 /**
- * After a response with one of these statuses, a sync client skips the file for a while, and all its sync runs count as
- * failed in the meantime.
+ * When a request for a file gets one of these statuses, the sync client skips the file for a while. Until it tries the
+ * file again, the client regards every sync run as failed.
  */
 const lastingErrorStatuses: ReadonlySet<number> = new Set([400, 403, 409, 412, 413, 415, 423, 507]);
 
@@ -66,7 +68,7 @@ const pausedMessage =
 
 /**
  * Tracks which desktop clients have completed a sync without errors. After the cluster has been restored from a backup,
- * it refuses requests from all other desktop clients.
+ * the guard refuses requests from desktop clients that had not completed one.
  */
 export class RestoreGuard {
   readonly #deps: RestoreGuardDeps;
@@ -85,7 +87,7 @@ export class RestoreGuard {
       response.statusMessage = pausedMessage;
       throw new HoldfastError("denied", pausedMessage);
     }
-    // Between their runs, clients poll the ETag of their top folder.
+    // Between sync runs, clients poll the ETag of their top folder. Such a request says nothing about the first sync.
     const isPoll = request.method === "PROPFIND" && header(request, "depth") === "0";
     if (caller.desktopSync.isFirstSyncRecorded || isPoll) return;
     response.once("close", () => this.#observe(exchange, caller));
@@ -106,12 +108,11 @@ export class RestoreGuard {
   #observationOf({ tokenSha256 }: Caller): Observation {
     const key = toHex(tokenSha256);
     const observation = this.#observations.get(key) ?? { ...nothingObserved };
-    // Only the oldest observation is dropped. Otherwise one account could reset the request counts of all active
-    // clients.
     this.#observations.delete(key);
-    const [oldestKey] = this.#observations.keys();
-    if (oldestKey !== undefined && this.#observations.size >= observationsMax) this.#observations.delete(oldestKey);
     this.#observations.set(key, observation);
+    // Drop only the oldest observation instead of clearing the map. Otherwise, one account could fill the map and
+    // reset the request counts of all active clients.
+    evictOldest(this.#observations, observationsMax);
     return observation;
   }
 
@@ -123,7 +124,7 @@ export class RestoreGuard {
     const { masters, clock, random, logger } = this.#deps;
     const value = create(RecordFirstSyncSchema, { tokenSha256: caller.tokenSha256, state: observation.state });
     // The request has already ended, so its signal cannot be used. The master client applies its own deadline.
-    const scope = { requestId: toHex(random.bytes(16)), signal: new AbortController().signal };
+    const scope = { requestId: newRequestId(random), signal: new AbortController().signal };
     observation.reportedState = observation.state;
     try {
       await masters.execute({ case: "recordFirstSync", value }, { ...scope, actor: actorOf(caller) });
@@ -137,21 +138,18 @@ export class RestoreGuard {
   }
 }
 
-/**
- * Returns the state of the client's first sync, as far as a finished request and the earlier observations reveal it.
- */
+/** Infers the state of a client's first sync from a finished request and from the client's earlier requests. */
 function stateShownBy(exchange: Exchange, { listedPath, requestCount }: Observation): FirstSyncState {
   const { request, response } = exchange;
   if (request.method !== "PROPFIND" && lastingErrorStatuses.has(response.statusCode)) return FirstSyncState.FAILED;
-  // Every sync run begins by listing the top folder, and the client keeps listing a folder for as long as any item in
-  // that folder fails to sync. Two identical listing requests in a row therefore mean that the first was a complete run
-  // with nothing left to sync.
+  // Every sync run begins by listing the top folder, and then lists each folder that has an item left to sync. If the
+  // same folder is listed twice in a row, the first listing was therefore a complete run that found nothing to do.
   if (listedPath !== undefined && listedPath === listedPathOf(exchange)) return FirstSyncState.SUCCEEDED;
   const wasInterrupted = !response.writableFinished || response.statusCode >= 500;
   return wasInterrupted || requestCount >= briefRequestsMax ? FirstSyncState.UNFINISHED : FirstSyncState.BRIEF;
 }
 
-/** Returns the folder that a request has listed completely, or undefined if it did anything else. */
+/** Returns the folder that a request listed, or undefined if the request was not a completed listing. */
 function listedPathOf({ request, response, sentPath }: Exchange): string | undefined {
   const isListed = request.method === "PROPFIND" && response.statusCode === multiStatus && response.writableFinished;
   return isListed ? sentPath : undefined;

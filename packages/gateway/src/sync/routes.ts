@@ -17,7 +17,10 @@ import { deleteFromTrash, listTrash, restoreFromTrash } from "./trash.ts";
 import { serveUploads } from "./uploads.ts";
 import { getVersion, listVersions, restoreVersion } from "./versions.ts";
 
-/** `groups` are the decoded capture groups of the route's pattern. A group that did not match is undefined. */
+/**
+ * Handles a request. `groups` are the decoded capture groups of the route's pattern. Groups that did not match are
+ * omitted, so optional groups must come last in a pattern.
+ */
 type Handler<Result> = (gateway: Gateway, exchange: Exchange, groups: readonly string[]) => Promise<Result>;
 
 export interface SyncRoute {
@@ -40,7 +43,7 @@ function ocsPath(below: RegExp): RegExp {
   return new RegExp(`^/ocs/v[12]\\.php/${below.source}$`);
 }
 
-/** Serves the `data` of an OCS answer. */
+/** Wraps a handler so that its result is sent as the `data` of an OCS response. */
 function ocs(answer: Handler<OcsValue>): Handler<void> {
   return async (gateway, exchange, groups) => sendOcs(exchange.response, await answer(gateway, exchange, groups));
 }
@@ -131,7 +134,8 @@ export const syncRoutes: readonly SyncRoute[] = [
     pattern: /^\/status\.php$/,
     serve: async (_gateway, { response }) => sendJson(response, 200, serverStatus),
   },
-  // The Android app uploads photos on Wi-Fi only if it gets exactly this answer.
+  // The Android app checks its Wi-Fi connection with this URL, and uploads photos only if it gets an empty 204
+  // response.
   {
     name: "SyncConnectivity",
     requires: "nobody",

@@ -1,8 +1,8 @@
 /**
- * Parses the `where` element of a SEARCH request into an exact filter, and into a coarser query that the leading master
- * can run. Source: RFC 5323 section 5.
+ * Parses the `where` element of a SEARCH request. The result has two parts: a query that the leading master runs to
+ * find candidates, and an exact filter that the gateway applies to them. Source: RFC 5323 section 5.
  */
-import type { FileKind } from "@holdfast/base";
+import { secondMs, type FileKind } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { NewestQuery } from "../fs/search-newest.ts";
 import { malformed, type XmlElement } from "../http/xml-parser.ts";
@@ -11,8 +11,8 @@ import { childOf, childrenOf, textOf } from "../webdav/xml.ts";
 import { appContentTypeOf } from "./properties.ts";
 
 /**
- * The part of a search that the leading master can run. Every match meets these conditions, but other entries may meet
- * them too.
+ * The query that the leading master runs to find candidates. It returns every entry that matches the search, but may
+ * return other entries too.
  */
 export interface Narrowing extends Omit<NewestQuery, "belowFolderId"> {
   readonly entryId?: bigint | undefined;
@@ -49,16 +49,18 @@ const numberField = (read: (entry: Entry) => bigint): Field => ({
   of: ({ entry }) => Number(read(entry)),
   parse: (literal) => (/^\s*\d{1,15}\s*$/.test(literal) ? Number(literal) : Number.NaN),
 });
-/** Dates are compared in seconds since 1970, which is how Android writes them. Other clients write ISO 8601. */
+/**
+ * Dates are compared in seconds since 1970. The Android app sends dates in this form, and other clients use ISO 8601.
+ */
 const dateField = (read: (entry: Entry) => bigint): Field => ({
   of: ({ entry }) => Number(read(entry) / 1000n),
-  parse: (literal) => Math.floor(/^\s*-?[\d.]+\s*$/.test(literal) ? Number(literal) : Date.parse(literal) / 1000),
+  parse: (literal) => Math.floor(/^\s*-?[\d.]+\s*$/.test(literal) ? Number(literal) : Date.parse(literal) / secondMs),
 });
 
 const name = textField((entry) => entry.name);
 const type = textField(appContentTypeOf);
 const size = numberField((entry) => entry.sizeBytes + entry.treeBytes);
-/** Some clients search with the value of `oc:id`, which begins with the same number. */
+/** The entry's id. Some clients send the value of `oc:id` instead, which is the same number followed by a suffix. */
 const fileId: Field = {
   of: ({ entry }) => Number(entry.entryId),
   parse: (literal) => Number(/^\s*(\d{1,15})(?:oc\w*)?\s*$/.exec(literal)?.[1]),
@@ -67,7 +69,7 @@ const favourite: Field = {
   of: ({ isStarred }) => Number(isStarred),
   parse: (literal) => Number(/^\s*(1|yes|true)\s*$/i.test(literal)),
 };
-/** The modification time, which is also the order in which the leader returns entries. */
+/** The modification time. The leader returns entries sorted by this field. */
 export const modified = dateField((entry) => entry.modifiedAtMs);
 
 /** The fields by name. The namespace is ignored, because the Android app sends the wrong namespace for some fields. */
@@ -79,7 +81,7 @@ const fields = new Map<string, Field>([
   ["fileid", fileId],
   ["favorite", favourite],
   ["getlastmodified", modified],
-  // Phones upload a photo with the time at which it was taken as its modification time.
+  // The time at which a photo was taken. Phones send this as the modification time when they upload the photo.
   ["metadata-photos-original_date_time", modified],
   ["creationdate", dateField((entry) => entry.birthAtMs ?? entry.createdAtMs)],
   ["creation_time", dateField((entry) => entry.birthAtMs ?? entry.createdAtMs)],
@@ -106,7 +108,7 @@ export function parseWhere(where: XmlElement | undefined): SearchCondition {
     const parts = childrenOf(element).map(parse);
     if (element.name === "or") return anyOf(parts);
     const all = allOf(parts);
-    return element.name === "and" ? all : { accepts: (one) => !all.accepts(one), narrowing: {} };
+    return element.name === "and" ? all : { accepts: (candidate) => !all.accepts(candidate), narrowing: {} };
   };
   return allOf(childrenOf(where).map(parse));
 }
@@ -114,9 +116,9 @@ export function parseWhere(where: XmlElement | undefined): SearchCondition {
 function allOf(parts: readonly SearchCondition[]): SearchCondition {
   const narrowings = parts.map(({ narrowing }) => narrowing);
   return {
-    accepts: (one) => parts.every(({ accepts }) => accepts(one)),
+    accepts: (candidate) => parts.every(({ accepts }) => accepts(candidate)),
     narrowing: {
-      ...narrowings.reduce((all, one) => ({ ...all, ...one }), {}),
+      ...narrowings.reduce((all, next) => ({ ...all, ...next }), {}),
       modifiedFromMs: Math.max(0, ...narrowings.map(({ modifiedFromMs = 0 }) => modifiedFromMs)),
       modifiedBeforeMs: Math.min(...narrowings.map(({ modifiedBeforeMs = Infinity }) => modifiedBeforeMs)),
     },
@@ -128,7 +130,7 @@ function anyOf(parts: readonly SearchCondition[]): SearchCondition {
   if (first !== undefined && second === undefined) return first;
   const kinds = parts.map(({ narrowing }) => narrowing.kinds);
   return {
-    accepts: (one) => parts.some(({ accepts }) => accepts(one)),
+    accepts: (candidate) => parts.some(({ accepts }) => accepts(candidate)),
     narrowing: kinds.every((some) => some !== undefined) ? { kinds: kinds.flat() } : {},
   };
 }
@@ -149,7 +151,10 @@ function comparisonOf(element: XmlElement): SearchCondition {
   const text = textOf(childOf(element, "literal") ?? childOf(element, "typed-literal"));
   const literal = text.length > literalLengthMax ? Number.NaN : field.parse(text);
   if (Number.isNaN(literal)) throw malformed(`"${text.slice(0, 40)}" is not a valid value for this property.`);
-  return { accepts: (one) => compare(field.of(one), literal), narrowing: narrowingOf(element.name, field, literal) };
+  return {
+    accepts: (candidate) => compare(field.of(candidate), literal),
+    narrowing: narrowingOf(element.name, field, literal),
+  };
 }
 
 const kindByType: readonly (readonly [prefix: string, kind: FileKind])[] = [
@@ -162,7 +167,8 @@ const kindByType: readonly (readonly [prefix: string, kind: FileKind])[] = [
 
 function narrowingOf(operator: string, field: Field, literal: Value): Narrowing {
   if (field === modified && operator !== "like") {
-    const [startMs, endMs] = [Number(literal) * 1000, Number(literal) * 1000 + 1000];
+    const startMs = Number(literal) * secondMs;
+    const endMs = startMs + secondMs;
     return {
       ...(operator.startsWith("lt") ? {} : { modifiedFromMs: operator === "gt" ? endMs : startMs }),
       ...(operator.startsWith("gt") ? {} : { modifiedBeforeMs: operator === "lt" ? startMs : endMs }),
@@ -174,14 +180,15 @@ function narrowingOf(operator: string, field: Field, literal: Value): Narrowing 
   const kind = field === type ? kindByType.find(([prefix]) => String(literal).startsWith(prefix))?.[1] : undefined;
   if (kind !== undefined) return { kinds: [kind] };
   if (field !== name) return {};
-  // The wildcards of LIKE, and the wildcards and quotes of the leader's search, become word separators.
+  // Replace the wildcards of LIKE with spaces, so that the leader searches for the words between them. Also replace the
+  // characters that have a special meaning in the leader's search.
   const text = String(literal).replaceAll(/[%_\\*?"“”„«»]/g, " ");
   return { text: text.trim() };
 }
 
 /**
- * Matches a LIKE pattern: `%` is any text, `_` is one character, and `\` escapes. It backtracks only to the last `%`,
- * so no pattern takes exponential time.
+ * Whether a text matches a LIKE pattern. In the pattern, `%` matches any text, `_` matches one character, and `\`
+ * escapes the next character. The function backtracks only to the most recent `%`, so it never takes exponential time.
  */
 function isLike(text: string, pattern: string): boolean {
   const symbols = Array.from(text);

@@ -18,7 +18,7 @@ const limitMax = 200;
  */
 const cursorMax = 5000;
 
-/** Answers `search/providers`. */
+/** Serves `search/providers`, which lists the available search providers. */
 export async function listSearchProviders(): Promise<OcsValue> {
   return [{ id: "files", appId: "files", name: "Files", icon: "", order: 0 }];
 }
@@ -33,13 +33,13 @@ export async function searchNames(gateway: Gateway, exchange: Exchange): Promise
   const text = url.searchParams.get("term")?.trim() ?? "";
   const found: ListedEntry[] = [];
   const files = gateway.files(await exchange.caller(), scope);
-  // Reading one result beyond the page shows whether another page follows.
-  for await (const one of text === "" ? [] : files.searchNewest({ text }, end + 1)) {
-    found.push(one);
+  // Read one more result than the page needs, to find out whether there is another page.
+  for await (const listed of text === "" ? [] : files.searchNewest({ text }, end + 1)) {
+    found.push(listed);
     if (found.length > end) break;
   }
   const hasMore = found.length > end && end <= cursorMax;
-  const entries = found.slice(start, end).map((one) => resultOf(one, info.webAppUrl));
+  const entries = found.slice(start, end).map((listed) => resultOf(listed, info.webAppUrl));
   return { name: "Files", isPaginated: hasMore, cursor: hasMore ? end : null, entries };
 }
 

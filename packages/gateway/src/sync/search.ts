@@ -1,6 +1,6 @@
 /**
- * Serves SEARCH, and the REPORT that lists favourites. Responses must be complete, because apps delete their local
- * copies of the entries that a response omits.
+ * Serves SEARCH requests, and the REPORT request that lists favourites. A response must never be incomplete, because
+ * apps delete their local copy of any item that is missing from it.
  */
 import { HoldfastError, ignoringKinds, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -17,12 +17,15 @@ import { fieldIn, modified, parseWhere, type Candidate, type Narrowing } from ".
 const ownCloud = "http://owncloud.org/ns";
 const resultsDefault = 1000;
 const resultsMax = 5000;
-/** The maximum number of candidates from the leader that one search examines. */
+/** The maximum number of candidates that the gateway examines for one search. */
 const candidatesMax = 20_000;
 
 type Match = ListedEntry & Candidate;
 
-/** Answers SEARCH with the grammar `basicsearch`. Errors: invalidArgument, notFound (scope), tooLarge. Source: RFC 5323. */
+/**
+ * Serves a SEARCH request in the `basicsearch` grammar (RFC 5323). Errors: invalidArgument, notFound (the folder to
+ * search), tooLarge.
+ */
 export async function search(request: DavRequest): Promise<void> {
   const query = childOf(await readXml(request.exchange), "basicsearch");
   const select = childOf(query, "select");
@@ -32,10 +35,7 @@ export async function search(request: DavRequest): Promise<void> {
   const scope = childOf(childOf(query, "from"), "scope");
   const place = scopeAt(request, textOf(childOf(scope, "href")).trim());
   const isFlat = textOf(childOf(scope, "depth")).trim() === "1";
-  const orders = childrenOf(childOf(query, "orderby")).map((order) => ({
-    field: fieldIn(order),
-    sign: childOf(order, "descending") === undefined ? 1 : -1,
-  }));
+  const orders = ordersIn(childOf(query, "orderby"));
   const limit = childOf(query, "limit");
   const firstCount = countIn(limit, "firstresult");
   const endCount = firstCount + (Math.min(countIn(limit, "nresults"), resultsMax) || resultsDefault);
@@ -56,14 +56,29 @@ export async function search(request: DavRequest): Promise<void> {
     if (isInScope && accepts(match)) matches.push(match);
     if (isInOrder && matches.length === endCount) break;
   }
-  const compare = (one: Match, other: Match): number => {
-    const order = orders.find(({ field }) => field.of(one) !== field.of(other));
-    return order === undefined ? 0 : order.sign * (order.field.of(one) < order.field.of(other) ? -1 : 1);
-  };
-  await sendEntries(request, place, { asked, entries: matches.sort(compare).slice(firstCount, endCount) });
+  const entries = matches.sort(comparatorOf(orders)).slice(firstCount, endCount);
+  await sendEntries(request, place, { asked, entries });
 }
 
-/** Resolves the scope of a search. Apps state it relative to `/remote.php/dav`, and most do not percent-encode it. */
+/** Parses the sort keys in an `orderby` element, most significant first. */
+function ordersIn(orderBy: XmlElement | undefined) {
+  return childrenOf(orderBy).map((order) => ({
+    field: fieldIn(order),
+    sign: childOf(order, "descending") === undefined ? 1 : -1,
+  }));
+}
+
+function comparatorOf(orders: ReturnType<typeof ordersIn>): (a: Match, b: Match) => number {
+  return (a, b) => {
+    const order = orders.find(({ field }) => field.of(a) !== field.of(b));
+    return order === undefined ? 0 : order.sign * (order.field.of(a) < order.field.of(b) ? -1 : 1);
+  };
+}
+
+/**
+ * Resolves the folder to search in. Apps send its path relative to `/remote.php/dav`, and most apps do not
+ * percent-encode the path.
+ */
 function scopeAt(request: DavRequest, href: string): Place {
   const names = href
     .replace(/^.*?\/remote\.php\/dav\//, "")
@@ -91,7 +106,7 @@ function countIn(limit: XmlElement | undefined, name: string): number {
   throw malformed(`${name} must be a whole number.`);
 }
 
-/** Returns a superset of the matches, most recently modified first. */
+/** Returns the entries that may match a search, most recently modified first. */
 async function candidatesOf(
   { files }: DavRequest,
   place: Place,
@@ -108,12 +123,16 @@ async function candidatesOf(
     return (await files.stars.list()).toSorted((one, other) =>
       Number(other.entry.modifiedAtMs - one.entry.modifiedAtMs),
     );
-  // "Shared with me" is a virtual folder that the masters cannot search below, so they search everything.
+  // The masters cannot limit a search to "Shared with me", because that folder is virtual. They search all files
+  // instead.
   const belowFolderId = scopeId === BigInt(sharedWithMeId) ? 0n : scopeId;
   return files.searchNewest({ ...narrowing, belowFolderId }, pageEntries);
 }
 
-/** Answers the REPORT `oc:filter-files` with the favourites below a folder. Errors: invalidArgument, 415 (another report). */
+/**
+ * Serves the `oc:filter-files` report, which lists the favourites below a folder. Errors: invalidArgument, 415 (the
+ * client asked for a different report).
+ */
 export async function reportFavourites(request: DavRequest): Promise<void> {
   const place = placeOf(request);
   const body = await readXml(request.exchange);
@@ -121,8 +140,7 @@ export async function reportFavourites(request: DavRequest): Promise<void> {
     throw new DavError(415, "The only supported report is filter-files.", "<d:supported-report/>");
   const rules = childrenOf(childOf(body, "filter-rules", ownCloud));
   if (rules.length === 0) throw malformed("the report needs filter-rules.");
-  // Any other filter rule refers to Nextcloud's tags or circles. No file in Holdfast has those, so such a rule matches
-  // nothing.
+  // The other filter rules refer to Nextcloud's tags or circles. Holdfast has neither, so those rules match nothing.
   const starred = rules.every(({ name }) => name === "favorite") ? await request.files.stars.list() : [];
   const asked: Asked = childOf(body, "prop") === undefined ? { kind: "default", names: [] } : askedIn(body);
   await sendEntries(request, place, { asked, entries: starred.filter((found) => isBelow(found, place)) });
@@ -138,7 +156,7 @@ async function sendEntries(
   { asked, entries }: { readonly asked: Asked; readonly entries: readonly ListedEntry[] },
 ): Promise<void> {
   const respond = await resourceResponderFor(request, asked);
-  // Permissions and locks depend on the folders above an entry.
+  // The ancestors of each result are needed, because its permissions and locks depend on them.
   const ancestorsByParent = new Map<bigint, readonly Entry[]>();
   async function* responses(): AsyncGenerator<readonly string[]> {
     for (const found of entries) {

@@ -18,8 +18,8 @@ import { appUserIdOf, requireOwnId } from "./user-id.ts";
 const major = 32;
 
 /**
- * The response to `/status.php`. Nextcloud's and ownCloud's apps each refuse the other's product name, but both accept
- * any other name.
+ * The response to `/status.php`. Nextcloud's apps refuse a server that calls itself ownCloud, and ownCloud's apps
+ * refuse Nextcloud. Both accept any other product name.
  */
 export const serverStatus = {
   installed: true,
@@ -41,7 +41,8 @@ export const serverStatus = {
 export async function describeCapabilities(gateway: Gateway, exchange: Exchange): Promise<OcsValue> {
   const { scope, info } = exchange;
   const caller = await authenticateApp(gateway.sessions, exchange).catch(ignoringKinds("unauthenticated"));
-  const may = (permission: Permission) => caller === undefined || checkPermission(permission, caller, 0) === undefined;
+  const may = (permission: Permission) =>
+    caller === undefined || checkPermission(permission, caller, gateway.clock.wallMs()) === undefined;
   const sharing =
     caller && may("writeAll") ? new Sharing(gateway, { caller, scope, address: info.webAppUrl }) : undefined;
   const linkPolicy = await sharing?.linkPolicy();
@@ -52,9 +53,10 @@ export async function describeCapabilities(gateway: Gateway, exchange: Exchange)
 }
 
 /**
- * Returns a regular expression that matches the paths of the placeholders in "Shared with me", or undefined if there
- * are no placeholders. When the user deletes a matching folder, the client simply forgets the folder. Without the
- * pattern, the client would remember the deletion and apply it on the server if the folder were ever shared again.
+ * Returns a regular expression that matches the placeholders in "Shared with me", or undefined if there are none. A
+ * placeholder stands for a folder that is no longer shared. The client does not sync matching paths, so the user can
+ * safely delete such a folder locally. Otherwise, the client would remember the deletion, and would repeat it on the
+ * server if the folder were shared again.
  */
 async function placeholderPattern(files: FileSystem): Promise<string | undefined> {
   const pages = files.list({ path: `/${sharedWithMeName}` }, { withAbsentFolders: true });
@@ -105,8 +107,8 @@ function sharingCapabilitiesOf(policy: LinkPolicy | undefined): OcsValue {
 }
 
 /**
- * A whole group of capabilities may be omitted, but Nextcloud's Android app ignores all groups if any group lacks a key
- * that the app expects.
+ * Builds the capabilities document. A group of capabilities must be either complete or absent, because Nextcloud's
+ * Android app ignores the whole document if a group lacks a key that the app expects.
  */
 const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathPattern }: Abilities): OcsValue => ({
   version: { major, minor: 0, micro: 0, string: serverStatus.versionstring, edition: "", extendedSupport: false },
@@ -146,8 +148,7 @@ export async function describeUser(gateway: Gateway, exchange: Exchange, [name]:
   const usage = await gateway.files(caller, exchange.scope).usage();
   const [free, used] = [Number(usage.freeBytes), Number(usage.usedBytes)];
   const total = free + used;
-  // The percentage is rounded because the Android app accepts only whole numbers. After a 507 response, the iOS app
-  // waits until `free` is large enough.
+  // The Android app accepts only a whole number as the percentage.
   const relative = total === 0 ? 0 : Math.floor((100 * used) / total);
   const quota = { free, used, total, relative, quota: Number(usage.quotaBytes) || unlimited };
   const { email } = caller;

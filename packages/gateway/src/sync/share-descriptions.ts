@@ -34,8 +34,8 @@ export function describeGrantee(grantee: Profile) {
 const stoppedStates: ReadonlySet<LinkState> = new Set([LinkState.CREATOR_LOST_ACCESS, LinkState.APP_PASSWORD_REVOKED]);
 
 /**
- * Describes a public link. The Android app treats any share with a `url` as a link, and ownCloud's apps
- * read the password from `share_with`.
+ * Describes a public link. The Android app recognises a link by its `url` field. The password field is repeated as
+ * `share_with`, because ownCloud's apps read it from there.
  */
 export function describeLink(found: ListedEntry, link: Numbered<Link>): OcsValue {
   const { shareNumber, owner, creator, address } = link;
@@ -56,7 +56,10 @@ export function describeLink(found: ListedEntry, link: Numbered<Link>): OcsValue
 
 type Origin = Readonly<{ shareNumber: number; owner: Profile | undefined; creator: Profile | undefined; atMs: bigint }>;
 
-/** Returns the fields that shares and links have in common. The Android app needs `id` to precede `token` and `url`. */
+/**
+ * Returns the fields that shares and links have in common. `id` comes first, because the Android app must read it
+ * before `token` and `url`.
+ */
 export function describeCommon(found: ListedEntry, { shareNumber, owner, creator = owner, atMs }: Origin) {
   const { entry } = found;
   return {

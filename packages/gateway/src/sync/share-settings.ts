@@ -1,6 +1,6 @@
 /**
- * Converts between the apps' share settings and Holdfast's roles and link settings. Nobody ever gets more access than
- * was requested: a setting that Holdfast cannot express is refused.
+ * Converts between the apps' share settings and Holdfast's roles and link settings. If Holdfast cannot express a
+ * setting, the request is refused, so that nobody gets more access than the user intended.
  */
 import { dayMs, HoldfastError, roles } from "@holdfast/base";
 import type { Link } from "@holdfast/proto/model/v1/link";
@@ -13,13 +13,15 @@ type Parameters = ReadonlyMap<string, string>;
 export const shareTypes = { person: 0, group: 1, link: 3 } as const;
 
 const bits = { read: 1, update: 2, create: 4, delete: 8, share: 16 } as const;
+const allBits = bits.read | bits.update | bits.create | bits.delete | bits.share;
 
 /**
- * The placeholder for a link's password in answers. The iOS app sends it back with every change, meaning "unchanged".
+ * Responses contain this placeholder instead of a link's password. The iOS app sends the placeholder back with every
+ * change, and the password then stays the same.
  */
 export const hiddenPassword = "(unchanged password)";
 
-/** The apps' permission bits for a role. */
+/** Returns the permission bits with which the apps represent a role. */
 export function permissionsOfRole(role: number, isFolder: boolean): number {
   const edit = role >= roles.editor ? editBitsOf(isFolder) : 0;
   return bits.read | edit | (role >= roles.manager ? bits.share : 0);
@@ -29,7 +31,7 @@ function editBitsOf(isFolder: boolean): number {
   return isFolder ? bits.update | bits.create | bits.delete : bits.update;
 }
 
-/** The apps' permission bits for a link. */
+/** Returns the permission bits with which the apps represent a link. */
 export function permissionsOfLink({ isUploadOnly }: Link): number {
   return isUploadOnly ? bits.create : bits.read;
 }
@@ -42,9 +44,10 @@ export function roleAsked(parameters: Parameters, isFolder: boolean): Role | und
   if (parameters.get("expireDate")) throw refusal("Only public links can have an expiry date.");
   const asked = permissionsIn(parameters);
   if (asked === undefined) return undefined;
-  // This is the highest role that grants nothing beyond the request. Editing is granted completely or not at all.
+  // Choose the highest role that grants no more than the request asks for. A request for only some of the editing
+  // permissions is refused, because no role matches it.
   const role = [Role.MANAGER, Role.EDITOR, Role.VIEWER].find(
-    (one) => (permissionsOfRole(one, isFolder) & ~asked) === 0,
+    (candidate) => (permissionsOfRole(candidate, isFolder) & ~asked) === 0,
   );
   if (role === undefined || (role === Role.VIEWER && (asked & editBitsOf(isFolder)) !== 0))
     throw refusal(
@@ -100,13 +103,15 @@ function endOfDayMs(day: string): bigint {
 function permissionsIn(parameters: Parameters): number | undefined {
   const text = parameters.get("permissions") ?? "";
   if (text === "") return undefined;
-  if (/^\d{1,2}$/.test(text) && Number(text) < 32) return Number(text);
-  throw refusal("The permissions must be a number from 0 to 31.");
+  if (/^\d{1,2}$/.test(text) && Number(text) <= allBits) return Number(text);
+  throw refusal(`The permissions must be a number from 0 to ${allBits}.`);
 }
 
 function refuseLimitOnDownloads(parameters: Parameters): void {
   const attributes = parameters.get("attributes")?.split("}") ?? [];
-  const isLimited = attributes.some((one) => one.includes('"download"') && /"(value|enabled)"\s*:\s*false/.test(one));
+  const isLimited = attributes.some(
+    (text) => text.includes('"download"') && /"(value|enabled)"\s*:\s*false/.test(text),
+  );
   if (isLimited || isTrue(parameters.get("hideDownload")))
     throw refusal("Downloads cannot be turned off. Anyone who can view a file can also download it.");
 }

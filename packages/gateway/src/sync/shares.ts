@@ -14,7 +14,10 @@ import { describeCommon, describeGrantee, describeLink, describeShare, displayNa
 import { linkSettingsAsked, permissionsOfRole, refusal, roleAsked, shareTypes } from "./share-settings.ts";
 import { appUserIdOf } from "./user-id.ts";
 
-/** The maximum number of shared entries in a listing. Each costs one or two requests to the masters. */
+/**
+ * The maximum number of shared entries in a listing. The limit exists because each entry requires one or two queries to
+ * the masters.
+ */
 const listedEntriesMax = 10_000;
 
 interface ShareRequest {
@@ -108,7 +111,7 @@ export async function createShare(request: ShareRequest): Promise<OcsValue> {
   if (shareType !== shareTypes.person && shareType !== shareTypes.group)
     throw refusal("You can share only with a user or a group on this server, or with a public link.");
   const role = roleAsked(parameters, isFolder(found.entry)) ?? roles.viewer;
-  // A grantee cannot be named by id here, because someone could try every id and learn every user's e-mail address.
+  // Do not accept a user id here, because someone could try every id and so learn every user's e-mail address.
   const granteeId = (await sharing.granteeNamed(parameters.get("shareWith") ?? ""))?.id;
   if (granteeId === undefined)
     throw new HoldfastError("notFound", "No other user has this e-mail address, and no group has this name.");
@@ -137,18 +140,21 @@ export async function deleteShare({ sharing, shareNumber }: ShareRequest): Promi
   return [];
 }
 
-/** Finds a grantee by their complete e-mail address or group name. The Android app needs every list to be present. */
+/**
+ * Finds a person by their complete e-mail address, or a group by its complete name. The response includes empty lists
+ * for all other kinds of recipient, because the Android app requires them.
+ */
 export async function findSharees({ sharing, parameters }: ShareRequest): Promise<OcsValue> {
   const grantee = await sharing.granteeNamed(parameters.get("search") ?? "");
   const none = { users: [], groups: [], remotes: [], remote_groups: [], emails: [], circles: [], rooms: [] };
   if (grantee === undefined) return { ...none, exact: none };
   const { share_type: shareType } = describeGrantee(grantee);
-  const one = {
+  const sharee = {
     label: displayNameOf(grantee),
     shareWithDisplayNameUnique: grantee.email,
     value: { shareType, shareWith: grantee.email || grantee.name },
   };
-  return { ...none, exact: { ...none, [shareType === shareTypes.group ? "groups" : "users"]: [one] } };
+  return { ...none, exact: { ...none, [shareType === shareTypes.group ? "groups" : "users"]: [sharee] } };
 }
 
 function pathIn({ parameters }: ShareRequest): string | undefined {

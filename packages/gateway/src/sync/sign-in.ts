@@ -1,6 +1,6 @@
 /**
- * How an app obtains its app password (login flow v2) and revokes it. Source: Nextcloud's developer manual, "Login
- * Flow".
+ * Lets an app obtain an app password through login flow v2, and revoke it later. Source: Nextcloud's developer manual,
+ * "Login Flow".
  */
 import { HoldfastError, ignoringKinds } from "@holdfast/base";
 import type { Gateway } from "../gateway.ts";
@@ -9,7 +9,7 @@ import type { Exchange } from "../http/exchange.ts";
 import { readParameters } from "./parameters.ts";
 import { appUserIdOf } from "./user-id.ts";
 
-/** Tells an app which page to open, and where to poll. */
+/** Starts a login flow. The response tells the app which page to open in the browser, and which URL to poll. */
 export async function startLogin({ loginFlow }: Gateway, { response, info, scope }: Exchange): Promise<void> {
   const { pollToken, request } = await loginFlow.start({ client: info.userAgent, ip: info.ip }, scope);
   sendJson(response, 200, {
@@ -19,8 +19,8 @@ export async function startLogin({ loginFlow }: Gateway, { response, info, scope
 }
 
 /**
- * Returns the app password, but only once. Apps stop polling after any response other than an empty 404, so temporary
- * failures also get an empty 404.
+ * Sends the app password to the first poll after the user's approval. All other polls get an empty 404. This includes
+ * polls that fail temporarily, because any other response makes an app stop polling.
  */
 export async function pollLogin({ loginFlow }: Gateway, exchange: Exchange): Promise<void> {
   const { response, info, scope } = exchange;
@@ -46,8 +46,8 @@ export async function endOwnPassword({ appPasswords }: Gateway, exchange: Exchan
 
 /**
  * Refuses to exchange a password for an app password. Apps request this exchange for any password that the user enters,
- * and keep using the entered password if the response is 403. A request with an account password receives 401 instead,
- * as on all sync routes, because accepting an account password would bypass two-factor authentication.
+ * and a 403 response tells them to keep using that password. Only an app password reaches this handler. Sync routes
+ * refuse an account password with 401, because accepting it would bypass two-factor authentication.
  */
 export async function refuseAnotherPassword(): Promise<never> {
   throw new HoldfastError("denied", "This password is already an app password. Continue to use it.");

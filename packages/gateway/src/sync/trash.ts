@@ -24,7 +24,7 @@ const trashProperties: readonly LiveProperty<Resource>[] = [
   },
 ];
 
-/** Answers PROPFIND of the trash or of an item in the trash. Errors: notFound. */
+/** Serves PROPFIND for the trash or for an item in the trash. Errors: notFound. */
 export async function listTrash(request: DavRequest, groups: readonly string[]): Promise<void> {
   const { exchange, files, dialect } = request;
   const asked = await readPropfind(request);
@@ -52,8 +52,8 @@ export async function listTrash(request: DavRequest, groups: readonly string[]):
 }
 
 /**
- * Answers MOVE to `restore`. The item returns to its original location, whatever name the destination has. Errors:
- * notFound, 400.
+ * Serves a MOVE to the `restore` collection. The item returns to its original location, and the name in the destination
+ * is ignored. Errors: notFound, 400.
  */
 export async function restoreFromTrash(request: DavRequest, groups: readonly string[]): Promise<void> {
   requireRestoreDestination(request, "trashbin");
@@ -63,7 +63,7 @@ export async function restoreFromTrash(request: DavRequest, groups: readonly str
   request.exchange.response.writeHead(201, { "Content-Length": 0 }).end();
 }
 
-/** Answers DELETE: deletes an entry permanently, or empties the trash. Errors: notFound, denied. */
+/** Serves DELETE, which deletes one item permanently or empties the trash. Errors: notFound, denied. */
 export async function deleteFromTrash(request: DavRequest, groups: readonly string[]): Promise<void> {
   const { files, exchange } = request;
   const entry = await trashedEntryAt(request, groups);
@@ -73,8 +73,8 @@ export async function deleteFromTrash(request: DavRequest, groups: readonly stri
 }
 
 /**
- * Returns the trashed entry that the URL names, or undefined for the trash itself. Errors: notFound, denied (the URL is
- * another account's).
+ * Returns the trashed entry that the URL refers to, or undefined if the URL refers to the trash itself. Errors:
+ * notFound, denied (the URL belongs to another account).
  */
 async function trashedEntryAt(
   { files, caller }: DavRequest,
@@ -86,7 +86,7 @@ async function trashedEntryAt(
   const digits = /\.d([1-9][0-9]{0,14})$/.exec(below)?.[1];
   if (digits === undefined) throw absent;
   const { entry, ancestors } = await files.stat({ id: BigInt(digits) });
-  const trashedAtMs = [entry, ...ancestors].find((one) => one.trashedAtMs !== 0n)?.trashedAtMs;
+  const trashedAtMs = [entry, ...ancestors].find((item) => item.trashedAtMs !== 0n)?.trashedAtMs;
   if (trashedAtMs === undefined || !`/${below.normalize("NFC")}`.endsWith(`/${entry.name}.d${digits}`)) throw absent;
   return { ...entry, trashedAtMs };
 }

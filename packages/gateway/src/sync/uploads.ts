@@ -25,7 +25,7 @@ import { collectionMethods, serveCollection } from "./files.ts";
 import { attributesOf, setHeaders, totalBytesOf, uploadRulesOfClient } from "./headers.ts";
 import { requireOwnId } from "./user-id.ts";
 
-/** The handlers by method. `chunkName` is undefined for the upload's folder. */
+/** Maps each HTTP method to its handler. `chunkName` is undefined if the request is for the upload's folder. */
 type Handlers = Readonly<
   Record<string, (request: DavRequest, upload: NamedUpload, chunkName?: string) => Promise<void>>
 >;
@@ -33,6 +33,8 @@ type Handlers = Readonly<
 const folderHandlers: Handlers = { MKCOL: start, PROPFIND: list, HEAD: head, DELETE: abort };
 const chunkHandlers: Handlers = { PUT: store, PROPFIND: list, HEAD: head, DELETE: remove };
 const wholeFileHandlers: Handlers = { MOVE: finish };
+
+const pageUploadsMax = 1000;
 
 /** Serves every URL below `/remote.php/dav/uploads/ID`. */
 export async function serveUploads(request: DavRequest): Promise<void> {
@@ -61,7 +63,7 @@ async function uploadNames({ files }: DavRequest): Promise<readonly string[]> {
   const names = new Set<string>();
   let cursor: Uint8Array = new Uint8Array();
   do {
-    const page = await files.uploads.list({ limit: 1000, cursor });
+    const page = await files.uploads.list({ limit: pageUploadsMax, cursor });
     for (const { clientName } of page.uploads) if (clientName !== undefined) names.add(clientName);
     ({ cursor } = page);
   } while (cursor.length > 0);
@@ -90,7 +92,7 @@ async function store({ exchange }: DavRequest, upload: NamedUpload, chunkName?: 
   exchange.response.writeHead(201, { "Content-Length": 0 }).end();
 }
 
-/** The properties of a chunk, or of the upload's folder if the subject is undefined. */
+/** The WebDAV properties of a chunk. If `piece` is undefined, they describe the upload's folder instead. */
 const properties: readonly LiveProperty<StoredPiece | undefined>[] = [
   { name: "d:resourcetype", isInAllprop: true, read: (piece) => (piece === undefined ? "<d:collection/>" : "") },
   { name: "d:getcontentlength", isInAllprop: true, read: (piece) => piece && String(piece.lengthBytes) },
@@ -115,7 +117,7 @@ async function head({ exchange }: DavRequest, upload: NamedUpload, chunkName?: s
 }
 
 function pieceNamed(pieces: readonly StoredPiece[], name: string | undefined): StoredPiece {
-  const piece = pieces.find((one) => one.name === name);
+  const piece = pieces.find((stored) => stored.name === name);
   if (piece === undefined) throw new HoldfastError("notFound", "The upload has no chunk with this name.");
   return piece;
 }
@@ -131,8 +133,8 @@ async function abort({ exchange }: DavRequest, upload: NamedUpload): Promise<voi
 }
 
 /**
- * Joins the chunks into a file. All conditions refer to the destination, and the masters check them again at the
- * commit.
+ * Joins the chunks into a file. The request's conditional headers apply to the destination, and the masters check them
+ * again when the file is committed.
  */
 async function finish(request: DavRequest, upload: NamedUpload): Promise<void> {
   const { request: incoming, response } = request.exchange;
@@ -168,8 +170,8 @@ interface FailedCommit {
 }
 
 /**
- * Returns the file if an earlier MOVE already stored it but the response was lost. Otherwise, throws the error to send
- * to the client.
+ * Handles a failed commit. If the client is repeating a MOVE that has already stored the file, this function returns
+ * that file. Otherwise, it throws the error to send to the client.
  */
 async function recoverFromCommit(request: DavRequest, failed: FailedCommit, thrown: unknown): Promise<Entry> {
   const { upload, place, target, clientChecksums } = failed;
@@ -183,9 +185,9 @@ async function recoverFromCommit(request: DavRequest, failed: FailedCommit, thro
 }
 
 /**
- * Deletes an upload that has a damaged chunk. Otherwise, a resuming client would find all chunks present and would not
- * resend any. If the masters cannot delete the upload at the moment, the mismatch is still reported to the client, and
- * the deletion is retried on the client's next MOVE.
+ * Deletes an upload that has a damaged chunk. If the upload were kept, a client that resumes it would find every chunk
+ * present and would not send any of them again. A temporary failure is ignored, because the client's next MOVE tries
+ * the deletion again.
  */
 async function discardDamaged({ files }: DavRequest, { name }: NamedUpload): Promise<void> {
   const aborting = files.next().namedUpload(name).abort();

@@ -3,8 +3,8 @@ import { normalisedEmail } from "../auth/policy.ts";
 import type { Caller } from "../fs/caller.ts";
 
 /**
- * Returns the id by which the apps know an account. The id never changes, and avoids characters whose encoding varies
- * between apps.
+ * Returns the user id that the apps use for an account. Unlike an e-mail address, the id never changes, and has no
+ * characters that different apps would encode differently.
  */
 export function appUserIdOf({ userId }: Pick<Caller, "userId">): string {
   return `u${userId}`;

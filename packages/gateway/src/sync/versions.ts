@@ -1,4 +1,4 @@
-/** The older versions of a file, below `/remote.php/dav/versions/ID/versions/FILEID`. */
+/** Serves the older versions of a file at `/remote.php/dav/versions/ID/versions/FILEID`. */
 import { HoldfastError } from "@holdfast/base";
 import type { Entry, Version } from "@holdfast/proto/model/v1/model";
 import { answerContent } from "../http/answer-content.ts";
@@ -47,7 +47,7 @@ function propertiesOf(entry: Entry): readonly LiveProperty<NamedVersion>[] {
   return Object.entries(properties).map(([property, read]) => ({ name: property, isInAllprop: true, read }));
 }
 
-/** Answers PROPFIND of a file's version history or of a single version. Errors: notFound. */
+/** Serves PROPFIND for a file's version history or for a single version. Errors: notFound. */
 export async function listVersions(request: DavRequest, groups: readonly string[]): Promise<void> {
   const { exchange, files } = request;
   const asked = await readPropfind(request);
@@ -60,7 +60,7 @@ export async function listVersions(request: DavRequest, groups: readonly string[
   await sendMultistatus(request, [[first, ...listed.map((version) => respond(`${own}/${version.second}`, version))]]);
 }
 
-/** Answers GET and HEAD of a version. Errors: notFound. */
+/** Serves GET and HEAD for a version. Errors: notFound. */
 export async function getVersion(request: DavRequest, groups: readonly string[]): Promise<void> {
   const { exchange, files } = request;
   const { entryId, named } = await versionsAt(request, groups);
@@ -69,7 +69,10 @@ export async function getVersion(request: DavRequest, groups: readonly string[])
   await answerContent(exchange, file, versionEtag(file.entry, file.versionId));
 }
 
-/** Answers MOVE to `restore`: the content becomes a new version. Errors: notFound, quotaExceeded, 400. */
+/**
+ * Serves a MOVE to the `restore` collection, which saves an older version's content as a new version. Errors: notFound,
+ * quotaExceeded, 400.
+ */
 export async function restoreVersion(request: DavRequest, groups: readonly string[]): Promise<void> {
   requireRestoreDestination(request, "versions");
   const { entryId, named } = await versionsAt(request, groups);

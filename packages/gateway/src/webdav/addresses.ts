@@ -1,4 +1,4 @@
-/** Converts the URLs in requests to file paths, and names to the URLs in answers. */
+/** Converts the URLs in requests to file paths, and builds the URLs in responses from file names. */
 import { HoldfastError, normaliseName } from "@holdfast/base";
 import { header, type Exchange } from "../http/exchange.ts";
 import { pathInside } from "../http/public-address.ts";
@@ -35,7 +35,7 @@ function badAddress(reason: string): HoldfastError {
   return new HoldfastError("invalidArgument", `The URL is not valid: ${reason}. Nothing was changed.`);
 }
 
-/** Resolves the request's own URL. Errors: notFound, and those of `namesOf`. */
+/** Resolves the request's own URL. Throws `notFound` or any error of `namesOf`. */
 export function placeOf(request: DavRequest): Place {
   const place = placeAt(request, request.exchange.sentPath);
   if (place === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
@@ -54,7 +54,8 @@ function placeAt({ exchange, dialect, caller }: DavRequest, sentPath: string): P
   return {
     path,
     target: name === undefined ? undefined : { parent: { path: `/${names.join("/")}` }, name },
-    // The href keeps the client's own spelling, which the client needs to recognise the folder in a listing.
+    // Keep the client's spelling of the names in the href, because the client compares hrefs to find the requested
+    // folder in a listing.
     href: [rootHref, ...below.map(encodeURIComponent)].join("/"),
     rootHref,
   };

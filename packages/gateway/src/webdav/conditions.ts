@@ -1,6 +1,7 @@
 /**
- * Conditional requests. The conditions are checked against the masters' current state, and the change is then made only
- * if the resource is still in that state. Sources: RFC 9110 section 13, RFC 4918 section 10.4.
+ * Evaluates conditional requests. The gateway first checks the conditions against the resource's current state. It then
+ * asks the masters to make the change only if that state is still the same. Sources: RFC 9110 section 13, RFC 4918
+ * section 10.4.
  */
 import { coveringLocks, ignoringKinds, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -78,7 +79,7 @@ function meetsHttpConditions(
 
 const noState: ResourceState = { etag: undefined, tokens: [] };
 
-/** Returns the ETag and lock tokens of a place. An unused name is covered by the locks of its folder. */
+/** Returns the ETag and lock tokens of a place. If nothing exists at the place, the parent folder's locks apply. */
 async function stateOf(request: DavRequest, place: Place, found: EntryInPlace | undefined): Promise<ResourceState> {
   const covered = found ?? (await find(request, parentPathOf(place.path)));
   const tokens = covered === undefined ? [] : coveringLocks(covered.entry, covered.ancestors).map(({ token }) => token);
@@ -103,7 +104,10 @@ export function rulesAsSeen(seen: Seen, { path }: Place): WriteRules {
   return entry === undefined ? { onConflict: ConflictPolicy.FAIL } : { ifVersionId: entry.versionId };
 }
 
-/** Returns the ETag that the entry at a place must still have, or undefined if no condition referred to that place. */
+/**
+ * Returns the ETag that the entry at a place had when the conditions were checked. The result is an empty string if
+ * nothing was there, and undefined if no condition referred to the place.
+ */
 export function etagAsSeen(seen: Seen, { path }: Place): string | undefined {
   return seen.has(path) ? (seen.get(path)?.entry.tag ?? "") : undefined;
 }

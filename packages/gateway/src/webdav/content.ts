@@ -1,4 +1,4 @@
-/** GET, HEAD and PUT. */
+/** Serves GET, HEAD and PUT, which read and write the content of files. */
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -20,8 +20,8 @@ import { explainMissingFolder } from "./tree.ts";
 const folderText = "This is a folder. Open this URL in a WebDAV client.\n";
 
 /**
- * Answers GET and HEAD. A request for a folder also gets 200, because several applications request the folder before
- * they save a file in it.
+ * Serves GET and HEAD. A request for a folder also gets status 200, because several applications request a folder
+ * before they save a file in it.
  */
 export async function get(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, dialect } = request;
@@ -61,25 +61,28 @@ function sendFolderNotice(request: DavRequest, entry: Entry): void {
 /** Sets the headers that describe a file's content, apart from its ETag and length. */
 export function setDownloadHeaders({ response }: Exchange, { entry, modifiedAtMs }: OpenFile): void {
   response.setHeader("Content-Type", contentTypeOf(entry.name));
-  // The file has the same origin as the web app, so a browser must not run it.
+  // The file is served from the web app's origin, so prevent browsers from running any scripts in it.
   response.setHeader("Content-Disposition", "attachment");
   response.setHeader("Content-Security-Policy", "sandbox; default-src 'none'");
   response.setHeader("Last-Modified", httpDateOf(modifiedAtMs));
 }
 
-/** Checks `If-Unmodified-Since`, which applies only without `If-Match`. Errors: versionConflict. */
+/** Checks `If-Unmodified-Since`. HTTP ignores this header if `If-Match` is present. Errors: versionConflict. */
 function requireUnmodifiedSince({ request }: Exchange, { modifiedAtMs }: OpenFile): void {
   if (header(request, "if-match") !== undefined) return;
   if (isLater(modifiedAtMs, header(request, "if-unmodified-since"))) throw conditionFailed();
 }
 
-/** Whether `If-Modified-Since` shows that the client's copy is current. It applies only without ETag conditions. */
+/**
+ * Whether `If-Modified-Since` shows that the client's copy is current. HTTP ignores this header if the request has an
+ * ETag condition.
+ */
 function isCachedByDate({ request }: Exchange, { entry, modifiedAtMs }: OpenFile): boolean {
   if (header(request, "if-match") !== undefined) return false;
   const since = header(request, "if-modified-since");
   if (since === undefined || header(request, "if-none-match") !== undefined || Number.isNaN(Date.parse(since)))
     return false;
-  // The upload time counts too, because new content may have an old modification time.
+  // Also compare the upload time, because a client can upload new content with an old modification time.
   return !isLater(modifiedAtMs, since) && !isLater(entry.arrivedAtMs, since);
 }
 
@@ -107,8 +110,8 @@ function notAFile(): DavError {
 }
 
 /**
- * Converts the conditions of a PUT to write rules. The masters check the wildcard condition `*` when the file is
- * committed. If the condition names a specific ETag, the gateway checks that ETag first, because it may come from
+ * Converts the conditions of a PUT to write rules. The wildcard `*` becomes a rule that the masters check when the file
+ * is committed. A specific ETag is first checked by the gateway, because the client may have received that ETag from
  * another cluster.
  */
 async function writeRulesOf(request: DavRequest, place: Place): Promise<WriteRules> {
@@ -125,14 +128,16 @@ async function writeRulesOf(request: DavRequest, place: Place): Promise<WriteRul
  */
 export function uploadOf(exchange: Exchange): FileBody {
   const { request } = exchange;
-  // RFC 9110 section 14.5 requires this refusal. Otherwise the piece would replace the whole file.
+  // Refuse partial uploads, as RFC 9110 section 14.5 requires. Otherwise, the partial content would replace the whole
+  // file.
   if (header(request, "content-range") !== undefined)
     throw new DavError(
       400,
       "Partial uploads (Content-Range) are not supported. Nothing was stored. Send the whole file.",
     );
   const lengthBytes = contentLengthOf(request);
-  // Finder sends no Content-Length, and some proxies then drop the body.
+  // Finder sends this header instead of `Content-Length`. Check the length, because some proxies drop the body of a
+  // request that has no `Content-Length`.
   const expected = header(request, "x-expected-entity-length") ?? "";
   if (!/^[0-9]{1,15}$/.test(expected)) return { lengthBytes, source: bodyWhileSignedIn(exchange) };
   const expectedBytes = Number(expected);

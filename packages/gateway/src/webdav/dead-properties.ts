@@ -6,12 +6,12 @@ import type { XmlElement } from "../http/xml-parser.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import { contentXmlOf } from "./xml.ts";
 
-/** The value to store for a property's element. */
+/** Returns the value to store for a property's XML element. */
 export function storedValueOf(element: XmlElement): string {
   return (element.language === undefined ? "" : `<?lang ${escapeXml(element.language)}?>`) + contentXmlOf(element);
 }
 
-/** Rebuilds the element of a stored value. `head` and `name` come from `tagsOf`. */
+/** Rebuilds a property's XML element from its stored value. `head` and `name` come from `tagsOf`. */
 export function deadPropertyXml(
   { head, name }: { readonly head: string; readonly name: string },
   value: string,

@@ -1,4 +1,7 @@
-/** The extension points for protocols that build on WebDAV. `serve.ts` serves the methods for any dialect (ADR 59). */
+/**
+ * Defines how a protocol that builds on WebDAV, called a dialect, can extend it. `serve.ts` implements the WebDAV
+ * methods for every dialect (ADR 59).
+ */
 import type { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -45,7 +48,7 @@ export interface Dialect {
   prepareTransfer?(request: DavRequest, rules: TransferRules): TransferRules;
   /** Sets additional headers of a successful GET, HEAD, PUT, MKCOL, COPY or MOVE. */
   setHeaders?(request: DavRequest, subject: Answered): void;
-  /** Changes how an error is answered. */
+  /** Adjusts the status or the XML of an error response. */
   adjustError?(answer: ErrorAnswer, error: HoldfastError, request: IncomingMessage): ErrorAnswer;
 }
 
@@ -63,7 +66,7 @@ export interface DavRequest {
   readonly nowMs: number;
   /** Whether the request may be one of the steps in which an application saves a file (ADR 57). */
   readonly isSaving: boolean;
-  /** The condition lists of the `If` header. `files` presents their lock tokens to the masters. */
+  /** The condition lists in the `If` header. `files` sends their lock tokens to the masters with each change. */
   readonly ifLists: readonly ConditionList[];
   /** The caller's files, for any number of reads and one change. Use `next` for another change. */
   readonly files: FileSystem;
@@ -98,14 +101,17 @@ export interface Resource {
   readonly deadProperties?: readonly DeadProperty[] | undefined;
 }
 
-/** Returns the content of a property's element as XML, with text escaped. Undefined if the subject does not have it. */
+/**
+ * Returns a property's value as XML, with any text escaped. Returns undefined if the subject does not have the
+ * property.
+ */
 export type ValueOf<Subject> = (subject: Subject) => string | undefined;
 
 /** A property that the server computes. */
 export type LiveProperty<Subject> = {
   /** The name with its prefix, such as "d:getetag". */
   readonly name: string;
-  /** Whether `allprop` includes it. Otherwise it must be requested by name. */
+  /** Whether an `allprop` request returns the property. If not, clients must request the property by name. */
   readonly isInAllprop?: boolean;
 } & (
   | { readonly read: ValueOf<Subject> }
@@ -121,9 +127,9 @@ export interface WritableProperty {
   /** The name with its prefix. */
   readonly name: string;
   /**
-   * Converts a new property value into the change to apply. `text` is undefined if the property is being removed. The
-   * result is either a set of attributes, which is applied together with the request's other attributes, or a function
-   * that runs afterwards. Returns undefined if the value is not acceptable.
+   * Converts a new property value into the change to apply. `text` is undefined if the property is being removed. If
+   * the result is a set of attributes, they are applied together with the request's other attributes. If it is a
+   * function, it runs after the attributes have been applied. Returns undefined if the value is not acceptable.
    */
   parse(text: string | undefined): Attributes | ((files: FileSystem, at: Ref) => Promise<unknown>) | undefined;
 }

@@ -4,7 +4,7 @@ import type { ServerResponse } from "../http/exchange.ts";
 import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 import type { Dialect, ErrorAnswer } from "./dialect.ts";
 
-/** A refusal for which WebDAV prescribes a status. */
+/** An error with the specific HTTP status that WebDAV prescribes for it. */
 export class DavError extends HoldfastError {
   readonly answer: ErrorAnswer;
 
@@ -39,14 +39,17 @@ export function prepareErrorAnswer(response: ServerResponse, thrown: unknown, di
   return { status, detail };
 }
 
-/** Answers with an error as XML. Clients look for its text where sabre/dav puts it. Source: RFC 4918 section 16. */
+/**
+ * Sends an error as XML (RFC 4918 section 16). The message goes into sabre/dav's `s:message` element, because clients
+ * look for it there.
+ */
 export function sendDavError(response: ServerResponse, thrown: unknown, dialect?: Dialect): void {
   const { status, detail } = prepareErrorAnswer(response, thrown, dialect);
   const message = `<s:message>${escapeXml(outsideError(thrown).message)}</s:message>`;
   sendXml(response, status, `<d:error xmlns:d="DAV:" xmlns:s="http://sabredav.org/ns">${detail}${message}</d:error>`);
 }
 
-/** Answers with a short document. */
+/** Sends a short XML document. */
 export function sendXml(response: ServerResponse, status: number, rootElement: string): void {
   const text = `${xmlDeclaration}${rootElement}\n`;
   response.writeHead(status, {

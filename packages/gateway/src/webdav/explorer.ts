@@ -1,7 +1,7 @@
 /**
- * Explorer cannot read a folder if even one name in it is forbidden on Windows. The gateway therefore replaces each
- * forbidden character with the code point U+F000 plus the character's code, which is the mapping that WSL and Cygwin
- * use. Names in Explorer's requests are converted back.
+ * Windows Explorer cannot read a folder that contains a name that Windows forbids. The gateway therefore replaces each
+ * forbidden character with a private-use character, by adding 0xF000 to its code. WSL and Cygwin use the same mapping.
+ * Names in Explorer's requests are converted back.
  */
 import { header, type Exchange } from "../http/exchange.ts";
 
@@ -21,7 +21,7 @@ export function toExplorerName(name: string): string {
     .replace(/[<>:"\\|?*]|[. ]$/g, (character) => String.fromCharCode(privateUseBase + character.charCodeAt(0)));
 }
 
-/** The reverse of `toExplorerName`. */
+/** Converts a name that Explorer has sent back to its original form. */
 export function fromExplorerName(name: string): string {
   return name.replace(
     /\uf000[\uf000-\uf07f]|[\uf03c\uf03e\uf03a\uf022\uf05c\uf07c\uf03f\uf02a]|[\uf02e\uf020]$/g,

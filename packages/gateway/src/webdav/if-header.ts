@@ -16,10 +16,13 @@ export interface ConditionList {
   readonly conditions: readonly Condition[];
 }
 
-/** The number of resources is limited because each costs a request to the masters. */
+/** The number of resources in a header is limited, because each resource requires a query to the masters. */
 const resourcesMax = 32;
 
-/** Whether the header is a lock token without any brackets. The npm package "webdav" refreshes a lock that way. */
+/**
+ * Whether an `If` header is just a lock token, without the required brackets. The npm package "webdav" sends such a
+ * header to refresh a lock.
+ */
 export function isBareToken(text: string | undefined): boolean {
   return /^opaquelocktoken:[0-9a-f-]+$/.test(text ?? "");
 }
@@ -50,7 +53,7 @@ export function parseIfHeader(text: string): readonly ConditionList[] {
   return lists;
 }
 
-/** Exactly one field is set: `<url>`, `[etag]`, or a parenthesis, a comma or "Not". */
+/** One word of an `If` header. Exactly one field is set. `sign` is a parenthesis, a comma or "Not". */
 type Word = Readonly<Record<"url" | "etag" | "sign", string | undefined>>;
 
 function* wordsOf(text: string): Generator<Word, undefined> {
@@ -91,13 +94,17 @@ export interface ResourceState {
   readonly tokens: readonly string[];
 }
 
-/** Whether a list holds for its resource. */
+/** Whether a resource's state satisfies all conditions in a list. */
 export function holds({ conditions }: ConditionList, { etag, tokens }: ResourceState): boolean {
-  return conditions.every((one) => ("token" in one ? tokens.includes(one.token) : one.etag === etag) !== one.isNegated);
+  const isMet = (condition: Condition) =>
+    "token" in condition ? tokens.includes(condition.token) : condition.etag === etag;
+  return conditions.every((condition) => isMet(condition) !== condition.isNegated);
 }
 
-/** Returns all lock tokens in the `If` header. A token counts as presented even if its condition list does not hold. */
+/**
+ * Returns all lock tokens in an `If` header. Every token is passed to the masters, even if its list is not satisfied.
+ */
 export function tokensIn(lists: readonly ConditionList[]): string[] {
   const conditions = lists.flatMap((list) => list.conditions);
-  return [...new Set(conditions.flatMap((one) => ("token" in one ? one.token : [])))];
+  return [...new Set(conditions.flatMap((condition) => ("token" in condition ? condition.token : [])))];
 }

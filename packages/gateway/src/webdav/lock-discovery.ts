@@ -1,4 +1,4 @@
-/** Locks as XML. Source: RFC 4918 sections 14.1, 15.8 and 15.10. */
+/** Formats locks as XML. Source: RFC 4918 sections 14.1, 15.8 and 15.10. */
 import { activeLocks } from "@holdfast/base";
 import type { Lock } from "@holdfast/proto/model/v1/model";
 import { escapeXml } from "../http/xml-text.ts";
@@ -8,8 +8,8 @@ const kindXml = (isShared: boolean): string =>
   `<d:lockscope><d:${isShared ? "shared" : "exclusive"}/></d:lockscope><d:locktype><d:write/></d:locktype>`;
 
 /**
- * Formats the `activelock` element. Office applications show the lock's owner, so the holder's name is used if the
- * client named no owner.
+ * Formats the `activelock` element. Office applications show a lock's owner to their users. If the client did not state
+ * an owner, the name of the account that holds the lock is used instead.
  */
 export function activeLockXml(lock: Lock, rootHref: string, timeoutSeconds: number): string {
   return (
@@ -22,7 +22,7 @@ export function activeLockXml(lock: Lock, rootHref: string, timeoutSeconds: numb
 
 /** Returns the href of the entry that has the lock: the resource itself, or a folder above it. */
 export function lockRootOf({ href, ancestors }: Resource, { token }: Lock): string {
-  const at = ancestors.findLastIndex(({ locks }) => locks.some((one) => one.token === token));
+  const at = ancestors.findLastIndex(({ locks }) => locks.some((lock) => lock.token === token));
   if (at < 0) return href;
   const names = href.replace(/\/$/, "").split("/");
   const levelsUp = ancestors.length - at;

@@ -16,8 +16,8 @@ import { childOf, contentXmlOf, isNamed, readXml } from "./xml.ts";
 const wrongToken = "<d:lock-token-matches-request-uri/>";
 
 /**
- * Creates a lock, or refreshes one if the request has no body or a bare token. Locking an unused name creates an empty
- * file.
+ * Serves LOCK. If the request has no body, or its `If` header is a bare token, it refreshes an existing lock.
+ * Otherwise, it creates a lock. If nothing exists at the URL, an empty file is created too.
  */
 export async function lock(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files } = request;
@@ -53,7 +53,7 @@ async function refresh(request: DavRequest, place: Place): Promise<void> {
   sendLock(request, granted, lockRootOf(await nearestResource(request, place), granted.lock));
 }
 
-/** Returns the first choice in the `Timeout` header, or undefined for "as long as possible". */
+/** Returns the first timeout in the `Timeout` header. Undefined means that the lock should last as long as possible. */
 function timeoutSecondsOf({ exchange }: DavRequest): number | undefined {
   const digits = /^\s*second-([0-9]+)/i.exec(header(exchange.request, "timeout") ?? "")?.[1];
   return digits === undefined ? undefined : Number(digits);
@@ -65,7 +65,7 @@ function sendLock({ exchange }: DavRequest, granted: GrantedLock, rootHref: stri
   sendXml(exchange.response, granted.isCreated ? 201 : 200, answer);
 }
 
-/** Removes a lock. Some clients omit the angle brackets around its token. */
+/** Serves UNLOCK. The angle brackets around the token are optional, because some clients omit them. */
 export async function unlock({ exchange, files }: DavRequest, { path }: Place): Promise<void> {
   const token = header(exchange.request, "lock-token")?.replace(/^<(.*)>$/, "$1") ?? "";
   if (token === "") throw new DavError(400, "UNLOCK needs a Lock-Token. Nothing was changed.");
@@ -83,8 +83,10 @@ export async function explainLocked(request: DavRequest, place: Place, { message
   const { method } = request.exchange.request;
   const changed = method === "COPY" ? [] : [place];
   if (method === "COPY" || method === "MOVE") changed.push(destinationOf(request));
-  const resources = await Promise.all(changed.map((one) => nearestResource(request, one)));
-  const roots = resources.flatMap((one) => activeLocks(one.entry, one.ancestors).map((held) => lockRootOf(one, held)));
+  const resources = await Promise.all(changed.map((changedPlace) => nearestResource(request, changedPlace)));
+  const roots = resources.flatMap((resource) =>
+    activeLocks(resource.entry, resource.ancestors).map((held) => lockRootOf(resource, held)),
+  );
   const href = roots[0] ?? resources[0]?.href ?? place.href;
   return new DavError(423, message, `<d:lock-token-submitted><d:href>${href}</d:href></d:lock-token-submitted>`);
 }

@@ -35,7 +35,10 @@ function isParentRequest({ request, sentPath, basePath }: Exchange): boolean {
   return isAboveDav && header(request, "user-agent")?.startsWith("gvfs/") !== true;
 }
 
-/** Returns the listed paths of a folder above `/dav/`. Its only child is the next folder on the way to `/dav/`. */
+/**
+ * Returns the paths in the listing of a folder above `/dav/`. They are the folder itself and the child that leads to
+ * `/dav/`.
+ */
 function listedPathsOf(exchange: Exchange): readonly string[] {
   const { sentPath, basePath } = exchange;
   const folderPath = sentPath === "/" ? basePath : withTrailingSlash(sentPath);
@@ -46,8 +49,8 @@ function listedPathsOf(exchange: Exchange): readonly string[] {
 }
 
 /**
- * Wraps the web app's mount so that it also answers OPTIONS and PROPFIND for the folders above `/dav/`, which Explorer
- * requests.
+ * Wraps the web app's mount so that it also serves OPTIONS and PROPFIND for the folders above `/dav/`. Windows Explorer
+ * sends these requests when it connects.
  */
 export function withWebDavParent(gateway: Gateway, page: Mount): Mount {
   return {

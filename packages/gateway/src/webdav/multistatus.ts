@@ -1,4 +1,7 @@
-/** Writes `207 Multi-Status` for any kind of subject: files, uploads, the trash. Source: RFC 4918 sections 9.1 and 13. */
+/**
+ * Writes `207 Multi-Status` responses. Each `response` element describes one subject, such as a file, an upload or an
+ * item in the trash. Source: RFC 4918 sections 9.1 and 13.
+ */
 import { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/entries";
 import { header, statusLineOf } from "../http/exchange.ts";
@@ -52,26 +55,25 @@ export function askedIn(element: XmlElement): Asked {
   throw new HoldfastError("tooLarge", `A request can ask for at most ${askedNamesMax} properties.`);
 }
 
-/** Writes the `response` element of a subject. `href` needs no escaping. */
+/** Returns the `response` element for a subject. `href` must already be safe to include in XML. */
 export type Responder<Subject> = (href: string, subject: Subject) => string;
 
+/** A property that is reported for every subject, together with its preformatted XML tags. */
 interface Column<Subject> {
   readonly head: string;
   readonly open: string;
   readonly close: string;
   readonly empty: string;
-  /**
-   * The element for the `propstat` with status 404, if the subject has no value. It is empty if nothing is to be
-   * reported.
-   */
+  /** The element to list under status 404 if a subject has no value. It is empty if a missing value is not reported. */
   readonly missing: string;
-  /** Undefined if the property is not a live one. */
+  /** Reads a subject's value. It is undefined for a dead property. */
   readonly read: ValueOf<Subject> | undefined;
 }
 
 /**
- * Prepares a responder, and does the work that is common to all subjects once, in advance. If two properties have the
- * same name, the later property is used. The responder supports `Prefer: return=minimal` (RFC 8144).
+ * Creates a responder. Work that is the same for every subject is done here, so that long listings are fast. If two
+ * properties have the same name, the later property is used. The responder supports `Prefer: return=minimal` (RFC
+ * 8144).
  */
 export async function responderFor<Subject>(
   request: DavRequest,
@@ -116,7 +118,7 @@ export async function responderFor<Subject>(
       else if (dead?.has(column.head) !== true) missing += column.missing;
     }
     if (dead !== undefined) found += [...dead.values()].join("");
-    // Nextcloud's iOS app needs the part with status 200 first.
+    // Put the `propstat` with status 200 first, because Nextcloud's iOS app expects that order.
     const first = found === "" && missing !== "" ? "" : `<d:propstat><d:prop>${found}${endOfFound}`;
     const second = missing === "" ? "" : `<d:propstat><d:prop>${missing}${endOfMissing}`;
     return `<d:response><d:href>${href}</d:href>${first}${second}</d:response>\n`;
@@ -127,8 +129,8 @@ const endOfFound = flatString("</d:prop>", statusXml(200), "</d:propstat>");
 const endOfMissing = flatString("</d:prop>", statusXml(404), "</d:propstat>");
 
 /**
- * Builds a flat string for text that is repeated in every response. V8 stores a template literal as a tree of its
- * pieces, and walks that tree each time the string is used.
+ * Joins pieces of text that are repeated in every `response` element. `join` is used because V8 stores the result of a
+ * template literal as a tree of pieces, and would traverse that tree each time the string is used.
  */
 function flatString(...pieces: readonly string[]): string {
   return pieces.join("");
@@ -140,7 +142,7 @@ function acknowledgeMinimalPreference({ exchange: { request, response } }: DavRe
   return isPreferred || header(request, "brief") === "t";
 }
 
-/** The `status` element. */
+/** Formats the `status` element. */
 export function statusXml(status: number): string {
   return `<d:status>${statusLineOf(status)}</d:status>`;
 }
@@ -152,7 +154,7 @@ export function tagsOf(
 ): { readonly head: string; readonly name: string } {
   if (namespace === "") return { head: name, name };
   const known = { ...ownNamespaces, ...namespaces, xml: "http://www.w3.org/XML/1998/namespace" };
-  const prefix = Object.entries(known).find(([, one]) => one === namespace)?.[0];
+  const prefix = Object.entries(known).find(([, uri]) => uri === namespace)?.[0];
   if (prefix !== undefined) return { head: `${prefix}:${name}`, name: `${prefix}:${name}` };
   return { head: `x:${name} xmlns:x="${escapeXml(namespace)}"`, name: `x:${name}` };
 }
@@ -170,7 +172,10 @@ export function sendMultistatus(
   return usage.withMemory(listing, scope.signal, () => sendPages(request, pages));
 }
 
-/** The memory for one page of results from the masters, and for the XML that the client has not read yet. */
+/**
+ * The memory that a listing reserves. It covers one page from the masters, and the XML that the client has not read
+ * yet.
+ */
 const listing: Reservation = { resource: "listing_memory", bytes: 4 * 2 ** 20 };
 
 async function sendPages(

@@ -62,7 +62,7 @@ const standard: readonly LiveProperty<Resource>[] = [
     name: "d:quota-available-bytes",
     async prepare({ usage, caller }) {
       const free = String((await usage()).freeBytes);
-      // A guest is not told the owner's quota.
+      // Report the free space only for the caller's own folders, so that guests do not learn the owner's quota.
       return ({ entry }) => (isFolder(entry) && entry.ownerId === caller.userId ? free : undefined);
     },
   },
@@ -92,8 +92,10 @@ export function wantsDeadProperties(request: DavRequest, asked: Asked): boolean 
 /** Returns the responder that writes the `response` element of a file or folder. */
 export function resourceResponderFor(request: DavRequest, asked: Asked): Promise<Responder<Resource>> {
   if (wantsFew(request, asked)) return responderFor(request, asked, essential);
-  // `supportedlock` is omitted by default, because it is longer than all other properties together and the same for
-  // every entry.
-  const live = livePropertiesOf(request.dialect).filter((one) => one !== supportedLock || asked.kind !== "default");
+  // If a request has no body, omit `supportedlock`. It is the same for every entry, and is longer than all the other
+  // properties together.
+  const live = livePropertiesOf(request.dialect).filter(
+    (property) => property !== supportedLock || asked.kind !== "default",
+  );
   return responderFor(request, asked, live, ({ deadProperties }) => deadProperties);
 }

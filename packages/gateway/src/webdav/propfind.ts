@@ -1,4 +1,7 @@
-/** PROPFIND. A listing is either a complete, consistent snapshot or an error. Source: RFC 4918 section 9.1. */
+/**
+ * Serves PROPFIND. A listing is always a complete and consistent snapshot. If that is not possible, the request fails.
+ * Source: RFC 4918 section 9.1.
+ */
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { EntryKind, EntrySchema, Role, type Entry } from "@holdfast/proto/model/v1/model";
@@ -13,9 +16,8 @@ import { isFolder, resourceAt, resourceResponderFor, wantsDeadProperties } from 
 
 const attemptsMax = 3;
 /**
- * The maximum depth of a listing. Every href repeats the names of all parent folders, so the size of a listing grows
- * with the square of the depth. Folders can be nested more deeply than this only if an earlier Holdfast release created
- * them.
+ * The maximum depth of a listing. The limit exists because every href repeats the names of all parent folders, so a
+ * listing's size grows with the square of its depth. Only earlier Holdfast releases could create deeper folders.
  */
 const levelsMax = 300;
 
@@ -84,7 +86,8 @@ async function* walk(
   const keepsSharedFolder = dialect.keepsSharedFolder?.(exchange.request) ?? false;
   const withAbsentFolders = dialect.keepsAbsentShares?.(exchange.request) ?? false;
   let top: Pending | undefined;
-  // Accepting a file here saves a query, because rclone sends Depth 1 for every file that it has stored.
+  // Let the listing accept a file too. This saves a query, because rclone sends PROPFIND with Depth 1 for every file
+  // that it has uploaded.
   const options = { withProperties, keepsSharedFolder, withAbsentFolders, acceptsFile: true };
   for await (const page of depth === 0 ? [] : files.list({ path }, options)) {
     await prepare?.([page.folder, ...page.entries]);
@@ -118,7 +121,10 @@ async function* walk(
   }
 }
 
-/** Returns a folder that appears only in listings. Every request for it gets 404. */
+/**
+ * Returns a placeholder for a folder that has disappeared from "Shared with me". The placeholder appears only in
+ * listings, and every request for it gets 404.
+ */
 function placeholderIn({ entryId: parentId, modifiedAtMs }: Entry, name: string): Entry {
   return create(EntrySchema, {
     parentId,

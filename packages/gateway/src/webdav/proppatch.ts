@@ -1,4 +1,4 @@
-/** PROPPATCH, which makes either all of its changes or none. Source: RFC 4918 section 9.2. */
+/** Serves PROPPATCH. If any requested change is invalid, no change is made. Source: RFC 4918 section 9.2. */
 import { checkModifiedAt, HoldfastError, isHoldfastError } from "@holdfast/base";
 import { checkPermission } from "../auth/policy.ts";
 import type { Attributes } from "../fs/file-system.ts";
@@ -10,7 +10,7 @@ import { sendMultistatus, statusXml, tagsOf, windowsNamespace } from "./multista
 import { livePropertiesOf, resourceAt } from "./properties.ts";
 import { childOf, childrenOf, isNamed, readXml, textOf } from "./xml.ts";
 
-/** Defines a writable time, which accepts seconds since 1970 or a date as text. */
+/** Defines a writable property for a time. Its value can be a number of seconds since 1970, or a formatted date. */
 function timeProperty(name: string, attribute: "modifiedAtMs" | "birthAtMs"): WritableProperty {
   return {
     name,
@@ -48,8 +48,8 @@ export async function proppatch(request: DavRequest, place: Place): Promise<void
   const isOfWindows = instructions.every(({ element }) => element.namespace === windowsNamespace);
   const statusOfFailure = (thrown: unknown): number => {
     if (isHoldfastError(thrown, "quotaExceeded")) return 507;
-    // Report the refusal as a 403 inside the multistatus response, because Windows cannot open the file if the response
-    // itself has any status other than 207.
+    // Windows cannot open a file unless its PROPPATCH request gets status 207. The refusal is therefore reported as a
+    // 403 inside the multistatus response.
     if (isOfWindows && isHoldfastError(thrown, "denied", "locked")) return 403;
     throw thrown;
   };
@@ -61,14 +61,15 @@ export async function proppatch(request: DavRequest, place: Place): Promise<void
   await sendMultistatus(request, [[`<d:response><d:href>${href}</d:href>${propstats}</d:response>\n`]]);
 }
 
-/** Groups the properties by status. `status` applies to the valid properties. */
-function propstatsXml(changes: readonly Change[], status: number): string {
-  const statuses = new Map<string, number>(changes.map(({ head }) => [head, status]));
+/** Formats a `propstat` element for each status. `validStatus` is the status of the changes that were valid. */
+function propstatsXml(changes: readonly Change[], validStatus: number): string {
+  const statuses = new Map<string, number>(changes.map(({ head }) => [head, validStatus]));
   for (const change of changes) if ("status" in change) statuses.set(change.head, change.status);
-  const parts = [...Map.groupBy(statuses, ([, one]) => one)].map(([one, group]) => {
-    const error =
-      one === 403 && status === failedDependency ? "<d:error><d:cannot-modify-protected-property/></d:error>" : "";
-    return `<d:propstat><d:prop>${group.map(([head]) => `<${head}/>`).join("")}</d:prop>${statusXml(one)}${error}</d:propstat>`;
+  const parts = [...Map.groupBy(statuses, ([, status]) => status)].map(([status, group]) => {
+    const names = group.map(([head]) => `<${head}/>`).join("");
+    const isProtected = status === 403 && validStatus === failedDependency;
+    const error = isProtected ? "<d:error><d:cannot-modify-protected-property/></d:error>" : "";
+    return `<d:propstat><d:prop>${names}</d:prop>${statusXml(status)}${error}</d:propstat>`;
   });
   return parts.join("");
 }
@@ -89,7 +90,9 @@ function instructionsIn(body: XmlElement | undefined): Instruction[] {
 }
 
 function changeReaderFor({ dialect }: DavRequest): (instruction: Instruction) => Change {
-  const writable = new Map([...times, ...(dialect.writableProperties ?? [])].map((one) => [one.name, one]));
+  const writable = new Map(
+    [...times, ...(dialect.writableProperties ?? [])].map((property) => [property.name, property]),
+  );
   const live = new Set(livePropertiesOf(dialect).map(({ name }) => name));
   return ({ element, isRemoval }) => {
     const { head } = tagsOf(element, dialect.namespaces);
@@ -105,12 +108,14 @@ function changeReaderFor({ dialect }: DavRequest): (instruction: Instruction) =>
   };
 }
 
-/** Checks the permission to write and applies the effects. Errors: denied, and those of the effects. */
+/**
+ * Checks that the caller may write, and applies the effects. Throws `denied`, and passes on errors from the effects.
+ */
 async function apply(request: DavRequest, { path }: Place, effects: readonly Effect[], ifEtag?: string): Promise<void> {
   const problem = checkPermission("write", request.caller, request.nowMs);
   if (problem !== undefined) throw new HoldfastError(problem.kind, problem.message);
   const stated = effects.filter((effect) => typeof effect !== "function");
-  const properties = stated.flatMap((one) => one.properties ?? []);
+  const properties = stated.flatMap((effect) => effect.properties ?? []);
   const attributes = Object.assign({}, ...stated, { properties }) as Attributes;
   if (stated.length > 0) await request.files.setAttributes({ path }, attributes, { ifEtag });
   for (const effect of effects) if (typeof effect === "function") await effect(request.files.next(), { path });

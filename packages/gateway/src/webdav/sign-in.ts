@@ -40,7 +40,8 @@ export async function authenticateApp(
     throw new HoldfastError("unauthenticated", message);
   }
   const caller = await sessions.authorise({ token, ip: info.ip, permission }, scope);
-  // Some clients send a user id instead of the e-mail address, and Windows puts a domain before the address.
+  // Compare the user name only if it is an e-mail address, because some clients send a user id instead. Windows puts a
+  // domain and a backslash before the address.
   const name = normalisedEmail(userNameOf(authorization));
   if (!name.includes("@") || name === caller.email || name.endsWith(`\\${caller.email}`)) return caller;
   throw new HoldfastError("unauthenticated", "This app password belongs to another e-mail address.");

@@ -1,4 +1,6 @@
-/** MKCOL, DELETE, COPY and MOVE. Source: RFC 4918 sections 9.3, 9.6, 9.8 and 9.9. */
+/**
+ * Serves MKCOL, DELETE, COPY and MOVE, which change the folder tree. Source: RFC 4918 sections 9.3, 9.6, 9.8 and 9.9.
+ */
 import { HoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Target, TransferRules } from "../fs/refs.ts";
@@ -11,18 +13,21 @@ import { etagOf, isFolder } from "./properties.ts";
 import { depthOf } from "./propfind.ts";
 import { hasBody } from "./xml.ts";
 
-/** This error is created once, because rclone causes it for every file and capturing a stack trace is slow. */
+/**
+ * This error is created only once, because capturing a stack trace is slow and rclone triggers the error for every
+ * file.
+ */
 const existsAlready = new DavError(405, "A file or folder already exists at this URL. Nothing was changed.");
 
-/** Answers MKCOL by creating a folder. */
+/** Serves MKCOL, which creates a folder. */
 export async function mkcol(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, isSaving } = request;
   const { target } = place;
   if (hasBody(exchange) && (await readBody(exchange, 0)) === undefined)
     throw new DavError(415, "MKCOL does not accept a request body. Nothing was created.");
   await checkConditions(request, place);
-  // rclone sends MKCOL for the parent folder of every file, even if it has no permission to create that folder. A read
-  // is cheaper than a refused command.
+  // Check first whether the folder exists, because a query is cheaper than a refused command. rclone sends MKCOL for
+  // the parent folder of every file, even if it has no permission to create that folder.
   if (target === undefined || (await entryAt(request, place)) !== undefined) throw existsAlready;
   const entry = await files.mkdir(target, { isSaving }).catch(async (thrown: unknown) => {
     throw isHoldfastError(thrown, "nameTaken") ? existsAlready : await explainMissingFolder(request, target, thrown);
@@ -39,8 +44,8 @@ export async function explainMissingFolder({ files }: DavRequest, to: Target, th
 }
 
 /**
- * Moves a file or folder to the trash, unless a Nextcloud header or the app password specifies that the trash is
- * bypassed.
+ * Serves DELETE, which moves a file or folder to the trash. The item is deleted permanently instead if the
+ * `X-NC-Skip-Trashbin` header or the app password's settings ask for that.
  */
 export async function remove(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, isSaving } = request;
@@ -62,14 +67,14 @@ function refuseDepthForFolder(entry: Entry | undefined): void {
 }
 
 /**
- * Converts the refusals that involve a running or incomplete copy to 409. The default, 412, would blame the request's
- * conditions.
+ * Converts a `precondition` error to status 409. The masters return this error if, for example, a folder is still being
+ * copied. The default status, 412, would wrongly suggest that a conditional header had failed.
  */
 function explainCopying(thrown: unknown): unknown {
   return isHoldfastError(thrown, "precondition") ? new DavError(409, thrown.message) : thrown;
 }
 
-/** Answers COPY and MOVE, but only after everything has arrived at the destination. */
+/** Serves COPY and MOVE. The response is sent only after all items have arrived at the destination. */
 export async function transfer(request: DavRequest, from: Place): Promise<void> {
   const { exchange, files, dialect, isSaving } = request;
   const isMove = exchange.request.method === "MOVE";
@@ -103,8 +108,8 @@ export async function transfer(request: DavRequest, from: Place): Promise<void> 
 }
 
 /**
- * Returns rules that overwrite the destination only in the state that the conditions were checked against. The masters
- * support no such condition for a folder.
+ * Returns rules that overwrite the destination only if it has not changed since the request's conditions were checked.
+ * A folder is overwritten even if it has changed, because the masters can check this only for a file.
  */
 function overwritingAsSeen(seen: Seen, to: Place): TransferRules {
   const present = seen.get(to.path)?.entry;

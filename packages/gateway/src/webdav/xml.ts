@@ -26,7 +26,7 @@ export function isNamed(element: XmlName, name: string, namespace = "DAV:"): boo
   return element.name === name && element.namespace === namespace;
 }
 
-/** The elements directly within an element. */
+/** Returns an element's child elements, without any text. */
 export function childrenOf(element: XmlElement | undefined): XmlElement[] {
   return element?.content.filter((item) => typeof item !== "string") ?? [];
 }
@@ -36,7 +36,7 @@ export function childOf(element: XmlElement | undefined, name: string, namespace
   return childrenOf(element).find((child) => isNamed(child, name, namespace));
 }
 
-/** All text within an element. */
+/** Returns all text in an element and its descendants. */
 export function textOf(element: XmlElement | undefined): string {
   return element?.content.map((item) => (typeof item === "string" ? item : textOf(item))).join("") ?? "";
 }
@@ -57,7 +57,7 @@ const predeclared = new Map([
 function xmlOf(element: XmlElement, outer: ReadonlyMap<string, string>): string {
   const declared = new Map(outer);
   let head = qualified(element);
-  for (const { prefix, namespace } of [element, ...element.attributes.filter((one) => one.prefix !== "")]) {
+  for (const { prefix, namespace } of [element, ...element.attributes.filter((attribute) => attribute.prefix !== "")]) {
     if (declared.get(prefix) === namespace) continue;
     declared.set(prefix, namespace);
     head += ` xmlns${prefix === "" ? "" : ":"}${prefix}="${escapeXml(namespace)}"`;

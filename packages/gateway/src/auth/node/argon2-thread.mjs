@@ -11,8 +11,8 @@ const port = parentPort;
 if (port === null) throw new Error("This module is started as a worker thread.");
 
 /**
- * The niceness of this thread, which Linux can set per thread. With this value, the thread gets a tenth of a busy core
- * but can use the whole of an idle core.
+ * The nice value of this thread. Linux can set a different value for each thread. With this value, the thread gets
+ * about a tenth of a core while the machine is busy, and a whole core while it is idle.
  */
 const niceness = 10;
 

@@ -16,7 +16,7 @@ export function createFileSetupLink(runDirectory: string, origin: string): Setup
   };
 }
 
-/** Writes the recovery link of an account to `<runDirectory>/recovery-url`, readable only by its owner. */
+/** Writes an account's recovery link to `<runDirectory>/recovery-url`, which only the file's owner can read. */
 export function createFileRecovery(runDirectory: string, origin: string, email: string): AccountRecovery {
   return {
     email: normalisedEmail(email),

@@ -17,11 +17,11 @@ import { identityOf, type ProviderIdentity } from "./provider-identity.ts";
 
 /** Settings of the provider that people sign in with. */
 export interface ProviderConfig {
-  /** The issuer URL exactly as the provider states it, for example https://id.example.org/realms/home. */
+  /** The issuer URL, spelled exactly as the provider spells it, for example https://id.example.org/realms/home. */
   readonly issuer: string;
   readonly clientId: string;
   readonly clientSecret: string;
-  /** How the secret is sent: most providers expect "basic". */
+  /** The method with which the client secret is sent to the provider. Most providers expect "basic". */
   readonly clientAuthentication: "basic" | "post";
   /** The scopes, separated by spaces. "openid" is required. Some providers refuse scopes that they do not know. */
   readonly scopes: string;
@@ -124,7 +124,8 @@ export function createOpenidProvider(config: ProviderConfig, logger: Logger): Op
           "The identity provider publishes no signing keys, so the logout token cannot be verified.",
         );
       keys ??= createRemoteJWKSet(new URL(jwksUri), { timeoutDuration: timeoutSeconds * secondMs });
-      // Tokens name the issuer as the provider writes it, whereas the setting may differ by a trailing slash.
+      // Compare the token with the issuer URL from the provider's metadata, because the configured URL may differ by a
+      // trailing slash.
       const expected = { issuer, audience: config.clientId, maxTokenAge: "5 minutes" };
       const { payload } = await jwtVerify(token, keys, expected).catch((cause: unknown) => {
         throw isInvalidToken(cause) ? invalidLogoutToken(cause) : failure(cause);
@@ -209,12 +210,15 @@ function reportFailure(cause: unknown, { issuer }: ProviderConfig, logger: Logge
   return new HoldfastError("precondition", message, { cause });
 }
 
-/** `fetch` reports a network failure as a `TypeError` with a cause, unlike the `TypeError` of an invalid argument. */
+/**
+ * Whether a request failed to reach the provider. `fetch` throws a `TypeError` both for a network failure and for an
+ * invalid argument, but only the network failure has a `cause`.
+ */
 function isUnreachable(thrown: unknown, code: string): boolean {
   const isNetworkFailure = thrown instanceof TypeError && thrown.cause !== undefined;
   return isNetworkFailure || code === "OAUTH_TIMEOUT" || code === errors.JWKSTimeout.code;
 }
-/** Describes an error together with its cause, which is the only place where `fetch` says why it failed. */
+/** Describes an error together with its cause, because `fetch` explains a failure only in the error's `cause`. */
 function reasonOf(thrown: unknown): string {
   const hasCause = thrown instanceof Error && thrown.cause instanceof Error;
   return hasCause ? `${thrown.message}: ${errorMessageOf(thrown.cause)}` : errorMessageOf(thrown);

@@ -6,15 +6,16 @@ export interface AdmissionRules {
   /** Whether a person's first sign-in creates their account. */
   readonly makesAccounts: boolean;
   /**
-   * The provider's group whose members are administrators. Other users who sign in with the provider lose that role. If
-   * this is empty, roles are managed in Holdfast.
+   * The name of the provider's group for administrators. When a user signs in with the provider, they become an
+   * administrator if they are in this group, and lose that role otherwise. If the name is empty, roles are managed in
+   * Holdfast.
    */
   readonly adminGroup: string;
 }
 
 type Account = Pick<User, "userId" | "email" | "isAdmin" | "isDisabled">;
 
-/** A person whom the provider has authenticated, with the accounts that could be theirs. */
+/** A person whom the provider has authenticated, and the accounts that may belong to that person. */
 export interface Newcomer {
   readonly identity: ProviderIdentity;
   /** The account to which this identity was connected before. */
@@ -33,7 +34,7 @@ export type Admission =
 export type RefusalReason = "disabled" | "last-administrator" | "no-email" | "no-account" | "unverified-email";
 
 /**
- * Returns those of the person's groups that match any of the patterns, ignoring case. A pattern is either a group name
+ * Returns the person's groups that match at least one of the patterns, ignoring case. A pattern is either a group name
  * or a prefix followed by "*". Returns undefined if the person's memberships should not change.
  */
 export function chooseGroups(
@@ -56,7 +57,8 @@ export function admit(rules: AdmissionRules, { identity, connected, sameEmail }:
     return { kind: "create", isAdmin: rules.adminGroup !== "" && isInAdminGroup };
   }
   if (account.isDisabled) return { kind: "refuse", reason: "disabled" };
-  // If the address is unverified, anybody could take over an account by entering its address at the provider.
+  // Require a verified e-mail address. Otherwise, anybody could take over an account by entering the account's address
+  // at the provider.
   if (connected === undefined && !identity.isEmailVerified) return { kind: "refuse", reason: "unverified-email" };
   return {
     kind: "signIn",

@@ -7,13 +7,19 @@ export interface ProviderIdentity {
   readonly email: string;
   readonly isEmailVerified: boolean;
   readonly name: string;
-  /** The group names, without leading slashes. Undefined if the claim is missing, which does not mean "no groups". */
+  /**
+   * The names of the person's groups, without leading slashes. If the provider does not send the claim, the groups are
+   * unknown and the value is undefined.
+   */
   readonly groups: readonly string[] | undefined;
   /** The id of the session at the provider, or empty if the provider does not send it. */
   readonly providerSession: string;
 }
 
-/** Reads a person's claims. Providers send groups as one string or as a list, some with a leading slash. */
+/**
+ * Reads a person's identity from their claims. The groups claim can be one string or a list, and some providers begin
+ * each group name with a slash.
+ */
 export function identityOf(
   claims: Readonly<Record<string, unknown>>,
   { issuer, groupsClaim }: { readonly issuer: string; readonly groupsClaim: string },

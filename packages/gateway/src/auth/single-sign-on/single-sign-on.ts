@@ -44,7 +44,10 @@ interface Journey extends RoundTrip {
   readonly startedAtMs: number;
   /** The page to open afterwards. */
   readonly next: string;
-  /** The token hash, in hex, of the session whose account is being connected. Empty for an ordinary sign-in. */
+  /**
+   * If a signed-in user is connecting their account to the provider, this is the hex hash of their session token. It is
+   * empty for an ordinary sign-in.
+   */
   readonly connectingSession: string;
 }
 
@@ -57,7 +60,7 @@ export interface JourneyStart {
   readonly next: string;
   /** The URL to which the provider sends the browser back. It must be registered at the provider. */
   readonly redirectUri: string;
-  /** The session whose account is to be connected to the identity, or undefined for an ordinary sign-in. */
+  /** The session of a user who is connecting their account to the provider, or undefined for an ordinary sign-in. */
   readonly connecting: Pick<Caller, "tokenSha256"> | undefined;
 }
 
@@ -81,8 +84,8 @@ export interface SingleSignOn {
   /** Returns the provider's URL for the browser, and the encrypted state that the browser must bring back. */
   begin(start: JourneyStart, scope: RequestScope): Promise<{ readonly location: string; readonly journey: string }>;
   /**
-   * Signs the person in, or connects their account. Errors: unauthenticated (refused, expired), unavailable,
-   * precondition.
+   * Signs the person in, or connects their account. Errors: unauthenticated (the provider refused the person, or the
+   * sign-in has expired), unavailable, precondition.
    */
   finish(end: JourneyEnd, scope: RequestScope): Promise<SignOnResult>;
   /** Whether an account is connected to an identity at the provider. */
@@ -194,8 +197,8 @@ async function openJourney({ encryptor, clock }: SessionsDeps, text: string, sco
 }
 
 /**
- * Returns the account to connect. Throws unauthenticated if its session has ended, so that an attacker whose stolen
- * session was signed out cannot complete the connection.
+ * Returns the id of the user who is connecting their account. Throws `unauthenticated` if the user's session has ended
+ * in the meantime. Signing out a stolen session therefore prevents the thief from completing the connection.
  */
 async function connectingUser(
   { masters }: SessionsDeps,
