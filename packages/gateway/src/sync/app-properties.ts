@@ -1,10 +1,12 @@
 /** The WebDAV properties that the apps use to show stars, thumbnails and shares. */
 import { roles } from "@holdfast/base";
+import { isLimitedToFolder } from "../fs/caller.ts";
 import { permissionsIn } from "../fs/permissions.ts";
 import type { LiveProperty, Resource, WritableProperty } from "../webdav/dialect.ts";
 import { isFolder } from "../webdav/properties.ts";
 import { isTrue } from "./parameters.ts";
-import { hasPreview, photoSizeProperty } from "./pictures.ts";
+import { photoSizeProperty } from "./photo-size.ts";
+import { hasPreview } from "./pictures.ts";
 import { permissionsOfRole, shareTypes } from "./share-settings.ts";
 
 /**
@@ -29,7 +31,8 @@ export const appProperties: readonly LiveProperty<Resource>[] = [
   photoSizeProperty,
   {
     name: "oc:share-types",
-    // An entry does not say whether it is shared with people or with groups. Apps show the same mark for both.
+    // An entry does not record whether it is shared with people or with groups. It is always reported as shared with a
+    // person, because apps show the same icon in both cases.
     read: ({ entry }) =>
       [entry.isShared && shareTypes.person, entry.hasLink && shareTypes.link]
         .filter((type) => typeof type === "number")
@@ -40,7 +43,7 @@ export const appProperties: readonly LiveProperty<Resource>[] = [
     name: "x1:share-permissions",
     async prepare({ caller }) {
       return ({ entry, ancestors }) => {
-        const mayShare = caller.access.folderId === 0n && permissionsIn(caller, ancestors.at(-1))(entry).mayShare;
+        const mayShare = !isLimitedToFolder(caller.access) && permissionsIn(caller, ancestors.at(-1))(entry).mayShare;
         return String(mayShare ? permissionsOfRole(roles.manager, isFolder(entry)) : 0);
       };
     },

@@ -14,6 +14,8 @@ const thumbnails: Thumbnails = {
   ...noThumbnails,
   async get({ name }, wanted) {
     looked.push(name);
+    if (name === "busy.jpg") throw new HoldfastError("tooBusy", "The queue is full.");
+    if (name === "lost.jpg") throw new HoldfastError("dataLoss", "The file is lost.");
     if (!name.endsWith(".jpg")) return { kind: "none" };
     return { kind: "made", bytes: Buffer.from(wanted === "tags" ? '{"widthPx":3000,"heightPx":4000}' : wanted) };
   },
@@ -121,6 +123,16 @@ describe("replays", () => {
       },
     ]);
     expect((await passwordNames()).slice(0, 2)).toEqual(["Nextcloud on Android 2", "Nextcloud on Android"]);
+  });
+
+  test("a photo's size is omitted only if a retry would not find it either", async () => {
+    const body =
+      '<propfind xmlns="DAV:"><prop><metadata-photos-size xmlns="http://nextcloud.org/ns"/></prop></propfind>';
+    const statusOfSize = async (name: string) => {
+      await ann.status("PUT", `${ann.root}/${name}`, { body: "photo" });
+      return ann.status("PROPFIND", `${ann.root}/${name}`, { body, headers: { Depth: "0" } });
+    };
+    expect([await statusOfSize("busy.jpg"), await statusOfSize("lost.jpg")]).toEqual([503, 207]);
   });
 
   test("Nextcloud iOS polls with the token in the URL, uploads in chunks, and removes the account", async () => {
