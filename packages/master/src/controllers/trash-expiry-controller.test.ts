@@ -1,6 +1,5 @@
-import { must } from "@holdfast/base";
+import { dayMs, must } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { dayMs } from "../domain/cluster/setup/trash-retention.ts";
 import { lineageOf } from "../domain/files/tree/lookup.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { decided } from "../domain/kernel/refusals.ts";

@@ -18,7 +18,7 @@ import { attributesFeature } from "./files/attributes/feature.ts";
 import { scheduleCarriedReview } from "./files/changes/carried-shares.ts";
 import { judgeMetadata } from "./files/changes/judge-metadata.ts";
 import { contentFeature } from "./files/content/feature.ts";
-import { decideLeaving } from "./files/copy/decide.ts";
+import { judgeCopies } from "./files/copy/judge-copies.ts";
 import { copyFeature } from "./files/copy/feature.ts";
 import { entriesFeature } from "./files/entries/feature.ts";
 import { linksFeature } from "./files/links/feature.ts";
@@ -157,28 +157,35 @@ export function decide(
   context: DecideContext,
 ): DecideResult {
   const rules = rulesOfCommand(command);
-  const byRules = (one: DomainCommand): DecideResult => {
-    const granted = checkSince(tables, rules.since) ?? grant(tables, principal, rules.access(one, tables));
-    return granted.ok ? rules.decide(tables, one, { ...context, evolve, foldersInUse, ...granted.value }) : granted;
+  const byRules = (asked: DomainCommand): DecideResult => {
+    const granted = checkSince(tables, rules.since) ?? grant(tables, principal, rules.access(asked, tables));
+    return granted.ok ? rules.decide(tables, asked, { ...context, evolve, foldersInUse, ...granted.value }) : granted;
   };
   const decided =
     principal.kind === "link"
       ? decideForVisitor(tables, command, { principal, atMs: context.atMs }, byRules)
       : byRules(command);
   if (!decided.ok) return refused(refusalFor(principal, decided.error));
-  const objectLockRefusal = checkObjectLock(tables, decided.value.events, { atMs: context.atMs, evolve });
-  if (objectLockRefusal !== undefined) return objectLockRefusal;
-  const metadataRefusal = judgeMetadata(tables, decided.value.events, { evolve, rulesOfEvent });
-  if (metadataRefusal !== undefined) return refused(refusalFor(principal, metadataRefusal.error));
-  const judged = hasLocks(tables)
-    ? judgeLocks(tables, decided.value, { principal, atMs: context.atMs, rulesOfEvent })
-    : decided;
-  return judged.ok ? applyEventRules(tables, withDueStops(tables, judged.value, context.atMs, changesAccess)) : judged;
+  return judgeDecision(tables, decided.value, principal, context.atMs);
 }
 
 /**
- * Computes the answer to a principal's query, in slices. Errors from the query's resources and from its `answer`
- * function are passed on.
+ * Applies the rules that span features to a decision. Object Lock and the metadata limit can only refuse it, so they run
+ * first, on the command's own events. The other rules may add events, and `applyEventRules` runs last so that it also
+ * checks the added events.
+ */
+function judgeDecision(tables: TableReader, decision: Decision, principal: Principal, atMs: number): DecideResult {
+  const refusal =
+    checkObjectLock(tables, decision.events, { atMs, evolve }) ??
+    judgeMetadata(tables, decision.events, { evolve, rulesOfEvent });
+  if (refusal !== undefined) return refused(refusalFor(principal, refusal.error));
+  const judged = hasLocks(tables) ? judgeLocks(tables, decision, { principal, atMs, rulesOfEvent }) : ok(decision);
+  return judged.ok ? applyEventRules(tables, withDueStops(tables, judged.value, atMs, changesAccess)) : judged;
+}
+
+/**
+ * Computes the answer to a principal's query, yielding regularly so that other work can run. It throws if access is
+ * refused, or if the query's `answer` function throws.
  */
 export function* answerQuery(
   tables: TableReader,
@@ -201,7 +208,7 @@ export function decideStep(
   context: Omit<ControllerContext, "evolve" | "rulesOfEvent">,
 ): Decision {
   const decision = rules.decide(tables, { ...context, evolve, rulesOfEvent });
-  const isTooEarly = decision.events.some((event) => checkSince(tables, rulesOfEvent(event).since) !== undefined);
+  const isTooEarly = checkEventLevels(tables, decision.events) !== undefined;
   return isTooEarly ? unchanged.value : sparingProtected(tables, decision, context.atMs);
 }
 
@@ -209,24 +216,21 @@ function checkSince(tables: TableReader, since: Since): Refused | undefined {
   return since === "first" ? undefined : checkFeatureLevel(tables, featureLevels[since]);
 }
 
+/** Refuses the events if one of them requires a higher feature level than the cluster has reached. */
+function checkEventLevels(tables: TableReader, events: readonly DomainEvent[]): Refused | undefined {
+  for (const event of events) {
+    const refusal = checkSince(tables, rulesOfEvent(event).since);
+    if (refusal !== undefined) return refusal;
+  }
+  return undefined;
+}
+
 /**
- * Applies the rules that hold for all events, regardless of which request produced them. An event is refused if it
- * requires a higher feature level than the cluster has. If an entry leaves a folder that is being copied, this function
- * also deals with the running copy operations.
+ * Checks a decision against the cluster's feature level and against running folder copies. These two rules do not depend
+ * on a principal, so they also apply to decisions that are not made through `decide`.
  */
 export function applyEventRules(tables: TableReader, decision: Decision): DecideResult {
-  const endedCopies = new Map<number, DomainEvent>();
-  for (const event of decision.events) {
-    const tooEarly = checkSince(tables, rulesOfEvent(event).since);
-    if (tooEarly !== undefined) return tooEarly;
-    for (const change of changesOfEvent(event, tables)) {
-      if (change.kind !== "entry" || (change.sourceParentId ?? 0) === 0) continue;
-      const ended = decideLeaving(tables, change.entryId);
-      if (!ended.ok) return ended;
-      for (const one of ended.value) endedCopies.set(one.entryId, one);
-    }
-  }
-  return ok(endedCopies.size === 0 ? decision : { ...decision, events: [...endedCopies.values(), ...decision.events] });
+  return checkEventLevels(tables, decision.events) ?? judgeCopies(tables, decision, changesOfEvent);
 }
 
 /** Returns what the change feed reports about an event. */
@@ -235,7 +239,7 @@ export function changesOfEvent(event: DomainEvent, tables: TableReader): readonl
   return changes === "none" ? [] : changes(event, tables);
 }
 
-/** Whether an event may change who can share an entry, or who can edit it as a sponsor. */
+/** Whether an event may change who can share or edit an entry. */
 export function changesAccess(tables: TableReader, event: DomainEvent): boolean {
   const rule = rulesOfEvent(event).changesAccess;
   return typeof rule === "function" ? rule(event, tables) : rule === true;

@@ -43,9 +43,9 @@ import { parseTableKey, tableKey, type Table, type Tables } from "./store/tables
 type AnyTable = Table<readonly unknown[], unknown>;
 
 /**
- * The tables that a restore overwrites completely with data from the recovery records. If the rows of such a table are
- * counted anywhere, the count must be stored in these tables or in `copiedFamilies`, so that the restore replaces the
- * count too.
+ * The tables that a restore overwrites completely with data from the recovery records. Any count of their rows must
+ * also be stored in one of these tables or in `copiedFamilies`, because a count that is stored elsewhere would be wrong
+ * after a restore.
  */
 const copiedTables = [
   sessionTable,
@@ -107,9 +107,9 @@ const replayedTables = [
 ];
 
 /**
- * The tables for which a restore needs only one property of each row. A row is added to the change journal only when
- * that property changes. The cluster changes the other properties automatically, and journalling those changes would
- * make a machine that was briefly offline look as if it had missed a revocation.
+ * The tables in which a restore needs only one property of each row. A row is added to the change journal only when
+ * that property changes. The other properties change automatically. If those changes were journalled too, a machine
+ * that was briefly offline would appear to have missed a revocation.
  */
 const watchedProperties = new Map([
   watch(nodeTable, ({ intent }) => (intent === nodeIntent.removed ? intent : undefined)),
@@ -134,7 +134,7 @@ export const copiedPrefixes = prefixesOf(copiedTables, copiedFamilies);
 /** The key prefixes of all recorded rows. */
 export const recordedPrefixes = prefixesOf([...copiedTables, ...replayedTables], [...recordedFamilies]);
 
-/** The key prefixes of the rows of which only one property is kept up to date. */
+/** The key prefixes of the tables in which only one property of each row is recorded (see `watchedProperties`). */
 export const watchedPrefixes = [...watchedProperties.keys()].map((tag) => Uint8Array.of(tag));
 
 function prefixesOf(tables: readonly { readonly tag: number }[], families: readonly number[]): readonly Uint8Array[] {
@@ -143,8 +143,8 @@ function prefixesOf(tables: readonly { readonly tag: number }[], families: reado
 }
 
 /**
- * Wraps the tables so that writes to recorded rows, and to versions that a bucket lists, are added to the change
- * journal.
+ * Wraps the tables so that each write to a recorded row is added to the change journal. Writes to the versions that a
+ * versioned S3 bucket lists are added too.
  */
 export function journalling(tables: Tables, context: EvolveContext): Tables {
   return {

@@ -1,3 +1,4 @@
+import type { TrimReason } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { compareSpread, fillOf, isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 
 /** A chunk that is still needed and has either too many replicas or a replica on a draining node. */
@@ -23,9 +24,6 @@ export interface TrimView {
   /** The maximum number of trims in one plan. */
   readonly trimsMax: number;
 }
-
-/** Why a replica is trimmed, as the log records it. */
-export type TrimReason = "extra" | "drained" | "balanced" | "replication";
 
 /** A replica to mark for removal. */
 export interface PlannedTrim {

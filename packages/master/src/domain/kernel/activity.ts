@@ -1,17 +1,17 @@
-/** The types with which an event declares the activity that users see. `files/activity` stores and lists it (ADR 49). */
+/** The types that an event uses to declare its activity. `files/activity` stores and lists the activity (ADR 49). */
 import { phrase, type Phrase } from "@holdfast/base";
 import type { TableReader } from "../store/tables.ts";
 
 /** The part of an event's declaration that records one kind of activity. */
 export interface ActivityRule<E> {
   readonly kind: ActivityKind;
-  /** Reads the tables as they are before the event. Returns undefined if there is nothing to record this time. */
+  /** Returns the action to record, or undefined if there is none. It sees the tables as they were before the event. */
   readonly action: (event: E, tables: TableReader) => Action | undefined;
 }
 
 /** An action on a file or folder. `actionOn` builds the action for an entry that exists. */
 export interface Action {
-  /** The account or team folder that stores the action in its activity. */
+  /** The account or team folder whose activity log stores the action. */
   readonly ownerId: number;
   readonly entryId: number;
   readonly name: string;
@@ -40,22 +40,24 @@ export interface ActionFolder {
   readonly sharedIds: readonly number[];
 }
 
-/** A kind of activity. Its name, `grouping` and `grantsAccess` shape stored rows, so they must never change. */
+/** A kind of activity. Its `name`, `grouping` and `grantsAccess` affect stored rows, so they must never change. */
 export interface ActivityKind {
   /** The API reports it as `ActivityLine.kind`. */
   readonly name: string;
   /**
-   * How actions that follow each other are combined.
-   * - "separate": each action is stored, and has a line of its own.
-   * - "byEntry": each action is stored, and those with the same entry and role share a line.
-   * - "summary": more than three share a line, and beyond a limit they are only counted.
-   * - "repeats": like "summary", and repeated actions on one entry are stored as one item.
-   * - "additions": like "summary", and the files of one folder are stored as a range of ids.
+   * How consecutive actions of this kind are combined.
+   * - "separate": Each action is stored and shown on its own line.
+   * - "byEntry": Each action is stored, but actions with the same entry and role are shown on one line.
+   * - "summary": More than three actions are shown on one line. Beyond a limit, actions are counted but not stored.
+   * - "repeats": Like "summary", but repeated actions on the same entry are stored only once.
+   * - "additions": Like "summary", but files that are added to the same folder are stored as a range of ids.
    */
   readonly grouping: "separate" | "byEntry" | "summary" | "repeats" | "additions";
-  /** The sentence uses `people` as the subject of a clause, so the reader is "you" rather than "yourself". */
+  /**
+   * Set if `people` is the subject of a clause in the sentence. The reader is then called "you" instead of "yourself".
+   */
   readonly hasPeopleAsSubject?: true;
-  /** By default, everyone who can read the entry sees the line. */
+  /** Restricts who sees the activity. By default, everyone who can read the entry sees it. */
   readonly visibleTo?: "managers" | "owner";
   /**
    * Set if the action creates a share. The grantee then sees this action, although they cannot see any earlier
@@ -82,7 +84,7 @@ export interface SentenceParts {
   /** Like `folder`, but for the folder that the items were moved out of. */
   readonly source: Phrase | string | undefined;
   readonly actorId: number;
-  /** The details if the line is about a single entry. A name is empty if the reader may not know it. */
+  /** The details of the entry, if the line is about only one. A name is empty if the reader may not see it. */
   readonly single:
     | (Required<Pick<Action, "name" | "formerName" | "isFolder" | "granteeId" | "role">> & { readonly count: number })
     | undefined;

@@ -20,11 +20,11 @@ export interface AppPasswordRecord extends Credential {
   readonly bypassesTrash?: boolean | undefined;
   readonly mayLockObjects: boolean;
   /**
-   * The `idFloor` of the last recovery before the app password was created. Undefined if there had been no recovery at
-   * feature level 10.
+   * The `idFloor` of the last recovery before the app password was created. It is undefined unless the cluster had been
+   * recovered at feature level 10 or above.
    */
   readonly idFloor?: number | undefined;
-  /** A `holdfast.events.v1.FirstSyncState`. Undefined until a gateway has seen a desktop sync client use it. */
+  /** A `holdfast.events.v1.FirstSyncState`. It is undefined until a desktop sync client has used the app password. */
   readonly firstSync?: number | undefined;
 }
 

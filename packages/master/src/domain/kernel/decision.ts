@@ -7,13 +7,13 @@ export interface Refusal {
   readonly kind: ErrorKind;
   /** The English text. */
   readonly message: string;
-  /** The translatable form of `message`. Replace both together, because callers prefer the phrase. */
+  /** The translatable form of `message`. If you change `message`, change this too, because callers show it instead. */
   readonly phrase?: Phrase;
   /** The message without "Nothing was changed.", for use in the error of a query. */
   readonly explanation?: Phrase | string;
   readonly reason?: ErrorReason | undefined;
   /**
-   * Set if the message states the quota or limits of this account. `refusalFor` hides that message from everyone else.
+   * The account whose quota or limits the message states, if any. `refusalFor` hides the message from other accounts.
    */
   readonly accountId?: number;
 }
@@ -52,7 +52,7 @@ export interface ObservedNode {
   /** The liveness is "unknown" until the node has reported in this term. */
   readonly liveness: "unknown" | "live" | "suspect" | "dead";
   readonly usedBytes: number;
-  /** If several nodes share a disk, this is the node's part of its free space (see `shareDisks`). */
+  /** The free disk space. If several nodes share a disk, this is only this node's part of it (see `shareDisks`). */
   readonly freeBytes: number;
   /** The sum of the used, waiting and free bytes. */
   readonly capacityBytes: number;
@@ -66,7 +66,7 @@ export interface ObservedNode {
   readonly isLowOnSpace?: boolean;
   readonly activeWriteCount: number;
   readonly activeReadCount: number;
-  /** The reason why the node is used only when no other node is available. Healthy nodes have no warning. */
+  /** Set if the node is unhealthy, and should therefore be used only when no other node is available. */
   readonly warning?: { readonly isGray: boolean; readonly reason: string };
 }
 

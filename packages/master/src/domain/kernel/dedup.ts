@@ -14,8 +14,8 @@ export const dedupOutcomesMax = 100_000;
  */
 export const dedupAgeMsMax = dayMs;
 /**
- * This many of the newest outcomes are kept whatever their age. Otherwise a jump of the leader's clock could make a
- * retry execute twice.
+ * The minimum number of outcomes that are kept, however old they are. Without this minimum, a jump of the leader's
+ * clock could expire all outcomes, and a retried command would then run twice.
  */
 export const dedupOutcomesMin = 10_000;
 /**
@@ -88,7 +88,7 @@ function prune(tables: Tables, next: number, atMs: number, countMax: number): vo
   while (at < next && at - first < countMax) {
     const oldest = tables.get(dedupRingTable, [at]);
     const furtherIds = oldest?.furtherIds?.split(" ") ?? [];
-    // Count from the row's last request, because all requests of a row are deleted together.
+    // The requests of a row are deleted together, so the newest of them determines whether the row can be deleted.
     const keptCount = next - at - furtherIds.length;
     const isOld = oldest !== undefined && keptCount > dedupOutcomesMin && oldest.atMs + dedupAgeMsMax < atMs;
     if (oldest !== undefined && !isOld && keptCount <= dedupOutcomesMax) break;

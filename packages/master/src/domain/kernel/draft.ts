@@ -6,7 +6,7 @@ import type { MayDraft } from "./feature.ts";
 
 /** A decision that is built in steps, because its later events depend on the effects of its earlier events. */
 export interface Draft {
-  /** The tables as they will be after `events`, except for times and revisions. */
+  /** The tables with `events` applied. Their times and revisions are only placeholders. */
   readonly tables: TableReader;
   readonly events: readonly DomainEvent[];
   add(events: readonly DomainEvent[]): void;

@@ -11,7 +11,7 @@ export type EventOf<K extends EventKind> = Extract<DomainEvent, { readonly kind:
 
 /** The events that result from a command. One log entry holds one batch. */
 export interface EventBatch {
-  /** Empty if the outcome does not need to be stored for retries. */
+  /** The id of the request, or an empty string if the outcome does not need to be stored for retries. */
   readonly requestId: string;
   readonly actor: string;
   /** The leader time, which never decreases within the log. Durations and expiry are measured with it. */

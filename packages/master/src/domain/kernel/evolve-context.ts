@@ -1,6 +1,8 @@
 /** The position of an event in the log. It is the same for all events of a batch. */
 export interface EvolveContext {
-  /** The log index. In the leader's overlay it is only a prediction, so no decision may put it into an event. */
+  /**
+   * The log index of the batch. The leader can only predict it before the commit, so it must not appear in an event.
+   */
   readonly index: number;
   /** The leader time of the batch. Durations and expiry are measured with it. */
   readonly atMs: number;
@@ -15,5 +17,5 @@ export function dateOf({ atMs, datedAtMs = atMs }: Pick<EvolveContext, "atMs" | 
   return datedAtMs;
 }
 
-/** The actor of the events that a draft tries out. No committed batch has an empty actor. */
+/** The actor of the events that are applied to a draft. A committed batch never has an empty actor. */
 export const draftActor = "";

@@ -29,8 +29,8 @@ export type Resource<T> = (tables: TableReader, principal: Principal) => Result<
 export type Resources = Readonly<Record<string, Resource<unknown>>>;
 
 /**
- * The resolved value of each resource. The compiler checks `decide` once before it has inferred what `access` returns,
- * and `never` lets that first check pass.
+ * The resolved value of each resource. The compiler checks `decide` once before it has inferred the return type of
+ * `access`. The `never` branch makes that first check pass.
  */
 export type Granted<R extends Resources> = string extends keyof R
   ? never
@@ -55,8 +55,8 @@ export interface SparesFolders {
 /**
  * The values that distinguish a retry from a different request with the same request id (ADR 36). Omit any value that
  * may differ in a retry, such as chunk ids, times and salts. Every release must produce the same list, so add new
- * values only at the end. With `aspects`, each aspect is compared separately, and only if both requests include that
- * aspect.
+ * values only at the end. The values can also be split into groups, called `aspects`. A group is then compared only if
+ * both requests include it.
  */
 export type RequestIdentity = readonly unknown[] | { readonly aspects: readonly (readonly unknown[] | undefined)[] };
 
@@ -103,8 +103,8 @@ export type FeedChange =
   | { readonly kind: "placement" };
 
 /**
- * A change for the recovery records (ADR 34): an entry with an outdated record (0 for none), or an account that emptied
- * its trash.
+ * A change that the recovery records must learn about (ADR 34). It names either an entry whose record is now outdated
+ * (0 for none) or an account that has emptied its trash.
  */
 export type JournalChange = { readonly entryId: number } | { readonly emptiedOwnerId: number };
 
@@ -115,7 +115,7 @@ export interface Incident {
   readonly subject?: string;
 }
 
-/** The kinds by which administrators filter the timeline. */
+/** The kinds of events in the timeline. Administrators can filter the timeline by kind. */
 export const timelineKinds = ["failure", "election", "repair", "change", "account"] as const;
 
 /** The information that the timeline shows about an event in addition to its summary. */
@@ -125,9 +125,7 @@ export interface TimelineInfo {
   readonly severity?: "info" | "ok" | "warning" | "critical";
   /** A second line of text, which starts in lower case and has no full stop. */
   readonly detail?: string;
-  /**
-   * The node and machine that the event concerns; 0 means none. An event about a node is also listed for its machine.
-   */
+  /** The node and machine that the event concerns, or 0 for none. A node's events are also listed for its machine. */
   readonly nodeId?: number;
   readonly machineId?: number;
   /**
@@ -176,13 +174,16 @@ export interface EventRules<E> {
    * restore would otherwise undo those events.
    */
   readonly journal: "none" | ((event: E, tables: TableReader) => JournalChange);
-  /** The line in an account's recent activity. If you set this, also add a sentence for the event to the web app. */
+  /** The line that the event adds to an account's recent activity. The web app must have a sentence for that line. */
   readonly incident: "none" | ((event: E) => Incident);
   /** How the event appears in the administrators' default timeline. Returning undefined hides this occurrence. */
   readonly timeline: "none" | ((event: E, tables: TableReader) => TimelineInfo | undefined);
   /** The rules that record the event in the activity of a file or folder. They are applied in this order. */
   readonly activity: readonly ActivityRule<E>[];
-  /** The rules that notify users, in the web app and by e-mail. `changes` must report the event to the recipients. */
+  /**
+   * The rules that notify users in the web app and by e-mail. The web app learns of a notification through the change
+   * feed, so `changes` must include a change that the recipients can see.
+   */
   readonly notifications: readonly NotificationRule<E>[];
 }
 
@@ -214,7 +215,7 @@ export const unannounced = { ...aboutFiles, changes: "none", journal: "none", ac
 
 type QueryMethods = (typeof QueryService)["method"];
 
-/** Returns the live nodes among the given ones, best first, with their addresses. */
+/** Selects the live nodes from `nodeIds`, and returns them with their addresses. The best node comes first. */
 export type RankPlaces = (tables: TableReader, nodeIds: readonly number[]) => readonly PlainOf<ChunkPlace>[];
 
 /** The inputs of a query other than the tables. */
@@ -251,9 +252,13 @@ export type Slices<T> = Generator<undefined, T, undefined>;
 
 /** The declaration of a background task on the leader. A pure function finds the work and returns its events. */
 export interface ControllerRules {
-  /** How often the controller checks for work, in milliseconds or as the name of a setting of the preset. */
+  /**
+   * How often the controller checks for work. This is either a number of milliseconds or the name of a preset setting.
+   */
   readonly interval: number | "purgeIntervalMs" | "expiryIntervalMs";
-  /** Returns the next batch of work, which must be bounded. It has no events when nothing is left. */
+  /**
+   * Returns the next batch of work, which must be limited in size. The batch has no events if there is no work left.
+   */
   readonly decide: (tables: TableReader, context: ControllerContext) => Decision;
   /**
    * Returns the earliest leader time at which there will be work, or Infinity. `decide` runs again at that time, and
@@ -278,8 +283,8 @@ export interface ControllerContext extends MayDraft, ReadsDeclarations {
 export const batchCostMax = 200;
 
 /**
- * The declarations without their specific types, which the `define…` functions have already checked. `features.ts`
- * applies each declaration only to its own kind.
+ * The rules of each role, without the types of a specific command, event or query. Erasing those types is safe, because
+ * the `define…` functions have checked them and `features.ts` looks up rules by kind.
  */
 export interface RulesByRole {
   readonly command: CommandRules<DomainCommand, Record<never, never>>;

@@ -34,13 +34,13 @@ export interface Notice {
 export interface NotificationKind {
   /** The API reports it as `Notification.kind`. */
   readonly name: string;
-  /** The sentence without its subject and full stop. Undefined hides the notification from this reader. */
+  /** Returns the sentence without its subject and full stop, or undefined to hide the notification from this reader. */
   readonly sentence: (notice: ShownNotice, tables: TableReader) => Phrase | undefined;
   /** The role that the reader must still have on the entry. By default, read access is sufficient. */
   readonly roleMin?: number;
   /**
-   * Finds the target if the reader cannot open the entry yet. It replaces the role check. Returning undefined hides the
-   * notification.
+   * Finds the file or folder that the notification is about, or returns undefined to hide the notification. Define this
+   * function if the reader has no access to the entry yet, because it replaces the check of `roleMin`.
    */
   readonly target?: (tables: TableReader, notice: AddressedNotice) => NoticeTarget | undefined;
   /** Set this to notify users of their own actions too. */

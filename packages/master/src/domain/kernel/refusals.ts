@@ -18,7 +18,7 @@ export type Refused = { readonly ok: false; readonly error: Refusal };
 
 const nothingChanged = phrase("Nothing was changed.");
 
-/** Refuses a command, and appends "Nothing was changed." to the message. The message says why, and what to do next. */
+/** Refuses a command, and appends "Nothing was changed." The explanation should say why, and what to do next. */
 export function refuse(kind: ErrorKind, explanation: Phrase | string, reason?: ErrorReason): Refused {
   const message =
     typeof explanation === "string"
@@ -114,7 +114,7 @@ export const accountDisabled = refuseVerbatim(
   phrase("This account is disabled. Ask an administrator to enable it."),
 );
 
-/** Refuses a command because the log does not contain its first event yet. */
+/** Refuses a command because the cluster has not been initialised yet. */
 export function notInitialised(): Refused {
   return refuse("unavailable", phrase("The cluster is still being set up. Try again in a moment."));
 }

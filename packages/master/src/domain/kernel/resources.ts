@@ -15,7 +15,7 @@ const needsAccount = refuse("denied", phrase("You must be signed in to an accoun
 export const ownAccount: Resource<AccountPrincipal> = (_tables, principal) =>
   principal.kind === "account" ? ok(principal) : needsAccount;
 
-/** The first writer id of link visitors. It is above the ids of app passwords and of guests (see `withWriterIn`). */
+/** The lowest writer id of a link visitor. App passwords and guests have lower writer ids (see `withWriterIn`). */
 export const firstVisitorWriterId = 2 ** 50;
 
 /**
@@ -66,10 +66,7 @@ export function isPermittedByGateway(resources: Resources): boolean {
   return Object.keys(resources).length === 1 && resources["unlimited"] === unlimited;
 }
 
-/**
- * Makes a resource optional. The result resolves to undefined if access is refused, or if the request does not name the
- * resource.
- */
+/** Makes a resource optional, so that it resolves to undefined if `resource` is undefined or access is refused. */
 export function optional<T>(resource: Resource<T> | undefined): Resource<T | undefined> {
   return (tables, principal) => {
     const found = resource?.(tables, principal);

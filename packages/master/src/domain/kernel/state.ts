@@ -43,7 +43,9 @@ export function replicationOf(tables: TableReader): number {
   return tables.get(clusterTable, [])?.replication ?? 1;
 }
 
-/** The table has one row, which the state machine updates for every log entry. `evolve` does not write it. */
+/**
+ * The progress of the log. The state machine, rather than `evolve`, updates the table's only row for every log entry.
+ */
 export const progressTable = defineTable({
   name: "progress",
   tag: 0x02,
@@ -64,7 +66,9 @@ export interface HousekeepingRecord {
   readonly isMassLossAccepted: boolean;
 }
 
-/** The table has one row, which is created by the first change. Read it with `readHousekeeping`. */
+/**
+ * The maintenance settings. The table's only row is missing until they change, so use `readHousekeeping` to read it.
+ */
 export const housekeepingTable = defineTable({
   name: "housekeeping",
   tag: 0x12,
@@ -79,7 +83,7 @@ export function readHousekeeping(tables: TableReader): HousekeepingRecord {
   );
 }
 
-/** Numbers by name: the last issued id of each kind, and cluster-wide counts. */
+/** Counters by name. They store cluster-wide counts and the last issued id of each kind. */
 export const counterTable = defineTable({
   name: "counter",
   tag: 0x03,

@@ -23,7 +23,7 @@ export interface Suspension {
   readonly throughUserId: number;
 }
 
-/** The table has one row, which the first suspension creates. */
+/** The state of the suspension. The table's only row is created by the first suspension. */
 export const suspensionTable = defineTable({
   name: "suspension",
   tag: 0x94,
@@ -39,9 +39,9 @@ export const suspensionTable = defineTable({
   }),
 });
 
-/** The row of a session, an app password, a link, a password link, a share, an account or the mail server. */
+/** A row that can be suspended, such as a session, app password, link, share or account, or the mail server. */
 export interface Credential {
-  /** See `currentEpoch`. */
+  /** The epoch in which the credential was created or last confirmed (see `currentEpoch`). */
   readonly accessEpoch?: number | undefined;
 }
 
@@ -55,7 +55,7 @@ export function currentEpoch(tables: TableReader): number | undefined {
   return tables.get(suspensionTable, [])?.epoch;
 }
 
-/** Whether a credential must not work until it is confirmed. */
+/** Whether a credential is suspended, which means that it does not work until it has been confirmed. */
 export function isSuspended(tables: TableReader, { accessEpoch = 0 }: Credential): boolean {
   return accessEpoch < (tables.get(suspensionTable, [])?.validFromEpoch ?? 0);
 }

@@ -1,11 +1,13 @@
-/** Generates the code that reads and writes one kind of record. A shared loop over the fields is several times slower. */
+/**
+ * Generates a reader and a writer for each record type, because a generic loop over the fields is several times slower.
+ */
 import { compile, type ByteReader, type ByteWriter } from "@holdfast/base";
 
 /** Encodes one field of a stored record. */
 export interface Field<T> {
   readonly write: (value: T, writer: ByteWriter) => void;
   readonly read: (reader: ByteReader) => T;
-  /** The value when an older, shorter record lacks the field. */
+  /** The value to use if the field is missing, because the record was written before the field was added. */
   readonly absent: T;
   /** Whether the field was added in a later release; see `later` in `value-codec.ts`. */
   readonly isLater?: boolean;
@@ -17,7 +19,10 @@ export type FieldsOf<V> = { readonly [K in keyof V]: Field<V[K]> };
 /** The generated reader and writer of a record. */
 export type CompiledRecord<V> = Pick<Field<V>, "read" | "write">;
 
-/** Compiles a row's record. Its reader accepts a shorter record, and its writer omits trailing absent `later` fields. */
+/**
+ * Compiles the reader and writer of a row. The reader accepts a record that lacks its last fields. The writer omits the
+ * last fields if they are marked with `later` and have their `absent` value.
+ */
 export function compileRecord<V extends object>(fields: FieldsOf<V>): CompiledRecord<V> {
   const names = Object.keys(fields) as (keyof V & string)[];
   const reads = names.map(

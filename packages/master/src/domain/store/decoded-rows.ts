@@ -9,7 +9,7 @@ interface Row<K extends readonly unknown[], V> {
 
 type AnyRow = Row<readonly unknown[], unknown>;
 
-/** Rows by the first part of their key. Longer keys have a further map for each part. */
+/** Maps the first part of a key to its row. If the key has more parts, there is one nested map for each of them. */
 type RowsByPart = Map<unknown, AnyRow | RowsByPart>;
 
 /**
@@ -41,12 +41,12 @@ export class DecodedRows implements Tables {
     this.set(table, key, undefined);
   }
 
-  /** The number of different rows that were read from the tables below. */
+  /** Returns the number of distinct rows that have been read from the underlying tables. */
   readCount(): number {
     return this.#readCount;
   }
 
-  /** The number of rows that `flush` would write. */
+  /** Returns the number of rows that `flush` would write. */
   changedCount(): number {
     return this.#changed.size;
   }
@@ -89,7 +89,7 @@ export function decodingOnce(tables: TableReader): TableReader {
   return new DecodedRows(readOnly(tables));
 }
 
-/** Adapts a reader for use under `DecodedRows` that are never flushed. Writing to it fails an assertion. */
+/** Wraps a reader in the `Tables` interface, for a cache that is never flushed. Any write fails an assertion. */
 export function readOnly(tables: TableReader): Tables {
   return { get: (table, key) => tables.get(table, key), set: neverWritten, delete: neverWritten };
 }

@@ -6,19 +6,19 @@ export interface KeyPart<T> {
   readonly read: (reader: ByteReader) => T;
 }
 
-/** A number below 2^53 as eight bytes, big-endian. */
+/** Encodes a number below 2^53 as eight bytes, big-endian. */
 export const idPart: KeyPart<number> = {
   write: (value, writer) => writer.bigEndian(value, 8),
   read: (reader) => reader.bigEndian(8),
 };
 
-/** A number below 2^32 as four bytes, big-endian. */
+/** Encodes a number below 2^32 as four bytes, big-endian. */
 export const uint32Part: KeyPart<number> = {
   write: (value, writer) => writer.bigEndian(value, 4),
   read: (reader) => reader.bigEndian(4),
 };
 
-/** A number below 256. */
+/** Encodes a number below 256 as one byte. */
 export const uint8Part: KeyPart<number> = {
   write: (value, writer) => writer.bigEndian(value, 1),
   read: (reader) => reader.bigEndian(1),
@@ -39,7 +39,7 @@ export const textPart: KeyPart<string> = {
 
 const sha256Bytes = 32;
 
-/** A SHA-256 hash. Check untrusted bytes with `isSha256` first, because another length fails an assertion. */
+/** Encodes a SHA-256 hash. Any other length fails an assertion, so check untrusted input with `isSha256` first. */
 export const sha256Part = blobPart(sha256Bytes);
 
 /** Whether bytes have the length of a SHA-256 hash. */
@@ -47,7 +47,7 @@ export function isSha256(bytes: Uint8Array): boolean {
   return bytes.length === sha256Bytes;
 }
 
-/** A fixed number of bytes. */
+/** Encodes a byte array of a fixed length. */
 export function blobPart(lengthBytes: number): KeyPart<Uint8Array> {
   return {
     write: (value, writer) => {

@@ -31,19 +31,21 @@ import {
 } from "./tables.ts";
 
 /**
- * An ordered set of byte keys, stored as a counted B+ tree. The tree's rows are read individually, because `evolve`
- * cannot read ranges. Reading a page by offset or after a key takes one read per level, and 100,000 keys need three
- * levels. A set is identified by (family, group), such as (children, folder id) or (trash, owner id). The root is node
- * 0, and an empty set has no nodes. Empty nodes are removed, but nodes are never merged. A set that has shrunk may
- * therefore have sparse nodes, although the tree stays balanced. The same changes in the same order always produce the
- * same nodes.
+ * An ordered set of byte keys. A set is identified by its family and its group, such as (children, folder id).
+ *
+ * The set is stored as a counted B+ tree with one row per node, because `evolve` can read single rows but not ranges.
+ * Finding a key or an offset takes one read per level of the tree, and 100,000 keys need three levels. The root is node
+ * 0, and an empty set has no nodes.
+ *
+ * Empty nodes are removed, but nodes are never merged. A set that has shrunk may therefore have sparse nodes, although
+ * the tree stays balanced. The same changes in the same order always produce the same nodes.
  */
 export interface OrderedSet {
   readonly family: number;
   readonly group: number;
 }
 
-/** Families of ordered sets. Numbers must never change; add new ones at the end. */
+/** The families of ordered sets. The numbers are stored in keys, so they must be unique and must never change. */
 export const orderedFamily = {
   children: 1,
   trash: 2,
@@ -104,7 +106,7 @@ export const orderedFamily = {
 const rootNumber = 0;
 const noBytes = new Uint8Array(0);
 
-/** Nodes of ordered sets; key: family, group, node number. See `ordered-node.ts` for the values. */
+/** The nodes of all ordered sets, by family, group and node number. `ordered-node.ts` describes their encoding. */
 export const orderedNodeTable = defineTable({
   name: "orderedNode",
   tag: orderedNodeTag,
@@ -112,7 +114,7 @@ export const orderedNodeTable = defineTable({
   value: rawBytes,
 });
 
-/** Highest node number of a set with more than one node; key: family, group. */
+/** The highest node number of each set, by family and group. A set gets a row here when its root is first split. */
 export const orderedCursorTable = defineTable({
   name: "orderedCursor",
   tag: orderedCursorTag,
@@ -132,7 +134,7 @@ export const orderedCursorTable = defineTable({
   },
 });
 
-/** Number of keys in the set. */
+/** Returns the number of keys in the set. */
 export function orderedCount(tables: TableReader, set: OrderedSet): number {
   const root = readNode(tables, set, rootNumber);
   return root === undefined ? 0 : keyCount(root);
@@ -170,7 +172,7 @@ export function orderedHas(tables: TableReader, set: OrderedSet, key: Uint8Array
   return node !== undefined && isKeyAt(node, lowerBound(node, key), key);
 }
 
-/** The first key that begins with these bytes. */
+/** Returns the first key that begins with `prefix`, or undefined if there is none. */
 export function orderedFirstWithPrefix(
   tables: TableReader,
   set: OrderedSet,
@@ -194,7 +196,7 @@ function firstFrom(tables: TableReader, set: OrderedSet, number: number, from: U
   return undefined;
 }
 
-/** Number of keys that sort before this one. */
+/** Returns the number of keys that sort before `key`. */
 export function orderedRank(tables: TableReader, set: OrderedSet, key: Uint8Array): number {
   let node = readNode(tables, set, rootNumber);
   let rank = 0;
@@ -211,7 +213,7 @@ interface Page {
   readonly limit: number;
 }
 
-/** Up to `limit` keys in order, starting at `offset`. */
+/** Returns up to `limit` keys in ascending order, starting at `offset`. */
 export function orderedPage(tables: TableReader, set: OrderedSet, { offset, limit }: Page): readonly Uint8Array[] {
   const items: Uint8Array[] = [];
   collect(tables, set, { number: rootNumber, skip: offset, limit, items, read: copyOfKey });
@@ -235,12 +237,12 @@ export function idsIn(tables: TableReader, set: OrderedSet): readonly number[] {
   return orderedIds(tables, set, { offset: 0, limit: Infinity });
 }
 
-/** The offset of the first key that sorts after `key`, which need not be in the set. */
+/** Returns the offset of the first key that sorts after `key`. The set does not have to contain `key`. */
 export function orderedOffsetAfter(tables: TableReader, set: OrderedSet, key: Uint8Array): number {
   return orderedRank(tables, set, key) + (orderedHas(tables, set, key) ? 1 : 0);
 }
 
-/** Up to `limit` keys in order that sort after `key`, which need not be in the set. */
+/** Returns the first `limit` keys that sort after `key`. The set does not have to contain `key`. */
 export function orderedPageAfter(
   tables: TableReader,
   set: OrderedSet,
@@ -313,7 +315,7 @@ function insertBelow(tables: Tables, set: OrderedSet, visit: Visit): InsertChang
   return storeNodes(tables, set, number, nodes);
 }
 
-/** Writes a node, or the two parts of one that was split. */
+/** Writes a node. If the node was split, it writes both halves and returns the new right half. */
 function storeNodes(tables: Tables, set: OrderedSet, number: number, { left, right }: NodeParts): InsertChange {
   writeNode(tables, set, { number, node: left });
   if (right === undefined) return { right };

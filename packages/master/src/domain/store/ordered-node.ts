@@ -9,47 +9,49 @@ import { assert } from "@holdfast/base";
  */
 export type NodeBytes = Uint8Array;
 
-/** Nodes with more items are split. */
+/** The maximum number of items in a node. A node that would exceed it is split. */
 const nodeItemsMax = 64;
 const headerBytes = 3;
 const offsetBytes = 2;
 const childHeaderBytes = 8;
-/** Maximum size of all items that two-byte offsets allow. */
+/** The maximum total size of a node's items. The limit results from the two-byte offsets. */
 const itemsBytesMax = 0xffff;
 
-/** A leaf without keys, or an inner node without children. */
+/** Returns a leaf without keys, or an inner node without children. */
 export function emptyNode(kind: "leaf" | "inner"): NodeBytes {
   return Uint8Array.of(kind === "leaf" ? 0 : 1, 0, 0);
 }
 
-/** Whether the node contains keys; otherwise it contains children. */
+/** Whether the node is a leaf, which contains keys. An inner node contains children instead. */
 export function isLeaf(node: NodeBytes): boolean {
   return node[0] === 0;
 }
 
-/** Number of keys or children in the node. */
+/** Returns the number of keys in a leaf, or the number of children in an inner node. */
 export function itemCount(node: NodeBytes): number {
   return read16(node, 1);
 }
 
-/** A key of a leaf, as a view of the node's bytes. */
+/** Returns one of a leaf's keys. The result is a view of the node's bytes, not a copy. */
 export function leafKey(node: NodeBytes, position: number): Uint8Array {
   return node.subarray(itemStart(node, position), itemEnd(node, position));
 }
 
-/** The id in the last eight bytes of a leaf's key. */
+/** Returns the id that is stored in the last eight bytes of one of a leaf's keys. */
 export function leafId(node: NodeBytes, position: number): number {
   const end = itemEnd(node, position);
   return read32(node, end - 8) * 0x1_0000_0000 + read32(node, end - 4);
 }
 
-/** A child of an inner node. */
+/** Returns the node number and the key count of one of an inner node's children. */
 export function childAt(node: NodeBytes, position: number): { readonly node: number; readonly count: number } {
   const start = itemStart(node, position);
   return { node: read32(node, start), count: read32(node, start + 4) };
 }
 
-/** The lowest key that may be below a child, as a view of the node's bytes. */
+/**
+ * Returns the lowest key that is allowed in a child's subtree. The result is a view of the node's bytes, not a copy.
+ */
 export function childLowest(node: NodeBytes, position: number): Uint8Array {
   return node.subarray(itemStart(node, position) + childHeaderBytes, itemEnd(node, position));
 }
@@ -67,7 +69,7 @@ export function childItem(child: {
   return item;
 }
 
-/** Number of keys in and below a node. */
+/** Returns the number of keys in a node's subtree. */
 export function keyCount(node: NodeBytes): number {
   const count = itemCount(node);
   if (isLeaf(node)) return count;
@@ -76,7 +78,7 @@ export function keyCount(node: NodeBytes): number {
   return sum;
 }
 
-/** Position of the first key of a leaf that is not less than `key`. */
+/** Returns the position of the first key in a leaf that is greater than or equal to `key`. */
 export function lowerBound(node: NodeBytes, key: Uint8Array): number {
   let low = 0;
   let high = itemCount(node);
@@ -110,12 +112,14 @@ export function childFor(node: NodeBytes, key: Uint8Array): number {
   return low - 1;
 }
 
-/** Whether the offsets of a node can address one more item. Only keys of about 1,000 bytes can exhaust them. */
+/**
+ * Whether another item fits within `itemsBytesMax`. A node reaches that limit only if its keys have about 1,000 bytes.
+ */
 function hasRoomFor(node: NodeBytes, item: Uint8Array): boolean {
   return node.length - itemsStart(itemCount(node)) + item.length <= itemsBytesMax;
 }
 
-/** The node with an additional item. */
+/** Returns a copy of the node with an item inserted at `position`. */
 export function withItem(node: NodeBytes, position: number, item: Uint8Array): NodeBytes {
   const count = itemCount(node);
   const start = itemStart(node, position);
@@ -134,7 +138,7 @@ export function withItem(node: NodeBytes, position: number, item: Uint8Array): N
   return next;
 }
 
-/** The node without an item. */
+/** Returns a copy of the node without the item at `position`. */
 export function withoutItem(node: NodeBytes, position: number): NodeBytes {
   const count = itemCount(node);
   const start = itemStart(node, position);
@@ -150,7 +154,7 @@ export function withoutItem(node: NodeBytes, position: number): NodeBytes {
   return next;
 }
 
-/** The inner node with a changed key count of one child. */
+/** Returns a copy of an inner node in which the child at `position` has a new key count. */
 export function withChildCount(node: NodeBytes, position: number, count: number): NodeBytes {
   const next = new Uint8Array(node);
   write32(next, itemStart(node, position) + 4, count);
@@ -163,7 +167,7 @@ export interface NodeParts {
   readonly right?: NodeBytes;
 }
 
-/** The node with an additional item. It is split if it would have too many items or too many bytes. */
+/** Like `withItem`, but splits the node in two if it would have too many items or too many bytes. */
 export function withItemOrSplit(node: NodeBytes, position: number, item: Uint8Array): NodeParts {
   const count = itemCount(node);
   if (!hasRoomFor(node, item)) {
@@ -175,8 +179,8 @@ export function withItemOrSplit(node: NodeBytes, position: number, item: Uint8Ar
   }
   const grown = withItem(node, position, item);
   if (count < nodeItemsMax) return { left: grown };
-  // Keys are often added in ascending order. In that case the full node stays full, and the new node starts with the
-  // new item.
+  // Keys are often added in ascending order, which would leave every node half empty after an even split. So if the new
+  // item is the last one, it alone moves to the new node.
   return splitNode(grown, position === count ? position : Math.floor((count + 1) / 2));
 }
 
@@ -197,7 +201,7 @@ function sliceNode(node: NodeBytes, first: number, limit: number): NodeBytes {
   return next;
 }
 
-/** Returns where in a node the end offset of an item is stored. */
+/** Returns the index of the two bytes that store an item's end offset. */
 function offsetAt(position: number): number {
   return headerBytes + offsetBytes * position;
 }

@@ -5,15 +5,20 @@ import type { ValueCodec } from "./value-codec.ts";
 /**
  * A synchronous key-value store of bytes, which holds the tables that `decide` reads and `evolve` writes. A key
  * consists of the table's tag followed by the key parts, encoded so that byte order matches the table's sort order.
- * Tags 0x01-0x1f are for files, accounts, uploads and the cluster. Tags 0x20-0x2f are for chunks, 0x30-0x3f for nodes,
- * 0x40-0x43 for derived rows, and 0x44-0x5f for sign-in and devices. Tags 0x60-0x7f are for projections, which `evolve`
- * does not use. Tags 0x80-0xfe are for all tables that were added in feature level 10 or later.
+ * Tags are assigned as follows:
+ * - 0x01-0x1f: files, accounts, uploads and the cluster
+ * - 0x20-0x2f: chunks
+ * - 0x30-0x3f: nodes
+ * - 0x40-0x43: derived rows
+ * - 0x44-0x5f: sign-in and devices
+ * - 0x60-0x7f: projections, which `evolve` does not use
+ * - 0x80-0xfe: all tables that were added in feature level 10 or later
  */
 export interface ByteView {
   get(key: Uint8Array): Uint8Array | undefined;
 }
 
-/** A `ByteView` that can be changed. `get` sees changes at once. */
+/** A `ByteView` that can be changed. Changes are immediately visible to `get`. */
 export interface MutableByteView extends ByteView {
   set(key: Uint8Array, value: Uint8Array): void;
   delete(key: Uint8Array): void;
@@ -27,7 +32,7 @@ export interface Table<K extends readonly unknown[], V> {
   readonly value: ValueCodec<V>;
 }
 
-/** Tables with a tag from this value up to 0x43 contain derived rows, which masters do not compare. */
+/** The first tag of the tables that contain derived rows. Masters do not compare these rows with each other. */
 export const firstDerivedTag = 0x40;
 const lastDerivedTag = 0x43;
 
@@ -46,9 +51,9 @@ export function isProjectionTag(tag: number): boolean {
   return tag >= 0x60 && tag <= 0x7f;
 }
 
-/** Tag of the table with the nodes of ordered sets. */
+/** The tag of the table that stores the nodes of ordered sets. */
 export const orderedNodeTag = 0x05;
-/** Tag of the table with the highest node number of each ordered set. */
+/** The tag of the table that stores the highest node number of each ordered set. */
 export const orderedCursorTag = 0x06;
 
 /** Declares a table. The types of key and value are inferred. */
@@ -91,7 +96,7 @@ export interface Tables extends TableReader {
   delete<K extends readonly unknown[], V>(table: Table<K, V>, key: K): void;
 }
 
-/** Typed read access to a byte view. */
+/** Returns typed read access to a byte view. */
 export function readerOf(view: ByteView): TableReader {
   return {
     get: (table, key) => {
@@ -101,7 +106,7 @@ export function readerOf(view: ByteView): TableReader {
   };
 }
 
-/** Typed read and write access to a byte view. */
+/** Returns typed read and write access to a byte view. */
 export function tablesOf(view: MutableByteView): Tables {
   return {
     ...readerOf(view),

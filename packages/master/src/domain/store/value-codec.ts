@@ -11,14 +11,14 @@ export interface ValueCodec<V> {
 
 const noBytes = new Uint8Array(0);
 
-/** A safe integer >= 0. */
+/** Encodes a non-negative safe integer. */
 export const uint: Field<number> = {
   write: (value, writer) => writer.varint(value),
   read: (reader) => reader.varint(),
   absent: 0,
 };
 
-/** An optional integer: stored as value + 1, or 0 if undefined. */
+/** Encodes an optional integer. A number is stored as its value plus 1, and undefined is stored as 0. */
 export const optionalUint: Field<number | undefined> = {
   write: (value, writer) => writer.varint(value === undefined ? 0 : value + 1),
   read: (reader) => {
@@ -28,21 +28,21 @@ export const optionalUint: Field<number | undefined> = {
   absent: undefined,
 };
 
-/** A well-formed text. */
+/** Encodes a string, which must be well-formed Unicode. */
 export const text: Field<string> = {
   write: (value, writer) => writer.text(value),
   read: (reader) => reader.text(),
   absent: "",
 };
 
-/** A text that is undefined instead of empty. */
+/** Encodes an optional string. An empty string is read back as undefined. */
 export const optionalText: Field<string | undefined> = {
   write: (value, writer) => writer.text(value ?? ""),
   read: (reader) => reader.text() || undefined,
   absent: undefined,
 };
 
-/** Any bytes. */
+/** Encodes a byte array of any length. */
 export const blob: Field<Uint8Array> = {
   write: (value, writer) => writer.sized(value),
   read: (reader) => reader.copy(reader.varint()),
@@ -50,7 +50,8 @@ export const blob: Field<Uint8Array> = {
 };
 
 /**
- * A `blob` with the content of a file. The content of a staged file is not copied, because most readers never use it.
+ * Like `blob`, but for the content of a file. The content of a staged file is read as a view instead of a copy, because
+ * it is comparatively large and most readers never use it.
  */
 export const contentBlob: Field<Uint8Array> = {
   ...blob,
@@ -60,7 +61,7 @@ export const contentBlob: Field<Uint8Array> = {
   },
 };
 
-/** Bytes that are undefined instead of empty. */
+/** Encodes an optional byte array. An empty array is read back as undefined. */
 export const optionalBlob: Field<Uint8Array | undefined> = {
   write: (value, writer) => blob.write(value ?? noBytes, writer),
   read: (reader) => {
@@ -70,14 +71,14 @@ export const optionalBlob: Field<Uint8Array | undefined> = {
   absent: undefined,
 };
 
-/** A boolean. */
+/** Encodes a boolean. */
 export const flag: Field<boolean> = {
   write: (value, writer) => writer.byte(value ? 1 : 0),
   read: (reader) => reader.byte() === 1,
   absent: false,
 };
 
-/** True, or undefined instead of false. */
+/** Encodes an optional boolean. False is read back as undefined. */
 export const optionalFlag: Field<boolean | undefined> = {
   write: (value, writer) => flag.write(value === true, writer),
   read: (reader) => flag.read(reader) || undefined,
@@ -85,16 +86,17 @@ export const optionalFlag: Field<boolean | undefined> = {
 };
 
 /**
- * Marks a field that was added in a later release. Trailing fields whose value is `absent` are not written, so old and
- * new releases write the same bytes for the same events. This matters because masters compare those bytes. Values are
- * compared with `absent` by identity, so lists and bytes must use their optional form, such as `optionalIds`.
+ * Marks a field that was added in a later release. Such a field is omitted from the end of a record if it has its
+ * `absent` value. Old and new releases therefore write the same bytes for the same events, which matters because
+ * masters compare those bytes. The check for `absent` uses `===`, so a list or byte array needs its optional codec,
+ * such as `optionalIds`.
  */
 export function later<T>(field: Field<T>): Field<T> {
   assert(typeof field.absent !== "object", "the absent value of a later field is not an object");
   return { ...field, isLater: true };
 }
 
-/** A list of values. */
+/** Encodes a list of values. */
 export function listOf<T>(item: Field<T>): Field<readonly T[]> {
   return {
     write: (values, writer) => {
@@ -111,7 +113,7 @@ export function listOf<T>(item: Field<T>): Field<readonly T[]> {
   };
 }
 
-/** A list of ids that is undefined instead of empty. */
+/** Encodes an optional list of ids. An empty list is read back as undefined. */
 export const optionalIds: Field<readonly number[] | undefined> = {
   write: (ids, writer) => idList.write(ids ?? [], writer),
   read: (reader) => {
@@ -175,5 +177,5 @@ export function remembered<V extends object>(codec: ValueCodec<V>): ValueCodec<V
   };
 }
 
-/** The bytes themselves. */
+/** Stores a byte array without any encoding. */
 export const rawBytes: ValueCodec<Uint8Array> = { encode: (value) => value, decode: (bytes) => bytes };

@@ -101,7 +101,7 @@ function checkNewCredential(
       "nameTaken",
       phrase("You already have an app password or S3 key named “{name}”. Choose another name.", { name }),
     );
-  // In the event, folder 0 stands for the whole account, and the expiry time 0 for "never".
+  // The event stores the folder id 0 for the whole account, and the expiry time 0 if there is no expiry date.
   const folderId = command.folderId === user.rootEntryId ? 0 : command.folderId;
   const expiresAtMs = lifetimeMs === 0 ? 0 : context.atMs + lifetimeMs;
   return ok({ tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs });

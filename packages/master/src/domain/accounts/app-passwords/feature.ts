@@ -123,7 +123,7 @@ export const appPasswordsFeature = [
   defineQuery("listAppPasswords", { access: permittedByGateway, answer: listAppPasswords, files: "none" }),
 ];
 
-/** The caller must be able to reach the folder that the password is limited to. Folder 0 means the root folder. */
+/** Requires access to the folder to which the app password will be limited. The folder id 0 means the root folder. */
 function accountAndFolder({ folderId }: { readonly folderId: number }) {
   return { account: wholeAccount, folder: destination(folderId || { path: "/" }) };
 }

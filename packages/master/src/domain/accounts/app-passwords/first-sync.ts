@@ -1,7 +1,7 @@
 /**
- * A desktop sync client detects a server restore only if it has previously completed a sync without errors. Otherwise
- * it deletes its local copies of the files that the server has lost. A restore therefore pauses every client that may
- * not have completed such a sync (ADR 81).
+ * A desktop sync client notices that the server was restored only if the client has completed at least one sync without
+ * errors. Any other client would delete its local copies of the files that the server lost. A restore therefore pauses
+ * every client that may not have completed such a sync (ADR 81).
  */
 import { must } from "@holdfast/base";
 import { FirstSyncState } from "@holdfast/proto/events/v1/events";
@@ -29,8 +29,8 @@ export function isFirstSyncFinal({ firstSync }: AppPasswordRecord): boolean {
 }
 
 /**
- * Advances the state of an app password's first sync. A failure is final, because the client then skips the failed file
- * for up to a day, and the syncs during that time look successful to the server.
+ * Advances the state of an app password's first sync. A failed first sync stays failed, because later syncs prove
+ * nothing: the client skips the file that caused the error for up to a day, so they look successful to the server.
  */
 export function decideRecordFirstSync(
   tables: TableReader,
@@ -45,7 +45,7 @@ export function decideRecordFirstSync(
   return isLater ? decided({ kind: "firstSyncRecorded", tokenSha256, state }) : unchanged;
 }
 
-/** Stores the state with the app password. */
+/** Stores the state of the first sync in the app password's row. */
 export function evolveFirstSyncRecorded(tables: Tables, { tokenSha256, state }: EventOf<"firstSyncRecorded">): void {
   const appPassword = must(tables.get(appPasswordTable, [tokenSha256]), "a sync is recorded for an app password");
   tables.set(appPasswordTable, [tokenSha256], { ...appPassword, firstSync: state });

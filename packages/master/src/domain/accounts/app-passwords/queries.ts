@@ -68,9 +68,8 @@ export function getAppPassword(
 }
 
 /**
- * Throws `denied` for an app password until every share that its user has received has been confirmed or removed. This
- * is necessary because a sync client deletes its local copy of a share that has disappeared, and after a restore, the
- * local copy may be the only place where the newest files still exist.
+ * Throws `denied` if any share that the user has received is suspended. A sync client would treat the suspended share
+ * as deleted and delete its local copy. After a restore, that copy may be the only one that has the newest files.
  */
 function requireNoSuspendedShare(tables: TableReader, userId: number): void {
   const ownerId = ownerOfSuspendedShare(tables, userId);

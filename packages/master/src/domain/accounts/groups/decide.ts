@@ -53,8 +53,8 @@ export function decideRenameGroup(tables: TableReader, command: CommandOf<"renam
 }
 
 /**
- * Adds and removes members. Members can also be removed from a group that the sign-in provider manages, because a
- * removal at the provider only takes effect at the person's next sign-in.
+ * Adds and removes members. If the single sign-on provider manages the group, members can still be removed here,
+ * because a removal at the provider does not take effect until the user signs in again.
  */
 export function decideChangeGroupMembers(tables: TableReader, command: CommandOf<"changeGroupMembers">): DecideResult {
   const { groupId } = command;
@@ -142,7 +142,7 @@ function managedByProvider({ name }: GroupRecord): Refused {
   return refuse("precondition", `The group "${name}" is managed by the single sign-on provider. Change it there.`);
 }
 
-/** Returns the normalised name if it is valid and is not used by any group other than `ownId`. */
+/** Returns the normalised name, or a refusal if it is invalid or in use. `ownId` is the group that is being renamed. */
 function chooseGroupName(tables: TableReader, wanted: string, ownId?: number): Result<string, Refusal> {
   const name = normaliseGranteeName(wanted);
   const problem = checkGroupName(name);

@@ -7,7 +7,7 @@ import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 
 /**
- * Keeps the two membership indexes in step. One lists each group's members, and the other lists each person's groups.
+ * Memberships are stored twice: each group lists its members, and each user lists their groups. This file updates both.
  */
 
 /** Adds and removes members. This takes effect immediately, because access checks read these rows. */
@@ -29,8 +29,8 @@ export function evolveGroupMembersChanged(
 }
 
 /**
- * Removes a deleted account from all its groups. Nothing is written if the account has no groups, so that replaying an
- * old log gives the same state hash.
+ * Removes a deleted account from all its groups. If the account has no groups, nothing may be written, because a write
+ * would change the state hash of logs that were written before groups existed.
  */
 export function leaveGroups(tables: Tables, userId: number): void {
   for (const { groupId } of membershipsOf(tables, userId)) leave(tables, groupId, userId);

@@ -29,8 +29,8 @@ export const mailServerTable = defineTable({
 });
 
 /**
- * Returns the mail server, unless it is suspended. A restore can bring back a server that was replaced because it was
- * compromised, and that server would receive the password reset links of administrators.
+ * Returns the mail server's settings, unless they are missing or suspended. They can be suspended because a restore
+ * might bring back a compromised server, which would then receive the password reset links of administrators.
  */
 function usableMailServer(tables: TableReader): MailServer | undefined {
   const stored = tables.get(mailServerTable, []);

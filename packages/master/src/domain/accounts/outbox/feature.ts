@@ -40,8 +40,8 @@ const encryptedBytesMax = 16_384;
 const lifetimeMsMax = 30 * dayMs;
 
 /**
- * Saves a message for administrators to read. It also deletes expired messages, and the oldest if the outbox is full.
- * Errors: `invalidArgument`.
+ * Saves a message for administrators to read. It also deletes expired messages, and deletes the oldest message if the
+ * outbox is full. Errors: `invalidArgument`.
  */
 export function decideSaveMessage(
   tables: TableReader,

@@ -13,7 +13,7 @@ import { authenticatorTable, type AuthenticatorRecord } from "./authenticator.ts
 import { judge, nextCodeDelayMs, signInLifetimeMs, triesMax, type Proof, type Verdict } from "./next-step.ts";
 import { signInExpirySet, signInTable } from "./state.ts";
 
-/** Each new sign-in deletes up to this many expired ones, so that they do not accumulate. */
+/** The maximum number of expired sign-ins that each new sign-in deletes. This keeps them from accumulating. */
 const expiredMax = 4;
 const macBytes = 32;
 

@@ -14,7 +14,7 @@ export function evolveSignInBegun(tables: Tables, event: EventOf<"signInBegun">)
   orderedInsert(tables, signInExpirySet, oldestFirstKey(event.expiresAtMs, ticketSha256));
 }
 
-/** Stores the code that a sign-in waits for. */
+/** Stores the code that the user must enter to complete a sign-in. */
 export function evolveCodeIssued(tables: Tables, event: EventOf<"codeIssued">): void {
   const { ticketSha256, way, codeMac, codeCount, expiresAtMs, nextCodeAtMs, triesLeft } = event;
   const code = { codeWay: way, codeMac, codeExpiresAtMs: expiresAtMs, codeCount, nextCodeAtMs, triesLeft };

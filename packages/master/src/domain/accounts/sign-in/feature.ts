@@ -44,7 +44,7 @@ export const signInFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveCodeIssued,
-    describe: (event) => `A sign-in code was sent by ${event.way === "sms" ? "SMS" : "e-mail"}`,
+    describe: (event) => `A sign-in code was sent by ${channelName(event.way)}`,
   }),
   defineEvent("proofRefused", {
     ...unannounced,
@@ -62,8 +62,10 @@ export const signInFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveFactorsSet,
-    describe: (event, tables) =>
-      `Sign-in codes for ${userName(tables, event.userId)} ${event.channels.length === 0 ? "turned off" : `are now sent by ${listWords(event.channels)}`}`,
+    describe: ({ userId, channels }, tables) => {
+      const change = channels.length === 0 ? "turned off" : `are now sent by ${listWords(channels.map(channelName))}`;
+      return `Sign-in codes for ${userName(tables, userId)} ${change}`;
+    },
     incident: ofAccount,
     timeline: accountEvent,
   }),
@@ -126,3 +128,7 @@ export const signInFeature = [
   defineQuery("getAuthenticator", { access: permittedByGateway, answer: getAuthenticator, files: "none" }),
   defineQuery("listPasskeys", { access: permittedByGateway, answer: listPasskeys, files: "none" }),
 ];
+
+function channelName(channel: string): string {
+  return channel === "sms" ? "SMS" : "e-mail";
+}

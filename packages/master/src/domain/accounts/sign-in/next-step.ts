@@ -4,16 +4,19 @@ import type { SignInRecord } from "./state.ts";
 
 /** How long a sign-in may take after the password has been accepted. */
 export const signInLifetimeMs = 10 * minuteMs;
-/** A new code is required after this many wrong attempts. The chance of guessing a code is therefore 1 in 200,000. */
+/**
+ * The number of attempts that each code allows. A code has six digits, so the chance of guessing it is 1 in 200,000.
+ */
 export const triesMax = 5;
-const nextCodeAfterMs = [30 * secondMs, 60 * secondMs, 120 * secondMs] as const;
+const nextCodeAfterMs = [30 * secondMs, 60 * secondMs] as const;
+const nextCodeAfterMsMax = 120 * secondMs;
 
-/** Returns how long to wait before the same channel sends another code, after `codeCount` codes have been sent. */
+/** Returns the minimum delay before the next code on the same channel, after `codeCount` codes have been sent. */
 export function nextCodeDelayMs(codeCount: number): number {
-  return nextCodeAfterMs[codeCount - 1] ?? 120 * secondMs;
+  return nextCodeAfterMs[codeCount - 1] ?? nextCodeAfterMsMax;
 }
 
-/** An action in a sign-in that waits for its second factor. */
+/** A step that a user takes after entering the correct password, while the second factor is still missing. */
 export type Step =
   | { readonly kind: "sendCode"; readonly way: string }
   | { readonly kind: "enterCode"; readonly codeMac: Uint8Array }
@@ -21,7 +24,7 @@ export type Step =
   | { readonly kind: "useAuthenticator"; readonly step: number }
   | { readonly kind: "useRecoveryCode"; readonly sha256: Uint8Array };
 
-/** An action that presents a second factor. */
+/** A step in which the user presents a second factor. */
 export type Proof = Exclude<Step, { readonly kind: "sendCode" }>;
 
 /** The result of a step: whether it is allowed and, if it presents a second factor, whether the factor is correct. */

@@ -56,7 +56,7 @@ export const passkeysOfUserTable = defineTable({
 });
 
 const passkeysMax = 20;
-/** WebAuthn Level 3, section 4: a credential id has at most 1023 bytes. */
+/** The maximum length of a credential id, according to section 4 of WebAuthn Level 3. */
 const credentialIdBytesMax = 1023;
 const publicKeyBytesMax = 4096;
 const nameBytesMax = 100;

@@ -41,7 +41,7 @@ const sliceRows = 200;
 
 type Item = Partial<PlainOf<SuspendedCredential>>;
 
-/** Yields once for each row that was checked: the item to list, or undefined if the row is not listed. */
+/** A generator that yields one value for each row that it checks: the item to list, or undefined to skip the row. */
 type Checked = Generator<Item | undefined>;
 
 /**
@@ -116,9 +116,10 @@ function linkDetail(tables: TableReader, account: AccountPrincipal, link: LinkRe
 function detailFields(detail: Phrase): Item {
   return { detail: englishOf(detail), detailPhraseJson: encodePhrase(detail) };
 }
+
 /**
  * Checks all shares. Administrators see other users' shares as well as their own, but without the file names. Shares of
- * items in the trash are included, because restoring such an item would pause the grantee's app passwords.
+ * items in the trash are listed too, because they would pause the grantee's app passwords once the item is restored.
  */
 function* checkShares(tables: TableReader, account: AccountPrincipal, { isAdmin }: { isAdmin: boolean }): Checked {
   const describe = (entryId: number, granteeId: number): Item | undefined => {

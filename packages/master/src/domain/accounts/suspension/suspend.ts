@@ -1,7 +1,4 @@
-/**
- * Suspends credentials when a restore may have lost revocations, and later checks whether any were actually lost (ADR
- * 80).
- */
+/** Suspends credentials if a restore may have lost revocations, and later checks whether it really did (ADR 80). */
 import { equalBytes, must, type SuspensionReason } from "@holdfast/base";
 import { outJoinTokenIds } from "../../cluster/nodes/join-tokens.ts";
 import { endAllOffers } from "../../files/transfers/offers.ts";
@@ -18,7 +15,7 @@ import { blob, listOf, nested, record, uint } from "../../store/value-codec.ts";
 /** A point in the history of a cluster. Every recovery begins a new log with a higher `idFloor`. */
 export interface LogPosition {
   readonly idFloor: number;
-  /** The number of a row in the change journal of that log. */
+  /** The number of a row in that log's change journal. */
   readonly changeNumber: number;
 }
 
@@ -26,18 +23,18 @@ interface Ancestry {
   /** The log positions from which past recoveries continued, oldest first. */
   readonly positions: readonly LogPosition[];
   /**
-   * The hashed secrets of the machines that ran a master (see `RecoveryNoted`). The list is emptied as soon as any
-   * machine reports recovery records that are newer than the recovery.
+   * The machines that ran a master before the last recovery, identified by the hashes of their secrets (see
+   * `RecoveryNoted`). The list is emptied as soon as any machine reports a change that the recovery lost.
    */
   readonly witnesses: readonly Uint8Array[];
-  /** The witnesses that have reported having no recovery records newer than the recovery. */
+  /** The witnesses that have confirmed that they know of no change that the recovery lost. */
   readonly agreeing: readonly Uint8Array[];
 }
 
 /** How many positions are kept. `evolve` depends on this value, so it must never change. */
 const positionsMax = 100;
 
-/** The table has one row, which the first recovery at feature level 10 creates. */
+/** The history of recoveries. The table's only row is created by the first recovery at feature level 10. */
 export const ancestryTable = defineTable({
   name: "ancestry",
   tag: 0x95,
@@ -78,10 +75,10 @@ export function revokeJoinTokens(tables: TableReader): readonly DomainEvent[] {
 }
 
 /**
- * Compares two log positions and returns the resulting events. The first is the position that a machine had recorded
- * before the last recovery, and the second is the position from which that recovery resumed. Committing a change
- * requires a majority of the masters. Therefore, if a majority of the master machines recorded no newer position, no
- * change can have been lost, and the suspension is lifted.
+ * Checks whether a machine knows of changes that the last recovery lost, and returns the resulting events. `recorded`
+ * is the last log position that the machine recorded before the recovery. If it is later than the position from which
+ * the recovery continued, changes were lost, so access is suspended. If a majority of the master machines recorded no
+ * later position, the suspension is lifted, because every committed change reached a majority of the masters.
  */
 export function compareRecords(
   tables: TableReader,
@@ -139,7 +136,7 @@ export function evolveAccessSuspended(tables: Tables, event: EventOf<"accessSusp
   beginLostSharesPeriod(tables, context);
 }
 
-/** Lifts the last suspension. Credentials that an earlier suspension affected stay suspended. */
+/** Lifts the last suspension. Credentials that were already suspended before it stay suspended. */
 export function evolveAccessResumed(tables: Tables, _event: EventOf<"accessResumed">, context: EvolveContext): void {
   const suspension = must(tables.get(suspensionTable, []), "only a suspension is lifted");
   tables.set(suspensionTable, [], {

@@ -138,7 +138,7 @@ export function decideRemoveTeamFolder(
   return ok({ events, outcome: { name: folderName.value } });
 }
 
-/** Returns the normalised name if it is valid and is not used by any team folder other than `ownId`. */
+/** Returns the normalised name, or a refusal if it is invalid or in use. `ownId` is the team folder being renamed. */
 function chooseTeamName(tables: TableReader, wanted: string, ownId?: number): Result<string, Refusal> {
   const name = normaliseGranteeName(wanted);
   const problem = checkGroupName(name);

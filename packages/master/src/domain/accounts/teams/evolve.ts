@@ -43,7 +43,7 @@ export function evolveTeamFolderChanged(
   reindexName(tables, rootEntryId, { before, after }, context);
 }
 
-/** Records in the team folder's own row that a manager was appointed, so that no manager can erase the record. */
+/** Records the appointment of a manager. It is stored in the team folder's own row, so that no manager can erase it. */
 export function evolveManagerAppointed(
   tables: Tables,
   { teamId, managerId, userId }: EventOf<"managerAppointed">,

@@ -36,8 +36,8 @@ const managersShownMax = 20;
 const sliceTeams = 20;
 
 /**
- * Team folders, which belong to no individual user (ADR 48). The members of a team folder are the grantees of its root
- * folder.
+ * Team folders, which belong to no individual user (ADR 48). The members of a team folder are the people and groups
+ * with whom its root folder is shared.
  */
 export const teamsFeature = [
   defineCommand("createTeamFolder", {

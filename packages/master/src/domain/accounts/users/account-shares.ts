@@ -1,5 +1,5 @@
 /** Counts and revokes the shares and links of an account, for an administrator who is about to disable or delete it. */
-import { ok } from "@holdfast/base";
+import { must, ok } from "@holdfast/base";
 import {
   GetAccountSharesResponseSchema,
   type GetAccountSharesRequest,
@@ -26,14 +26,14 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 
 const granteesShownMax = 20;
-/** The number of revocations in one batch. Each changes about ten rows. */
-const endedAtOnceMax = 100;
+/** The approximate number of events in one batch of revocations. Each event changes about ten rows. */
+const revokedAtOnceMax = 100;
 /** The query yields to other work after reading this many rows. */
 const sliceRows = 500;
 
 /**
- * Counts an account's shares and links, and names the main grantees and the team folders that only this account
- * manages. The answer contains no file names. Errors: `notFound`.
+ * Counts an account's shares and links, without revealing any file names. It also lists the people and groups that
+ * received the most shares, and the team folders that have no other manager. Errors: `notFound`.
  */
 export function* getAccountShares(
   tables: TableReader,
@@ -55,9 +55,9 @@ export function* getAccountShares(
   }
   const soleTeamIds: number[] = [];
   for (const teamId of idsIn(tables, teamsSet)) {
-    const rootId = teamOf(tables, teamId)?.rootEntryId ?? 0;
-    if (findFor(tables, { userId, folderId: 0 }, "share", rootId) === undefined) continue;
-    if (managersOf(tables, rootId, userId).length === 0) soleTeamIds.push(teamId);
+    const { rootEntryId } = must(teamOf(tables, teamId), "a listed team folder exists");
+    if (findFor(tables, { userId, folderId: 0 }, "share", rootEntryId) === undefined) continue;
+    if (managersOf(tables, rootEntryId, userId).length === 0) soleTeamIds.push(teamId);
     yield;
   }
   const mainGrantees = [...shareCounts].sort((one, other) => other[1] - one[1]).slice(0, granteesShownMax);
@@ -86,16 +86,16 @@ export function decideEndAccountShares(
 export function nextEndings(tables: TableReader, userId: number): Decision {
   const events: DomainEvent[] = [];
   let purgedCount = 0;
-  for (const ending of endingsOf(tables, userId)) {
+  for (const revocation of revocationsOf(tables, userId)) {
     purgedCount++;
-    events.push(...ending);
-    if (events.length >= endedAtOnceMax) break;
+    events.push(...revocation);
+    if (events.length >= revokedAtOnceMax) break;
   }
   return { events, outcome: { purgedCount } };
 }
 
 /** Yields the events that revoke one link or one share at a time. */
-function* endingsOf(tables: TableReader, userId: number): Generator<readonly DomainEvent[]> {
+function* revocationsOf(tables: TableReader, userId: number): Generator<readonly DomainEvent[]> {
   for (const { entryId } of sharedEntriesOf(tables, userId)) {
     for (const linkId of linkIdsOf(tables, entryId)) yield linkEnding(tables, { linkId, entryId }, 0);
     for (const granteeId of idsIn(tables, granteesSet(entryId)))

@@ -44,7 +44,7 @@ export const attemptsTable = defineTable({
 /** The set of all rows in `attemptsTable`, ordered by expiry time. Each key is that time followed by the row's key. */
 export const attemptExpirySet: OrderedSet = { family: orderedFamily.attemptExpiry, group: 0 };
 
-/** After `freeCount` consecutive attempts, the delay before the next attempt grows with each attempt. */
+/** Allows `freeCount` consecutive attempts without a delay. After that, the delay grows with each attempt. */
 interface BackOffLimit {
   readonly freeCount: number;
   readonly waits: BackOff;
@@ -56,7 +56,7 @@ interface RateLimit {
   readonly perMs: number;
 }
 
-/** `code` is part of the stored keys, so it must never change. */
+/** A limit on attempts. Its `code` is part of the stored keys, so the code must never change. */
 type Limit = { readonly code: number } & (BackOffLimit | RateLimit);
 
 const accountLimit: Limit = { code: 1, freeCount: 3, waits: { minMs: 1000, maxMs: minuteMs } };
@@ -72,8 +72,8 @@ const limits: Readonly<Record<string, Limit | undefined>> = {
   address: { code: 3, countMax: 10, perMs: minuteMs },
   // Limits the sign-in codes and password reset links that are sent to a user.
   message: { code: 4, countMax: 5, perMs: hourMs },
-  // This limit is strict because three of the million possible codes are valid at any time. Only someone who knows the
-  // password can trigger the limit.
+  // This limit is strict because three of the million possible codes are valid at any time. A stranger cannot use it to
+  // lock the user out, because a code can only be entered after the correct password.
   authenticator: { code: 5, freeCount: 5, waits: { minMs: 2000, maxMs: 4 * hourMs } },
   // Limits guesses at the password of a public link.
   link: { ...accountLimit, code: 6 },
@@ -129,8 +129,8 @@ function afterSuccess(limit: Limit, before: AttemptsRecord, atMs: number): Attem
 }
 
 /**
- * Counts an attempt before the password or code is checked. If the attempt comes too early, the outcome has `waitMs`
- * instead. Errors: `invalidArgument`.
+ * Counts an attempt before the password or code is checked. An attempt that comes too early is not counted, and the
+ * outcome's `waitMs` says how long to wait. Errors: `invalidArgument`.
  */
 export function decideCountAttempts(
   tables: TableReader,
@@ -152,7 +152,10 @@ export function decideCountAttempts(
   return decided({ kind: "attemptsCounted", counts });
 }
 
-/** Returns the number of consecutive failures before the successful attempt, which has already been counted. */
+/**
+ * Returns the number of consecutive failures before a successful attempt. The stored counts include the successful
+ * attempt, so 1 is subtracted.
+ */
 export function countFailed(tables: TableReader, keys: readonly AttemptKey[]): number {
   const counts = keys.map((key) => {
     const limit = limitOf(key);
@@ -224,7 +227,7 @@ function prune(tables: Tables, atMs: number): void {
  * each kind of key.
  */
 function rowKey({ code }: Limit, { valueSha256 }: AttemptKey): Uint8Array {
-  const row = valueSha256.slice();
+  const row = new Uint8Array(valueSha256);
   row[0] = code;
   return row;
 }

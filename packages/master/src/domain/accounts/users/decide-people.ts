@@ -44,9 +44,9 @@ export function decideInviteUser(
 }
 
 /**
- * Whether an account is in use, as opposed to being an invitation that was never accepted. An account without a
- * password can still be in use: for example, if the user signs in with single sign-on, or if the account was restored
- * without a backup or has received a deleted account's files.
+ * Whether an account is in use, as opposed to being an invitation that was never accepted. An account can be in use
+ * without having a password. For example, the user may use single sign-on, or the account may have been restored from
+ * recovery records alone.
  */
 export function isInUse(tables: TableReader, userId: number, user: UserRecord): boolean {
   return user.passwordHash !== "" || user.lastSignInAtMs > 0 || hasFiles(tables, userId, user);
@@ -76,14 +76,14 @@ export function decideChangeUser(tables: TableReader, command: CommandOf<"change
   const { isAdmin = user.isAdmin, isDisabled = user.isDisabled, quotaBytes = user.quotaBytes } = command;
   const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin, isDisabled });
   if (lastAdminRefusal !== undefined) return lastAdminRefusal;
-  const hasOtherRights = isAdmin !== user.isAdmin || isDisabled !== user.isDisabled;
+  const changesRights = isAdmin !== user.isAdmin || isDisabled !== user.isDisabled;
   const events: DomainEvent[] = [];
   const { entriesMax = user.entriesMax, uploadsMax = user.uploadsMax } = command;
   if (entriesMax !== user.entriesMax || uploadsMax !== user.uploadsMax)
     events.push({ kind: "userLimitsChanged", userId, entriesMax, uploadsMax });
-  if (hasOtherRights || name !== user.name || quotaBytes !== user.quotaBytes)
+  if (changesRights || name !== user.name || quotaBytes !== user.quotaBytes)
     events.push({ kind: "userChanged", userId, name, isAdmin, isDisabled, quotaBytes });
-  if (hasOtherRights) events.push(...endSessions(tables, userId));
+  if (changesRights) events.push(...endSessions(tables, userId));
   return ok({ events, outcome: { userId } });
 }
 

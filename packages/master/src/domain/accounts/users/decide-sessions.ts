@@ -156,8 +156,8 @@ export function endSessions(
 }
 
 /**
- * Returns the events that end a user's pending sign-ins. Scanning the sign-ins of all accounts is cheap, because each
- * required a correct password in the last ten minutes.
+ * Returns the events that end a user's pending sign-ins. It scans the pending sign-ins of all accounts, but there are
+ * few of them, because each one requires a correct password and expires after ten minutes.
  */
 function endSignIns(tables: TableReader, userId: number): readonly EventOf<"signInEnded">[] {
   return orderedPage(tables, signInExpirySet, { offset: 0, limit: Infinity })

@@ -51,8 +51,8 @@ export function decideCreateUser(
 }
 
 /**
- * Handles an e-mail address that already has an account. Depending on the command, the account is kept or overwritten,
- * or the command is refused.
+ * Decides a request to create an account whose e-mail address is already in use. Depending on the command's options,
+ * the existing account is kept or overwritten, or the command is refused.
  */
 function decidePresentUser(
   tables: TableReader,

@@ -51,8 +51,8 @@ export function evolveUserDisabled(tables: Tables, event: EventOf<"userDisabled"
 
 function changeUser(tables: Tables, userId: number, change: Partial<UserRecord>): void {
   const user = must(tables.get(usersTable, [userId]), "an event changes an account that is there");
-  // Changing an administrator's account or a disabled account confirms that account. Otherwise the account could
-  // unexpectedly become suspended when it loses the administrator role or is enabled again.
+  // Any change to an administrator's account or a disabled account also confirms the account. Without this, an account
+  // that was created before a restore would become suspended as soon as it was demoted or enabled again.
   const accessEpoch = user.isAdmin || user.isDisabled ? currentEpoch(tables) : user.accessEpoch;
   tables.set(usersTable, [userId], { ...user, ...change, accessEpoch });
 }

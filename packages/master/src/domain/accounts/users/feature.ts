@@ -64,7 +64,10 @@ import {
 } from "./remove-user.ts";
 import { sessionExpirySet } from "./state.ts";
 
-/** How many entries one batch moves to the trash of their new owner. Each changes about ten rows. */
+/**
+ * The number of trashed entries that one batch moves from a deleted account to the new owner. Each entry changes about
+ * ten rows.
+ */
 const adoptedAtOnceMax = 100;
 
 /** Accounts with their sessions, password links and single sign-on identities. */
@@ -279,7 +282,10 @@ export const usersFeature = [
   }),
 ];
 
-/** The recovery record of a root folder describes its account. */
+/**
+ * Returns the journal entry for a change to an account. It names the account's root folder, because the account's
+ * details are stored in that folder's recovery record.
+ */
 function journalRoot({ userId }: { readonly userId: number }, tables: TableReader): JournalChange {
   return { entryId: tables.get(usersTable, [userId])?.rootEntryId ?? 0 };
 }

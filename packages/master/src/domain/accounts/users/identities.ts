@@ -38,7 +38,7 @@ export const identitiesOfUserTable = defineTable({
 });
 
 const identitiesMax = 10;
-/** OpenID Connect Core 1.0, section 2: a subject has at most 255 characters. */
+/** The maximum length of a subject, according to section 2 of OpenID Connect Core 1.0. */
 const subjectBytesMax = 255;
 const issuerBytesMax = 1000;
 
@@ -56,7 +56,7 @@ function isUsable({ issuer, subject }: Identity): boolean {
   return isKeyText(issuer) && isKeyText(subject);
 }
 
-/** Connects an account with an identity. */
+/** Connects a single sign-on identity to an account. */
 export function decideConnectIdentity(tables: TableReader, command: CommandOf<"connectIdentity">): DecideResult {
   const { userId, identity } = command;
   if (identity === undefined || !isUsable(identity))
@@ -74,7 +74,7 @@ export function decideConnectIdentity(tables: TableReader, command: CommandOf<"c
   return ok({ events: [{ kind: "identityConnected", userId, issuer, subject }], outcome: { userId } });
 }
 
-/** Disconnects an identity, and ends the account's sessions from that provider except the caller's. */
+/** Disconnects an identity. It also ends the account's sessions from that provider, except for the caller's session. */
 export function decideDisconnectIdentity(tables: TableReader, command: CommandOf<"disconnectIdentity">): DecideResult {
   const { userId, identity } = command;
   if (identity === undefined || userOfIdentity(tables, identity) !== userId) return unchanged;
@@ -98,8 +98,8 @@ export function disconnectIdentities(tables: TableReader, userId: number): reado
 }
 
 /**
- * Ends the Holdfast sessions that were started from a given session at the sign-in provider. If the command does not
- * name a provider session, all of the user's sessions from that provider are ended.
+ * Ends the Holdfast sessions that were started from a given session at the single sign-on provider. If the command does
+ * not name such a session, it ends all sessions that the user started through that provider.
  */
 export function decideEndProviderSessions(
   tables: TableReader,
@@ -115,7 +115,7 @@ export function decideEndProviderSessions(
   return ok({ events: userId === undefined ? [] : endSessionsOfIssuer(tables, userId, issuer), outcome: {} });
 }
 
-/** Connects an identity with an account. */
+/** Stores the connection between an identity and an account. */
 export function evolveIdentityConnected(
   tables: Tables,
   { userId, issuer, subject }: EventOf<"identityConnected">,
@@ -125,7 +125,7 @@ export function evolveIdentityConnected(
   tables.set(identitiesOfUserTable, [userId], { identities });
 }
 
-/** Disconnects an identity from an account. */
+/** Deletes the connection between an identity and an account. */
 export function evolveIdentityDisconnected(tables: Tables, event: EventOf<"identityDisconnected">): void {
   const { userId, issuer, subject } = event;
   tables.delete(identityTable, [issuer, subject]);

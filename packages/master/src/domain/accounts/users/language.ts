@@ -5,7 +5,9 @@ import { decided, invalid, notFound, unchanged } from "../../kernel/refusals.ts"
 import { languagesOf, languageTable, personOf } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 
-/** Matches a language code or an empty string. Only gateways know which languages have translations. */
+/**
+ * Matches any language code, or an empty string. It cannot be stricter, because only gateways know the translations.
+ */
 const languagePattern = /^(?:[a-z]{2,3}(?:-[A-Za-z0-9]{2,8})?)?$/;
 
 /** Changes the languages of an account. Errors: `invalidArgument`, `notFound`. */
@@ -28,7 +30,7 @@ export function evolveLanguageSet(tables: Tables, event: EventOf<"languageSet">)
 
 /** Deletes the languages of an account that is being deleted. */
 export function forgetLanguages(tables: Tables, userId: number): void {
-  // Deleting a row that does not exist would change the state hash when events from before feature level 10 are
-  // replayed.
+  // The row is deleted only if it exists, because even a deletion without effect enters the state hash. Logs from
+  // before feature level 10 would then produce a different hash.
   if (tables.get(languageTable, [userId]) !== undefined) tables.delete(languageTable, [userId]);
 }

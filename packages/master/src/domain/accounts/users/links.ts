@@ -39,18 +39,16 @@ export const linkOfUserTable = defineTable({
 });
 
 /**
- * A "reset" link is e-mailed to the user, whereas a "handed" link is given to the user by an administrator. A
- * "recovery" link also turns off two-factor authentication.
+ * The kinds of password links. An "invitation" sets the first password of a new account. A "reset" link is e-mailed to
+ * the user, whereas a "handed" link is passed on by an administrator. A "recovery" link also turns off two-factor
+ * authentication.
  */
 const linkKinds = ["invitation", "reset", "handed", "recovery"] as const;
+type LinkKind = (typeof linkKinds)[number];
 const lifetimeMsMax = 30 * dayMs;
 
 /** Returns the account's link of the given kind, which may have expired. Undefined if there is none. */
-export function linkOfUser(
-  tables: TableReader,
-  userId: number,
-  linkKind: (typeof linkKinds)[number],
-): AccountLinkRecord | undefined {
+export function linkOfUser(tables: TableReader, userId: number, linkKind: LinkKind): AccountLinkRecord | undefined {
   const known = tables.get(linkOfUserTable, [userId, linkKind]);
   return known === undefined ? undefined : tables.get(accountLinkTable, [known.tokenSha256]);
 }
@@ -91,11 +89,16 @@ export function decideIssuePasswordLink(
   if (user.isDisabled)
     return refuseVerbatim("denied", "This account is disabled. Nothing was changed. Enable the account first.");
   const expiresAtMs = context.atMs + lifetimeMs;
-  const linkKind = command.isRecovery === true ? "recovery" : command.isHanded ? "handed" : "reset";
+  const linkKind = requestedKind(command);
   return ok({
     events: [{ kind: "accountLinkIssued", userId, linkKind, tokenSha256, expiresAtMs }],
     outcome: { userId },
   });
+}
+
+function requestedKind({ isRecovery, isHanded }: CommandOf<"issuePasswordLink">): LinkKind {
+  if (isRecovery === true) return "recovery";
+  return isHanded ? "handed" : "reset";
 }
 
 /**

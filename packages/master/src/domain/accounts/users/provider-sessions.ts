@@ -8,9 +8,9 @@ import type { SessionRecord } from "./state.ts";
 type ProviderSession = Pick<SessionRecord, "issuer" | "providerSessionId">;
 
 /**
- * Maps a session at the provider to the Holdfast sessions that it started. The key is the issuer and the provider's
- * session id, because a logout request may contain nothing else. Source: OpenID Connect Back-Channel Logout 1.0,
- * section 2.4.
+ * Maps each session at a single sign-on provider to the Holdfast sessions that were started from it. The key is the
+ * issuer and the provider's session id, because the provider's logout request might not identify the user. Source:
+ * OpenID Connect Back-Channel Logout 1.0, section 2.4.
  */
 export const providerSessionTable = defineTable({
   name: "providerSession",
@@ -19,18 +19,18 @@ export const providerSessionTable = defineTable({
   value: record<{ readonly tokenHashes: readonly Uint8Array[] }>({ tokenHashes: listOf(blob) }),
 });
 
-/** Returns the token hashes of the sessions that a session at the provider has started. */
+/** Returns the token hashes of the Holdfast sessions that were started from a session at the provider. */
 export function sessionsStartedBy(tables: TableReader, session: ProviderSession): readonly Uint8Array[] {
   const key = keyOf(session);
   return key === undefined ? [] : (tables.get(providerSessionTable, key)?.tokenHashes ?? []);
 }
 
-/** Adds a session to the index, if a provider has started it. */
+/** Adds a session to `providerSessionTable`, if it was started through single sign-on. */
 export function indexProviderSession(tables: Tables, session: ProviderSession, tokenSha256: Uint8Array): void {
   store(tables, session, [...sessionsStartedBy(tables, session), tokenSha256]);
 }
 
-/** Removes a session from the index. */
+/** Removes a session from `providerSessionTable`. */
 export function unindexProviderSession(tables: Tables, session: ProviderSession, tokenSha256: Uint8Array): void {
   const others = sessionsStartedBy(tables, session).filter((hash) => !equalBytes(hash, tokenSha256));
   store(tables, session, others);

@@ -68,7 +68,7 @@ export function getUser(tables: TableReader, request: GetUserRequest, read: Quer
   });
 }
 
-/** Completes an account's message with the settings that are stored in other tables. */
+/** Adds an account's languages and authenticator status to its message. They are stored in separate tables. */
 export function withAccountSettings(tables: TableReader, user: User): User {
   const userId = Number(user.userId);
   const hasAuthenticator = tables.get(authenticatorTable, [userId]) !== undefined;

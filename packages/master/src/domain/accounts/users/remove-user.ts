@@ -63,8 +63,8 @@ export function decideRemoveUser(tables: TableReader, command: CommandOf<"remove
   // An account without files needs no new owner. The event then has the `heirId` 0 and an empty folder name.
   const folder = heirId === 0 ? ok("") : inheritedFolderName(tables, user, heirId);
   if (!folder.ok) return folder;
-  const endings = command.endsShares === true ? nextEndings(tables, userId) : undefined;
-  if (endings !== undefined && endings.events.length > 0) return ok(endings);
+  const revocations = command.endsShares === true ? nextEndings(tables, userId) : undefined;
+  if (revocations !== undefined && revocations.events.length > 0) return ok(revocations);
   const { rootEntryId } = user;
   const removed = { kind: "userRemoved", userId, heirId, rootEntryId, folderName: folder.value } as const;
   const ended = [
@@ -158,8 +158,8 @@ export function passFilesToHeir(tables: Tables, inheritance: Inheritance, contex
 }
 
 /**
- * Returns the feed changes after `passFilesToHeir`. They affect all grantees, because the shared items now have a
- * different owner.
+ * Returns what the change feed reports after `passFilesToHeir`. Every user is told that their access has changed,
+ * because any items that were shared with them from that account now have a different owner.
  */
 export function changesOfInheritance({ rootEntryId }: Pick<Inheritance, "rootEntryId">): readonly FeedChange[] {
   return [
@@ -179,6 +179,7 @@ export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted"
   addToTrash(tables, entry.ownerId, sums, -1);
   orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, entryId));
   const emptiedThroughMs = tables.get(emptiedTable, [ownerId])?.throughMs ?? 0;
+  // Entries up to `emptiedThroughMs` count as deleted, so an older entry is given a later time.
   const trashedAtMs = Math.max(entry.trashedAtMs, emptiedThroughMs + 1);
   const adopted = { ...changeOwner(tables, entryId, entry, ownerId), trashedAtMs, revision: context.index };
   tables.set(entryTable, [entryId], adopted);

@@ -13,7 +13,7 @@ export interface SessionRecord extends Credential {
   readonly client: string;
   /** The client's IP address at sign-in. It is empty if the address is unknown. */
   readonly address: string;
-  /** The leader time at which the password was last entered. It is 0 in sessions from an earlier release. */
+  /** The leader time at which the password was last entered. It is 0 if the session is older than this field. */
   readonly confirmedAtMs: number;
   /**
    * The OpenID Connect provider that started the session, and the provider's session id. Both are empty without single
@@ -50,7 +50,7 @@ export const sessionTable = defineTable({
   }),
 });
 
-/** The current setup link: one row, which is removed when the first account is created. */
+/** The current setup link. The table's only row is deleted when the first account is created. */
 export const setupTable = defineTable({
   name: "setup",
   tag: 0x0d,

@@ -8,8 +8,8 @@ import type { CountedSet } from "./counted-set.ts";
 import { chunkTable, type ChunkRow } from "./tables.ts";
 
 /**
- * A chunk is "away" if its only possible replicas are on nodes that are down or declared failed. It is "lost" if no
- * node can have a replica.
+ * Whether a chunk can be read. It is "away" if it can exist only on nodes that are down or have been declared failed.
+ * It is "lost" if it cannot exist on any node.
  */
 export type Availability = "readable" | "away" | "lost";
 
@@ -23,7 +23,7 @@ export function chunkAvailability(tables: TableReader, chunkId: number, row: Chu
     return node !== undefined && isAway(node) && !row.corruptNodeIds.includes(nodeId);
   };
   if (row.confirmedNodeIds.some(mayHaveIt) || row.placedNodeIds.some(mayHaveIt)) return "away";
-  // After a recovery, the log does not know where the lost masters had placed replicas.
+  // After a recovery, a node may have a replica that the log does not list, until the replica search has checked.
   return isSearchPending(tables) && chunkId <= readCounter(tables, idFloorCounter) ? "away" : "lost";
 }
 
@@ -46,7 +46,7 @@ export function isAway(node: NodeRow): boolean {
   return !replicasCount(node) && node.intent !== nodeIntent.removed;
 }
 
-/** Returns the copy sets whose needed chunks cannot be read. */
+/** Returns the copy sets that contain needed chunks but have no node from which those chunks can be read. */
 export function unreadableSets(tables: TableReader, sets: readonly CountedSet[]): readonly CountedSet[] {
   const { counts } = readStandings(tables);
   return sets.filter(({ heldCount, nodeIds }) => heldCount > 0 && !nodeIds.some(counts));

@@ -2,9 +2,9 @@
 export interface CountedSet {
   /** The set's key in `copySetTable`. */
   readonly key: string;
-  /** In ascending order. */
+  /** The nodes that have the replicas, in ascending order. */
   readonly nodeIds: readonly number[];
-  /** The number of chunks that an upload or a file needs. */
+  /** The number of chunks in the set that are still needed by an upload or a file. */
   readonly heldCount: number;
   /** The total size of those chunks, counting each chunk once. */
   readonly heldBytes: number;

@@ -6,8 +6,8 @@ import { reliableReplicas, trimOf } from "./decide-replicas.ts";
 import { chunkTable, isHeld, isTrimPending } from "./tables.ts";
 
 /**
- * Trims a chunk's damaged replicas if the chunk has enough replicas on other nodes. As with any trim of a needed chunk,
- * only reliable replicas count towards that number. The decision is idempotent.
+ * Orders nodes to delete their damaged replicas of the given chunks. A chunk is skipped unless it has the configured
+ * number of reliable replicas on other nodes. The decision is idempotent.
  */
 export function decideDropDamaged(
   tables: TableReader,

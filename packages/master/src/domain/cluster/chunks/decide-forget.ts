@@ -6,9 +6,9 @@ import { chunkTable, isHeld, isTrimPending } from "./tables.ts";
 /** The replicas and trim commands that the tables still list for a node. */
 export interface ExpectedOfNode {
   readonly nodeId: number;
-  /** Chunks with a trim command for the node. */
+  /** The chunks that the node has been ordered to delete. */
   readonly trimChunkIds: readonly number[];
-  /** Chunks with a confirmed replica on the node. */
+  /** The chunks that have a confirmed replica on the node. */
   readonly confirmedChunkIds: readonly number[];
 }
 

@@ -23,9 +23,8 @@ export function decideBeginMoves(tables: TableReader, wanted: readonly WantedRep
 }
 
 /**
- * Cancels replica moves by removing the target node from each chunk's places. A move is not cancelled if the replica
- * has already arrived on the target node, or if the chunk has too few replicas, in which case a repair can use the
- * target node.
+ * Cancels balancing moves by ordering a trim on each target node. A move is not cancelled if the replica has already
+ * arrived. Nor is it cancelled if the chunk has too few replicas, because the move then serves as a repair.
  */
 export function decideCancelMoves(
   tables: TableReader,

@@ -17,27 +17,26 @@ export interface HeldReplica {
 /** What a node reports about its replicas. */
 export interface ReplicaReport {
   readonly nodeId: number;
-  /** Replicas that were written durably and verified since the last report. */
+  /** The replicas that the node has written durably and verified since its last report. */
   readonly added: readonly HeldReplica[];
-  /** Replicas that the node found damaged and set aside. */
+  /** The replicas that the node has found to be damaged, and has set aside. */
   readonly corrupt: readonly HeldReplica[];
   /**
    * The trim commands that the node has carried out. A command is included even if the node did not have the replica.
    */
   readonly trimmed: readonly HeldReplica[];
   /**
-   * The replicas that appear in the node's full listing. The listing proves that a replica exists, but not that the
-   * node has verified the replica's content again.
+   * The replicas in the node's inventory. A replica in this list exists, but its content has not been verified again.
    */
   readonly listed: readonly HeldReplica[];
-  /** Chunks that the log expects on the node, but that are missing from the node's full listing. */
+  /** The chunks that the log expects on the node, but that are missing from the node's inventory. */
   readonly missingChunkIds: readonly number[];
 }
 
 /**
- * Returns events for the differences between a node's report and the tables, so a repeated report produces no events.
- * Replicas of deleted chunks are trimmed, but replicas with a chunk id that the log never issued are left alone. A
- * replica with a pending trim command is not counted again. Reports from a removed node are ignored.
+ * Returns the events that bring the tables up to date with a node's report. Repeating a report produces no more events.
+ * If the node has a replica of a deleted chunk, it is ordered to trim the replica. Reports from a removed node are
+ * ignored.
  */
 export function decideReplicaReport(
   tables: TableReader,
@@ -47,20 +46,7 @@ export function decideReplicaReport(
   const { nodeId } = report;
   if (tables.get(nodeTable, [nodeId])?.intent === nodeIntent.removed) return [];
   const events: DomainEvent[] = [];
-  const confirmed = new Set<number>();
-  const leftOver = new Map<number, number>();
-  const noteReplica = (replica: HeldReplica, wasRewritten: boolean): void => {
-    const row = tables.get(chunkTable, [replica.chunkId]);
-    if (row === undefined) {
-      if (isLeftOver(tables, nodeId, replica.chunkId)) leftOver.set(replica.chunkId, replica.generation);
-      return;
-    }
-    // A damaged replica counts again only after the node has rewritten it, which it reports as `added`.
-    if (!wasRewritten && row.corruptNodeIds.includes(nodeId)) return;
-    if (isNewReplica(tables, row, { nodeId, replica })) confirmed.add(replica.chunkId);
-  };
-  for (const replica of report.added) noteReplica(replica, true);
-  for (const replica of report.listed) noteReplica(replica, false);
+  const { confirmed, leftOver } = findUnrecorded(tables, report);
   const corrupt = report.corrupt
     .map((replica) => replica.chunkId)
     .filter((chunkId) => !isKnownDamaged(tables, { nodeId, chunkId }));
@@ -84,10 +70,31 @@ export function decideReplicaReport(
 }
 
 /**
- * Whether a replica that has no chunk row arrived after its chunk was deleted. This can happen if the write to one node
- * is delayed for so long that the chunk is committed on other nodes, purged and trimmed in the meantime. Chunk ids are
- * never reused, so such a replica cannot be needed. However, a replica whose chunk id was not issued by this log may
- * still be needed, because the log itself may be out of date.
+ * Finds the reported replicas that the tables do not list yet. `confirmed` contains the ids of chunks that still exist.
+ * `leftOver` maps the id of each deleted chunk to the generation of its replica.
+ */
+function findUnrecorded(tables: TableReader, { nodeId, added, listed }: ReplicaReport) {
+  const confirmed = new Set<number>();
+  const leftOver = new Map<number, number>();
+  const noteReplica = (replica: HeldReplica, wasRewritten: boolean): void => {
+    const row = tables.get(chunkTable, [replica.chunkId]);
+    if (row === undefined) {
+      if (isLeftOver(tables, nodeId, replica.chunkId)) leftOver.set(replica.chunkId, replica.generation);
+      return;
+    }
+    // A damaged replica counts again only after the node has rewritten it, which it reports as `added`.
+    if (!wasRewritten && row.corruptNodeIds.includes(nodeId)) return;
+    if (isNewReplica(tables, row, { nodeId, replica })) confirmed.add(replica.chunkId);
+  };
+  for (const replica of added) noteReplica(replica, true);
+  for (const replica of listed) noteReplica(replica, false);
+  return { confirmed, leftOver };
+}
+
+/**
+ * Whether a replica without a chunk row belongs to a deleted chunk, and can therefore be trimmed. Such a replica
+ * appears if the write to one node is so slow that the chunk is committed and deleted again in the meantime. If this
+ * log did not issue the chunk's id, the replica is kept, because the log itself may be out of date.
  */
 function isLeftOver(tables: TableReader, nodeId: number, chunkId: number): boolean {
   if (chunkId > readCounter(tables, "id:chunk") || chunkId <= readCounter(tables, idFloorCounter)) return false;
@@ -144,8 +151,8 @@ export function trimGranted(
 }
 
 /**
- * Returns the events for a trim command. A removed node will never report back, so its command also counts as carried
- * out.
+ * Returns the events for a trim command. If the node has been removed, the trim is also recorded as completed, because
+ * the node will never report it.
  */
 export function trimOf(tables: TableReader, trim: EventOf<"trimOrdered">): readonly DomainEvent[] {
   const { chunkId, nodeId } = trim;
@@ -153,13 +160,16 @@ export function trimOf(tables: TableReader, trim: EventOf<"trimOrdered">): reado
   return [trim, { kind: "replicaTrimmed", chunkId, nodeId }];
 }
 
+/** Why a replica of a needed chunk is no longer wanted. */
+export type TrimReason = "extra" | "drained" | "balanced" | "replication";
+
 /**
- * Issues a trim command for one replica of a needed chunk, but only if the wanted number of reliable replicas remains
- * on other nodes. The event's `reason` is "extra" (the default), "drained", "balanced" or "replication".
+ * Issues a trim command for one replica of a needed chunk, but only if the configured number of reliable replicas
+ * remains on other nodes.
  */
 export function decideTrimExtra(
   tables: TableReader,
-  replica: { readonly chunkId: number; readonly nodeId: number; readonly reason?: string },
+  replica: { readonly chunkId: number; readonly nodeId: number; readonly reason?: TrimReason },
   context: DecideContext,
 ): readonly DomainEvent[] {
   const { chunkId, nodeId, reason = "extra" } = replica;
@@ -176,12 +186,12 @@ export function decideTrimExtra(
  * up and active, and they must currently be live.
  */
 export function reliableReplicas(tables: TableReader, row: ChunkRow, context: DecideContext): readonly number[] {
-  const { isSolid } = standingsIn(tables);
+  const { isReliable } = standingsIn(tables);
   // After a recovery, these tables may still count replicas that the lost masters had already removed.
   const isRecovered = readCounter(tables, idFloorCounter) > 0;
   return row.confirmedNodeIds.filter((nodeId) => {
     const node = context.nodes.get(nodeId);
-    return isSolid(nodeId) && node?.liveness === "live" && (!isRecovered || node.isCompared === true);
+    return isReliable(nodeId) && node?.liveness === "live" && (!isRecovered || node.isCompared === true);
   });
 }
 
@@ -192,8 +202,8 @@ function trimEverywhere(
 ): DomainEvent[] {
   const { chunkId, row } = chunk;
   const nodeIds = [...new Set([...row.placedNodeIds, ...row.confirmedNodeIds])].sort((left, right) => left - right);
-  // This is a restored chunk that no node has reported. Node 0 does not exist, so the event only deletes the chunk's
-  // row.
+  // A chunk without any node was restored, but no node has reported it. An event for the non-existent node 0 deletes
+  // only the chunk's row.
   if (nodeIds.length === 0) return [{ kind: "replicaTrimmed", chunkId, nodeId: 0 }];
   const reason = row.placedNodeIds.length === 0 ? "extra" : "purged";
   return nodeIds

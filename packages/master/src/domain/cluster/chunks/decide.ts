@@ -2,7 +2,7 @@ import { minuteMs, must, ok, type Result } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { decided, refuseVerbatim, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { decided, notInitialised, refuseVerbatim, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, nextId, nextIds, type ClusterRecord } from "../../kernel/state.ts";
 import { isSha256 } from "../../store/key-codec.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -10,7 +10,6 @@ import { drillBehindDamage } from "../nodes/drills.ts";
 import { placementNodes } from "../nodes/placement-nodes.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
-import { notInitialised } from "../setup/initialise.ts";
 import { trimGranted } from "./decide-replicas.ts";
 import { planPlacement } from "./placement/plan.ts";
 import { chunkTable, deadBytesOf, grantedTable } from "./tables.ts";
@@ -22,10 +21,9 @@ export const grantLifetimeMs = 15 * minuteMs;
 export const grantChunksMax = 256;
 
 /**
- * Checks that written chunks may be committed, and returns a `chunkPlaced` event for each chunk. A chunk must have a
- * valid grant, length and hash, must not be in use, and must have the minimum number of durable replicas on known
- * nodes. The caller is responsible for adding the events that link the chunks to their holders. Errors:
- * `invalidArgument`, `precondition`, `unavailable`.
+ * Checks that written chunks may be committed, and returns a `chunkPlaced` event for each of them. Each chunk needs a
+ * valid grant, a valid length and hash, and enough durable replicas. The caller must add the events that assign the
+ * chunks to a version or an upload. Errors: `invalidArgument`, `precondition`, `unavailable`.
  */
 export function decideChunksWritten(
   tables: TableReader,
@@ -33,7 +31,7 @@ export function decideChunksWritten(
   context: DecideContext,
 ): Result<readonly DomainEvent[], Refusal> {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return notInitialised;
+  if (cluster === undefined) return notInitialised();
   const events: EventOf<"chunkPlaced">[] = [];
   const seen = new Set<number>();
   for (const chunk of chunks) {
@@ -50,9 +48,8 @@ export function decideChunksWritten(
 }
 
 /**
- * Grants chunk ids, and chooses the nodes to write the chunks to. Refuses with `invalidArgument` if the count is out of
- * range, and with `precondition` if the pack to be replaced cannot be compacted. A `noSpace` or `unavailable` refusal
- * names the nodes that cannot take a replica.
+ * Grants chunk ids, and chooses the nodes to which the chunks will be written. Errors: `invalidArgument`,
+ * `precondition` (the pack cannot be compacted), `noSpace` and `unavailable` (too few nodes can take a replica).
  */
 export function decideGrantChunks(
   tables: TableReader,
@@ -60,7 +57,7 @@ export function decideGrantChunks(
   context: DecideContext,
 ): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return notInitialised;
+  if (cluster === undefined) return notInitialised();
   if (!Number.isInteger(command.count) || command.count < 1 || command.count > grantChunksMax)
     return refuseVerbatim("invalidArgument", `A grant must be for 1 to ${grantChunksMax} chunks.`);
   const nodes = placementNodes(tables, context);
@@ -132,15 +129,11 @@ export function decideReleaseChunks(
 }
 
 /**
- * Handles a reader's report of a missing or damaged replica. The report is ignored if the replica is unconfirmed or is
- * the chunk's last usable replica. A last replica may be declared lost only by the node that stores it. Errors:
- * `notFound`, `invalidArgument`.
+ * Handles a reader's report of a missing or damaged replica. The report is ignored if the replica is unconfirmed. It is
+ * also ignored for a chunk's last usable replica, because only the node that stores that replica may declare it lost.
+ * Errors: `notFound`, `invalidArgument`.
  */
-export function decideReportBadReplica(
-  tables: TableReader,
-  command: CommandOf<"reportBadReplica">,
-  _context: DecideContext,
-): DecideResult {
+export function decideReportBadReplica(tables: TableReader, command: CommandOf<"reportBadReplica">): DecideResult {
   const { chunkId, nodeId, reason } = command;
   if (reason !== "missing" && reason !== "corrupt")
     return refuseVerbatim("invalidArgument", 'The reason must be "missing" or "corrupt".');

@@ -26,7 +26,7 @@ export function onGranted(tables: Tables, event: EventOf<"chunksGranted">): void
   }
 }
 
-/** Stores a committed chunk. A later event in the same batch gives it a holder. */
+/** Stores a committed chunk. A later event in the same batch assigns the chunk to a version or an upload. */
 export function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
   endGrant(tables, event.chunkId);
   // A chunk id is placed only once, so a second event could only repeat the first.

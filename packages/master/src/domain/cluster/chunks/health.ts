@@ -1,6 +1,6 @@
 import { parseCopySetKey } from "./tables.ts";
 
-/** The number of needed chunks in each state. Only confirmed replicas on nodes that are up count. */
+/** The number of needed chunks in each state. A replica is counted only if it is confirmed and its node is up. */
 export interface ChunkHealthCounts {
   readonly total: number;
   readonly healthy: number;

@@ -3,7 +3,7 @@ import { inventoryBucketCount } from "./tables.ts";
 /** Digests are added modulo 2^48. */
 const modulus = 0x1_0000_0000_0000;
 
-/** The inventory bucket of a chunk. */
+/** Returns the bucket of the inventory to which a chunk belongs. */
 export function bucketOf(chunkId: number): number {
   return chunkId % inventoryBucketCount;
 }
@@ -19,9 +19,10 @@ export function subtractDigest(sum: number, digest: number): number {
 }
 
 /**
- * Returns the first 48 bits of SHA-256(chunk id u64, generation u32, length u32, big-endian). See
- * docs/reference/formats/chunk-file.md. The hash is implemented here because `evolve` needs it and may not use host
- * APIs. The input fits into one block, so the compression function runs only once (FIPS 180-4, section 6.2.2).
+ * Returns the digest of a replica, which is the first 48 bits of the SHA-256 of its chunk id (u64), generation (u32)
+ * and length (u32), all big-endian. See docs/reference/formats/chunk-file.md. SHA-256 is implemented here because
+ * `evolve` may not use the platform's APIs. The input fits into one block, so the compression function runs only once
+ * (FIPS 180-4, section 6.2.2).
  */
 export function replicaDigest(replica: {
   readonly chunkId: number;
@@ -29,7 +30,7 @@ export function replicaDigest(replica: {
   readonly lengthBytes: number;
 }): number {
   const { chunkId, generation, lengthBytes } = replica;
-  // The replicas of a chunk are recorded one after another and have the same digest, so the last one is cached.
+  // All replicas of a chunk have the same digest and are usually recorded together, so the last digest is cached.
   if (chunkId === latest.chunkId && generation === latest.generation && lengthBytes === latest.lengthBytes)
     return latest.digest;
   const digest = computeDigest(replica);
@@ -59,7 +60,7 @@ function computeDigest(replica: Parameters<typeof replicaDigest>[0]): number {
   return first * 0x1_0000 + (second >>> 16);
 }
 
-/** The first two words of the hash after one block. */
+/** Runs the compression function on `words`, and returns the first two words of the hash. */
 function compress(): readonly [number, number] {
   let [a, b, c, d, e, f, g, h] = initialState;
   for (let t = 0; t < 64; t++) {

@@ -9,12 +9,12 @@ import {
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { copySetTable, parseCopySetKey } from "./tables.ts";
 
-/** A copy set of a node. */
+/** A copy set that contains a given node. */
 export interface NodeCopySet {
   readonly key: string;
-  /** In ascending order, including the node itself. */
+  /** All nodes of the set, in ascending order. */
   readonly nodeIds: readonly number[];
-  /** Number of needed chunks. */
+  /** The number of chunks in the set that are still needed. */
   readonly heldCount: number;
 }
 
@@ -29,17 +29,17 @@ export function copySetsOfNode(tables: TableReader, nodeId: number): readonly No
   });
 }
 
-/** Number of needed chunks with a confirmed replica on the node. */
+/** Returns the number of needed chunks that have a confirmed replica on the node. */
 export function countHeldReplicas(tables: TableReader, nodeId: number): number {
   return sumOf(copySetsOfNode(tables, nodeId), (set) => set.heldCount);
 }
 
-/** Records a new copy set. Called by `changeChunk`. */
+/** Adds a new copy set to the index of each of its nodes. */
 export function noteCopySet(tables: Tables, key: string): void {
   for (const nodeId of parseCopySetKey(key)) orderedInsert(tables, copySetKeysOf(nodeId), bytesOf(key));
 }
 
-/** Removes an empty copy set. Called by `changeChunk`. */
+/** Removes a copy set that has become empty from the index of each of its nodes. */
 export function forgetCopySet(tables: Tables, key: string): void {
   for (const nodeId of parseCopySetKey(key)) orderedRemove(tables, copySetKeysOf(nodeId), bytesOf(key));
 }

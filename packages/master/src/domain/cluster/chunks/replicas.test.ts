@@ -187,11 +187,12 @@ describe("reports", () => {
     const chunkId = world.store(2);
     const [first = 0, second = 0] = world.confirmed(chunkId);
     const report = (nodeId: number): readonly DomainEvent[] => {
-      const decided = decideReportBadReplica(
-        world.tables,
-        { kind: "reportBadReplica", chunkId, nodeId, reason: "corrupt" },
-        world.context,
-      );
+      const decided = decideReportBadReplica(world.tables, {
+        kind: "reportBadReplica",
+        chunkId,
+        nodeId,
+        reason: "corrupt",
+      });
       return decided.ok ? decided.value.events : [];
     };
     expect(report(first)).toEqual([

@@ -83,8 +83,8 @@ function addToSet(
   const row = present ?? { chunkCount: 0, heldCount: 0, heldBytes: 0 };
   const chunkCount = row.chunkCount + change.chunkCount;
   const heldCount = row.heldCount + change.heldCount;
-  // Rows written by an earlier Holdfast release have no byte count, so the sum may be too low. This is acceptable
-  // because the sum is used only for estimates.
+  // Rows from an earlier release started without a byte count, so the sum can be too low and even fall below 0. The
+  // error is acceptable because the sum is used only for estimates.
   const heldBytes = Math.max(0, row.heldBytes + change.heldCount * change.lengthBytes);
   assert(heldCount >= 0 && heldCount <= chunkCount, "a copy set counts its chunks");
   if (chunkCount === 0) {

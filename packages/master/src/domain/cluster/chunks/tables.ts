@@ -3,21 +3,20 @@ import { blob, later, listOf, optionalIds, optionalUint, record, text, uint } fr
 import { defineTable, type TableReader } from "../../store/tables.ts";
 
 /**
- * A committed chunk. `placedNodeIds` lists the nodes that should have a replica. `confirmedNodeIds` lists the nodes
- * with a confirmed replica, and each such replica counts unless its node is down. A chunk is garbage if no upload or
- * file needs it. The row of a garbage chunk is removed once all the replicas have been trimmed.
+ * A committed chunk. A chunk is garbage if no upload or file needs it. The row of a garbage chunk is deleted once all
+ * its replicas have been trimmed.
  */
 export interface ChunkRow {
   readonly generation: number;
   readonly lengthBytes: number;
   readonly sha256: Uint8Array;
-  /** In ascending order. */
+  /** The nodes that should have a replica, in ascending order. */
   readonly placedNodeIds: readonly number[];
-  /** In ascending order. */
+  /** The nodes that have confirmed their replica, in ascending order. */
   readonly confirmedNodeIds: readonly number[];
   /** The nodes whose replica is damaged and has not been replaced yet, in ascending order. */
   readonly corruptNodeIds: readonly number[];
-  /** The upload that needs the chunk; empty if there is none. */
+  /** The upload that needs the chunk, or an empty string if there is none. */
   readonly holderUploadId: string;
   /** The file that `holderVersionId` belongs to. */
   readonly holderEntryId: number;
@@ -28,11 +27,11 @@ export interface ChunkRow {
   readonly holderVersionId: number;
   readonly crc32?: number | undefined;
   /**
-   * Set only for packs: the total size of the file versions that need the pack, plus the size of the pack's index, if
-   * any.
+   * The number of bytes in a pack that are still needed, including its index. It is undefined if the chunk is not a
+   * pack.
    */
   readonly packedBytes?: number | undefined;
-  /** Only for a pack that was made by compaction: its key in `compactedTable`. */
+  /** The pack's key in `compactedTable`. It is set only if the pack was created by compaction. */
   readonly compactionId?: number | undefined;
   /** Additional versions that need the chunk. The list is undefined rather than empty. */
   readonly moreHolderIds?: readonly number[] | undefined;
@@ -81,7 +80,7 @@ export const grantedTable = defineTable({
   value: record<GrantedRow>({ grantId: uint, nodeIds: listOf(uint), expiresAtMs: uint }),
 });
 
-/** Granted chunks by expiry time: [expiresAtMs, chunk id]. */
+/** An index of the granted chunks. The key is the expiry time and the chunk id. */
 export const grantExpiryTable = defineTable({
   name: "grantExpiry",
   tag: 0x22,
@@ -95,9 +94,9 @@ export const grantExpiryTable = defineTable({
  * can be computed from these few rows and the nodes' states, regardless of the number of chunks.
  */
 export interface CopySetRow {
-  /** All chunks with this set, including garbage. */
+  /** The number of chunks in the set, including garbage. */
   readonly chunkCount: number;
-  /** Chunks that an upload or a file needs. */
+  /** The number of chunks in the set that are still needed by an upload or a file. */
   readonly heldCount: number;
   /** The total size of the needed chunks, counting each chunk once. */
   readonly heldBytes: number;
@@ -118,8 +117,8 @@ export interface CopySetChunkRow {
 }
 
 /**
- * Chunks of a copy set by inventory bucket: [set, chunk id mod 256, chunk id]. A node's chunks are those of all its
- * copy sets.
+ * An index of the chunks in each copy set. The key is the set's key, the inventory bucket and the chunk id. To list a
+ * node's chunks, read this index for each copy set that contains the node.
  */
 export const copySetChunkTable = defineTable({
   name: "copySetChunk",
@@ -135,7 +134,7 @@ export interface NodeBucketRow {
   readonly chunkCount: number;
 }
 
-/** Expected inventories: [node, bucket]. Empty buckets have no row. */
+/** The inventory that each node is expected to have, by node id and bucket. Empty buckets have no row. */
 export const nodeBucketTable = defineTable({
   name: "nodeBucket",
   tag: 0x25,
@@ -151,7 +150,7 @@ export interface TrimRow {
   readonly orderedAtMs: number;
 }
 
-/** Trim commands that have not been carried out yet; key: node id, chunk id. */
+/** The trim commands that have not been carried out yet, by node id and chunk id. */
 export const trimTable = defineTable({
   name: "trim",
   tag: 0x26,
@@ -172,7 +171,7 @@ export const garbageTable = defineTable({
   value: record<{ readonly reason: string; readonly sinceMs: number }>({ reason: text, sinceMs: uint }),
 });
 
-/** Needed chunks with a damaged replica that has not been replaced yet. */
+/** The needed chunks that have a damaged replica which has not been replaced yet. */
 export const corruptTable = defineTable({
   name: "corrupt",
   tag: 0x28,
@@ -186,7 +185,7 @@ export const corruptTable = defineTable({
  */
 export interface MoveRow {
   readonly targetNodeId: number;
-  /** Leader time at which the move began. */
+  /** The leader time at which the move began. */
   readonly sinceMs: number;
 }
 
@@ -202,26 +201,25 @@ export const moveTable = defineTable({
   value: record<MoveRow>({ targetNodeId: uint, sinceMs: uint }),
 });
 
-/** Counter of the rows of `corruptTable`. */
+/** The counter that stores the number of rows in `corruptTable`. */
 export const corruptCounter = "chunks:corrupt";
 
-/** Number of buckets of an inventory. */
+/** The number of buckets into which a node's inventory is divided. */
 export const inventoryBucketCount = 256;
 
-/** The key of a copy set. `nodeIds` must be in ascending order. */
+/** Returns the key of a copy set. `nodeIds` must be in ascending order. */
 export function copySetKey(nodeIds: readonly number[]): string {
   return nodeIds.join(",");
 }
 
-/** The node ids in a copy set's key. */
+/** Returns the node ids in a copy set's key. */
 export function parseCopySetKey(key: string): readonly number[] {
   return key === "" ? [] : key.split(",").map(Number);
 }
 
 /**
- * Returns the number of unused bytes in a pack that is still needed, or 0 for any other chunk. Bytes are unused if no
- * file version needs them any more. The result is an underestimate if files in the pack have been copied, because each
- * copy adds to the count of used bytes.
+ * Returns the number of bytes in a pack that no file version needs any more, or 0 if the chunk is garbage or is not a
+ * pack. The result is too low if a file in the pack has been copied, because the file's bytes are then counted twice.
  */
 export function deadBytesOf(row: ChunkRow): number {
   return isHeld(row) && row.packedBytes !== undefined ? Math.max(0, row.lengthBytes - row.packedBytes) : 0;

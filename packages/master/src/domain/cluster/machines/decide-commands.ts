@@ -11,19 +11,15 @@ import { standingsIn } from "../nodes/standing.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { foundingMasterIdMax, listAllMachines, listMachines, machineChanged, type MachineRow } from "./state.ts";
 
-/** Gives a machine the role of master or gateway, or removes it. Errors: `notFound`, `precondition`. */
+/** Adds or removes a machine's master and gateway roles. Errors: `notFound`, `precondition`. */
 export function decideSetRoles(tables: TableReader, request: AdminCommandOf<"setRoles">): DecideResult {
   const changed = withRoles(tables, request);
   if (!changed.ok) return changed;
   const { before, after } = changed.value;
-  const changes = [
-    ...(before.wantsMaster === after.wantsMaster
-      ? []
-      : [after.wantsMaster ? "was given the master role" : "lost the master role"]),
-    ...(before.hasGateway === after.hasGateway
-      ? []
-      : [after.hasGateway ? "was given the gateway role" : "lost the gateway role"]),
-  ];
+  const describe = (role: string, isGiven: boolean) => `${isGiven ? "was given" : "lost"} the ${role} role`;
+  const changes: string[] = [];
+  if (before.wantsMaster !== after.wantsMaster) changes.push(describe("master", after.wantsMaster));
+  if (before.hasGateway !== after.hasGateway) changes.push(describe("gateway", after.hasGateway));
   return changes.length === 0 ? unchanged : decided(machineChanged(after, listWords(changes)));
 }
 
@@ -39,11 +35,11 @@ export function decideRemoveMachine(
   const isLeft = (nodeId: number): boolean => counts(nodeId) && !row.nodeIds.includes(nodeId);
   const events: DomainEvent[] = [];
   for (const nodeId of row.nodeIds) {
-    if (countLosses(tables, nodeId, { isLeft, wanted: 1 }).lastReplicasCount > 0)
-      return refuse(
-        "precondition",
-        `${row.name} holds the last replicas of some files. ${lastReplicasAdvice(counts(nodeId) ? "its nodes" : row.name, !counts(nodeId))}`,
-      );
+    if (countLosses(tables, nodeId, { isLeft, wanted: 1 }).lastReplicasCount > 0) {
+      const isAway = !counts(nodeId);
+      const advice = lastReplicasAdvice(isAway ? row.name : "its nodes", isAway);
+      return refuse("precondition", `${row.name} holds the last replicas of some files. ${advice}`);
+    }
     const removal = decideRemove(tables, { nodeId, isForced });
     if (!removal.ok) return removal;
     events.push(...removal.value.events);
@@ -81,7 +77,10 @@ function withRoles(
   });
 }
 
-/** The steps by which the leader changes which masters a machine runs. */
+/**
+ * A step that the leader takes to change which masters a machine runs. "assign" adds a master, "retire" tells a master
+ * to leave the Raft group, and "release" stops a master that has left.
+ */
 export type MasterAssignment =
   | { readonly kind: "assign"; readonly machineId: number }
   | { readonly kind: "retire" | "release"; readonly machineId: number; readonly masterId: number };

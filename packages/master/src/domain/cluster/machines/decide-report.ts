@@ -3,14 +3,19 @@ import { CrashSchema, type ReportRequest } from "@holdfast/proto/machines/v1/mac
 import { plainOf } from "@holdfast/proto/plain";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { refuse, unchanged } from "../../kernel/refusals.ts";
+import { notInitialised, refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { admitByToken, type JoinProof } from "../nodes/decide-admission.ts";
 import { joinTokenTable } from "../nodes/join-tokens.ts";
-import { nodeByNameTable, nodeByUuidTable, nodeNamePattern, nodeUuidPattern } from "../nodes/tables.ts";
+import {
+  nodeByNameTable,
+  nodeByUuidTable,
+  nodeNameLengthMax,
+  nodeNamePattern,
+  nodeUuidPattern,
+} from "../nodes/tables.ts";
 import { eventsOfCrashes } from "../operations/feature.ts";
-import { notInitialised } from "../setup/initialise.ts";
 import {
   backupKeyTable,
   foundingMasterIdMax,
@@ -20,8 +25,11 @@ import {
   type MachineRow,
 } from "./state.ts";
 
-/** The number of machines that each role needs in order to survive the failure of any one machine. */
+/** The number of machines that must have each role for the cluster to survive the failure of any one machine. */
 export const machinesWanted = { master: 3, gateway: 2 } as const;
+const nodesOfMachineMax = 256;
+/** A name is cut to this length before a number is appended, which leaves space for a dash and four digits. */
+const numberedNameLengthMax = nodeNameLengthMax - 5;
 
 export interface ReportContext {
   readonly secretSha256: Uint8Array;
@@ -44,7 +52,7 @@ export function findMachine(tables: TableReader, secretSha256: Uint8Array): Mach
  */
 export function decideReport(tables: TableReader, report: ReportRequest, context: ReportContext): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return notInitialised;
+  if (cluster === undefined) return notInitialised();
   const flaw = flawOf(report);
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   const known = findMachine(tables, context.secretSha256);
@@ -56,28 +64,31 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
   const events: DomainEvent[] = change === undefined ? [] : [machineChanged(row, change)];
   const crashes = report.crashes.map((crash) => plainOf(CrashSchema, crash));
   events.push(...eventsOfCrashes(tables, row.machineId, crashes));
-
-  // If the cluster currently keeps a replica on every node, the replica count grows as nodes join, until the
-  // replication goal is reached.
-  const machines = listMachines(tables);
-  const nodeCount = machines.flatMap(({ nodeIds }) => nodeIds).length;
-  const goal = Math.max(0, ...machines.map(({ replicationGoal }) => replicationGoal));
-  const replication = Math.min(goal, nodeCount + row.nodeIds.length - before.value.nodeIds.length);
-  if (cluster.replication === nodeCount && replication > nodeCount)
-    events.push({ kind: "replicationChanged", replication });
-
+  events.push(...raiseReplication(tables, cluster.replication, row.nodeIds.length - before.value.nodeIds.length));
   const recipient = context.proof.isAdmitted ? report.backupRecipient : "";
   if (recipient !== "" && recipient !== tables.get(backupKeyTable, [])?.recipient)
     events.push({ kind: "backupKeyChanged", recipient });
   return ok({ events, outcome: {} });
 }
 
+/**
+ * Returns the event that raises the number of replicas when nodes join. The number rises only if the cluster currently
+ * keeps a replica on every node, and only up to the machines' replication goal.
+ */
+function raiseReplication(tables: TableReader, current: number, addedNodeCount: number): readonly DomainEvent[] {
+  const machines = listMachines(tables);
+  const nodeCount = machines.flatMap(({ nodeIds }) => nodeIds).length;
+  const goal = Math.max(0, ...machines.map(({ replicationGoal }) => replicationGoal));
+  const replication = Math.min(goal, nodeCount + addedNodeCount);
+  return current === nodeCount && replication > nodeCount ? [{ kind: "replicationChanged", replication }] : [];
+}
+
 function admit(tables: TableReader, report: ReportRequest, context: ReportContext): Result<MachineRow, Refusal> {
   const { proof, secretSha256, isAway } = context;
   if (!proof.isAdmitted && proof.credentialSha256 === undefined)
     return refuse("denied", "The cluster does not know this machine. Run `holdfast join` with a new token.");
-  // If a machine's node folders were moved to a new data folder for a restore, the machine can still be recognised by
-  // one of its known nodes.
+  // A restore can move a machine's node folders into a new data folder, which has a new secret. The machine is then
+  // recognised by its nodes.
   const former = listMachines(tables).find(({ nodeIds }) =>
     nodeIdsOf(tables, report).some((nodeId) => nodeIds.includes(nodeId)),
   );
@@ -85,8 +96,8 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const admission = proof.isAdmitted ? ok(0) : admitByToken(tables, { clusterId: "" }, context);
   if (!admission.ok) return admission;
   const joinTokenId = admission.value;
-  // A join token is not marked as used until the machine's node joins with it a moment later, so check whether another
-  // machine has already used it.
+  // A join token is marked as used only when the machine's node joins, which happens a moment later. Until then, the
+  // machines' rows are the only record that the token has been used.
   const usedBy = listAllMachines(tables).find((row) => joinTokenId !== 0 && row.joinTokenId === joinTokenId);
   if (usedBy !== undefined)
     return refuse("denied", `This join token was already used by ${usedBy.name}. Each machine needs its own token.`);
@@ -99,7 +110,7 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const present = listMachines(tables).filter(({ machineId }) => !isAway(machineId));
   const lacksMaster = present.filter((row) => row.wantsMaster).length < machinesWanted.master;
   const lacksGateway = present.filter((row) => row.hasGateway).length < machinesWanted.gateway;
-  // After a restore, a machine that is missing from the backup keeps its current roles.
+  // A machine that is already running was missing from a restored backup, so it keeps the roles that it has.
   const hasRun = report.condition !== undefined;
   const machineId = nextId(tables, "machine");
   return ok({
@@ -118,12 +129,14 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   });
 }
 
-/** Returns a name that no other machine or node has, because the machine's node gets the same name. */
+/**
+ * Returns a unique name for a new machine. Node names are avoided too, because the machine's node gets the same name.
+ */
 function freeName(tables: TableReader, report: ReportRequest): string {
   const requestedName = report.name;
   const nodeIds = nodeIdsOf(tables, report);
   for (let number = 1; ; number++) {
-    const name = number === 1 ? requestedName : `${requestedName.slice(0, 58)}-${number}`;
+    const name = number === 1 ? requestedName : `${requestedName.slice(0, numberedNameLengthMax)}-${number}`;
     const node = tables.get(nodeByNameTable, [name]);
     if (node !== undefined && !nodeIds.includes(node.nodeId)) continue;
     if (listMachines(tables).every((row) => row.name !== name)) return name;
@@ -177,8 +190,8 @@ function describeChange(before: MachineRow, after: MachineRow): string | undefin
 }
 
 function flawOf({ name, host, masters, nodeUuids, gatewayUrl, backupRecipient }: ReportRequest): string | undefined {
-  if (nodeUuids.length > 256 || !nodeUuids.every((uuid) => nodeUuidPattern.test(uuid)))
-    return "A machine can have at most 256 nodes, and each node id must be 32 hex digits.";
+  if (nodeUuids.length > nodesOfMachineMax || !nodeUuids.every((uuid) => nodeUuidPattern.test(uuid)))
+    return `A machine can have at most ${nodesOfMachineMax} nodes, and each node id must be 32 hex digits.`;
   if (!nodeNamePattern.test(name))
     return "A machine's name must have 1 to 63 letters, digits, dots, dashes or underscores.";
   if (!/^[\w.:-]{1,253}$/.test(host)) return "A machine's address must be a host name or an IP address.";

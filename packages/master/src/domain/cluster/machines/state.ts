@@ -14,8 +14,8 @@ export type MachineMaster = MachineRow["masters"][number];
 export const foundingMasterIdMax = 5;
 
 /**
- * A single row that lists all machines, ordered by id. A removed machine stays in the list, so that the masters can
- * tell the machine that it has been removed.
+ * All machines, ordered by id and stored in a single row. A removed machine stays in the list, so that the masters can
+ * tell it about its removal if it reports again.
  */
 export const machinesTable = defineTable({
   name: "machines",
@@ -43,7 +43,7 @@ export const machinesTable = defineTable({
   ),
 });
 
-/** One row: the public key for scheduled backups. */
+/** The public key with which scheduled backups are encrypted. The table has at most one row. */
 export const backupKeyTable = defineTable({
   name: "backupKey",
   tag: 0x3d,
@@ -51,7 +51,7 @@ export const backupKeyTable = defineTable({
   value: record<{ readonly recipient: string }>({ recipient: text }),
 });
 
-/** All machines that ever joined. */
+/** Returns all machines that have ever joined, including removed ones. */
 export function listAllMachines(tables: TableReader): readonly MachineRow[] {
   return tables.get(machinesTable, [])?.rows ?? [];
 }
@@ -80,7 +80,9 @@ export function machineOfNode(
   );
 }
 
-/** The event that stores a machine. */
+/**
+ * Returns the event that stores a machine's row. `change` describes the change in words that follow the machine's name.
+ */
 export function machineChanged(row: MachineRow, change: string): EventOf<"machineChanged"> {
   return { ...row, kind: "machineChanged", change };
 }

@@ -5,13 +5,13 @@ import type { TableReader } from "../../store/tables.ts";
 import { findJoinToken, joinTokenState, type JoinTokenRow } from "./join-tokens.ts";
 import { nodeName } from "./tables.ts";
 
-/** The credentials that a node presents in order to join, after the join gate has checked them. */
+/** The result of checking the credentials that a node presented in order to join. */
 export interface JoinProof {
   /** Whether the node presented the join secret, or the cluster accepts every node. */
   readonly isAdmitted: boolean;
   /** Whether the node has a certificate from the cluster's authority. */
   readonly hasCertificate?: boolean;
-  /** SHA-256 of the presented secret or token; undefined when there was none. */
+  /** The SHA-256 of the join secret or join token that the node presented, if any. */
   readonly credentialSha256: Uint8Array | undefined;
 }
 
@@ -33,8 +33,8 @@ export interface NodeIntroduction {
 const howToJoin = "Create a join token with `holdfast admin machine add` or on the Admin pages.";
 
 /**
- * Finds the join token that allows a new node to join. If no valid token exists, the result is a `denied` refusal whose
- * message explains the problem and how to fix it.
+ * Returns the id of the join token that allows a new node to join. If the token is missing or invalid, it returns a
+ * `denied` refusal that explains how to get a new one.
  */
 export function admitByToken(
   tables: TableReader,

@@ -7,11 +7,11 @@ import { explainRemoval } from "./replacements.ts";
 import { nodeIntent, nodeNamePattern, nodeUuidPattern, nodeWithUuid } from "./tables.ts";
 
 export interface CertificateInput {
-  /** "node" or "gateway". */
+  /** The role that the certificate is requested for. Only "node" and "gateway" are valid. */
   readonly role: string;
   /** A node's uuid, or a gateway's name. */
   readonly id: string;
-  /** The identity in the caller's current certificate; undefined if it has none. */
+  /** The identity in the caller's current certificate, or undefined if the caller has no certificate. */
   readonly caller: { readonly role: string; readonly id: string } | undefined;
 }
 

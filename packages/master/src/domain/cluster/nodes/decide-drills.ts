@@ -6,7 +6,7 @@ import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { nextId, replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { chunkTable, isHeld } from "../chunks/tables.ts";
-import { cutsOff, drillsOf, listDrills } from "./drills.ts";
+import { cutsOff, drillsOf, listDrills, type DrillRow } from "./drills.ts";
 import { countLosses } from "./losses.ts";
 import { chunksText, findNode, namesOf } from "./refusals.ts";
 import { standingsIn } from "./standing.ts";
@@ -27,15 +27,16 @@ const delayMsMax = 10_000;
 
 type StartDrill = AdminCommandOf<"startDrill">;
 
-/** A request to start a drill, with chunks whose replica on the node could be damaged. */
+/**
+ * A request to start a drill. `candidateChunkIds` lists the chunks from which a "corrupt" drill chooses one to damage.
+ */
 export interface WantedDrill extends StartDrill {
   readonly candidateChunkIds: readonly number[];
 }
 
 /**
- * Starts a drill. Refuses with `precondition` if the node is already in a drill, or if a drill has cut off another
- * node. The same refusal applies if the new drill would leave chunks without a live replica, would stop writes, or
- * cannot safely damage any replica. Other errors: `notFound`, `invalidArgument`.
+ * Starts a drill. It is refused with `precondition` if the node is already in a drill, or if the drill would put data
+ * or writes at risk. Other errors: `notFound`, `invalidArgument`.
  */
 export function decideStartDrill(tables: TableReader, wanted: WantedDrill, context: DecideContext): DecideResult {
   const { nodeId, durationMs, delayMs } = wanted;
@@ -74,14 +75,16 @@ export function decideStopDrill(
   tables: TableReader,
   request: { readonly drillId: number; readonly nodeId: number },
 ): DecideResult {
-  const running = listDrills(tables).filter((drill) =>
-    request.drillId === 0 ? request.nodeId === 0 || drill.nodeId === request.nodeId : drill.drillId === request.drillId,
-  );
+  const isSelected = (drill: DrillRow): boolean => {
+    if (request.drillId !== 0) return drill.drillId === request.drillId;
+    return request.nodeId === 0 || drill.nodeId === request.nodeId;
+  };
+  const running = listDrills(tables).filter(isSelected);
   const events = running.map(({ drillId }) => ({ kind: "drillEnded" as const, drillId, reason: "stopped" }));
   return ok({ events, outcome: {} });
 }
 
-/** Ends the drills that have expired. A controller calls it. */
+/** Ends the drills that have expired. */
 export function decideExpireDrills(tables: TableReader, atMs: number): Decision {
   const over = listDrills(tables).filter((drill) => drill.endsAtMs <= atMs);
   const events = over.map(({ drillId }) => ({ kind: "drillEnded" as const, drillId, reason: "expired" }));

@@ -7,7 +7,7 @@ import { listDrills } from "./drills.ts";
 import { joinTokenTable, outJoinTokenIds } from "./join-tokens.ts";
 import { intentDetailsTable, listNodes, nodeIntent } from "./tables.ts";
 
-/** Ends expired maintenance, drills and join tokens. */
+/** Ends the maintenance periods, drills and join tokens that have expired. */
 export function decideFleetExpiry(tables: TableReader, atMs: number): Decision {
   const events = [decideEndMaintenance, decideExpireDrills, decideExpireJoinTokens].flatMap(
     (decide) => decide(tables, atMs).events,
@@ -15,7 +15,9 @@ export function decideFleetExpiry(tables: TableReader, atMs: number): Decision {
   return { events, outcome: {} };
 }
 
-/** The leader time at which the first maintenance, drill or join token expires; Infinity if there is none. */
+/**
+ * Returns the leader time at which the next maintenance period, drill or join token expires, or Infinity if none does.
+ */
 export function fleetExpiryDueAtMs(tables: TableReader): number {
   return Math.min(
     ...listNodes(tables)

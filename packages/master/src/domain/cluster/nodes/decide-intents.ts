@@ -78,7 +78,7 @@ export function decideMaintenance(
   const flaw = flawOfText(reason, "The reason");
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   if (durationMs < 1 || durationMs > maintenanceMsMax)
-    return refuse("invalidArgument", "Maintenance can last at most 24 hours.");
+    return refuse("invalidArgument", "Maintenance must last more than 0 seconds and at most 24 hours.");
   if (row.intent === nodeIntent.failed)
     return refuse("precondition", `${row.name} is marked as failed. Return it to service first, or replace it.`);
   if (row.intent === nodeIntent.draining || row.intent === nodeIntent.drained) {
@@ -117,9 +117,9 @@ export function decideFail(tables: TableReader, request: AdminCommandOf<"failNod
 }
 
 /**
- * Removes a node. Refuses with `notFound` if the node is unknown, and with `precondition` if chunks would be left with
- * too few replicas. If `isForced` is set, the `precondition` refusal applies only if the node has a chunk's last
- * replica. Removing an already removed node changes nothing.
+ * Removes a node, or does nothing if it has already been removed. The removal is refused with `precondition` if chunks
+ * would be left with too few replicas. `isForced` overrides this check, unless the node has a chunk's last replica.
+ * Other errors: `notFound`.
  */
 export function decideRemove(tables: TableReader, request: AdminCommandOf<"removeNode">): DecideResult {
   const found = findNode(tables, request.nodeId);
@@ -152,7 +152,7 @@ export function lastReplicasAdvice(name: string, isAway: boolean): string {
     : `Drain ${name} first.`;
 }
 
-/** Ends expired maintenance. Called by a controller. */
+/** Ends the maintenance periods that have expired. */
 export function decideEndMaintenance(tables: TableReader, atMs: number): Decision {
   const over = listNodes(tables).filter(
     (row) =>
@@ -162,7 +162,7 @@ export function decideEndMaintenance(tables: TableReader, atMs: number): Decisio
   return { events, outcome: {} };
 }
 
-/** Whether replicas on this node are readable now and will be for a while: it is up, live, and not in maintenance. */
+/** Whether a node's replicas can be read now, and the node is not about to go offline for maintenance. */
 function staysReadable(tables: TableReader, nodeId: number, context: DecideContext): boolean {
   const row = tables.get(nodeTable, [nodeId]);
   if (row === undefined || !replicasCount(row) || row.intent === nodeIntent.maintenance) return false;

@@ -60,7 +60,7 @@ export function decideRevokeJoinToken(tables: TableReader, request: AdminCommand
   return ok({ events, outcome: {} });
 }
 
-/** Ends the join tokens that have expired. A controller calls it. */
+/** Ends the join tokens that have expired. */
 export function decideExpireJoinTokens(tables: TableReader, atMs: number): Decision {
   const over = outJoinTokenIds(tables).filter((id) => (tables.get(joinTokenTable, [id])?.expiresAtMs ?? 0) <= atMs);
   const events = over.map((joinTokenId) => ({ kind: "joinTokenRevoked" as const, joinTokenId, reason: "expired" }));

@@ -10,7 +10,15 @@ import { countLosses } from "./losses.ts";
 import { findNode } from "./refusals.ts";
 import { replacementTable, tokenReplacesTable } from "./replacements.ts";
 import { standingsIn } from "./standing.ts";
-import { listNodes, nodeByNameTable, nodeIntent, nodeName, nodeTable, type NodeRow } from "./tables.ts";
+import {
+  listNodes,
+  nodeByNameTable,
+  nodeIntent,
+  nodeName,
+  nodeNameLengthMax,
+  nodeTable,
+  type NodeRow,
+} from "./tables.ts";
 
 /** The name and labels of a new node. A replacement node inherits them from the old node. */
 export interface Place {
@@ -19,7 +27,7 @@ export interface Place {
   readonly rack: string;
 }
 
-/** Whether a node may be replaced. Errors: `notFound`, `precondition` (removed, or already replaced). */
+/** Returns the node if it may be replaced. Errors: `notFound`, `precondition` (removed, or already replaced). */
 export function checkReplaceable(tables: TableReader, nodeId: number): Result<NodeRow, Refusal> {
   const found = findNode(tables, nodeId);
   if (!found.ok) return found;
@@ -61,8 +69,8 @@ export function takePlace(
 }
 
 /**
- * Removes replaced nodes that are no longer needed. A controller calls this function. A node that is up is removed once
- * it has been drained. A node that is down is removed once all its chunks have enough replicas elsewhere.
+ * Removes replaced nodes that are no longer needed. A node that is up is removed once it has been drained. A node that
+ * is down is removed once all its chunks have enough replicas elsewhere.
  */
 export function decideRetire(tables: TableReader): Decision {
   const events = listNodes(tables)
@@ -82,12 +90,10 @@ function isSuperfluous(tables: TableReader, row: NodeRow): boolean {
   return short.shortCount === 0 && last.lastReplicasCount === 0;
 }
 
-const nameLengthMax = 63;
-
 function retiredNameOf(tables: TableReader, name: string): string {
   for (let number = 1; ; number++) {
     const ending = number === 1 ? ".old" : `.old${number}`;
-    const candidate = `${name.slice(0, nameLengthMax - ending.length)}${ending}`;
+    const candidate = `${name.slice(0, nodeNameLengthMax - ending.length)}${ending}`;
     if (tables.get(nodeByNameTable, [candidate]) === undefined) return candidate;
   }
 }

@@ -1,9 +1,9 @@
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
-import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
+import { decided, notInitialised, refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, readHousekeeping } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { checkReplication, notInitialised } from "../setup/initialise.ts";
+import { checkReplication } from "../setup/initialise.ts";
 import { findNode } from "./refusals.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
@@ -30,7 +30,7 @@ export function decideLabel(tables: TableReader, request: AdminCommandOf<"labelN
  */
 export function decideReplication(tables: TableReader, request: AdminCommandOf<"setReplication">): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return notInitialised;
+  if (cluster === undefined) return notInitialised();
   const { replication } = request;
   const outOfRange = checkReplication(replication);
   if (outOfRange !== undefined) return outOfRange;
@@ -46,7 +46,10 @@ export function decideReplication(tables: TableReader, request: AdminCommandOf<"
   return decided({ kind: "replicationChanged", replication });
 }
 
-/** Pauses or resumes balancing and repair, or accepts a mass loss. Settings that the request omits stay unchanged. */
+/**
+ * Pauses or resumes balancing and repair, or allows repair to continue although many nodes are offline. Settings that
+ * the request omits stay unchanged.
+ */
 export function decideHousekeeping(tables: TableReader, request: AdminCommandOf<"setHousekeeping">): DecideResult {
   const current = readHousekeeping(tables);
   const wanted = {

@@ -1,10 +1,9 @@
 import { ok } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { decided, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
+import { decided, notInitialised, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { notInitialised } from "../setup/initialise.ts";
 import { mayNodesReturn } from "../setup/recovery.ts";
 import { admitByToken, type JoinProof, type NodeIntroduction } from "./decide-admission.ts";
 import { takePlace } from "./decide-replacement.ts";
@@ -13,6 +12,7 @@ import { explainRemoval } from "./replacements.ts";
 import {
   nodeByNameTable,
   nodeIntent,
+  nodeNameLengthMax,
   nodeNamePattern,
   nodeTable,
   nodeUuidPattern,
@@ -39,7 +39,7 @@ export function decideIntroduction(
   entry: { readonly proof: JoinProof; readonly atMs: number },
 ): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return notInitialised;
+  if (cluster === undefined) return notInitialised();
   if (introduction.clusterId !== "" && introduction.clusterId !== cluster.clusterId) {
     return refuseVerbatim(
       "wrongCluster",
@@ -64,9 +64,12 @@ export function decideNodesDown(
 ): DomainEvent[] {
   return nodes
     .filter(({ nodeId }) => tables.get(nodeTable, [nodeId])?.isDown === false)
-    .map(({ nodeId, reason }) => {
-      return { kind: "nodeDown", nodeId, reason, drillId: drillBehindSilence(tables, nodeId, atMs) };
-    });
+    .map(({ nodeId, reason }) => ({
+      kind: "nodeDown",
+      nodeId,
+      reason,
+      drillId: drillBehindSilence(tables, nodeId, atMs),
+    }));
 }
 
 /** Returns `nodeUp` events for nodes that are down. */
@@ -81,12 +84,9 @@ function decideJoin(
   introduction: NodeIntroduction,
   { proof, atMs }: { readonly proof: JoinProof; readonly atMs: number },
 ): DecideResult {
-  const { clusterId, ...own } = introduction;
+  const { clusterId, ...reported } = introduction;
   const isReturning = clusterId !== "" && proof.hasCertificate === true && mayNodesReturn(tables, atMs);
-  // If this node replaced another node after the backup was made, the restored tables still assign its name to the old
-  // node.
-  if (isReturning && tables.get(nodeByNameTable, [own.name]) !== undefined)
-    own.name = `${own.name.slice(0, 56)}.${own.nodeUuid.slice(0, 6)}`;
+  const own = isReturning ? { ...reported, name: nameAfterRestore(tables, introduction) } : reported;
   const admission = proof.isAdmitted || isReturning ? ok(0) : admitByToken(tables, introduction, { proof, atMs });
   if (!admission.ok) return admission;
   const nodeId = nextId(tables, "node");
@@ -99,6 +99,16 @@ function decideJoin(
     );
   }
   return ok({ events: [...events, { kind: "nodeJoined", nodeId, ...own, ...place, joinTokenId }], outcome: {} });
+}
+
+/**
+ * Returns the name for a node that is missing from a restored backup. If the node replaced another node after the backup
+ * was made, the old node still has its name in the restored tables, so a suffix is added.
+ */
+function nameAfterRestore(tables: TableReader, { name, nodeUuid }: NodeIntroduction): string {
+  if (tables.get(nodeByNameTable, [name]) === undefined) return name;
+  const suffix = `.${nodeUuid.slice(0, 6)}`;
+  return `${name.slice(0, nodeNameLengthMax - suffix.length)}${suffix}`;
 }
 
 function decideReturn(tables: TableReader, row: NodeRow, introduction: NodeIntroduction): DecideResult {

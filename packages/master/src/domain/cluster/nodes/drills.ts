@@ -8,7 +8,7 @@ import { defineTable, type TableReader, type Tables } from "../../store/tables.t
 export interface DrillRow {
   readonly drillId: number;
   readonly nodeId: number;
-  /** "stop", "partition", "slow" or "corrupt". */
+  /** The kind of drill: "stop", "partition", "slow" or "corrupt". */
   readonly drillKind: string;
   readonly startedAtMs: number;
   readonly endsAtMs: number;
@@ -16,7 +16,7 @@ export interface DrillRow {
   /** The chunk that a "corrupt" drill damages; 0 for other drills. */
   readonly chunkId: number;
   readonly actor: string;
-  /** 0 while the drill is running. */
+  /** The leader time at which the drill ended, or 0 while it is running. */
   readonly endedAtMs: number;
 }
 
@@ -51,7 +51,7 @@ interface DrillList {
   readonly endedIds: readonly number[];
 }
 
-/** The ids of running and ended drills; one row. */
+/** The ids of the running drills and of the most recently ended ones. The table has at most one row. */
 export const drillListTable = defineTable({
   name: "drillList",
   tag: 0x38,
@@ -59,12 +59,12 @@ export const drillListTable = defineTable({
   value: record<DrillList>({ runningIds: listOf(uint), endedIds: listOf(uint) }),
 });
 
-/** Running drills, oldest first. */
+/** Returns the running drills, oldest first. */
 export function listDrills(tables: TableReader): readonly DrillRow[] {
   return rowsOf(tables, drillList(tables).runningIds);
 }
 
-/** Running drills of a node. */
+/** Returns the drills that are running on a node. */
 export function drillsOf(tables: TableReader, nodeId: number): readonly DrillRow[] {
   return listDrills(tables).filter((drill) => drill.nodeId === nodeId);
 }

@@ -1,6 +1,5 @@
-import { formatBytes, must, spanText } from "@holdfast/base";
+import { formatBytes, spanText } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
-import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import {
   aboutCluster,
   clusterChange,
@@ -10,88 +9,19 @@ import {
   type TimelineInfo,
 } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
-import { clusterTable, housekeepingTable, noteId } from "../../kernel/state.ts";
-import type { TableReader, Tables } from "../../store/tables.ts";
+import { housekeepingTable, noteId } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
 import { decideFleetExpiry, fleetExpiryDueAtMs } from "./decide-expiry.ts";
 import { decideFleet } from "./decide-fleet.ts";
 import { decideRetire } from "./decide-replacement.ts";
 import { addDrill, drillTable, endDrill } from "./drills.ts";
+import { changeIntent, changeNode, detailsOf, nodeOf, onJoined, onReplaced, onReplicationChanged } from "./evolve.ts";
 import { noteFlap } from "./flapping.ts";
 import { addJoinToken, endJoinToken, joinTokenState, joinTokenTable } from "./join-tokens.ts";
 import { replicasText } from "./refusals.ts";
-import { replacementTable, tokenReplacesTable } from "./replacements.ts";
-import {
-  intentDetailsTable,
-  nodeByNameTable,
-  nodeByUuidTable,
-  nodeIntent,
-  nodeName,
-  nodeTable,
-  type IntentDetailsRow,
-  type NodeRow,
-} from "./tables.ts";
+import { tokenReplacesTable } from "./replacements.ts";
+import { intentDetailsTable, nodeByNameTable, nodeIntent, nodeName, nodeTable } from "./tables.ts";
 import { describeTuning, tuningTable } from "./tuning.ts";
-
-function detailsOf(
-  { atMs, actor }: EvolveContext,
-  details: Partial<IntentDetailsRow> & Pick<IntentDetailsRow, "reason">,
-): IntentDetailsRow {
-  return { sinceMs: atMs, actor, endsAtMs: 0, copiesTotal: 0, ...details };
-}
-
-/** Renames the replaced node and starts draining it. Its name goes to the new node, which joins in the same batch. */
-function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, { atMs, actor }: EvolveContext): void {
-  const { nodeId, byNodeId, retiredName, copiesTotal } = event;
-  const { name, intent } = nodeOf(tables, nodeId);
-  tables.set(replacementTable, [nodeId], { byNodeId, replacedAtMs: atMs });
-  tables.delete(nodeByNameTable, [name]);
-  tables.set(nodeByNameTable, [retiredName], { nodeId });
-  changeNode(tables, nodeId, { name: retiredName });
-  // A node that was declared failed is not drained, because the cluster would start counting the node's replicas again
-  // if the intent changed to draining.
-  if (intent === nodeIntent.failed) return;
-  const details = { reason: `replaced by ${name}`, sinceMs: atMs, endsAtMs: 0, copiesTotal, actor };
-  changeIntent(tables, nodeId, { intent: nodeIntent.draining, details });
-}
-
-function onJoined(tables: Tables, event: EventOf<"nodeJoined">, context: EvolveContext): void {
-  const { kind: _, ...fields } = event;
-  const { nodeId, joinTokenId } = event;
-  const state = { intent: nodeIntent.active, isDown: false, downReason: "", changedAtMs: context.atMs };
-  noteId(tables, "node", nodeId);
-  tables.set(nodeTable, [nodeId], { ...fields, ...state });
-  tables.set(nodeByUuidTable, [event.nodeUuid], { nodeId });
-  tables.set(nodeByNameTable, [event.name], { nodeId });
-  if (joinTokenId === 0) return;
-  endJoinToken(tables, joinTokenId, {
-    state: joinTokenState.used,
-    endedAtMs: context.atMs,
-    usedByNodeId: nodeId,
-  });
-}
-
-function onReplicationChanged(tables: Tables, event: EventOf<"replicationChanged">): void {
-  const cluster = must(tables.get(clusterTable, []), "the cluster begins before its settings change");
-  tables.set(clusterTable, [], { ...cluster, replication: event.replication });
-}
-
-function changeIntent(
-  tables: Tables,
-  nodeId: number,
-  change: { readonly intent: number; readonly details: IntentDetailsRow | undefined },
-): void {
-  changeNode(tables, nodeId, { intent: change.intent });
-  if (change.details === undefined) tables.delete(intentDetailsTable, [nodeId]);
-  else tables.set(intentDetailsTable, [nodeId], change.details);
-}
-
-function changeNode(tables: Tables, nodeId: number, change: Partial<NodeRow>): void {
-  tables.set(nodeTable, [nodeId], { ...nodeOf(tables, nodeId), ...change });
-}
-
-function nodeOf(tables: Tables, nodeId: number): NodeRow {
-  return must(tables.get(nodeTable, [nodeId]), "an event about a node follows its joining");
-}
 
 function nodeChange({ nodeId }: { readonly nodeId: number }, detail = ""): TimelineInfo {
   return { kind: "change", nodeId, detail };
@@ -139,7 +69,7 @@ export const nodesFeature = [
     ...aboutNode,
     since: "first",
     evolve: (tables, { nodeId, reason, drillId }, { atMs }) => {
-      // Maintenance and drills don't count as flapping.
+      // An outage during maintenance or a drill does not count as flapping.
       if (drillId === 0 && nodeOf(tables, nodeId).intent !== nodeIntent.maintenance) noteFlap(tables, nodeId, atMs);
       changeNode(tables, nodeId, { isDown: true, downReason: reason, changedAtMs: atMs });
     },

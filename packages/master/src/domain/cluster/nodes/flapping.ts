@@ -4,15 +4,17 @@ import { record, uint } from "../../store/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import type { NodeRow } from "./tables.ts";
 
-/** How often a node went down recently. Stored in the log, so that a new leader knows it. */
+/**
+ * How often a node has gone down recently. The count is stored in the tables, so that it survives a change of leader.
+ */
 export interface FlapRow {
   /** The number of consecutive failures that were at most `windowMs` apart. */
   readonly downCount: number;
-  /** Leader time of the last failure. */
+  /** The leader time of the last failure. */
   readonly lastDownMs: number;
 }
 
-/** Flapping nodes; those that never went down have no row. */
+/** The recent failures of each node, by node id. A node that has never gone down has no row. */
 export const flapTable = defineTable({
   name: "flap",
   tag: 0x39,
@@ -25,6 +27,7 @@ export const flapTable = defineTable({
  * arrive at the same count.
  */
 const windowMs = 10 * minuteMs;
+
 /** The limits that determine when a flapping node stops getting new replicas, and for how long. */
 export interface FlapLimits {
   /** A node is flapping after this many failures, each within ten minutes of the previous one. */

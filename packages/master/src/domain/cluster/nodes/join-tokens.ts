@@ -3,7 +3,7 @@ import { blob, flag, later, listOf, record, text, uint } from "../../store/value
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { tokenReplacesTable } from "./replacements.ts";
 
-/** The stored states of a join token. `out` means that it was issued and has not ended yet. */
+/** The stored states of a join token. `out` means that the token has not been used or revoked, and has not expired. */
 export const joinTokenState = { out: 1, used: 2, revoked: 3, expired: 4 } as const;
 
 /** A single-use token with which a new node may join. */
@@ -16,16 +16,16 @@ export interface JoinTokenRow {
   readonly expiresAtMs: number;
   /** One of `joinTokenState`. */
   readonly state: number;
-  /** The leader time at which the token was used, revoked or found expired; 0 while it is valid. */
+  /** The leader time at which the token was used, revoked or marked as expired. It is 0 while the token is valid. */
   readonly endedAtMs: number;
-  /** 0 if the token has not been used. */
+  /** The node that joined with the token, or 0 if the token has not been used. */
   readonly usedByNodeId: number;
   readonly actor: string;
   /** Whether the joining machine gets the keys that it needs to run a master or a gateway. */
   readonly givesKeys: boolean;
 }
 
-/** Maximum number of valid tokens. */
+/** The maximum number of tokens that can be valid at the same time. */
 export const joinTokensOutMax = 100;
 /**
  * The number of used, revoked and expired tokens to keep. Keeping them lets the masters tell a node why its token was
@@ -61,13 +61,13 @@ export const joinTokenByHashTable = defineTable({
 });
 
 interface JoinTokenList {
-  /** In ascending order. */
+  /** The valid tokens, in ascending order. */
   readonly outIds: readonly number[];
-  /** In the order in which they ended. */
+  /** The used, revoked and expired tokens, in the order in which they became invalid. */
   readonly endedIds: readonly number[];
 }
 
-/** The ids of all tokens; one row. */
+/** The ids of all stored tokens. The table has at most one row. */
 export const joinTokenListTable = defineTable({
   name: "joinTokenList",
   tag: 0x36,
@@ -75,12 +75,12 @@ export const joinTokenListTable = defineTable({
   value: record<JoinTokenList>({ outIds: listOf(uint), endedIds: listOf(uint) }),
 });
 
-/** Ids of the valid tokens, oldest first. */
+/** Returns the ids of the valid tokens, oldest first. */
 export function outJoinTokenIds(tables: TableReader): readonly number[] {
   return listOfTokens(tables).outIds;
 }
 
-/** Valid and recently ended tokens, by id. */
+/** Returns all stored tokens, ordered by id. This includes tokens that have recently become invalid. */
 export function listJoinTokens(tables: TableReader): readonly JoinTokenRow[] {
   const { outIds, endedIds } = listOfTokens(tables);
   return [...outIds, ...endedIds]
@@ -89,7 +89,7 @@ export function listJoinTokens(tables: TableReader): readonly JoinTokenRow[] {
     .toSorted((left, right) => left.joinTokenId - right.joinTokenId);
 }
 
-/** Finds a token by its hash. Undefined when it was never issued, or ended long ago. */
+/** Finds a token by its hash. Returns undefined if the token was never issued, or became invalid long ago. */
 export function findJoinToken(tables: TableReader, tokenSha256: Uint8Array): JoinTokenRow | undefined {
   if (!isSha256(tokenSha256)) return undefined;
   const found = tables.get(joinTokenByHashTable, [tokenSha256]);
@@ -104,7 +104,7 @@ export function addJoinToken(tables: Tables, row: JoinTokenRow): void {
   tables.set(joinTokenListTable, [], { ...list, outIds: [...list.outIds, row.joinTokenId] });
 }
 
-/** Ends a token, if it is valid. Called by `evolve`. */
+/** Marks a token as used, revoked or expired, unless it is already invalid. Called by `evolve`. */
 export function endJoinToken(
   tables: Tables,
   joinTokenId: number,

@@ -1,24 +1,24 @@
 import { copySetsOfNode } from "../chunks/node-copy-sets.ts";
 import type { TableReader } from "../../store/tables.ts";
 
-/** The effect that losing a node would have on its chunks. The counts are computed from copy sets. */
+/** The effect that losing a node would have on its chunks. See `countLosses` for the meaning of a remaining replica. */
 export interface NodeLosses {
-  /** Needed chunks with a confirmed replica on the node. */
+  /** The number of needed chunks that have a confirmed replica on the node. */
   readonly replicasCount: number;
-  /** How many of those chunks have no other replica on a node that `isLeft` accepts. */
+  /** The number of the node's chunks that would have no remaining replica. */
   readonly lastReplicasCount: number;
-  /**
-   * How many of those chunks would have fewer than the configured number of replicas on the nodes that `isLeft`
-   * accepts.
-   */
+  /** The number of the node's chunks that would have fewer remaining replicas than `wanted`. */
   readonly shortCount: number;
   /**
-   * The nodes that `isLeft` rejected but that have replicas of the chunks in `lastReplicasCount`, in ascending order.
+   * The other nodes that store the chunks in `lastReplicasCount` but whose replicas do not count, in ascending order.
    */
   readonly unusableNodeIds: readonly number[];
 }
 
-/** Counts which replicas would remain without the node. `isLeft` decides which other nodes' replicas count. */
+/**
+ * Counts the chunks that would be affected if a node were lost. A replica on another node counts as remaining only if
+ * `isLeft` returns true for that node.
+ */
 export function countLosses(
   tables: TableReader,
   nodeId: number,

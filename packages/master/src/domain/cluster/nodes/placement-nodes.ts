@@ -14,14 +14,14 @@ export interface PlacementNode {
   readonly zone: string;
   /** The failure domain within the zone. A node without a rack label uses the name of its machine. */
   readonly rack: string;
-  /** Undefined on a host without a supervisor. */
+  /** The machine that runs the node, or undefined if the node's host has no supervisor. */
   readonly machineId?: number | undefined;
   /** Nodes on the same disk have the same value, because they would be lost together. */
   readonly diskGroup: number;
   readonly isActive: boolean;
   readonly liveness: "unknown" | "live" | "suspect" | "dead";
   readonly capacityBytes: number;
-  /** 0 when the node reports a full disk. */
+  /** The free space, which is 0 if the node reports a full disk or has not reported yet. */
   readonly freeBytes: number;
   /** Whether the node has sent a heartbeat that does not report a failed disk. */
   readonly isWritable: boolean;
@@ -30,7 +30,7 @@ export interface PlacementNode {
   readonly hasWarning: boolean;
 }
 
-/** All nodes of the cluster by id, including those without heartbeats. */
+/** Returns all nodes of the cluster, ordered by id. This includes nodes that have not sent a heartbeat. */
 export function placementNodes(tables: TableReader, context: Pick<DecideContext, "nodes">): readonly PlacementNode[] {
   const machines = listMachines(tables);
   return listNodes(tables).map((row) => {
@@ -46,7 +46,8 @@ export function placementNodes(tables: TableReader, context: Pick<DecideContext,
       machineId: machine?.machineId,
       diskGroup: observed?.diskGroup ?? row.nodeId,
       isActive: row.intent === nodeIntent.active,
-      // A node that is down according to the log is not used before NodeUp is committed.
+      // A node that the log lists as down is not used until `NodeUp` has been committed, even if it is responding
+      // again.
       liveness: row.isDown ? "dead" : liveness,
       capacityBytes: observed?.capacityBytes ?? row.capacityBytes,
       freeBytes: observed === undefined || observed.diskState === "full" ? 0 : observed.freeBytes,

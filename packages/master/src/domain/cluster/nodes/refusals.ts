@@ -13,7 +13,7 @@ export function findNode(tables: TableReader, nodeId: number): Result<NodeRow, R
   return ok(row);
 }
 
-/** The names of nodes, for messages. */
+/** Returns the names of nodes as a comma-separated list, for use in messages. */
 export function namesOf(tables: TableReader, nodeIds: readonly number[]): string {
   return nodeIds.map((nodeId) => nodeName(tables, nodeId)).join(", ");
 }

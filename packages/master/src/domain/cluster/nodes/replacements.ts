@@ -7,11 +7,11 @@ import { nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
 /** The replacement of a node. */
 export interface ReplacementRow {
   readonly byNodeId: number;
-  /** Leader time. */
+  /** The leader time of the replacement. */
   readonly replacedAtMs: number;
 }
 
-/** Replaced nodes by id. Never deleted, so that a replaced node that comes back gets an explanation. */
+/** The replaced nodes, by id. Rows are never deleted, so that a replaced node can be told why it may not rejoin. */
 export const replacementTable = defineTable({
   name: "replacement",
   tag: 0x3a,
@@ -52,9 +52,9 @@ export function explainRemoval(tables: TableReader, row: NodeRow): string {
   if (replacement === undefined)
     return `${row.name} was removed from this cluster. To join again, start it with an empty data folder.`;
   const successor = tables.get(nodeTable, [replacement.byNodeId])?.name ?? "another node";
-  const day = utcMinuteText(replacement.replacedAtMs);
+  const when = utcMinuteText(replacement.replacedAtMs);
   return (
-    `${row.name} was replaced by ${successor} (node ${replacement.byNodeId}) on ${day} UTC. The new node has its name and its replicas. ` +
+    `${row.name} was replaced by ${successor} (node ${replacement.byNodeId}) on ${when} UTC. The new node has its name and its replicas. ` +
     "This data folder can't be used again. To join as a new node, start with an empty data folder and a join token."
   );
 }

@@ -20,8 +20,8 @@ export function roomForFiles(freeBytesOfNodes: readonly number[], replicaCount: 
 }
 
 /**
- * Like `roomForFiles`, but while nodes are offline or full, uploads continue with fewer replicas, down to
- * `writeCopiesMin`.
+ * Returns how many more bytes can be uploaded. This can exceed `roomForFiles`, because uploads continue with as few as
+ * `writeCopiesMin` replicas while nodes are offline or full.
  */
 export function roomForUploads(
   freeBytesOfNodes: readonly number[],

@@ -13,7 +13,7 @@ export interface ReportedDisk {
 /** The storage that a node reports. */
 export interface ReportedStorage {
   readonly nodeId: number;
-  /** Dead nodes get no share of the free space. */
+  /** Whether the node is alive. A dead node gets no share of the free space on its disks. */
   readonly isAlive: boolean;
   readonly disks: readonly ReportedDisk[];
   /** The total over all of the node's disks. */
@@ -59,7 +59,7 @@ export function shareDisks(nodes: readonly ReportedStorage[]): ReadonlyMap<numbe
 
 /** The storage of a node that takes new replicas. */
 interface UsableRoom {
-  /** This is used only if the node names no file system, and therefore shares no disk. */
+  /** The node's total free space. It is used only if none of the node's disks has a file system id. */
   readonly freeBytes: number | bigint;
   readonly disks: readonly { fileSystemId: string; state: string; freeBytes: number | bigint }[];
 }

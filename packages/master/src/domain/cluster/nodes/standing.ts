@@ -1,14 +1,17 @@
 import type { TableReader } from "../../store/tables.ts";
 import { listAllNodes, nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
 
-/** Whether replicas on the node count: it is not down, declared failed, or removed. */
+/**
+ * Whether a node's replicas count as available. They do unless the node is down, has been declared failed or has been
+ * removed.
+ */
 export function replicasCount(row: NodeRow): boolean {
   return !row.isDown && row.intent !== nodeIntent.failed && row.intent !== nodeIntent.removed;
 }
 
 /**
- * Whether replicas on the node count towards the wanted number of replicas. This is the case if `replicasCount` is true
- * and the node is not being drained.
+ * Whether a node's replicas count towards the configured number of replicas. They do if they are available and the node
+ * is not being drained.
  */
 export function replicasStay(row: NodeRow): boolean {
   return replicasCount(row) && row.intent !== nodeIntent.draining && row.intent !== nodeIntent.drained;
@@ -30,20 +33,23 @@ export function isExcused(row: NodeRow): boolean {
   return row.isDown && row.intent === nodeIntent.maintenance;
 }
 
-/** `replicasCount`, `replicasStay` and `replicasAreReliable` by node id. They are false for unknown nodes. */
+/**
+ * The functions `replicasCount`, `replicasStay` and `replicasAreReliable`, taking a node id instead of a row. They
+ * return false for an unknown node.
+ */
 export interface Standings {
   readonly counts: (nodeId: number) => boolean;
   readonly stays: (nodeId: number) => boolean;
-  readonly isSolid: (nodeId: number) => boolean;
+  readonly isReliable: (nodeId: number) => boolean;
 }
 
-/** Reads all nodes once. Use it to check many chunks. */
+/** Returns the standings after reading all nodes in advance. Use this to check many chunks. */
 export function readStandings(tables: TableReader): Standings {
   const rows = new Map(listAllNodes(tables).map((row) => [row.nodeId, row]));
   return standingsOf((nodeId) => rows.get(nodeId));
 }
 
-/** Reads each node when it is needed. Use it to check a few chunks. */
+/** Returns standings that read a node's row on each call. Use this to check only a few chunks. */
 export function standingsIn(tables: TableReader): Standings {
   return standingsOf((nodeId) => tables.get(nodeTable, [nodeId]));
 }
@@ -58,6 +64,6 @@ function standingsOf(rowOf: (nodeId: number) => NodeRow | undefined): Standings 
   return {
     counts: ask(replicasCount),
     stays: ask(replicasStay),
-    isSolid: ask(replicasAreReliable),
+    isReliable: ask(replicasAreReliable),
   };
 }

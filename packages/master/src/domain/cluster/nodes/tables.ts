@@ -6,6 +6,9 @@ import { defineTable, type TableReader } from "../../store/tables.ts";
 /** The states that an administrator can request for a node. The numbers match `holdfast.model.v1.Intent`. */
 export const nodeIntent = { active: 1, draining: 2, drained: 3, maintenance: 4, removed: 5, failed: 6 } as const;
 
+/** The maximum length of the name of a node, machine or gateway. */
+export const nodeNameLengthMax = 63;
+
 /** Matches the valid names of nodes, machines and gateways. */
 export const nodeNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
@@ -27,7 +30,7 @@ export interface NodeRow {
   /** Whether the log considers the node down, in which case its replicas do not count. */
   readonly isDown: boolean;
   readonly downReason: string;
-  /** Leader time of the last NodeJoined, NodeDown or NodeUp. */
+  /** The leader time at which the node last joined, went down or came back up. */
   readonly changedAtMs: number;
   readonly rack: string;
   /** The join token with which the node joined; 0 if it needed none. */
@@ -86,12 +89,12 @@ export function nodeName(tables: TableReader, nodeId: number): string {
   return tables.get(nodeTable, [nodeId])?.name ?? `node ${nodeId}`;
 }
 
-/** All nodes that joined and were not removed, by id. */
+/** Returns the nodes that have not been removed, ordered by id. */
 export function listNodes(tables: TableReader): readonly NodeRow[] {
   return listAllNodes(tables).filter((row) => row.intent !== nodeIntent.removed);
 }
 
-/** All nodes that ever joined, including removed ones, by id. */
+/** Returns all nodes that have ever joined, including removed ones, ordered by id. */
 export function listAllNodes(tables: TableReader): readonly NodeRow[] {
   const lastId = readCounter(tables, "id:node");
   const rows: NodeRow[] = [];
@@ -109,7 +112,7 @@ export function listAllNodes(tables: TableReader): readonly NodeRow[] {
 export interface IntentDetailsRow {
   /** The reason in the administrator's own words. */
   readonly reason: string;
-  /** Leader time. */
+  /** The leader time at which the intent was set. */
   readonly sinceMs: number;
   /** The leader time at which maintenance ends, or 0 if the node is not in maintenance. */
   readonly endsAtMs: number;

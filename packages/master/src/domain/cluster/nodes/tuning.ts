@@ -8,7 +8,7 @@ import { record, uint } from "../../store/value-codec.ts";
 /** The values with which administrators have overridden the preset; see `holdfast.fleet.v1.Tuning`. */
 export type Tuning = AdminCommandOf<"setTuning">;
 
-/** One row; absent before the first change. Use `readTuning`. */
+/** The current tuning. The table's only row is missing until the tuning changes, so use `readTuning` to read it. */
 export const tuningTable = defineTable({
   name: "tuning",
   tag: 0x1f,

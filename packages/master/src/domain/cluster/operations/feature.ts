@@ -7,7 +7,7 @@ import { clusterTable, readCounter, replicationOf, setCounter } from "../../kern
 import type { TableReader } from "../../store/tables.ts";
 import { listMachines, type MachineRow } from "../machines/state.ts";
 import { chunksText, replicasText } from "../nodes/refusals.ts";
-import { listNodes } from "../nodes/tables.ts";
+import { listNodes, nodeNameLengthMax } from "../nodes/tables.ts";
 
 const counters = {
   term: "election:term",
@@ -18,13 +18,14 @@ const counters = {
 } as const;
 
 /**
- * Unless a node has failed, at most one repair is recorded in this period, because a slow node can cause a repair after
- * every upload.
+ * The minimum time between two recorded repairs, unless a node has gone down or come up. Without this pause, a slow
+ * node could add a repair to the timeline after every upload.
  */
 const repairPauseMs = 10 * minuteMs;
 /** If a crash is reported more than this long after it happened, the timeline also states the time of the crash. */
 const crashDelayMs = 15_000;
 const crashesPerReportMax = 32;
+const crashReasonLengthMax = 200;
 
 /** Operational events that change no user data: elections, repairs and crashes. */
 export const operationsFeature = [
@@ -84,13 +85,13 @@ export const operationsFeature = [
   }),
 ];
 
-/** Records a master's election as leader, once per term. It is never refused. */
+/** Records that a master was elected leader, unless the election has already been recorded for this term. */
 export function decideLeaderElected(
   tables: TableReader,
   election: Omit<EventOf<"leaderElected">, "kind">,
 ): DecideResult {
-  // The first election takes place before the cluster has been initialised, so it is not recorded until the cluster's
-  // first event exists.
+  // An election before the cluster has been initialised is skipped, because `ClusterInitialised` must be the first
+  // event.
   if (tables.get(clusterTable, []) === undefined) return unchanged;
   if (readCounter(tables, counters.term) === election.term) return unchanged;
   return decided({ ...election, kind: "leaderElected" });
@@ -101,10 +102,7 @@ export function isRepairAnnounced(tables: TableReader): boolean {
   return readCounter(tables, counters.repairBeganAtMs) !== 0;
 }
 
-/**
- * Records that a repair has begun, unless the repair is already recorded or the previous repair ended too recently. The
- * decision is never a refusal.
- */
+/** Records that a repair has begun, unless it has already been recorded or the previous repair ended too recently. */
 export function decideRepairBegan(tables: TableReader, chunkCount: number, atMs: number): DecideResult {
   if (isRepairAnnounced(tables)) return unchanged;
   const endedAtMs = readCounter(tables, counters.repairEndedAtMs);
@@ -115,7 +113,7 @@ export function decideRepairBegan(tables: TableReader, chunkCount: number, atMs:
   return isDue ? decided({ kind: "repairBegan", chunkCount }) : unchanged;
 }
 
-/** Records the end of a repair whose beginning was recorded. Never refused. */
+/** Records the end of a repair, but only if its beginning was recorded. */
 export function decideRepairEnded(tables: TableReader, missingCount: number, atMs: number): DecideResult {
   if (!isRepairAnnounced(tables)) return unchanged;
   const durationMs = Math.max(0, atMs - readCounter(tables, counters.repairBeganAtMs));
@@ -138,8 +136,8 @@ export function eventsOfCrashes(
       ...crash,
       kind: "processCrashed",
       machineId,
-      name: oneLine(crash.name, 63),
-      reason: oneLine(crash.reason, 200),
+      name: oneLine(crash.name, nodeNameLengthMax),
+      reason: oneLine(crash.reason, crashReasonLengthMax),
     }));
 }
 

@@ -43,8 +43,7 @@ export const setupFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveTrashRetention,
-    describe: ({ days }) =>
-      `Deleted files now stay in the trash ${days === 0 ? "until it is emptied" : days === 1 ? "for a day" : `for ${days} days`}`,
+    describe: ({ days }) => `Deleted files now stay in the trash ${trashPeriodText(days)}`,
     timeline: clusterChange,
   }),
   defineEvent("trashTimeNoted", {
@@ -70,3 +69,8 @@ export const setupFeature = [
     changesAccess: true,
   }),
 ];
+
+function trashPeriodText(days: number): string {
+  if (days === 0) return "until it is emptied";
+  return days === 1 ? "for a day" : `for ${days} days`;
+}

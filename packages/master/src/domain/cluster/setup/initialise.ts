@@ -1,18 +1,12 @@
-import { mebibyte, ok, phrase } from "@holdfast/base";
+import { mebibyte, ok } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { newestFeatureLevel } from "../../kernel/feature-level.ts";
-import { invalid, refuseVerbatim, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { invalid, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, type ClusterRecord } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 
 /** The highest number of replicas that a cluster can keep of each chunk. */
 export const replicationMax = 9;
-
-/** The refusal for a command that arrives before the first event of the log. */
-export const notInitialised = refuseVerbatim(
-  "unavailable",
-  phrase("The cluster is not initialised yet. Try again in a moment."),
-);
 
 /** Returns a refusal if a number of replicas is out of range. */
 export function checkReplication(replication: number): Refused | undefined {
@@ -20,12 +14,12 @@ export function checkReplication(replication: number): Refused | undefined {
   return isValid ? undefined : invalid(`The number of replicas must be 1 to ${replicationMax}`);
 }
 
-/** Creates the first event of a log. Every new leader submits this; later calls change nothing. */
+/** Creates the first events of a log. Every new leader submits this decision, but only the first one has an effect. */
 export function decideInitialise(tables: TableReader, wanted: ClusterRecord): DecideResult {
   if (tables.get(clusterTable, []) !== undefined) return unchanged;
   const { clusterId, chunkSizeBytes, replication } = wanted;
   if (!/^[0-9a-f]{32}$/.test(clusterId)) return invalid("A cluster id must be 32 hex digits");
-  // The lower limit is only reached in tests; the setting requires at least 1 MiB.
+  // Only tests use chunks as small as 1 KiB. The chunk size setting requires at least 1 MiB.
   if (chunkSizeBytes < 1024 || chunkSizeBytes > 64 * mebibyte)
     return invalid("The chunk size must be between 1 KiB and 64 MiB");
   const outOfRange = checkReplication(replication);
@@ -39,7 +33,7 @@ export function decideInitialise(tables: TableReader, wanted: ClusterRecord): De
   });
 }
 
-/** Returns the part of every ETag that identifies a new cluster. */
+/** Returns the suffix for a new cluster's ETags, which keeps them distinct from the ETags of other clusters. */
 export function etagSuffixFor(clusterId: string): string {
   return `-c${clusterId.slice(0, 12)}`;
 }

@@ -9,14 +9,14 @@ const entriesPerMs = 100;
 const returnWindowMs = 7 * dayMs;
 const skippedIdKinds = ["entry", "version", "user", "chunk"] as const;
 
-/** Counter with `ClusterRecovered.knownVersionId` of the last recovery that had one. */
+/** The counter that stores the most recent value of `ClusterRecovered.knownVersionId`. */
 export const knownVersionCounter = "recovery:knownVersionId";
 
 /**
- * Returns a term and a log index that are higher than any that the lost masters could have reached. The index also
- * serves as the floor for new ids. Both values are derived from the current time, so they also exceed the values chosen
- * by any earlier recovery, even one that the restored state does not record. This guarantee holds as long as the
- * cluster averages less than one election per second, and fewer than 100,000 entries or ids per second (ADR 18).
+ * Returns a term and a log index that are higher than any that the lost masters could have reached. New ids also start
+ * above this index. Both values are derived from the current time, so they exceed those of earlier recoveries too, even
+ * if the restored tables know nothing about these recoveries. This holds as long as the cluster averages less than one
+ * election and fewer than 100,000 entries or ids per second (ADR 18).
  */
 export function recoveryPosition(
   known: { readonly term: number; readonly index: number },
@@ -30,8 +30,8 @@ export function recoveryPosition(
 }
 
 /**
- * Returns the id floor for an epoch that begins in a running log. Unlike the floor for a recovery, this value is not a
- * log index.
+ * Returns the id floor for a new epoch that continues the existing log, as happens after a rollback. The floor is
+ * higher than every entry, version, user and chunk id so far.
  */
 export function nextIdFloor(tables: TableReader, nowMs: number): number {
   const lastId = Math.max(...skippedIdKinds.map((kind) => readCounter(tables, `id:${kind}`)));

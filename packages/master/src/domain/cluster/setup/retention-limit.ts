@@ -6,7 +6,7 @@ import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
-/** One row; absent until an administrator changes the limit. */
+/** The limit on Object Lock retention. The table's only row is missing until an administrator changes the limit. */
 export const retentionLimitTable = defineTable({
   name: "retentionLimit",
   tag: 0xa8,
@@ -17,7 +17,7 @@ export const retentionLimitTable = defineTable({
 /** The default limit on Object Lock retention, in days. It allows one full year, even in a leap year. */
 const daysDefault = 366;
 
-/** The longest retention that Object Lock accepts, in days. */
+/** Returns the longest retention that Object Lock accepts, in days. */
 export function readRetentionLimitDays(tables: TableReader): number {
   return tables.get(retentionLimitTable, [])?.days ?? daysDefault;
 }

@@ -7,15 +7,15 @@ import { record, uint } from "../../store/value-codec.ts";
 
 /** The most recent rollback. */
 export interface Rollback {
-  /** A `RollbackEvidence`. */
+  /** The evidence for the rollback, as a `RollbackEvidence` value. */
   readonly evidence: number;
-  /** The log index at which it was recorded. */
+  /** The log index at which the rollback was recorded. */
   readonly index: number;
-  /** The date at which it was recorded, in milliseconds since 1970. */
+  /** The date at which the rollback was recorded, in milliseconds since 1970. */
   readonly atMs: number;
 }
 
-/** One row; absent before the first rollback. */
+/** The most recent rollback. The table's only row is created by the first rollback. */
 export const rollbackTable = defineTable({
   name: "rollback",
   tag: 0x98,

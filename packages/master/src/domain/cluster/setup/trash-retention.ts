@@ -1,4 +1,4 @@
-import { trashDaysMax } from "@holdfast/base";
+import { dayMs, trashDaysMax } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
@@ -7,15 +7,15 @@ import { idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
-/** A day of retention is always this long, whatever the time zone. */
-export const dayMs = 24 * 3_600_000;
 const daysDefault = 30;
 
 /** How long deleted files stay in their owners' trash (ADR 44). All times are leader time. */
 export interface TrashRetention {
-  /** 0 keeps files until their owner empties the trash. */
+  /** The retention period. If it is 0, files are kept until their owner empties the trash. */
   readonly days: number;
-  /** Files that were trashed earlier count as trashed at this time. */
+  /**
+   * The earliest start of a retention period. A file that was trashed before this time counts as trashed at this time.
+   */
   readonly sinceMs: number;
   /**
    * The most recent time at which the log recorded the cluster as running with this retention period, or 0 if no such
@@ -24,7 +24,7 @@ export interface TrashRetention {
   readonly notedAtMs: number;
 }
 
-/** One row, which is absent at first. `idFloor` identifies the recovery after which it was written. */
+/** The trash retention. The table has at most one row. Its `idFloor` shows whether there has been a recovery since. */
 export const trashRetentionTable = defineTable({
   name: "trashRetention",
   tag: 0x1e,

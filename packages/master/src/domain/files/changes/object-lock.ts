@@ -3,6 +3,7 @@
  * protection.
  */
 import {
+  dayMs,
   isRetentionMode,
   minuteMs,
   phrase,
@@ -13,7 +14,6 @@ import {
   type Phrase,
 } from "@holdfast/base";
 import { readRetentionLimitDays } from "../../cluster/setup/retention-limit.ts";
-import { dayMs } from "../../cluster/setup/trash-retention.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";

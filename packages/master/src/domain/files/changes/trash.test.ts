@@ -1,9 +1,8 @@
-import { asAccount } from "@holdfast/base";
+import { asAccount, dayMs } from "@holdfast/base";
 import { SortKey } from "@holdfast/proto/master/v1/entries";
 import { expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { DomainWorld, startUpload } from "../../../testing/domain-world.ts";
-import { dayMs } from "../../cluster/setup/trash-retention.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { childNamed } from "../tree/children.ts";
 import { entryTable } from "../tree/entries.ts";

@@ -1,5 +1,5 @@
-import { hourMs } from "@holdfast/base";
-import { dayMs, readTrashRetention, type TrashRetention } from "../../cluster/setup/trash-retention.ts";
+import { dayMs, hourMs } from "@holdfast/base";
+import { readTrashRetention, type TrashRetention } from "../../cluster/setup/trash-retention.ts";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { batchCostMax } from "../../kernel/feature.ts";

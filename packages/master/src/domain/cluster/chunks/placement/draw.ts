@@ -5,8 +5,8 @@ export function mix(left: number, right: number): number {
 }
 
 /**
- * Returns the key for weighted sampling without replacement, which is ln(u) / weight. The item with the largest key is
- * chosen.
+ * Returns an item's key for weighted random sampling, in which the item with the largest key is chosen. The key is
+ * ln(u) / weight, where u is `uniform32` scaled to lie between 0 and 1.
  */
 export function drawKey(uniform32: number, weight: number): number {
   return Math.log((uniform32 + 0.5) / 0x1_0000_0000) / weight;

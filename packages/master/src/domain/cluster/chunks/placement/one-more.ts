@@ -5,7 +5,7 @@ import { drawOne, farthest, placementObstacle, scatterWidthNodesMax } from "./pl
 /** A chunk that needs another replica. */
 export interface OneMoreRequest {
   readonly chunkId: number;
-  /** Nodes with a readable replica. The new replica should be in another zone. */
+  /** The nodes that have a readable replica. The new replica should be in a different zone from all of them. */
   readonly holderNodeIds: readonly number[];
   /** Whether a node cannot be used because it has or will have a replica, has failed to fetch one, or is busy. */
   readonly isExcluded: (nodeId: number) => boolean;
@@ -16,7 +16,7 @@ export interface OneMoreRequest {
 export interface OneMoreView {
   readonly nodes: readonly PlacementNode[];
   readonly chunkSizeBytes: number;
-  /** The partner order of these nodes, if the caller has it. */
+  /** The partner order of these nodes. It is computed if the caller does not provide it. */
   readonly order?: PartnerOrder | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface OneMoreView {
 export class OneMorePlan {
   readonly #order: PartnerOrder;
   readonly #byId: ReadonlyMap<number, PlacementNode>;
-  /** Nodes that can take a replica now. */
+  /** The nodes that can currently take a replica. */
   readonly #usable: ReadonlyMap<number, PlacementNode>;
 
   constructor({ nodes, chunkSizeBytes, order }: OneMoreView) {
@@ -37,7 +37,7 @@ export class OneMorePlan {
     this.#usable = new Map(usable.map((node) => [node.nodeId, node]));
   }
 
-  /** Whether the node can take a replica now, judged by its own state. */
+  /** Whether the node can currently take a replica of any chunk. */
   isUsable(nodeId: number): boolean {
     return this.#usable.has(nodeId);
   }

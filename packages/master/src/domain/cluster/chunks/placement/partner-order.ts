@@ -5,23 +5,24 @@ import { mix } from "./draw.ts";
 export type OrderedNode = Pick<PlacementNode, "nodeId" | "zone" | "diskGroup">;
 
 /**
- * The number of partners that are found for a node in a single pass over the nodes. If more partners are needed, all
- * nodes are sorted.
+ * The length of a node's short list of partners, which is found in one pass over the nodes. All nodes have to be sorted
+ * only if the short list does not contain enough suitable partners.
  */
 const shortListMax = 32;
-/** The weight of nearness in a sort key. It exceeds every rank, so nearness is compared first. */
+/** The factor by which nearness is multiplied in a sort key. It exceeds every rank, so nearness is compared first. */
 const nearnessWeight = 2 ** 32;
 
 /**
- * Ranks the possible partners of every node. Nodes in other zones come first, nodes on the same disk come last, and
- * ties are broken by a hash of the two node ids. The order depends only on ids, zones and disks, so it stays valid when
- * nodes fill up or fail. Placing a chunk needs only the first few entries. Each node's list is computed on first use.
+ * Ranks the partners of each node, which are the other nodes that may store replicas of the same chunks. Nodes in other
+ * zones come first, nodes on the same disk come last, and ties are broken by a hash of the two node ids. The order
+ * depends only on ids, zones and disks, so it stays valid when nodes fill up or fail. Each node's list is computed on
+ * first use.
  */
 export class PartnerOrder {
   readonly #nodes: readonly OrderedNode[];
   readonly #shortLists = new Map<number, readonly number[]>();
   readonly #fullLists = new Map<number, readonly number[]>();
-  /** Number of nodes whose lists were precomputed. */
+  /** The number of nodes whose lists `warm` has computed. */
   #warmCount = 0;
 
   private constructor(nodes: readonly OrderedNode[]) {
@@ -44,7 +45,7 @@ export class PartnerOrder {
     }
   }
 
-  /** Yields a node's first partners that pass `isFit`, up to `countMax` of them. */
+  /** Yields up to `countMax` partners of the node `first`, best first. Partners that fail `isFit` are skipped. */
   *partnersOf(first: OrderedNode, isFit: (nodeId: number) => boolean, countMax: number): Generator<number> {
     let count = 0;
     const short = this.#shortListOf(first);
@@ -65,8 +66,8 @@ export class PartnerOrder {
   }
 
   #isAmong(nodes: readonly OrderedNode[]): boolean {
-    // Both lists come from the tables, sorted by id. If they were sorted differently, the partner order would merely be
-    // recomputed.
+    // The nodes can be compared by position, because both lists are sorted by id. A list in another order would only
+    // cause an unnecessary recomputation.
     return (
       nodes.length === this.#nodes.length &&
       nodes.every(({ nodeId, zone, diskGroup }, at) => {
@@ -115,7 +116,7 @@ export class PartnerOrder {
   }
 }
 
-/** Sort key of a possible partner; ids break ties. */
+/** The sort key of a partner. Partners are sorted by `nearness`, then by `rank`, and then by `nodeId`. */
 export interface PartnerRank {
   readonly nodeId: number;
   /** See `nearnessOf`. */
@@ -139,7 +140,7 @@ function isBefore(left: PartnerRank, right: PartnerRank): boolean {
   return left.rank === right.rank ? left.nodeId < right.nodeId : left.rank < right.rank;
 }
 
-/** The first `count` elements in sorted order, without sorting all of them. */
+/** Returns the best `count` partners in order, without sorting the whole list. */
 export function leastOf<T extends PartnerRank>(ranked: readonly T[], count: number): readonly T[] {
   const least: T[] = [];
   for (const one of ranked) {

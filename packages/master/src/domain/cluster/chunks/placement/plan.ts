@@ -12,18 +12,18 @@ export interface PlacementRequest {
   readonly replicaCount: number;
   /** The request is refused if fewer nodes than this can take a replica. */
   readonly replicasMin: number;
-  /** Maximum size of a replica. */
+  /** The maximum size of a replica. */
   readonly chunkSizeBytes: number;
   /** These nodes are used only when there are fewer than `replicasMin` others. */
   readonly avoidNodeIds: readonly number[];
 }
 
-/** Nodes that are fuller than this take no new replicas. */
+/** A node accepts no new replicas once more than this fraction of its capacity is in use. */
 export const placementFillMax = 0.9;
 
 /**
- * The number of other nodes that a node shares chunks with. This limits the number of distinct copy sets (see
- * "Copysets", Cidon et al. 2013).
+ * The number of other nodes with which a node shares chunks. Keeping it small limits the number of distinct copy sets
+ * (see "Copysets", Cidon et al. 2013).
  */
 export const scatterWidthNodesMax = 10;
 
@@ -52,9 +52,9 @@ export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): 
 }
 
 /**
- * Chooses distinct nodes for each chunk, in different zones if possible. Nodes are weighted by free space and load.
- * Once a chunk's first node has been chosen, the other nodes are drawn from that node's fixed partners. Refuses with
- * `unavailable` if too few nodes are working, or with `noSpace` if the working nodes are full.
+ * Chooses distinct nodes for each chunk, in different zones if possible. Nodes are weighted by free space and load. A
+ * chunk's first node is drawn from all nodes, and the others are drawn from that node's partners (see `PartnerOrder`).
+ * Errors: `unavailable` (too few nodes are working), `noSpace` (the working nodes are full).
  */
 export function planPlacement(request: PlacementRequest): Result<readonly (readonly number[])[], Refusal> {
   assert(
@@ -90,7 +90,9 @@ function inOtherDomains(nodes: readonly PlacementNode[], chosen: readonly Placem
   return otherRacks.length > 0 ? otherRacks : nodes;
 }
 
-/** Usable nodes in the order of ids. Nodes to avoid are included only if there are too few others. */
+/**
+ * Returns the usable nodes, ordered by id. Nodes that should be avoided are included only if there are too few others.
+ */
 function chooseCandidates(request: PlacementRequest): readonly PlacementNode[] {
   const usable = request.nodes
     .filter((node) => placementObstacle(node, request.chunkSizeBytes) === undefined)
@@ -103,7 +105,7 @@ function chooseCandidates(request: PlacementRequest): readonly PlacementNode[] {
   return preferred.length >= request.replicasMin ? preferred : usable;
 }
 
-/** Returns a node's fixed partners among the given nodes, best first. */
+/** Returns a node's partners among the given nodes. */
 export function placementPartners(first: PlacementNode, nodes: readonly PlacementNode[]): readonly PlacementNode[] {
   return partnersOf(first, nodes, 2);
 }
