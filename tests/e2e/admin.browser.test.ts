@@ -74,7 +74,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
       await task("node-2").getByRole("progressbar").waitFor();
       await task("node-2").getByText("“old disks”").waitFor();
       await task("node-2")
-        .getByText(/chunks? needs? .* is 100 % full/)
+        .getByText(/chunks? needs? .* has too little free space/)
         .first()
         .waitFor();
       await task("node-2").getByRole("button", { name: "Cancel drain…" }).click();

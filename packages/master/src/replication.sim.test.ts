@@ -97,7 +97,7 @@ describe("drain", () => {
     await fleet.cluster.world.runFor(3000);
     const [task] = (await fleet.fleet()).tasks;
     expect(task?.isSafeToRemove).toBe(false);
-    expect(task?.blockedReasons.join()).toMatch(/chunks? needs? a third node; node-\d is 99 % full/);
+    expect(task?.blockedReasons.join()).toMatch(/chunks? needs? a third node; node-\d has too little free space/);
     expect(full?.name).toMatch(/node/);
   });
 });

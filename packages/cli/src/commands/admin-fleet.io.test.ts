@@ -181,7 +181,7 @@ describe("commands that show progress", () => {
     const draining = run(adminNodeDrain, `${name} --wait`);
     await until(async () =>
       expect((await run(adminStatus, "")).lines.join()).toContain(
-        `${name}: drain 0 % complete: 1 of 1 replicas (10 kB) left; blocked: 1 chunk needs a third node; ${spare.name} is 100 % full`,
+        `${name}: drain 0 % complete: 1 of 1 replicas (10 kB) left; blocked: 1 chunk needs a third node; ${spare.name} has too little free space`,
       ),
     );
     disk.foreignBytes = 0;

@@ -23,7 +23,9 @@ test("the reasons name how many chunks wait, and for what", () => {
   const zoned = [node(1, { zone: "a" }), node(2, { zone: "b", freeBytes: 50 }), node(3, { zone: "a" })];
   const nodes = [...zoned, node(5, { ...leaving, zone: "b" })];
   const one = planDrains(view({ nodes, sets: [set([1, 5], 3)], replication: 2 }), [5]);
-  expect(one[0]?.blockedReasons).toEqual(["3 chunks need a second node outside zone a; node-2 is 95 % full"]);
+  expect(one[0]?.blockedReasons).toEqual([
+    "3 chunks need a second node outside zone a; node-2 has too little free space",
+  ]);
   const none = planDrains(view({ nodes: [node(1), node(2), node(5, leaving)], sets: [set([1, 2, 5], 1)] }), [5]);
   expect(none[0]?.blockedReasons).toEqual(["1 chunk needs a third node; there is no other node"]);
   const lonely = [node(1), node(5, { ...leaving, liveness: "suspect" })];

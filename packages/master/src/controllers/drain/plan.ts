@@ -1,5 +1,6 @@
-import { listWords, sumOf } from "@holdfast/base";
-import { livenessWords, placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
+import { englishOf, listWords, sumOf } from "@holdfast/base";
+import { describeObstacle } from "../../domain/cluster/chunks/placement/obstacles.ts";
+import { blockedNodes, placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { isReliable, ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
 import { DrainZones } from "./zones.ts";
@@ -102,7 +103,7 @@ class BlockageExplainer {
     if (this.#usable.some(isCandidate)) return undefined;
     const zones = new Set(staying.map((nodeId) => this.#nodes.get(nodeId)?.zone ?? ""));
     const where = isZoneAllowed === undefined || zones.size === 0 ? "" : ` outside ${zoneWords([...zones])}`;
-    const words = nodes.filter(isCandidate).map((node) => `${node.name} ${placementObstacle(node, chunkSizeBytes)}`);
+    const words = blockedNodes(nodes.filter(isCandidate), chunkSizeBytes).map(describeObstacle).map(englishOf);
     const who = words.length === 0 ? "there is no other node" : listed(words);
     return `need a ${ordinal(retained + 1)} node${where}; ${who}`;
   }
@@ -110,7 +111,7 @@ class BlockageExplainer {
 
 /** Returns a phrase that explains why the replica on this node is not reliable. */
 function doubtOf(node: ReplicaNode): string {
-  if (node.liveness !== "live") return `${node.name} ${livenessWords(node)}`;
+  if (node.liveness !== "live") return englishOf(describeObstacle({ name: node.name, obstacle: node.liveness }));
   return node.stays ? `${node.name} is in maintenance` : `${node.name} is also being drained`;
 }
 

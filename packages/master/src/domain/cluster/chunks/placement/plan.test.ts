@@ -1,3 +1,4 @@
+import type { Phrase } from "@holdfast/base";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { PlacementNode } from "../../nodes/placement-nodes.ts";
@@ -139,7 +140,7 @@ describe("planPlacement", () => {
       error: {
         kind: "noSpace",
         message:
-          "The cluster is full (node-2 is 95 % full, node-3 is 91 % full). Nothing was changed. " +
+          "The cluster is full (node-2 has too little free space, node-3 has too little free space). Nothing was changed. " +
           "To free up space, empty the trash or delete files permanently. An administrator can also free up disk space or add a node.",
         phrase: expect.anything(),
       },
@@ -148,6 +149,23 @@ describe("planPlacement", () => {
     expect(dead).toMatchObject({ ok: false, error: { kind: "unavailable" } });
     expect(!dead.ok && dead.error.message).toContain("node-2 is offline, node-3 has a disk that is not writable");
     expect(planPlacement(request([]))).toMatchObject({ ok: false, error: { kind: "unavailable" } });
+  });
+
+  test("a refusal can be translated completely, because its only plain values are node names", () => {
+    const textsIn = ({ values }: Phrase): string[] =>
+      Object.values(values).flatMap((value) => {
+        if (typeof value === "object") return textsIn(value);
+        return typeof value === "string" ? [value] : [];
+      });
+    const ids = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+    const full = ids.map((id) => node(id, { freeBytes: 0 }));
+    const offline = ids.map((id) => node(id, { liveness: "dead" }));
+    const texts = [full, offline, []].map((nodes) => {
+      const planned = planPlacement(request(nodes));
+      return !planned.ok && planned.error.phrase && textsIn(planned.error.phrase);
+    });
+    const names = ids.slice(0, 8).map((id) => `node-${id}`);
+    expect(texts).toEqual([names, names, []]);
   });
 });
 

@@ -1,8 +1,8 @@
-import { assert, howToMakeRoom, joinSentences, ok, phrase, type Result } from "@holdfast/base";
+import { assert, ok, type Result } from "@holdfast/base";
 import type { Refusal } from "../../../kernel/decision.ts";
-import { refuseVerbatim, type Refused } from "../../../kernel/refusals.ts";
 import type { PlacementNode } from "../../nodes/placement-nodes.ts";
 import { drawKey, mix } from "./draw.ts";
+import { refusePlacement, type BlockedNode, type Obstacle } from "./obstacles.ts";
 import { leastOf, rankOf } from "./partner-order.ts";
 
 export interface PlacementRequest {
@@ -27,27 +27,12 @@ export const placementFillMax = 0.9;
  */
 export const scatterWidthNodesMax = 10;
 
-const livenessTexts = {
-  unknown: "has not reported yet",
-  live: "is online",
-  suspect: "is not responding",
-  dead: "is offline",
-} as const;
-
-/**
- * Describes a node's liveness in words that can follow the node's name. After an election, the liveness is unknown
- * until the node's first report.
- */
-export function livenessWords({ liveness }: Pick<PlacementNode, "liveness">): string {
-  return livenessTexts[liveness];
-}
-
 /** Returns the reason why a node cannot take a new replica now, or undefined if it can. */
-export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): string | undefined {
-  if (!node.isActive) return "is not active";
-  if (node.liveness !== "live") return livenessWords(node);
-  if (isNearlyFull(node, chunkSizeBytes)) return `is ${fillPercent(node)} % full`;
-  if (!node.isWritable) return "has a disk that is not writable";
+export function placementObstacle(node: PlacementNode, chunkSizeBytes: number): Obstacle | undefined {
+  if (!node.isActive) return "inactive";
+  if (node.liveness !== "live") return node.liveness;
+  if (isNearlyFull(node, chunkSizeBytes)) return "full";
+  if (!node.isWritable) return "unwritable";
   return undefined;
 }
 
@@ -62,7 +47,13 @@ export function planPlacement(request: PlacementRequest): Result<readonly (reado
     "at least the minimum of replicas is wanted",
   );
   const eligible = chooseCandidates(request);
-  if (eligible.length < request.replicasMin) return refusePlacement(request);
+  if (eligible.length < request.replicasMin) {
+    const blocked = blockedNodes(request.nodes, request.chunkSizeBytes);
+    return refusePlacement(blocked, {
+      available: request.nodes.length - blocked.length,
+      required: request.replicasMin,
+    });
+  }
   const partners = new Map<number, readonly PlacementNode[]>();
   const sets = request.chunkIds.map((chunkId) => {
     const first = drawOne(eligible, chunkId);
@@ -175,35 +166,10 @@ export function isNearlyFull(
   return node.capacityBytes > 0 && node.capacityBytes - node.freeBytes > node.capacityBytes * placementFillMax;
 }
 
-function fillPercent(node: PlacementNode): number {
-  if (node.capacityBytes <= 0) return 100;
-  return Math.floor((100 * (node.capacityBytes - node.freeBytes)) / node.capacityBytes);
-}
-
-const namedNodesMax = 8;
-
-/** Returns the refusal, which names the unusable nodes and their states. */
-function refusePlacement(request: PlacementRequest): Refused {
-  const obstacles = request.nodes
-    .map((node) => ({ node, obstacle: placementObstacle(node, request.chunkSizeBytes) }))
-    .filter((entry) => entry.obstacle !== undefined);
-  const fullCount = obstacles.filter(({ node }) => isOnlyFull(node, request.chunkSizeBytes)).length;
-  const usableCount = request.nodes.length - obstacles.length;
-  const words = obstacles.slice(0, namedNodesMax).map(({ node, obstacle }) => `${node.name} ${obstacle}`);
-  const more = obstacles.length > namedNodesMax ? `, and ${obstacles.length - namedNodesMax} more` : "";
-  const nodes = obstacles.length === 0 ? "no other node has joined" : words.join(", ") + more;
-  const isFull = usableCount + fullCount >= request.replicasMin;
-  if (isFull) {
-    const full = phrase("The cluster is full ({nodes}). Nothing was changed.", { nodes });
-    return refuseVerbatim("noSpace", joinSentences(full, howToMakeRoom));
-  }
-  const tooFew = phrase(
-    "Too few storage nodes are available: {available} of the {required} required ({nodes}). Nothing was changed. Try again later, or ask an administrator to check the nodes.",
-    { available: usableCount, required: request.replicasMin, nodes },
-  );
-  return refuseVerbatim("unavailable", tooFew);
-}
-
-function isOnlyFull(node: PlacementNode, chunkSizeBytes: number): boolean {
-  return node.isActive && node.liveness === "live" && isNearlyFull(node, chunkSizeBytes);
+/** Returns the nodes that cannot take a new replica now, each with its reason. */
+export function blockedNodes(nodes: readonly PlacementNode[], chunkSizeBytes: number): readonly BlockedNode[] {
+  return nodes.flatMap((node) => {
+    const obstacle = placementObstacle(node, chunkSizeBytes);
+    return obstacle === undefined ? [] : [{ name: node.name, obstacle }];
+  });
 }
