@@ -27,7 +27,10 @@ export async function* encryptBackup(
   yield* await encrypter.encrypt(streamOf(content));
 }
 
-/** Decrypts a backup. Errors: `denied` (wrong key), `dataLoss` (modified or truncated), those of the file system. */
+/**
+ * Decrypts a backup. Throws `denied` if the key is wrong, and `dataLoss` if the backup was modified or truncated.
+ * Errors from opening the files are passed on.
+ */
 export async function* decryptBackup(file: string, keyFile: string): AsyncGenerator<Uint8Array> {
   const decrypter = new (await age()).Decrypter();
   const [key = ""] = /^AGE-SECRET-KEY-\S+/m.exec(await readFile(keyFile, "utf8")) ?? [];
@@ -37,7 +40,8 @@ export async function* decryptBackup(file: string, keyFile: string): AsyncGenera
     const message = `${keyFile} is not a backup key, or is damaged. Specify a copy of the key with --restore-key-file.`;
     throw new HoldfastError("denied", message, { cause });
   }
-  const source = streamOf((await open(file)).createReadStream());
+  await using backup = await open(file);
+  const source = streamOf(backup.createReadStream());
   let content: ReadableStream<Uint8Array>;
   try {
     content = await decrypter.decrypt(source);
