@@ -55,12 +55,13 @@ export const sharedWithMeId = 2 ** 52;
 export const sharedWithMeName = "Shared with me";
 
 /**
- * - `readHistory` lists or reads anything but the current version of a file.
+ * An operation on a file or folder that requires a permission:
+ * - `readHistory` lists or reads the older versions of a file.
  * - `add` puts something into a folder.
  * - `edit` stores or pins a version of a file.
- * - `change` renames, moves, trashes or restores the entry itself.
- * - `share` changes its shares and links.
- * - `purge` deletes it, or a version of it, permanently.
+ * - `change` renames, moves, trashes or restores an entry.
+ * - `share` changes the shares and links of an entry.
+ * - `purge` permanently deletes an entry or one of its versions.
  */
 export type Action = "read" | "readHistory" | "add" | "edit" | "change" | "share" | "purge";
 
@@ -122,7 +123,7 @@ function judgeAccount(account: AccountPrincipal, action: Action, target: AccessT
   if (role === 0 || (folderId !== 0 && !isWithin(target, folderId))) return "absent";
   if (action === "purge" && appPasswordId !== undefined) return "denied";
   if (action !== "change" && action !== "purge") return role >= roleNeeded[action] ? "allowed" : "denied";
-  // Both actions modify the entry's parent folder, so shares on the entry itself do not count.
+  // Changing or purging an entry modifies its parent folder, so shares on the entry itself do not count.
   const { entryId } = target;
   if (entryId === folderId) return "denied";
   const shares = target.shares?.filter((share) => share.entryId !== entryId);

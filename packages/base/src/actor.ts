@@ -17,13 +17,13 @@ const userPattern = new RegExp(`^${prefixes.user}([0-9]{1,15})$`);
 export const taskActors = {
   setup: "setup",
   signIn: "sign-in",
-  /** Encrypts stored secrets again with the current key. */
+  /** The task that re-encrypts stored secrets with the current key. */
   reencryption: "sealing",
   messages: "messages",
   supervisor: "supervisor",
   /** A restore, a recovery or a rollback. */
   recovery: "recovery",
-  /** Predicts the effect of a command without committing it. */
+  /** The actor of a command whose effect is only predicted. Such a command is never committed. */
   prediction: "prediction",
 } as const;
 

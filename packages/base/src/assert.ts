@@ -1,4 +1,4 @@
-/** Thrown when an invariant does not hold, which is always a bug. The process ends. */
+/** Thrown when an invariant does not hold. This error always indicates a bug, and it ends the process. */
 export class AssertionError extends Error {
   override readonly name = "AssertionError";
 }

@@ -29,13 +29,13 @@ export class AsyncQueue<T> implements AsyncIterable<T> {
     return true;
   }
 
-  /** Closes the queue. The consumer still gets the items in it. Idempotent. */
+  /** Closes the queue. The consumer still receives the items that are already queued. Repeated calls have no effect. */
   end(): void {
     this.#ending ??= { error: undefined };
     this.#notify();
   }
 
-  /** Like `end`, but the iteration then throws `error`. */
+  /** Closes the queue like `end`, but makes the iteration throw `error` after the last item. */
   fail(error: unknown): void {
     this.#ending ??= { error };
     this.#notify();

@@ -5,9 +5,9 @@ export interface BackOff {
 }
 
 /**
- * Exponential backoff with jitter: how long to wait before the next attempt. `earlierFailures` is 0 after the first
- * failure. `fraction` is random in [0, 1) and shortens the pause by up to half, so that many clients do not retry at
- * the same moment.
+ * Returns how long to wait before the next attempt, using exponential backoff with jitter. `earlierFailures` is 0 after
+ * the first failure. `fraction` is a random number in [0, 1) that shortens the pause by up to half, so that clients do
+ * not all retry at the same moment.
  */
 export function backOffMs({ minMs, maxMs }: BackOff, earlierFailures: number, fraction = 1): number {
   return Math.min(maxMs, minMs * 2 ** earlierFailures) * (0.5 + fraction / 2);

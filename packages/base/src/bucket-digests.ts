@@ -1,4 +1,4 @@
-/** An inventory is divided into buckets by chunk id. */
+/** The number of buckets into which a node's replicas are divided by chunk id. Each bucket has its own digest. */
 export const bucketCount = 256;
 
 /** Digests are below 2^48. */
@@ -15,7 +15,7 @@ export function encodeBucketDigests(digests: ArrayLike<number>): Uint8Array {
   return new Uint8Array(view.buffer);
 }
 
-/** Inverse of `encodeBucketDigests`; undefined if the length is wrong. */
+/** Decodes the result of `encodeBucketDigests`. Returns undefined if the input has the wrong length. */
 export function decodeBucketDigests(bytes: Uint8Array): readonly number[] | undefined {
   if (bytes.length !== bucketCount * digestBytes) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -1,8 +1,8 @@
 import { decodeUtf8 } from "./utf8.ts";
 
 /**
- * Reads the output of `ByteWriter` from untrusted bytes. It never throws: after the first error `isFailed` is true and
- * all reads return 0 or no bytes. So a decoder has to check only once at its end, and before loops.
+ * Reads the format of `ByteWriter` from untrusted bytes, and never throws. After the first error, `isFailed` is true
+ * and all reads return 0 or no bytes. A decoder therefore needs to check for errors only before a loop and at the end.
  */
 export class ByteReader {
   readonly #bytes: Uint8Array;
@@ -11,7 +11,7 @@ export class ByteReader {
   #isFailed = false;
 
   constructor(bytes: Uint8Array, start = 0, end = bytes.length) {
-    // Views of a Buffer are slower, and its `slice` shares memory.
+    // A Buffer is converted to a plain array, because views of a Buffer are slower and `Buffer.slice` does not copy.
     this.#bytes =
       bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#offset = start;
@@ -33,7 +33,7 @@ export class ByteReader {
     return this.#end - this.#offset;
   }
 
-  /** Marks the bytes as malformed, for checks by the caller. */
+  /** Marks the input as malformed. A decoder calls this method if one of its own checks fails. */
   fail(): void {
     this.#isFailed = true;
     this.#offset = this.#end;
@@ -69,8 +69,8 @@ export class ByteReader {
   }
 
   /**
-   * Reads the number of following items, each of which takes at least `itemBytesMin` bytes. Fails if they cannot fit
-   * into the remaining bytes, so that malicious input cannot cause a large allocation.
+   * Reads the length of a list in which each item takes at least `itemBytesMin` bytes. The read fails if that many
+   * items cannot fit into the remaining bytes, so that malicious input cannot cause a large allocation.
    */
   count(itemBytesMin: number): number {
     const value = this.varint();

@@ -2,8 +2,8 @@ import { assert } from "./assert.ts";
 import { utf8Length, writeUtf8 } from "./utf8.ts";
 
 /**
- * V8 stores typed arrays up to this size in its own heap. Such arrays are 20 times cheaper, provided that their
- * `buffer` property is never accessed.
+ * V8 stores typed arrays up to this size in its own heap. They are 20 times cheaper to allocate than larger arrays,
+ * provided that their `buffer` property is never accessed.
  */
 const smallBytesMax = 64;
 
@@ -32,7 +32,7 @@ export class ByteWriter {
     this.#reserve(8);
     const bytes = this.#bytes;
     let at = this.#length;
-    // Two halves of 28 bits, as in `ByteReader.varint`.
+    // The value is split into two 28-bit halves, because arithmetic on larger numbers is slow.
     let low = value & 0xfff_ffff;
     let high = value > 0xfff_ffff ? (value / 2 ** 28) | 0 : 0;
     while (low >= 0x80 || high > 0) {
@@ -89,7 +89,10 @@ export class ByteWriter {
     if (isShort) this.#bytes[start - 1] = this.#length - start;
   }
 
-  /** Adds `count` zeros that the caller fills in later in the array returned by `finish`. Returns their position. */
+  /**
+   * Writes `count` zero bytes as a placeholder, and returns their position. The caller can overwrite them in the array
+   * that `finish` returns.
+   */
   skip(count: number): number {
     this.#reserve(count);
     const start = this.#length;

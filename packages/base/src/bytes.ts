@@ -9,7 +9,7 @@ export function toHex(bytes: Uint8Array): string {
   return text;
 }
 
-/** Parses hex; undefined if the text is not hex or has an odd length. */
+/** Parses hex. Returns undefined if the text contains other characters or has an odd length. */
 export function fromHex(text: string): Uint8Array | undefined {
   if (text.length % 2 !== 0 || !/^[0-9a-fA-F]*$/.test(text)) return undefined;
   const bytes = new Uint8Array(text.length / 2);
@@ -19,7 +19,9 @@ export function fromHex(text: string): Uint8Array | undefined {
   return bytes;
 }
 
-/** Compares two arrays for equality. This does not take constant time, so compare only the hashes of secrets. */
+/**
+ * Compares two arrays for equality. The comparison does not take constant time, so hash a secret before you compare it.
+ */
 export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
   if (left.length !== right.length) return false;
   for (let index = 0; index < left.length; index++) if (left[index] !== right[index]) return false;

@@ -40,9 +40,12 @@ export function topLevelOf(client: ClientId): ClientId {
   return slash < 0 ? client : (client.slice(0, slash) as ClientId);
 }
 
-/** Returns an IPv4 address unchanged, and the /64 prefix of an IPv6 address, because one subscriber owns all of it. */
+/**
+ * Returns an IPv4 address unchanged. For an IPv6 address, returns the /64 prefix, because a single subscriber usually
+ * owns all addresses with that prefix.
+ */
 export function networkOf(ip: string): string {
-  // A proxy may report any text as the address.
+  // A proxy may report any text as the address, and a slash would add a level to the client id.
   const address = ip.replaceAll("/", "");
   if (!address.includes(":")) return address;
   const [head = [], tail = []] = address.split("::").map((groups) => (groups === "" ? [] : groups.split(":")));

@@ -14,8 +14,9 @@ interface Level<T> {
 type Choice<T> = (oldestFirst: ReadonlySet<T>) => T | undefined;
 
 /**
- * A set of weighted items, grouped by the levels of their clients. It answers the questions that fair division asks:
- * how much a client holds, which client holds the most, and whose turn is next. Items must be distinct.
+ * A set of weighted items, grouped by the levels of their client ids. Code that divides a resource fairly uses the tree
+ * to find out how much a client holds, which client holds the most, and which client is next in turn. Items must be
+ * distinct.
  */
 export class ClientTree<T> {
   readonly #root: Level<T> = newLevel("", undefined);
@@ -36,7 +37,7 @@ export class ClientTree<T> {
     return this.#places.has(item);
   }
 
-  /** Adds an item as the newest of its client. An item that is already present is moved. */
+  /** Adds an item as the client's newest item. If the item is already in the tree, it is removed first. */
   set(item: T, client: ClientId, weight = 1): void {
     this.delete(item);
     const level = this.#levelAt(client);

@@ -11,7 +11,10 @@ const table = Int32Array.from({ length: 256 }, (_, byte) => {
   return remainder;
 });
 
-/** CRC-32 in plain JavaScript, for the browser and small inputs. In Node.js, `zlib.crc32` is a hundred times faster. */
+/**
+ * Computes a CRC-32 in plain JavaScript, for the browser and for small inputs. In Node.js, `zlib.crc32` is a hundred
+ * times faster.
+ */
 export function crc32OfSmall(bytes: Uint8Array): number {
   let crc = -1;
   for (let at = 0; at < bytes.length; at++) crc = (table[(crc ^ (bytes[at] ?? 0)) & 0xff] ?? 0) ^ (crc >>> 8);
@@ -43,7 +46,7 @@ export function combineCrc32(pieces: Iterable<ChecksummedLength>): number {
   return combined;
 }
 
-/** x^(8 * lengthBytes), by repeated squaring. */
+/** Computes the polynomial x^(8 * lengthBytes) by repeated squaring. */
 function shiftBy(lengthBytes: number): number {
   let product = one;
   let square = oneByte;

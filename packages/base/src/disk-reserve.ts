@@ -1,4 +1,4 @@
-/** A pack that compaction writes to replace a larger one on the same nodes (ADR 35). */
+/** A pack that compaction writes in order to replace a larger pack on the same nodes (ADR 35). */
 export interface ReserveWrite {
   readonly lengthBytes: number;
   /** Replicas that are written at the same time. */

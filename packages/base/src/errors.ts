@@ -1,8 +1,8 @@
 import { englishOf, phrase, type Phrase } from "./phrase.ts";
 
 /**
- * All error kinds that may be sent between processes. They correspond to `holdfast.errors.v1.ErrorKind`, where each is
- * explained. Only append to this list.
+ * All error kinds that may be sent between processes. They correspond to `holdfast.errors.v1.ErrorKind`, which
+ * documents each of them. Add new kinds only at the end of this list.
  */
 export const errorKinds = [
   "invalidArgument",
@@ -75,7 +75,7 @@ const preconditionReasons = [
   "StagingRefused",
   /** The process that creates thumbnails cannot be started on this machine. */
   "WorkerUnavailable",
-  /** A master refused a command for a reason that callers only report. See `isFailedPrecondition`. */
+  /** A master refused a command for a reason that needs no special handling. See `isFailedPrecondition`. */
   "Other",
 ] as const;
 
@@ -110,11 +110,11 @@ export function errorReasonOf(sent: string | undefined): ErrorReason | undefined
 
 export interface HoldfastErrorDetail {
   readonly reason?: ErrorReason | undefined;
-  /** Only with `notLeader`: host:port of the current leader, if known. */
+  /** The host:port of the current leader, if it is known. Only `notLeader` errors have this field. */
   readonly leaderAddress?: string;
   /** Id of the failed request. */
   readonly requestId?: string;
-  /** Only for the log; never sent to another process. */
+  /** The underlying error. It is logged, but never sent to another process. */
   readonly cause?: unknown;
 }
 
@@ -148,8 +148,9 @@ export function isHoldfastError(thrown: unknown, ...kinds: readonly ErrorKind[])
 }
 
 /**
- * Tests whether a request to the masters failed with `precondition` for this reason. An error without a reason also
- * matches, because masters of feature level 9 send none. Newer masters send "Other" instead of no reason.
+ * Tests whether a request to the masters failed with a `precondition` error that has the given reason. An error without
+ * a reason also matches, because masters of feature level 9 never send a reason. Newer masters always send one, and use
+ * "Other" if no specific reason applies.
  */
 export function isFailedPrecondition(thrown: unknown, reason: PreconditionReason): thrown is HoldfastError {
   return isHoldfastError(thrown, "precondition") && (thrown.reason ?? reason) === reason;

@@ -18,12 +18,12 @@ export function ignoringKinds(...kinds: readonly [ErrorKind, ...ErrorKind[]]): C
   return ignoring((thrown) => isHoldfastError(thrown, ...kinds));
 }
 
-/** Ignores a `precondition` with this reason; see `isFailedPrecondition`. */
+/** Ignores a `precondition` error with the given reason. See `isFailedPrecondition`. */
 export function ignoringPrecondition(reason: PreconditionReason): CatchHandler {
   return ignoring((thrown) => isFailedPrecondition(thrown, reason));
 }
 
-/** Ignores an error of Node.js with one of these codes, such as "ENOENT". */
+/** Ignores a Node.js error that has one of these codes, such as "ENOENT". */
 export function ignoringCodes(...codes: readonly [string, ...string[]]): CatchHandler {
   return ignoring((thrown) => codes.includes(errorCodeOf(thrown) ?? ""));
 }
@@ -36,14 +36,14 @@ export function ignoringInstancesOf(errorClass: new (...parameters: never[]) => 
 /** Ignores the error for a file or folder that does not exist. */
 export const ignoreMissingFile = ignoringCodes("ENOENT", "ENOTDIR");
 
-/** Ignores every error of the operating system. Use it only for optional work, such as cleaning up or caching. */
+/** Ignores every operating system error. Use it only for optional work, such as cleaning up or caching. */
 export const ignoreSystemError = ignoring(isSystemError);
 
-/** Ignores every `HoldfastError`. Use it only for an optional request, or an optional operation of a port. */
+/** Ignores every `HoldfastError`. Use it only if the caller can continue without the request or operation. */
 export const ignoreHoldfastError = ignoring(isHoldfastError);
 
 /**
- * Marks a rejection as handled, for a promise whose error reaches its caller by another route. Without a handler,
+ * Marks a promise's rejection as handled. Use it when the error is reported in some other way. Without a handler,
  * Node.js would end the process, and a browser would log the error.
  */
 export function handledElsewhere(): undefined {

@@ -59,7 +59,10 @@ export function closestWords(typed: string, known: readonly string[]): readonly 
   return rated.flatMap(({ word, edits }) => (edits === fewest ? [word] : [])).slice(0, 3);
 }
 
-/** Counts insertions, deletions, replacements and swaps of neighbours (optimal string alignment). */
+/**
+ * Counts the insertions, deletions, replacements and swaps of adjacent characters that turn one word into the other
+ * (the optimal string alignment distance).
+ */
 function editDistance(one: string, other: string): number {
   const rows: number[][] = [];
   const at = (row: number, column: number): number => rows[row]?.[column] ?? Infinity;

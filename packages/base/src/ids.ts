@@ -4,17 +4,17 @@ declare const brand: unique symbol;
 /** Distinguishes types that have the same shape, so that the compiler rejects an id of the wrong kind. */
 export type Brand<T, Name extends string> = T & { readonly [brand]: Name };
 
-/** Id of a file or folder; assigned by the log and never reused. */
+/** The id of a file or folder. The masters assign it and never reuse it. */
 export type EntryId = Brand<number, "EntryId">;
-/** Id of a chunk; assigned by the log and never reused. */
+/** The id of a chunk. The masters assign it and never reuse it. */
 export type ChunkId = Brand<number, "ChunkId">;
-/** Id of a version of a file. */
+/** The id of a file version. */
 export type VersionId = Brand<number, "VersionId">;
-/** Id of an account. */
+/** The id of an account. */
 export type UserId = Brand<number, "UserId">;
-/** Id of a chunkserver, assigned when it joins. */
+/** The id that a chunkserver receives when it joins the cluster. */
 export type NodeId = Brand<number, "NodeId">;
-/** Id of a grant of chunk ids. */
+/** The id of a grant, which allows a gateway to write a set of new chunks. */
 export type GrantId = Brand<number, "GrantId">;
 
 /** Converts a protobuf `uint64`. Throws an assertion error for values that a number cannot represent exactly. */

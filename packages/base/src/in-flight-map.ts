@@ -3,9 +3,10 @@ const renewAfterDeletionsMin = 32;
 /**
  * A long-lived map of short-lived entries, such as calls in progress.
  *
- * As entries come and go, V8 keeps replacing the hash table of a `Map` or `Set`. Once the map has reached the old
- * generation, its discarded tables keep their entries alive until the next full garbage collection, and the collector
- * copies every finished request twice. This class replaces its `Map` before that can happen.
+ * As entries are added and deleted, V8 repeatedly replaces the hash table of a `Map`. Once the map has moved to the old
+ * generation of the heap, the discarded tables keep their entries alive until the next full garbage collection. The
+ * collector then has to copy entries that were deleted long ago. This class avoids that cost by regularly replacing its
+ * `Map` with a new one.
  */
 export class InFlightMap<K, V> {
   #entries = new Map<K, V>();

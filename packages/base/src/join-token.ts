@@ -1,4 +1,5 @@
 import { must } from "./assert.ts";
+import { fromBase64Url, toBase64Url } from "./base64url.ts";
 import { fromHex, toHex } from "./bytes.ts";
 import { parseObject } from "./json-object.ts";
 import { ok, refused } from "./result.ts";
@@ -14,13 +15,13 @@ export interface JoinToken {
   /** The host:port of each master. There are between 1 and 9. */
   readonly masterAddresses: readonly string[];
   /**
-   * 32 or 64 hex digits; the only secret part. The node sends it as `join_credential`. Masters store only the SHA-256
-   * of these characters (`IssueJoinToken.token_sha256`).
+   * The only secret part of the token, as 32 or 64 hex digits. The node sends it as `join_credential`. Masters store
+   * only the SHA-256 of these characters (`IssueJoinToken.token_sha256`).
    */
   readonly secret: string;
   /**
-   * SHA-256 of the certificate of the cluster's authority, 32 or all 64 hex digits. Undefined in a cluster without
-   * certificates.
+   * The SHA-256 of the cluster's root certificate: either its first 32 hex digits or all 64. It is undefined if the
+   * cluster does not use certificates.
    */
   readonly authorityFingerprint?: string | undefined;
 }
@@ -34,11 +35,10 @@ const checksumLength = 7;
 const textLengthMax = 4096;
 const clusterIdBytes = 4;
 const fingerprintBytes = 16;
-/** This bit is set in the byte that holds the number of masters. */
+/** The flag that marks a token with a fingerprint. It shares a byte with the number of masters. */
 const hasFingerprintFlag = 0x80;
 /** Special values of the byte that precedes a host. Any other value is the length of a host name. */
 const hostMarks = { sameAsBefore: 0, ipv4: 255 } as const;
-const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 const addressPattern = /^(?:\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9.-]{1,253}):([0-9]{1,5})$/;
 
 type UncheckedToken = { readonly [K in keyof JoinToken]: unknown };
@@ -83,12 +83,12 @@ export function decodeJoinToken(text: string): Result<JoinToken, string> {
   return problem === undefined ? ok(token as JoinToken) : refused(`The join token cannot be used: ${problem}`);
 }
 
-/** True if all masters are on loopback addresses, so that the token only works on their machine. */
+/** Returns whether all masters have loopback addresses, in which case the token works only on the masters' machine. */
 export function isOnLoopback({ masterAddresses }: Pick<JoinToken, "masterAddresses">): boolean {
   return masterAddresses.every((address) => /^(127(\.\d{1,3}){3}|localhost|\[::1\]):/.test(address));
 }
 
-/** Describes what is wrong with the fields; undefined if nothing is. */
+/** Describes what is wrong with the fields, or returns undefined if they are valid. */
 function checkFields({ clusterId, masterAddresses, secret, authorityFingerprint }: UncheckedToken): string | undefined {
   if (!isHex(clusterId, [8, 32])) return "its cluster id is not 8 or 32 hex digits.";
   if (!isHex(secret, [32, 64])) return "its secret is not 32 or 64 hex digits.";
@@ -145,38 +145,9 @@ function readJson(bytes: readonly number[]): UncheckedToken | undefined {
   return { clusterId: c, masterAddresses: m, secret: s, ...(f === undefined ? {} : { authorityFingerprint: f }) };
 }
 
-/** FNV-1a, 32 bits in base 36. It detects every single wrong character. */
+/** Computes a 32-bit FNV-1a hash in base 36. Any single wrong character changes the hash. */
 function checksumOf(text: string): string {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   return (hash >>> 0).toString(36).padStart(checksumLength, "0");
-}
-
-function toBase64Url(bytes: readonly number[]): string {
-  let encoded = "";
-  let bits = 0;
-  let bitCount = 0;
-  for (const byte of bytes) {
-    bits = ((bits << 8) | byte) & 0xffff;
-    bitCount += 8;
-    for (; bitCount >= 6; bitCount -= 6) encoded += alphabet[(bits >> (bitCount - 6)) & 63] ?? "";
-  }
-  return bitCount === 0 ? encoded : encoded + (alphabet[(bits << (6 - bitCount)) & 63] ?? "");
-}
-
-/** Returns undefined for an invalid character. */
-function fromBase64Url(encoded: string): readonly number[] | undefined {
-  const bytes: number[] = [];
-  let bits = 0;
-  let bitCount = 0;
-  for (const character of encoded) {
-    const value = alphabet.indexOf(character);
-    if (value < 0) return undefined;
-    bits = ((bits << 6) | value) & 0xffff;
-    bitCount += 6;
-    if (bitCount < 8) continue;
-    bitCount -= 8;
-    bytes.push((bits >> bitCount) & 255);
-  }
-  return bytes;
 }

@@ -1,4 +1,4 @@
-/** Parses a JSON object. Undefined for any other text. */
+/** Parses a JSON object or array. Returns undefined for invalid JSON, and for any other type of value. */
 export function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {
   try {
     const value: unknown = JSON.parse(text);

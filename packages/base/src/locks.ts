@@ -10,8 +10,8 @@ interface LockedEntry<L> {
 }
 
 /**
- * Returns the locks that cover an entry, including lapsed ones: first its own, then the deep locks of the folders above
- * it. `ancestors` starts at the top, as the masters return it. For an entry in a listing, append the listed folder.
+ * Returns the locks that cover an entry, including lapsed locks. The entry's own locks come first, followed by the deep
+ * locks of the folders above it. `ancestors` must start with the topmost folder and end with the entry's parent.
  */
 export function coveringLocks<L extends { readonly isDeep: boolean }>(
   entry: LockedEntry<L>,

@@ -11,8 +11,8 @@ export function checkModifiedAt(atMs: number, kind: "modification" | "creation" 
 
 /**
  * Converts a file's time on disk to a valid modification time. Times before 1970 become 1, because 0 means "unknown".
- * Times after the year 9999 become the maximum. File systems store fractional seconds, which can fall slightly below
- * the intended millisecond, so 0.001 is added to compensate.
+ * Times after the year 9999 become the maximum. File systems report times as floating-point numbers that can be
+ * slightly too low, so 0.001 ms is added before rounding down.
  */
 export function keptModifiedAtMs(atMs: number): number {
   return Math.min(Math.max(Math.floor(atMs + 0.001), 1), modifiedAtMsMax);

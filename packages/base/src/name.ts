@@ -39,7 +39,10 @@ export function normaliseName(name: string): string {
   return name.normalize("NFC");
 }
 
-/** The stored form of the name of a group or a team folder. Two such names are the same if they differ only in case. */
+/**
+ * Converts the name of a group or team folder to the form in which it is stored. The case is preserved, although
+ * comparisons of these names ignore it.
+ */
 export function normaliseGranteeName(name: string): string {
   return normaliseName(name.trim().replaceAll(/\s+/g, " "));
 }

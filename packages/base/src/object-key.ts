@@ -23,7 +23,10 @@ export function checkKey(key: string): { readonly message: string; readonly reas
   return undefined;
 }
 
-/** Whether a key may need so many new folders that its write can't share a log entry with others. */
+/**
+ * Returns whether an S3 key is deeply nested. Writing such a key may create many folders, so the write needs its own
+ * log entry.
+ */
 export function isDeepKey(key: string | undefined): boolean {
   return key !== undefined && keyNames(key).length > shallowNamesMax;
 }

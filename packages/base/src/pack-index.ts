@@ -8,7 +8,9 @@ import { sumOf } from "./sum-of.ts";
 const magic = 0x48_46_50_41_43_4b_49_58n;
 /** An entry consists of a 64-bit version id and a 32-bit length. */
 const entryBytes = 12;
-/** Every packed file is larger than this, which limits the work spent on a file that only looks like a pack. */
+/**
+ * Every packed file is larger than this. The decoder uses this bound to reject an implausible number of entries early.
+ */
 const contentBytesMin = 1024;
 
 /** The size of the footer, which holds the number of entries and the magic number. */

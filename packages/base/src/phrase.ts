@@ -7,7 +7,7 @@ export interface Phrase {
    * plurals of the form `{count, plural, one {# file} other {# files}}`.
    */
   readonly template: string;
-  /** A value that is itself a phrase is translated too. */
+  /** The values of the placeholders. If a value is itself a phrase, it is translated too. */
   readonly values: Readonly<Record<string, string | number | Phrase>>;
 }
 

@@ -1,4 +1,4 @@
-/** Windows opens a device for these names, whatever extension follows. */
+/** Windows treats these names as devices, even if an extension follows. */
 const deviceName = /^(?:con|prn|aux|nul|conin\$|conout\$|(?:com|lpt)[0-9¹²³])(?= *(?:\.|$))/i;
 /** HFS+ skips these characters when it compares names. */
 const ignoredByMacOs = /[\u200c-\u200f\u202a-\u202e\u206a-\u206f\ufeff]/g;
@@ -16,7 +16,7 @@ export function portableName(name: string): string {
  * normal form, invisible characters, and trailing dots and spaces.
  */
 export function nameCollisionKey(name: string): string {
-  // Lower case first, because "ẞ" and "ß" only become "SS" that way.
+  // The name is converted to lower case first, because otherwise "ß" would become "SS" while "ẞ" stayed unchanged.
   const folded = name.normalize("NFD").replaceAll(ignoredByMacOs, "").toLowerCase().toUpperCase().normalize("NFD");
   return folded.replace(/[. ]+$/, "");
 }

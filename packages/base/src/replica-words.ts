@@ -12,7 +12,10 @@ interface ReplicaCounts {
   readonly verifiedAtMs: bigint;
 }
 
-/** "inline": the masters hold the content. "short": some chunk has fewer replicas than wanted. */
+/**
+ * The state of a file's replicas. "inline" means that the masters store the content, and "short" means that a chunk has
+ * too few replicas.
+ */
 export type ReplicaState = "inline" | "healthy" | "short" | UnreadableReason;
 
 /** Describes the replication of a file in English, such as "3 replicas, checked 2 hours ago". */

@@ -15,5 +15,5 @@ export const listedPartBytes = 64;
 /** The maximum number of keys in one page of an S3 listing. */
 export const pageKeysMax = 1000;
 
-/** The highest generation of a chunk that nodes accept. A higher one would not fit into their in-memory index. */
+/** The highest chunk generation that nodes accept. A higher number would not fit into a node's in-memory index. */
 export const generationMax = 2 ** 26 - 1;

@@ -30,7 +30,7 @@ export function searchForm(text: string): string {
 export interface SearchQuery {
   /** The substrings that a name must contain, longest first. The list is empty if nothing was typed. */
   readonly words: readonly string[];
-  /** The two halves of each word that may have a typo. A matching name contains at least one half of each word. */
+  /** For each word that may contain a typo, the two halves of that word. One typo leaves at least one half intact. */
   readonly halves: readonly (readonly string[])[];
   /** Whether a name that contains all `words` also matches the terms with wildcards or possible typos. */
   fits(name: string): boolean;
@@ -55,6 +55,7 @@ export function parseSearch(text: string, { allowsTypos = false } = {}): SearchQ
     .map(searchForm)
     .filter((term) => term !== "");
   const fuzzyTerms = terms.filter((term) => allowsTypos && /^[^*?]{4,32}$/u.test(term));
+  // A term that may contain a typo adds "", which every name contains, so that `words` is not empty.
   const words = new Set(terms.flatMap((term) => (fuzzyTerms.includes(term) ? "" : term.split(/[*?]/))));
   const patterns = [...terms.filter((term) => /[*?]/.test(term)).map(wildcardTest), ...fuzzyTerms.map(typoTest)];
   return {
@@ -64,7 +65,10 @@ export function parseSearch(text: string, { allowsTypos = false } = {}): SearchQ
   };
 }
 
-/** Splits a term around its middle character, which is left out so that a swap never affects both halves. */
+/**
+ * Splits a term into the parts before and after its middle character. The middle character is omitted, so that swapping
+ * two adjacent characters never changes both parts.
+ */
 function halvesOf(term: string): readonly string[] {
   const symbols = Array.from(term);
   const middle = Math.floor(symbols.length / 2);
@@ -72,7 +76,7 @@ function halvesOf(term: string): readonly string[] {
 }
 
 /**
- * Returns a test of whether a word in a name begins with the term, allowing for one character that is wrong, extra,
+ * Returns a function that tests whether any word in a name begins with the term. One character may be wrong, extra,
  * missing or swapped with the next.
  */
 function typoTest(term: string): (name: string) => boolean {

@@ -17,8 +17,8 @@ const kindByStatusCode: Readonly<Record<number, ErrorKind>> = {
 };
 
 /**
- * Maps a gRPC or Connect status code to an error kind, for responses without an `ErrorDetail`, such as those of a
- * proxy. Undefined for codes that fit no kind.
+ * Maps a gRPC or Connect status code to an error kind, or returns undefined if no kind fits. This is needed for
+ * responses that have no `ErrorDetail`, such as the responses of a proxy.
  */
 export function errorKindOfStatusCode(code: number): ErrorKind | undefined {
   return kindByStatusCode[code];

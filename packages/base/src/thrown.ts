@@ -1,4 +1,4 @@
-/** Functions that inspect a caught value, which JavaScript allows to be anything. */
+/** Functions that inspect a caught value. They accept any value, because JavaScript code can throw anything. */
 
 /** The message of an error, or any other thrown value as text. */
 export function errorMessageOf(thrown: unknown): string {
@@ -24,7 +24,7 @@ interface SystemError extends Error {
   readonly path?: string;
 }
 
-/** Whether the operating system refused an operation, as opposed to a bug or an error of Holdfast. */
+/** Returns whether an error comes from the operating system, rather than from Holdfast's own code. */
 export function isSystemError(thrown: unknown): thrown is SystemError {
   return thrown instanceof Error && "syscall" in thrown && errorCodeOf(thrown) !== undefined;
 }

@@ -19,7 +19,7 @@ export const unreadableWords = {
 /** Why a file can't be read; see `holdfast.model.v1.Unreadable`. */
 export type UnreadableReason = keyof typeof unreadableWords;
 
-/** Converts a `holdfast.model.v1.Unreadable`; undefined if no problem is known. */
+/** Converts a `holdfast.model.v1.Unreadable` value. Returns undefined if the file has no known problem. */
 export function unreadableReason(wire: number): UnreadableReason | undefined {
   return ([undefined, "away", "lost"] as const)[wire];
 }

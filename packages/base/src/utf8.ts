@@ -1,6 +1,8 @@
+// Domain code may not use host APIs such as `TextEncoder`, so this module implements UTF-8 itself.
+
 /**
- * Returns the length of a text in UTF-8 bytes. Domain code may not use host APIs, so it has its own UTF-8 functions.
- * Unpaired surrogates are written as U+FFFD, although `checkName` refuses names that contain them.
+ * Returns the length of a text in UTF-8 bytes. An unpaired surrogate counts as U+FFFD, which replaces it when the text
+ * is encoded.
  */
 export function utf8Length(text: string): number {
   let length = 0;
