@@ -47,11 +47,11 @@ import { createMachineService } from "./services/machine-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 
 /**
- * Creates the components and connects them. Starts nothing.
+ * Creates the components of a master and connects them, without starting any of them.
  *
- * A master has three clocks: `ports.clock` is the machine's own, `clusterClock` corrects it by comparison with the other
- * masters, and `common.clock` is the `LogClock`, which stamps log entries. Never spread both `ports` and `common` into
- * one object, because the order would then decide which `clock` a component gets.
+ * A master has three clocks. `ports.clock` is the machine's clock, `clusterClock` corrects that time by comparing it
+ * with the other masters, and `common.clock` provides the timestamps of log entries. Never spread both `ports` and
+ * `common` into one object, because their order would then decide which `clock` a component gets.
  */
 export function assemble(core: Core): MasterDeps {
   const { config, ports, store, digests, stateMachine } = core;
@@ -241,7 +241,10 @@ function createRunner(
   return runner;
 }
 
-/** Creates the components that check the tables against the other masters' and against their own checksums. */
+/**
+ * Creates the auditor, which compares this master's tables with those of the other masters, and the upkeep task, which
+ * verifies the checksums of the tables.
+ */
 function checkTables(core: Core, guard: DiskGuard, { rollbackGuard }: Common) {
   const { config, ports, hashes, stateMachine, raft } = core;
   const place = { ...ports, data: config.data };
@@ -265,7 +268,7 @@ function checkTables(core: Core, guard: DiskGuard, { rollbackGuard }: Common) {
 
 function compareClocks({ config, ports, raft }: Core, clusterClock: ClusterClock): ClockComparison {
   const { self, peers: others } = masterNames(config, raft);
-  // A master that leads alone must not depend on its standby to know the time.
+  // If this master is the only voter, it ignores the standby's clock, so that it can work while the standby is offline.
   const isOnlyVoter = (): boolean => {
     const { voters } = raft.status();
     return voters.length === 1 && voters[0] === self.id;

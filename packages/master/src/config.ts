@@ -59,7 +59,7 @@ export const masterSettings = {
     unit: "replicas",
     min: 1,
     max: replicationMax,
-    default: 2,
+    default: writeCopiesMinDefault,
     help: "The number of replicas that must be durable before a write is acknowledged.",
   },
   preset: {
@@ -162,7 +162,7 @@ export interface MasterConfig extends PresetConfig {
    * If it is undefined, nodes may join without any credentials. Only tests and the simulator leave it undefined.
    */
   readonly joinSecret?: string;
-  /** The shortest time between two scrubs of the tables. Default one minute. */
+  /** The shortest time between two scrubs of the tables. The default is one minute. */
   readonly tableScrubIntervalMsMin?: number;
   /** Overrides of Raft's default settings. */
   readonly raft?: Partial<RaftSettings>;
@@ -172,7 +172,8 @@ export interface MasterConfig extends PresetConfig {
 const joinSecretLengthMin = 32;
 
 /**
- * Builds the configuration from a process's settings. Errors: `invalidArgument`, with a message that lists all problems.
+ * Builds the configuration from a process's settings. Throws an `invalidArgument` error that lists all invalid
+ * settings.
  */
 export function configFromSettings(
   values: SettingsOf<typeof masterSettings>,
@@ -187,7 +188,8 @@ export function configFromSettings(
   if (!isAddress(values.listen)) problems.push("--listen must be host:port");
   if (joinSecret !== "" && joinSecret.length < joinSecretLengthMin)
     problems.push(`the join secret must have at least ${joinSecretLengthMin} characters`);
-  // Checking `demo` is enough for "auto", because both of its presets agree in the values that are compared.
+  // "auto" switches between `demo` and `production`. Checking `demo` is enough, because the two presets have the same
+  // values for the settings that `checkPreset` compares.
   problems.push(...checkPreset(changePreset(presets[values.preset === "auto" ? "demo" : values.preset], values)));
   if (problems.length > 0) throw new HoldfastError("invalidArgument", `Invalid settings: ${problems.join("; ")}.`);
   const { id, name, listen, clusterId, replication, chunkSizeBytes, writeCopiesMin, preset, diskReserveBytes } = values;

@@ -44,7 +44,10 @@ export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStor
     readonly issuer: CertificateIssuer;
     readonly refuseNodes: (reasons: ReadonlyMap<string, string>) => void;
   };
-  /** Secret keys of 32 bytes for gateways; see `GetSealingKeys`. Empty if the cluster has no secret to derive them from. */
+  /**
+   * The 32-byte encryption keys that gateways fetch with `GetSealingKeys`. The list is empty if the cluster has no
+   * secret from which to derive keys.
+   */
   readonly encryptionKeys: readonly Uint8Array[];
   /** Absent in the simulator, where no backups are made. */
   readonly backup?: BackupPorts;
@@ -57,7 +60,7 @@ export interface Core {
   readonly config: MasterConfig;
   readonly ports: MasterPorts;
   readonly tables: StoredTables;
-  /** The tables behind their cache; all reads and writes go through it. */
+  /** The tables, wrapped in their cache. All reads and writes must use this store. */
   readonly store: KeyValueStore;
   readonly copySets: CopySetIndex;
   readonly digests: NodeDigests;
@@ -72,7 +75,7 @@ export interface Core {
 export interface Common {
   readonly clusterClock: ClusterClock;
   readonly clock: LogClock;
-  /** Returns the preset in force according to the given tables, or to the applied ones by default. */
+  /** Returns the current preset. It is read from the given tables, or by default from the tables of the applied log. */
   readonly preset: (tables?: TableReader) => PresetInForce;
   readonly leadership: Leadership;
   readonly observer: FleetObserver;
@@ -85,7 +88,7 @@ export interface Common {
   readonly scheduler: ClientScheduler;
   readonly rollbackGuard: RollbackGuard;
   readonly staging: StagingController;
-  /** Plans the compaction for nodes that are low on space, leaving out the given packs. */
+  /** Plans how to compact packs on nodes that are low on space. The packs in `skippedPackIds` are not considered. */
   readonly planInPlace: (skippedPackIds?: readonly number[]) => InPlacePlan;
 }
 
@@ -105,7 +108,7 @@ export interface MasterDeps {
   readonly rollbackGuard: RollbackGuard;
   readonly upkeep: TableUpkeep;
   readonly clocks: ClockComparison;
-  /** Holds the message of the error with which `Master.failed` has resolved. */
+  /** Once the master has failed, `failure` contains the error message. */
   readonly health: { failure?: string };
   readonly logger: Logger;
 }

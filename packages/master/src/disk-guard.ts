@@ -24,8 +24,8 @@ export interface DiskGuardOptions {
 
 /**
  * Refuses changes while the master's disk is nearly full. A master fails if it cannot write its log, so commands that
- * would store more data are refused early. The remaining space is reserved for elections, for records of replicas and
- * dead nodes, and for commands that free space.
+ * would store more data are refused early. The remaining space is reserved for elections, for events about replicas and
+ * offline nodes, and for commands that free space.
  */
 export class DiskGuard {
   readonly #options: DiskGuardOptions;
@@ -59,7 +59,7 @@ export class DiskGuard {
     this.#onLow = listener;
   }
 
-  /** Id of the file system, as in `model.Master`; empty before the first check. */
+  /** The id of the disk's file system, as reported in `model.Master`. It is empty before the first check. */
   get fileSystemId(): string {
     return this.#fileSystemId;
   }
@@ -81,7 +81,10 @@ export class DiskGuard {
     };
   }
 
-  /** Measures the free space. If that fails, the last result remains, and the next write reports the disk's error. */
+  /**
+   * Measures the free space. If the measurement fails, the previous result is kept. A broken disk is still noticed,
+   * because the next write fails.
+   */
   async #check(): Promise<void> {
     const { disk, logger, path, reserveBytes } = this.#options;
     if (this.#isChecking) return;

@@ -29,7 +29,10 @@ import { buildMaster } from "./server.ts";
 
 const clock = createNodeClock();
 
-/** Reads the join secret, which is empty if nodes need a join token. Errors: `precondition` (unreadable file). */
+/**
+ * Reads the join secret, which is empty if nodes need a join token. Throws `precondition` if the secret's file cannot
+ * be read.
+ */
 async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promise<string> {
   if (values.joinSecret !== "") return values.joinSecret;
   if (values.joinSecretFile === "") return "";
@@ -41,7 +44,10 @@ async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promis
   }
 }
 
-/** Reads the file of added encryption keys, if one is set. Errors: `invalidArgument` (it is unreadable or damaged). */
+/**
+ * Reads the encryption keys that administrators have added, if a key file is configured. Throws `invalidArgument` if
+ * the file is unreadable or damaged.
+ */
 async function readAddedEncryptionKeys(file: string): Promise<string> {
   if (file === "") return "";
   const text = (await readFile(file, "utf8").catch(ignoreSystemError)) ?? "";
@@ -51,8 +57,9 @@ async function readAddedEncryptionKeys(file: string): Promise<string> {
 }
 
 /**
- * Opens LevelDB and limits its journal to two thirds of the ballast size. On opening, LevelDB rewrites the journal as a
- * table. If the disk is full, that table has to fit into the space reserved by the ballast.
+ * Opens LevelDB and limits its journal to two thirds of the ballast size. When LevelDB is next opened, it rewrites the
+ * journal as a table file. If the disk is full at that point, the file has to fit into the space that the ballast
+ * reserves.
  */
 async function openStoreWithin(ballast: MaintainedBallast, path: string): Promise<KeyValueStore> {
   const writeBufferSizeBytes = Math.floor(((await ballast.sizeBytes()) * 2) / 3);
@@ -60,8 +67,9 @@ async function openStoreWithin(ballast: MaintainedBallast, path: string): Promis
 }
 
 /**
- * Checks whether the data folder was rolled back. `renew` records a start or a stop, but does nothing until a detected
- * rollback has been cleared, so that the evidence survives a crash.
+ * Checks whether the data folder was rolled back. The returned `renew` function records that the master has started or
+ * stopped. After a rollback, `renew` does nothing until `rollback.clear` is called, so that the evidence of the
+ * rollback survives a crash.
  */
 async function checkFolder(
   { data, clusterId }: MasterConfig,
@@ -78,7 +86,7 @@ async function checkFolder(
   return { rollback: evidence === undefined ? undefined : { evidence, clear }, renew };
 }
 
-/** The master. Without `--processes` the supervisor runs it in its own process. */
+/** The master program. It runs inside the supervisor's process, unless `--processes` is set. */
 export const program = defineProgram({
   name: "holdfast-master",
   settings: defineSettings(masterSettings),

@@ -12,7 +12,7 @@ export function listMembers(config: MasterConfig, raft: RaftNode): readonly Mast
     .filter(({ address }) => address !== "");
 }
 
-/** The names of this master and the others, as the admin page shows them. */
+/** Returns the names of this master and its peers, as the Admin pages show them. */
 export function masterNames(
   config: MasterConfig,
   raft: RaftNode,

@@ -34,7 +34,7 @@ interface QueryDeps extends Omit<Common, "submitter"> {
   readonly listings: ListingSnapshots;
 }
 
-/** How this master sees itself and the other masters. */
+/** The status of this master and of the other masters, as this master knows it. */
 interface MasterViews {
   readonly self: () => ReturnType<typeof masterToWire>;
   readonly masters: MasterList;
@@ -80,7 +80,10 @@ function queryService(core: Core, deps: QueryDeps & MasterViews, clusterStatus: 
   });
 }
 
-/** Returns how many bytes can still be uploaded. Errors: `unavailable` while a new leader waits for the nodes' reports. */
+/**
+ * Returns how many bytes can still be uploaded. Throws `unavailable` while a new leader is waiting for the nodes'
+ * reports.
+ */
 function uploadRoomBytes(tables: TableReader, configuredReplication: number, deps: QueryDeps): number {
   const { observer, writeCopiesMin } = deps;
   const nodes = placementNodes(tables, { nodes: observer.observedNodes() }).filter((node) => node.isActive);

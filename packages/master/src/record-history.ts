@@ -11,9 +11,12 @@ import { createClusterStatus } from "./services/cluster-status.ts";
 import { createHistoryService } from "./services/history-service.ts";
 import type { MasterList } from "./services/master-list.ts";
 import { readOverviewInput } from "./services/overview-service.ts";
-import { findMustStay } from "./services/overview/outages.ts";
+import { findSinglePointsOfFailure } from "./services/overview/outages.ts";
 
-/** Creates the history of this master, and the service for it. Call `history.start` to begin. */
+/**
+ * Creates the recorder that samples the cluster's state over time, and the service that returns the samples. Call
+ * `history.start` to begin sampling.
+ */
 export function recordHistory(
   core: Core,
   deps: Common & { readonly masters: MasterList; readonly progress: RepairProgress; readonly guard: DiskGuard },
@@ -37,7 +40,7 @@ export function recordHistory(
       return takeSample({
         status: view.status,
         machineCount: view.machines.length,
-        mustStay: [...findMustStay(view).keys()].map(({ name }) => name),
+        mustStay: [...findSinglePointsOfFailure(view).keys()].map(({ name }) => name),
         observer,
         copyBytesPerSecond: progress.copyRate().bytesPerSecond,
         commandsPerSecond: () => commands.perSecond(),

@@ -28,7 +28,7 @@ export interface MasterReadiness {
 }
 
 export interface Master {
-  /** The host:port on which it listens. */
+  /** The host:port on which the master listens. */
   readonly address: string;
   /**
    * Returns whether the master is ready. It is ready if there is a leader, nearly all committed entries have been
@@ -40,11 +40,14 @@ export interface Master {
    * caller must then stop the master, which recovers its state at the next startup.
    */
   readonly failed: Promise<HoldfastError>;
-  /** The Raft node, for checks and metrics only. */
+  /** The Raft node. It is exposed only for checks and metrics. */
   readonly raft: Pick<RaftNode, "status" | "subscribe">;
-  /** The state hash and its index, for comparing masters. */
+  /** Returns the state hash and the log index to which it belongs, so that masters can be compared. */
   foldedState(): { readonly index: number; readonly stateHash: Uint8Array };
-  /** Calls the listener for every applied batch, for checks. Returns a function that unsubscribes it. */
+  /**
+   * Calls the listener for every applied batch, so that tests can inspect it. Returns a function that unsubscribes the
+   * listener.
+   */
   onApplied(listener: AppliedListener): () => void;
   /** Replaces the addresses of `MasterConfig.peers`. */
   setAddresses(peers: MasterConfig["peers"]): void;
@@ -141,7 +144,8 @@ async function startMaster(
   const deps = assemble({ config, ports, ...state, raft });
   let listener: Listener;
   try {
-    // The log matches the tables or the other masters have a leader, so the damaged tables are no longer needed.
+    // If the tables were rebuilt, the damaged ones can now be deleted, because either the log matches the new tables or
+    // the other masters have a leader.
     await tables.projections.removeInactive();
     listener = await ports.network.listen(config.listen, [...raft.services, ...deps.services]);
   } catch (error) {
@@ -207,7 +211,7 @@ async function refuseEmptyLoneMaster(
   throw new HoldfastError("dataLoss", `${tables.repaired.reason}, and the log in ${data}/raft is missing`);
 }
 
-/** See `Master.failed`. */
+/** Creates the promise for `Master.failed`, which resolves when the disk fails or the tables turn out to be damaged. */
 function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }: MasterDeps): Promise<HoldfastError> {
   return new Promise((resolve) => {
     const fail = (error: HoldfastError): void => {
@@ -234,7 +238,7 @@ function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }:
   });
 }
 
-/** When the master stops, running calls may take this long. */
+/** The time that running calls are given to finish when the master stops. */
 const stopGraceMs = 500;
 
 function raftConfigOf(config: MasterConfig): RaftConfig {
@@ -277,7 +281,7 @@ function followLeadership(raft: RaftNode, { controllers, fleet, observer, machin
 /** A master is not ready while it has more than this many committed entries to apply. */
 const applyLagMax = 10_000;
 
-/** Whether a master can work, and if not, why. */
+/** Returns whether a master is ready to serve requests, with the reason if it is not. */
 function readinessOf(
   raft: RaftNode,
   store: KeyValueStore,

@@ -1,6 +1,6 @@
 import { must } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
-import { restoreMaster } from "../../../master/src/recovery/recover.ts";
+import { restoreMaster } from "../../../master/src/recovery/restore.ts";
 import { once } from "../fs/incoming-bytes.ts";
 import type { SimulatedGateway } from "./simulated-gateway.ts";
 

@@ -11,7 +11,7 @@ import {
   type CertificateAuthority,
 } from "@holdfast/trust";
 
-/** This master's certificate, and the authority that issues those of nodes and gateways. */
+/** This master's certificate, and the authority that issues certificates to nodes and gateways. */
 export interface Certificates {
   readonly trust: ClusterTrust;
   readonly issuer: CertificateAuthority;

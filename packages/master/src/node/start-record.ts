@@ -100,7 +100,8 @@ export class StartRecord {
     }
     await rename(temporary, this.#insidePath);
     await syncFolder(this.#options.data);
-    // Some file systems report the time of the last change as the creation time.
+    // Some file systems report the time of the last change as the creation time. The identity is then unreliable, so it
+    // is stored as empty.
     if ((await readRecord(this.#insidePath))?.identity !== (await identityOf(this.#insidePath)))
       await writeFileDurably(this.#insidePath, encodeRecord(count, ""));
   }
@@ -129,7 +130,10 @@ function encodeRecord(count: number, identity: string): string {
   return `${text} ${hash("sha256", text).slice(0, 8)}\n`;
 }
 
-/** Returns undefined if the file is missing, empty or damaged, so that damage is never taken for a rollback. */
+/**
+ * Reads a start record. Returns undefined if the file is missing, empty or damaged, so that damage is never mistaken
+ * for a rollback.
+ */
 async function readRecord(file: string): Promise<{ readonly count: number; readonly identity: string } | undefined> {
   const text = (await readFile(file, "utf8").catch(ignoringCodes("ENOENT"))) ?? "";
   const [count = "", identity = ""] = text.split(" ");

@@ -4,14 +4,17 @@ import { isTrashedItself, type EntryRecord } from "../domain/files/tree/entry-re
 import { isGone } from "../domain/files/tree/lookup.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
-/** The cache is cleared beyond this number of folders, which take about 10 MB. */
+/** The cache is cleared when it holds more than this number of folders, which is about 10 MB. */
 const knownFoldersMax = 50_000;
 
-/** The path and state of a folder. A subfolder shares the path of its parent, so each takes constant space. */
+/**
+ * The path and state of a folder. Each path refers to its parent's path instead of copying it, so it takes constant
+ * space.
+ */
 export interface FolderPath {
   readonly isDeleted: boolean;
   readonly isInTrash: boolean;
-  /** The number of names. The top folder has none, and folders beyond the depth limit are left out. */
+  /** The number of names in the path. A root folder has no name, and folders beyond the depth limit are omitted. */
   readonly nameCount: number;
   /** The last name and the path before it. */
   readonly last?: { readonly name: string; readonly before: FolderPath };

@@ -1,32 +1,19 @@
 import { create } from "@bufbuild/protobuf";
-import { must, toHex } from "@holdfast/base";
-import {
-  LabelledChunkSchema,
-  LabelledRowSchema,
-  LabelSchema,
-  ListingEndSchema,
-  type Label,
-  type LabelledChunk,
-} from "@holdfast/proto/machines/v1/machines";
+import { toHex } from "@holdfast/base";
+import { ListingEndSchema, type Label } from "@holdfast/proto/machines/v1/machines";
 import type { KeyValueSnapshot } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import { rowsWithPrefix, tableRange, type TableRange } from "../application/table-range.ts";
-import { chunkTable } from "../domain/cluster/chunks/tables.ts";
 import { compactedTable } from "../domain/files/changes/content-tables.ts";
-import { encodeRecordedRow } from "../domain/files/changes/evolve-versions.ts";
 import { holdersOf } from "../domain/files/changes/holders.ts";
 import { changeJournalTable, journalRowsMax, lastChangeNumber } from "../domain/files/tree/change-journal.ts";
-import { entryKind, entryTable, versionTable } from "../domain/files/tree/entries.ts";
-import { isTrashedItself, type EntryRecord, type VersionRecord } from "../domain/files/tree/entry-record.ts";
-import { isGone } from "../domain/files/tree/lookup.ts";
-import { ownerOf } from "../domain/files/tree/new-owners.ts";
-import { modificationTimeOf, readVersion, versionsOf, versionWithin } from "../domain/files/tree/versions.ts";
+import { entryTable, versionTable } from "../domain/files/tree/entries.ts";
+import { readVersion } from "../domain/files/tree/versions.ts";
 import { featureLevels, hasLevel, readLevel } from "../domain/kernel/feature-level.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
-import { usersTable, type UserRecord } from "../domain/kernel/users.ts";
 import { recordedPrefixes, watchedPrefixes } from "../domain/recorded-rows.ts";
 import { parseTableKey, readerOf, type TableReader } from "../domain/store/tables.ts";
-import { FolderPaths, namesOf } from "./folder-paths.ts";
+import { emptyRecord, recordedChunk, RecoveryRecordBuilder } from "./record-builder.ts";
 
 /** The listing yields to the leader's other work after this many rows. */
 const stepRowsMax = 200;
@@ -34,7 +21,7 @@ const stepRowsMax = 200;
 const stepBytesMax = 1 << 20;
 
 /**
- * The position up to which a machine's recovery records are current. Version 0 without a change number means that the
+ * Describes how up to date a machine's recovery records are. If `versionId` is 0 and there is no change number, the
  * machine has no records.
  */
 export interface RecoveryPosition {
@@ -49,12 +36,9 @@ export interface RecoveryPosition {
 type Snapshot = Pick<KeyValueSnapshot, "get" | "range">;
 
 /**
- * The template for new recovery records. It is a plain copy of an empty message, because V8 stores the object that
- * `create` returns as a slow dictionary.
+ * Returns the position that a machine reaches once it has received the output of `listRecoveryRecords`.
+ * `needsFullListing` is true if the change journal no longer reaches back to `from`.
  */
-const emptyRecord = { ...create(LabelSchema) };
-
-/** Returns the position after `listRecoveryRecords`, and whether `from` is too old to follow the journal. */
 export function positionAfter(
   tables: TableReader,
   from: RecoveryPosition,
@@ -203,8 +187,8 @@ async function* changesAfter(
 }
 
 /**
- * Yields the records for a compaction. Older versions are included, because a backup still locates them in a pack that
- * no longer exists.
+ * Yields the records that say where a compaction has moved each version. Older versions are included, because a backup
+ * would otherwise point them to a pack that no longer exists.
  */
 function* movesInto(tables: TableReader, chunkId: number, compactionId: number): Generator<Label> {
   const chunks = [recordedChunk(tables, chunkId)];
@@ -216,122 +200,4 @@ function* movesInto(tables: TableReader, chunkId: number, compactionId: number):
       chunks,
       offsetBytes: readVersion(tables, versionId)?.offsetBytes,
     };
-}
-
-function recordedChunk(tables: TableReader, chunkId: number): LabelledChunk {
-  const { generation, lengthBytes, sha256 } = must(tables.get(chunkTable, [chunkId]), "a held chunk is placed");
-  return create(LabelledChunkSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256 });
-}
-
-/**
- * Builds the recovery records of entries. It caches folder paths, the last owner and the last pack, because consecutive
- * entries often have these in common.
- */
-class RecoveryRecordBuilder {
-  /** The number of records that `row` has made. */
-  rowCount = 0;
-  readonly #tables: TableReader;
-  readonly #paths: FolderPaths;
-  #lastOwner: { readonly ownerId: number; readonly row: UserRecord | undefined } | undefined;
-  #lastChunk: LabelledChunk | undefined;
-
-  constructor(tables: TableReader) {
-    this.#tables = tables;
-    this.#paths = new FolderPaths(tables);
-  }
-
-  /** Whether the entry, or a folder above it, was deleted permanently. */
-  isDeleted(entry: EntryRecord): boolean {
-    return isGone(this.#tables, entry) || (entry.parentId !== 0 && this.#paths.of(entry.parentId).isDeleted);
-  }
-
-  /** Returns the record of a recorded row, or of its deletion if there is no value, and counts it. */
-  row(key: Uint8Array, value: Uint8Array | undefined): Label {
-    this.rowCount++;
-    return { ...emptyRecord, row: create(LabelledRowSchema, { key, value }) };
-  }
-
-  /**
-   * Yields the recovery record of a version that a bucket lists, after the version's row has changed. A current version
-   * with an id above `knownVersionId` is left to `newVersions`.
-   */
-  *changedVersion(versionId: number, knownVersionId: number): Generator<Label | undefined> {
-    const version = readVersion(this.#tables, versionId);
-    const entry = version && this.#tables.get(entryTable, [version.entryId]);
-    if (version === undefined || entry === undefined || this.isDeleted(entry)) return;
-    if (entry.versionId !== versionId) yield yield* this.#olderVersion(versionId, version);
-    else if (versionId <= knownVersionId) yield* this.record(version.entryId, entry);
-  }
-
-  /** Yields undefined for each row that it reads, and then the recovery record, unless the entry was deleted. */
-  *record(entryId: number, entry: EntryRecord, { withListedVersions = false } = {}): Generator<Label | undefined> {
-    const tables = this.#tables;
-    if (this.isDeleted(entry)) return yield undefined;
-    const ownerId = ownerOf(tables, entry);
-    if (this.#lastOwner?.ownerId !== ownerId) this.#lastOwner = { ownerId, row: tables.get(usersTable, [ownerId]) };
-    const owner = this.#lastOwner.row;
-    // A restore that lacks the delete markers puts a hidden file into the trash.
-    const isTrashed = isTrashedItself(entry) || entry.hiddenKey !== undefined;
-    const place = {
-      ...emptyRecord,
-      entryId: BigInt(entryId),
-      revision: BigInt(entry.revision),
-      parentId: BigInt(isTrashedItself(entry) ? entry.originParentId : entry.parentId),
-      name: entry.name,
-      spelling: entry.spelling,
-      isTrashed,
-      isHidden: entry.hiddenKey !== undefined || undefined,
-      ownerId: BigInt(ownerId),
-      ownerEmail: owner?.email ?? "",
-      isOwnerAdmin: owner?.isAdmin ?? false,
-      isOwnerDisabled: owner?.isDisabled ?? false,
-      teamName: owner?.isTeam === true ? owner.name : undefined,
-    };
-    if (entry.kind === entryKind.folder) {
-      const { isFromS3, isImplied, objectMetadata } = entry;
-      const modifiedAtMs = BigInt(entry.modifiedAtMs);
-      return yield { ...place, isFolder: true, modifiedAtMs, isFromS3, isImplied, objectMetadata };
-    }
-    const olderVersionIds: bigint[] = [];
-    for (const older of entry.versionCount > 1 ? versionsOf(tables, entry) : []) {
-      const isOlder = older.versionId !== entry.versionId;
-      if (isOlder) olderVersionIds.push(BigInt(older.versionId));
-      const isWanted = isOlder && withListedVersions && older.listedAs !== undefined;
-      yield isWanted ? yield* this.#olderVersion(older.versionId, older) : undefined;
-    }
-    const version = must(versionWithin(entry) ?? readVersion(tables, entry.versionId), "a file has a version");
-    const above = this.#paths.of(entry.parentId);
-    yield {
-      ...place,
-      folders: namesOf(above),
-      isInTrash: isTrashed || above.isInTrash,
-      olderVersionIds,
-      ...(yield* this.#content(entry.versionId, version)),
-    };
-  }
-
-  *#olderVersion(versionId: number, version: VersionRecord): Generator<undefined, Label> {
-    const content = yield* this.#content(versionId, version);
-    return { ...emptyRecord, ...content, isOlderVersion: true, entryId: BigInt(version.entryId) };
-  }
-
-  *#content(versionId: number, version: VersionRecord): Generator<undefined, Partial<Label>> {
-    const chunks: LabelledChunk[] = [];
-    for (const chunkId of version.chunkIds) {
-      if (this.#lastChunk?.chunkId !== BigInt(chunkId)) this.#lastChunk = recordedChunk(this.#tables, chunkId);
-      chunks.push(this.#lastChunk);
-      yield undefined;
-    }
-    return {
-      versionId: BigInt(versionId),
-      versionRow: encodeRecordedRow(version),
-      sizeBytes: BigInt(version.sizeBytes),
-      sha256: version.sha256,
-      inlineContent: version.inlineContent,
-      modifiedAtMs: BigInt(modificationTimeOf(version)),
-      crc32: version.crc32,
-      offsetBytes: version.offsetBytes,
-      chunks,
-    };
-  }
 }

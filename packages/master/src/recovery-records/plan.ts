@@ -13,7 +13,7 @@ import { ownerOf, resolveOwnerId } from "../domain/files/tree/new-owners.ts";
 import { readVersion } from "../domain/files/tree/versions.ts";
 import type { Decision } from "../domain/kernel/decision.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { nextIds } from "../domain/kernel/state.ts";
+import { nextId } from "../domain/kernel/state.ts";
 import { teamIdNamed, userByEmailTable, usersTable } from "../domain/kernel/users.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
@@ -31,12 +31,15 @@ export type Steps<T> = Generator<Step, T>;
 /** `Steps` that need to read ranges of rows. */
 export type AsyncSteps = AsyncGenerator<Step, void>;
 
-/** Yields the batches that a step of background work decides, until it has nothing left to do. */
+/** Calls `decide` repeatedly and yields its events, until it returns no more events. */
 export function* untilDone(decide: () => Pick<Decision, "events">): Steps<void> {
   for (let step = decide(); step.events.length > 0; step = decide()) yield step.events;
 }
 
-/** Returns the id of a recorded owner or of their heir, or undefined if the tables have neither. */
+/**
+ * Returns the id of the account that a recovery record names, or of the account that inherited its files. Returns
+ * undefined if the tables contain neither.
+ */
 export function findOwnerId(tables: TableReader, owner: RecordedOwner): number | undefined {
   const { ownerId } = resolveOwnerId(tables, owner.ownerId);
   if (tables.get(usersTable, [ownerId]) !== undefined) return ownerId;
@@ -62,8 +65,8 @@ export function* planOwner(
  */
 function* createOwner(tables: TableReader, owner: RecordedOwner): Steps<number> {
   const { ownerEmail: email, isOwnerAdmin: isAdmin, teamName } = owner;
-  const userId = owner.ownerId || (nextIds(tables, "user")[0] ?? 1);
-  const [rootEntryId = 1] = nextIds(tables, "entry");
+  const userId = owner.ownerId || nextId(tables, "user");
+  const rootEntryId = nextId(tables, "entry");
   if (teamName !== undefined) {
     const isTaken = (name: string): boolean => teamIdNamed(tables, name) !== undefined;
     const name = (isTaken(teamName) ? keepBothName(teamName, { isFolder: true, isTaken }) : teamName) ?? String(userId);
@@ -76,8 +79,8 @@ function* createOwner(tables: TableReader, owner: RecordedOwner): Steps<number> 
 }
 
 /**
- * Runs steps that need a name only temporarily and leave nothing behind. The steps run in the requested folder, or in a
- * temporary subfolder if the name is already taken there.
+ * Runs steps that need a name only temporarily, because they remove the item from the folder again. If the name is
+ * already taken in the requested folder, the steps run in a temporary subfolder.
  */
 export function* withFreeName(
   tables: TableReader,
@@ -85,7 +88,7 @@ export function* withFreeName(
   steps: (parentId: number) => Steps<void>,
 ): Steps<void> {
   if (childNamed(tables, parentId, name) === undefined) return yield* steps(parentId);
-  const [entryId = 1] = nextIds(tables, "entry");
+  const entryId = nextId(tables, "entry");
   const ownerId = ownerOf(tables, must(tables.get(entryTable, [parentId]), "the folder exists"));
   const folderName = freeName(tables, { parentId, entryId, name: "Restoring", isFolder: true });
   yield [{ kind: "folderCreated", entryId, parentId, name: folderName, ownerId, modifiedAtMs: 0 }];
@@ -93,7 +96,9 @@ export function* withFreeName(
   yield purgeEvents(tables, entryId, must(tables.get(entryTable, [entryId]), "the folder was just created"));
 }
 
-/** Yields the events that make a path below an account's folder "Recovered". Returns the id of its last folder. */
+/**
+ * Yields the events that create a path inside an account's "Recovered" folder. Returns the id of the innermost folder.
+ */
 export function* planRecoveredFolder(
   tables: TableReader,
   path: { readonly ownerId: number; readonly rootEntryId: number; readonly folders: readonly string[] },
@@ -106,7 +111,7 @@ export function* planRecoveredFolder(
     const name = isTaken(wanted) ? keepBothName(wanted, { isFolder: true, isTaken }) : wanted;
     if (name === undefined) break;
     const present = childNamed(tables, parentId, name);
-    const entryId = present?.entryId ?? nextIds(tables, "entry")[0] ?? 1;
+    const entryId = present?.entryId ?? nextId(tables, "entry");
     if (present === undefined) yield [{ kind: "folderCreated", entryId, parentId, name, ownerId, modifiedAtMs: 0 }];
     parentId = entryId;
   }
@@ -122,7 +127,10 @@ export function freeName(
   return name.ok ? name.value : String(wanted.entryId);
 }
 
-/** Whether a record's chunks can be used: none of them is being deleted or has different bytes. */
+/**
+ * Returns whether a record's chunks can be used. A chunk is unusable if it is being deleted, or if the tables have a
+ * different checksum for its id.
+ */
 export function areChunksUsable(tables: TableReader, { chunks }: Label): boolean {
   return chunks.every(({ chunkId, sha256 }) => {
     const known = tables.get(chunkTable, [Number(chunkId)]);
@@ -137,8 +145,8 @@ export function contentEvents(
   { entryId, versionId }: { readonly entryId: number; readonly versionId: number },
 ): readonly DomainEvent[] {
   const chunkIds = record.chunks.map(({ chunkId }) => Number(chunkId));
-  // An upload can share a chunk with an existing version, so a shared chunk is not evidence that the upload was
-  // finished.
+  // Find the uploads that held these chunks in the backup. A chunk that also belongs to an existing version is ignored,
+  // because such a chunk does not prove that the upload was finished.
   const rows = chunkIds.map((chunkId) => tables.get(chunkTable, [chunkId]));
   const uploadIds = new Set(
     rows.flatMap((row) => (row?.holderVersionId === 0 && row.holderUploadId !== "" ? row.holderUploadId : [])),
@@ -177,7 +185,7 @@ export function planMoved(tables: TableReader, moves: readonly Label[]): readonl
     .map(({ versionId, offsetBytes = 0 }) => ({ versionId: Number(versionId), offsetBytes }))
     .filter(({ versionId }) => readVersion(tables, versionId) !== undefined);
   if (pack === undefined || extents.length === 0) return [];
-  const [compactionId = 0] = nextIds(tables, "version");
+  const compactionId = nextId(tables, "version");
   return [placedEvent(pack), { kind: "extentsMoved", chunkId: Number(pack.chunkId), extents, compactionId }];
 }
 

@@ -6,7 +6,7 @@ import type { RecoveryPosition } from "./list-records.ts";
 const listingRowsMax = 4000;
 const kept = { bytesMax: 4 * 1024 * 1024, countMax: 256 };
 
-/** The encrypted recovery records that lead from one position to the state of a snapshot. */
+/** The encrypted recovery records that describe all changes between a position and a snapshot of the tables. */
 export interface Listing {
   readonly to: RecoveryPosition & { readonly needsFullListing: boolean };
   /** The records can be read only once. */
@@ -35,8 +35,8 @@ export class RecentListings {
   #sizeBytes = 0;
 
   /**
-   * Returns the listing from a position to now. `list` is called once for the uncached part, and its errors are passed
-   * on.
+   * Returns the listing of all changes since a position. `list` is called once, for the changes that are not cached,
+   * and its errors are passed on.
    */
   after(position: RecoveryPosition, list: (from: RecoveryPosition) => Promise<Listing>): Promise<Listing> {
     return this.#lock.run(async () => {

@@ -12,7 +12,10 @@ function keyOf(joinSecret: string): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", joinSecret, "", "holdfast labels 1", 32));
 }
 
-/** Encrypts recovery records as one record of docs/reference/formats/recovery-records.md. */
+/**
+ * Encrypts a group of recovery records as one unit, in the format that docs/reference/formats/recovery-records.md
+ * describes.
+ */
 export function encryptRecoveryRecords(labels: Label[], joinSecret: string, random: Random): Uint8Array {
   const nonce = random.bytes(nonceBytes);
   const cipher = createCipheriv("aes-256-gcm", keyOf(joinSecret), nonce);

@@ -6,7 +6,7 @@ import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { parseTableKey, readerOf, type Table, type TableReader } from "../domain/store/tables.ts";
 
-/** An encoded row that exists. */
+/** The encoded key and value of a table row. */
 export interface StoredRow {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -18,8 +18,8 @@ export function positionOf(tables: TableReader): LogPosition {
 }
 
 /**
- * Holds the recorded rows (`domain/recorded-rows.ts`) as they were at the most recent listing for which the recovery
- * records contain every row. Pass all recovery records to `add`, in order.
+ * Rebuilds the table rows that recovery records contain, such as accounts and shares (see `domain/recorded-rows.ts`).
+ * The rows reflect the last listing up to which no record is missing. Pass all recovery records to `add`, in order.
  */
 export class RecordedState {
   /** A reader that sees only the recorded rows. */
@@ -84,7 +84,7 @@ export class RecordedState {
     return this.#hasGap || this.#pending.length > 0 ? "recordsDamaged" : undefined;
   }
 
-  /** The rows whose keys begin with a prefix. */
+  /** Yields the rows whose keys begin with a prefix. */
   *withPrefix(prefix: Uint8Array): Generator<StoredRow> {
     for (const row of this.#rows.values()) if (prefix.every((byte, at) => row.key[at] === byte)) yield row;
   }

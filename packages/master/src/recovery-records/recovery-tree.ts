@@ -9,6 +9,7 @@ import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import type { RecordedOwner } from "./plan.ts";
 import { RecordedState } from "./recorded-state.ts";
+import { IdSet } from "./id-set.ts";
 
 /** Where an entry was according to its last recovery record. */
 export interface Place
@@ -20,13 +21,13 @@ export interface Place
   readonly parentId: number;
   readonly name: string;
   readonly isTrashed: boolean;
-  /** The entry is below a delete marker. Such an entry also counts as trashed. */
+  /** Whether an S3 delete marker hides the entry. A hidden entry also counts as trashed. */
   readonly isHidden: boolean;
   readonly revision: number;
   readonly modifiedAtMs: number;
 }
 
-/** Where an entry was at the time of the last recovery record. */
+/** The state, path and owner of an entry after all recovery records have been applied. */
 export interface Location {
   readonly state: "alive" | "trashed" | "deleted";
   /** The names of the folders below the owner's root. They are only meaningful if the entry is alive. */
@@ -45,11 +46,11 @@ export class RecoveryTree {
   /** The last compaction of each version since the backup. */
   readonly compactions = new Map<bigint, Label>();
   /**
-   * Maps each file that differs from the backup to the zero-based position of its last record, including its versions'
-   * records.
+   * Maps each file that differs from the backup to the zero-based position of the last record about that file or one of
+   * its versions.
    */
   readonly lastRecordPositions = new Map<bigint, number>();
-  /** The recorded rows; undefined unless they are at least as new as the backup's. */
+  /** The table rows from the recovery records. This is undefined if they are missing or older than the backup. */
   rows: RecordedState | undefined;
   /** The reason why the restore may have lost revocations, or undefined if the recovery records show no such reason. */
   flaw: SuspensionReason | undefined;
@@ -98,7 +99,7 @@ export class RecoveryTree {
     return this.flaw === undefined;
   }
 
-  /** Whether the records have anything that a restore may have to create. */
+  /** Returns whether the records contain any change that a restore may have to replay. */
   hasChanges(): boolean {
     const hasNewFolders = this.folderIds({ onlyNew: true }).next().done !== true;
     return hasNewFolders || this.compactions.size + this.lastRecordPositions.size + this.changedIds.size > 0;
@@ -192,20 +193,26 @@ export class RecoveryTree {
   }
 
   /**
-   * Returns the version id up to which no file version is missing. Another machine's recovery records add information
-   * only if they go beyond this id.
+   * Returns the highest version id up to which the backup and these records contain every file version. Another
+   * machine's recovery records add information only if they go beyond this id.
    */
   knownVersionId(): number {
     const isWhole = this.damagedCount === 0 && this.#completeThroughEntryId > 0;
     return Math.max(this.#backupVersionId, isWhole ? this.#throughVersionId : 0);
   }
 
-  /** The place of a folder, a hidden file, or an entry in `changedIds`. */
+  /**
+   * Returns the recorded place of an entry. Places are kept only for folders, hidden files and the entries in
+   * `changedIds`.
+   */
   placeOf(entryId: number): Place | undefined {
     return this.#places.get(entryId);
   }
 
-  /** Locates an entry by following the records of its folders upwards. Returns undefined if one of them is missing. */
+  /**
+   * Locates an entry by following the records of its parent folders up to the root. Returns undefined if a folder's
+   * record is missing.
+   */
   locate(entryId: number, place: Place): Location | undefined {
     const folders: string[] = [];
     const passedIds = new Set<number>();
@@ -227,7 +234,10 @@ export class RecoveryTree {
     return undefined;
   }
 
-  /** Locates a file. If a folder's record is missing, it uses the possibly older path in the file's own record. */
+  /**
+   * Locates a file. If the record of a parent folder is missing, the path comes from the file's own record and may be
+   * out of date.
+   */
   locateFile(record: Label): Location {
     const located = record.revision === 0n ? undefined : this.locate(Number(record.entryId), placeOf(record));
     if (located !== undefined) return located;
@@ -267,23 +277,4 @@ function placeOf(record: Label): Place {
     isOwnerDisabled: record.isOwnerDisabled,
     teamName: record.teamName,
   };
-}
-
-/** A set of ids as bitmaps, because a `Set` holds at most 2^24 values. */
-class IdSet {
-  static readonly #pageBits = 1 << 16;
-  readonly #pages = new Map<number, Uint8Array>();
-
-  add(id: number): void {
-    const number = Math.floor(id / IdSet.#pageBits);
-    const page = this.#pages.get(number) ?? new Uint8Array(IdSet.#pageBits / 8);
-    const bit = id % IdSet.#pageBits;
-    page[bit >> 3] = (page[bit >> 3] ?? 0) | (1 << (bit & 7));
-    this.#pages.set(number, page);
-  }
-
-  has(id: number): boolean {
-    const bit = id % IdSet.#pageBits;
-    return ((this.#pages.get(Math.floor(id / IdSet.#pageBits))?.[bit >> 3] ?? 0) & (1 << (bit & 7))) !== 0;
-  }
 }

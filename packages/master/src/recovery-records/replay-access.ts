@@ -22,7 +22,8 @@ import type { RecordedState, StoredRow } from "./recorded-state.ts";
 
 /**
  * Creates and removes accounts and team folders, and copies the rows of credentials and groups. Call it before the
- * files are replayed. An account without an heir is removed later by `replaySharing`, once its files have been deleted.
+ * files are replayed. If nobody inherited a removed account's files, `replaySharing` removes that account later, after
+ * the files have been deleted.
  */
 export async function* replayAccounts(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
   const tables = readerOf(store);
@@ -78,7 +79,7 @@ export async function* replaySharing(store: KeyValueStore, recorded: RecordedSta
 
   for await (const [[entryId], offer] of tableRange(store, offerTable))
     if (recorded.tables.get(offerTable, [entryId])?.expiresAtMs !== offer.expiresAtMs) yield endOffer(tables, entryId);
-  // The restore's own events have added rows to the share history.
+  // The rows are copied a second time, because the events above have added unwanted rows to the share history.
   for (const prefix of copiedPrefixes) yield* copyRows(store, recorded, prefix);
 }
 
@@ -110,7 +111,10 @@ async function* copyAddresses(store: KeyValueStore, recorded: RecordedState): As
   for (const [, , row] of recorded.rowsOf(userByEmailTable)) yield restoreRow(store, row);
 }
 
-/** Makes the store's rows with a prefix equal to the recorded ones, writing and deleting in bounded batches. */
+/**
+ * Makes the rows under a key prefix match the recovery records. Rows are written and deleted in batches of limited
+ * size.
+ */
 async function* copyRows(store: KeyValueStore, recorded: RecordedState, prefix: Uint8Array): AsyncSteps {
   const wanted = [...recorded.withPrefix(prefix)];
   const wantedKeys = new Set(wanted.map(({ key }) => toHex(key)));
@@ -132,7 +136,7 @@ function isStored(store: KeyValueStore, { key, value }: StoredRow): boolean {
   return present !== undefined && equalBytes(present, value);
 }
 
-/** The rows of a table that the store has and the records lack. */
+/** Yields the rows of a table that exist in the store but not in the recovery records. */
 export async function* unrecorded<K extends readonly unknown[], V>(
   store: KeyValueStore,
   recorded: RecordedState,

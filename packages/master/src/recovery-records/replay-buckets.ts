@@ -62,7 +62,7 @@ function lackingIn(known: readonly Hidden[], candidates: readonly Hidden[]): rea
   return candidates.filter((one) => !knownKeys.has(toHex(hiddenKeyOf(one))));
 }
 
-/** Moves a file from the trash to its place below a delete marker. */
+/** Takes a file out of the trash and hides it behind its delete marker. */
 function* hide(tables: TableReader, tree: RecoveryTree, bucketId: number, hidden: HiddenFile): Steps<void> {
   const { key, markerId, entryId } = hidden;
   const [file] = lineageOf(tables, entryId);
@@ -82,7 +82,10 @@ function* hide(tables: TableReader, tree: RecoveryTree, bucketId: number, hidden
   });
 }
 
-/** Restores whether a folder is an object of its own, and its metadata. Only a folder with children can be implied. */
+/**
+ * Restores a folder's S3 metadata, and whether the folder is implied by the keys below it. An empty folder is never
+ * marked as implied.
+ */
 function* markFolder(tables: TableReader, tree: RecoveryTree, entryId: number): Steps<void> {
   const folder = tables.get(entryTable, [entryId]);
   const { isImplied: wasImplied = false, objectMetadata = noBytes } = tree.placeOf(entryId) ?? {};

@@ -29,11 +29,12 @@ interface Move {
 }
 
 /**
- * Yields the events that replay the moves since the backup. Deleted entries go to the trash for now. Returns the number
- * of moved entries.
+ * Yields the events that replay the moves since the backup, and returns the number of moved entries. Deleted entries
+ * are moved to the trash, from which `replayDeletions` purges them later.
  *
- * Recovery records say where entries ended up, but not in which order they got there. So every moved entry is first put
- * into the trash. After that no name is in the way, and a deleted folder contains only what was deleted with it.
+ * Recovery records say where entries ended up, but not in which order they were moved. Every moved entry is therefore
+ * put into the trash first. This prevents name conflicts, and ensures that a deleted folder contains only the items
+ * that were deleted with it.
  */
 export function* replayMoves(
   tables: TableReader,
@@ -51,7 +52,7 @@ export function* replayMoves(
       continue;
     if (entry.hiddenKey !== undefined || !isAt(entry, place)) moves.push({ entryId, place });
   }
-  // A copy in progress requires its source to stay unchanged.
+  // Running folder copies are ended first, because a copy requires its source to stay unchanged.
   if (moves.length + deletedIds.size > 0)
     for (const { entryId } of runningCopies(tables))
       yield [{ kind: "copyEnded", entryId, failure: "the cluster was restored from a backup meanwhile" }];
@@ -63,7 +64,8 @@ export function* replayMoves(
   // Entries that end up in the trash are moved first, because another entry may end up with the same name.
   for (const move of moves.toSorted((one, other) => Number(other.place.isTrashed) - Number(one.place.isTrashed)))
     yield* putBack({ tables, tree, deletedIds }, move);
-  // Following a transfer removes the default retention of buckets, so it must end before their settings are restored.
+  // The background work after a transfer clears the default retention of buckets, so that work must finish before the
+  // bucket settings are restored.
   yield* untilDone(() => decideFollowTransfers(tables));
   return moves.length;
 }
@@ -174,8 +176,8 @@ function* transfer(tables: TableReader, tree: RecoveryTree, { entryId, place }: 
   const recorded = tree.locate(entryId, place)?.owner ?? place;
   const formerRootId = tables.get(usersTable, [formerOwnerId])?.rootEntryId;
   if (formerRootId === undefined || recorded.ownerId === formerOwnerId) return;
-  // Without recorded rows, account removals are not replayed. The removed account's root folder is recorded as owned by
-  // the heir.
+  // If the recovery records contain no account rows, account removals are not replayed. The files of a removed account
+  // then stay where they are, although the records name the heir as their owner.
   if (tree.placeOf(formerRootId)?.ownerId === recorded.ownerId) return;
   const { ownerId, rootEntryId } = yield* planOwner(tables, recorded);
   if (ownerId === formerOwnerId) return;
@@ -252,21 +254,24 @@ export function* provideFolder(replay: Replay, wanted: WantedFolder): Steps<numb
   return parentId;
 }
 
-/** The folders to create, innermost first, and the usable folder above them if there is one. */
+/**
+ * Returns the folders that must be created, innermost first. `aboveId` is the existing folder in which to create them,
+ * or undefined if no folder is usable.
+ */
 function findMissingFolders(
   { tables, tree, deletedIds }: Replay,
   { folderId, ownerId, childId }: WantedFolder,
 ): { readonly missing: readonly Move[]; readonly aboveId: number | undefined } {
   const missing = new Map<number, Move>();
-  const ending = (aboveId?: number) => ({ missing: [...missing.values()], aboveId });
+  const stopAt = (aboveId?: number) => ({ missing: [...missing.values()], aboveId });
   let id = folderId;
-  // One call of `locate` covers the folders up to the next one in the trash.
+  // `locate` checks all folders up to the nearest trashed folder, so it is called again only after that folder.
   for (let needsLocation = true; tables.get(entryTable, [id]) === undefined;) {
     const place = tree.placeOf(id);
-    if (place === undefined || missing.has(id)) return ending();
+    if (place === undefined || missing.has(id)) return stopAt();
     const location = needsLocation ? tree.locate(id, place) : undefined;
-    if (location?.state === "deleted" || (location && findOwnerId(tables, location.owner) !== ownerId)) return ending();
-    if (place.parentId === 0 && !place.isTrashed) return ending(tables.get(usersTable, [ownerId])?.rootEntryId);
+    if (location?.state === "deleted" || (location && findOwnerId(tables, location.owner) !== ownerId)) return stopAt();
+    if (place.parentId === 0 && !place.isTrashed) return stopAt(tables.get(usersTable, [ownerId])?.rootEntryId);
     missing.set(id, { entryId: id, place });
     id = place.parentId;
     needsLocation = place.isTrashed;
@@ -274,5 +279,5 @@ function findMissingFolders(
   const lineage = lineageOf(tables, id);
   const top = lineage.at(-1);
   const isUsable = top !== undefined && ownerOf(tables, top) === ownerId && !deletedIds.has(top.entryId);
-  return ending(isUsable && !lineage.some(({ entryId }) => entryId === childId) ? id : undefined);
+  return stopAt(isUsable && !lineage.some(({ entryId }) => entryId === childId) ? id : undefined);
 }

@@ -4,7 +4,7 @@ import { listAllMachines, machineChanged } from "../domain/cluster/machines/stat
 import { listNodes, nodeByUuidTable, nodeIntent, nodeTable, type NodeRow } from "../domain/cluster/nodes/tables.ts";
 import { trashRetentionTable } from "../domain/cluster/setup/trash-retention.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { clusterTable, nextIds } from "../domain/kernel/state.ts";
+import { clusterTable, nextId } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import type { Steps } from "./plan.ts";
 import type { RecordedState } from "./recorded-state.ts";
@@ -22,8 +22,8 @@ export function* replayCluster(tables: TableReader, recorded: RecordedState): St
   // The replication factor is never lowered, because that would delete replicas just when some may have been lost. It
   // is also capped at the number of known nodes, because a higher factor could block uploads.
   const replication = Math.min(recorded.tables.get(clusterTable, [])?.replication ?? 0, listNodes(tables).length);
-  if (replication > (tables.get(clusterTable, [])?.replication ?? Infinity))
-    yield [{ kind: "replicationChanged", replication }];
+  const cluster = tables.get(clusterTable, []);
+  if (cluster !== undefined && replication > cluster.replication) yield [{ kind: "replicationChanged", replication }];
 }
 
 /**
@@ -35,7 +35,7 @@ function* replayMachines(tables: TableReader, recorded: RecordedState): Steps<vo
     const { isRemoved, wantsMaster, hasGateway } = last;
     const row = knownRows.get(toHex(last.secretSha256));
     if (row === undefined) {
-      const [machineId = 1] = nextIds(tables, "machine");
+      const machineId = nextId(tables, "machine");
       const removed = { ...last, machineId, joinTokenId: 0, masters: [], nodeIds: [] };
       if (isRemoved) yield [machineChanged(removed, "was removed before the restore")];
     } else if (isRemoved !== row.isRemoved || wantsMaster !== row.wantsMaster || hasGateway !== row.hasGateway) {
@@ -48,16 +48,15 @@ function* replayMachines(tables: TableReader, recorded: RecordedState): Steps<vo
 function nodeRemoval(tables: TableReader, node: NodeRow): readonly DomainEvent[] {
   const known = tables.get(nodeByUuidTable, [node.nodeUuid]);
   if (known !== undefined) {
-    // According to the backup, this node may hold a chunk's only replica. A node cannot be removed while it holds a
-    // last replica, so that chunk must have been copied or abandoned later. Other nodes report their replicas when they
-    // connect.
+    // The node is removed even if the backup says that it holds the only replica of a chunk. The original removal was
+    // allowed only after such chunks had been copied or abandoned, and other nodes report the copies when they connect.
     const { nodeId } = known;
     const isRemoved = tables.get(nodeTable, [nodeId])?.intent === nodeIntent.removed;
     return isRemoved ? [] : [{ kind: "nodeRemoved", nodeId, copiesLeft: 0 }];
   }
   // The node joined after the backup was made, so it has no row in the tables. Add a row that marks the node as
   // removed, because the node could otherwise use its certificate to rejoin after the restore.
-  const [nodeId = 1] = nextIds(tables, "node");
+  const nodeId = nextId(tables, "node");
   const { nodeUuid, address, ip, mac, capacityBytes, zone, rack } = node;
   const isNameTaken = listNodes(tables).some(({ name }) => name === node.name);
   const name = isNameTaken ? nodeUuid : node.name;

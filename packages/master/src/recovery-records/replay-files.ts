@@ -11,7 +11,7 @@ import { lineageOf } from "../domain/files/tree/lookup.ts";
 import { protectionEndOf } from "../domain/files/tree/version-protection.ts";
 import { nextFileIds, readVersion } from "../domain/files/tree/versions.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { nextIds } from "../domain/kernel/state.ts";
+import { nextId } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import {
   areChunksUsable,
@@ -35,7 +35,10 @@ export interface RecordedFile {
 
 const noBytes = new Uint8Array(0);
 
-/** Yields the events for one file, ignoring the quota. Returns whether a file of the backup got new content. */
+/**
+ * Yields the events that restore one file, ignoring the quota. Returns true if the file already existed in the backup
+ * and received new content.
+ */
 export function* replayFile(replay: Replay, { file, olderVersions }: RecordedFile): Steps<boolean> {
   const { tables, tree } = replay;
   if (file === undefined || tree.locateFile(file).state === "deleted") return false;
@@ -53,7 +56,7 @@ export function* replayFile(replay: Replay, { file, olderVersions }: RecordedFil
     const present = isLegacy(file) ? undefined : readVersion(tables, Number(record.versionId));
     if (present?.entryId === entryId) yield* updateVersion(tree, record, present);
     else if (isNew(record)) {
-      const [versionId = 0] = isLegacy(file) ? nextIds(tables, "version") : [Number(record.versionId)];
+      const versionId = isLegacy(file) ? nextId(tables, "version") : Number(record.versionId);
       yield commitStep(tables, record, { entryId, versionId });
       isReplaced = true;
     }
@@ -69,7 +72,7 @@ function isLegacy(file: Label): boolean {
   return file.revision === 0n;
 }
 
-/** Creates a file in its own folder, or in "Recovered" if the record of a folder is missing. */
+/** Creates a file in its recorded folder, or in "Recovered" if that folder cannot be restored. */
 function* createFile(replay: Replay, file: Label, versions: readonly Label[]): Steps<void> {
   const { tables, tree } = replay;
   const { state, folders, owner } = tree.locateFile(file);
@@ -107,7 +110,10 @@ function commitStep(
   return record.versionRow.length === 0 ? events : { events, datedAtMs: recordedFields(record.versionRow).createdAtMs };
 }
 
-/** Replays changes to a version's lock and metadata. Incomplete records may only make a lock stricter. */
+/**
+ * Replays changes to a version's Object Lock and metadata. If the recovery records are incomplete, a change is replayed
+ * only if it makes the lock stricter.
+ */
 function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecord): Steps<void> {
   if (record.versionRow.length === 0) return;
   const wanted = recordedFields(record.versionRow);

@@ -54,7 +54,10 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "updateLink",
 ]);
 
-/** Whether a command may have taken access away. That includes lowering a role and moving out of a shared folder. */
+/**
+ * Returns whether a command may have revoked access. Lowering a role and moving an item out of a shared folder also
+ * count as revocations.
+ */
 export function mayRevoke(tables: TableReader, command: DomainCommand, events: readonly DomainEvent[]): boolean {
   return revokingCommands.has(command.kind) || events.some((event) => changesAccess(tables, event));
 }
@@ -66,14 +69,17 @@ export interface RevocationTrackerOptions {
   readonly logger: Logger;
 }
 
-/** Notifies machines of revocations, and tracks which machines have recorded them. All numbers are change numbers. */
+/**
+ * Notifies machines of revocations, and tracks which machines have recorded them. A position is the number of a row in
+ * the change journal.
+ */
 export class RevocationTracker {
   readonly #options: RevocationTrackerOptions;
   readonly #tables: TableReader;
   readonly #recordedByMachine = new Map<number, number>();
   readonly #listeners = new Set<() => void>();
   #lastRevocation = 0;
-  /** The monotonic time since which revocations have been waiting without any progress. */
+  /** The monotonic time at which a revocation began to wait. It is reset whenever the machines make progress. */
   #stalledSinceMs: number | undefined;
 
   constructor(options: RevocationTrackerOptions) {
@@ -110,8 +116,9 @@ export class RevocationTracker {
   }
 
   /**
-   * Returns the change number that the machines of most masters have recorded. A machine counts once for each of its
-   * masters, as in `compareRecords`. Without machines there is nothing to wait for.
+   * Returns the highest change number that a majority of the machines has recorded. A machine has one vote for each of
+   * its masters, as in `compareRecords`. If no machine runs a master, the result is Infinity, so that callers do not
+   * wait.
    */
   #recordedByMajority(): number {
     const positions = listMachines(this.#tables)

@@ -1,4 +1,7 @@
-/** Decides whether a restore or a recovery can trust what it knows about access (ADR 80). */
+/**
+ * Decides whether credentials must be suspended after a restore or a recovery, because revocations may have been lost
+ * (ADR 80).
+ */
 import type { SuspensionReason } from "@holdfast/base";
 import type { RollbackEvidence } from "@holdfast/proto/events/v1/events";
 import { isLater, revokeJoinTokens, suspendAccess, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
@@ -10,7 +13,7 @@ import type { TableReader } from "../domain/store/tables.ts";
 import { positionOf } from "../recovery-records/recorded-state.ts";
 import type { RecoveredAccess } from "./recover-files.ts";
 
-/** The events with which the new log begins, and why they suspend credentials, if they do. */
+/** The events with which the new log begins. If the events suspend credentials, `suspension` gives the reason. */
 export interface AccessVerdict {
   readonly suspension: SuspensionReason | undefined;
   readonly events: readonly DomainEvent[];
@@ -23,11 +26,12 @@ export interface AccessVerdict {
  */
 export function judgeRestored(tables: TableReader, { position, flaw, machines }: RecoveredAccess): AccessVerdict {
   const suspension = flaw ?? (machines.length > 1 ? "unverified" : undefined);
-  const ending = suspension === undefined ? revokeJoinTokens(tables) : suspendAccess(tables, suspension);
-  if (suspension === undefined && !hasLevel(tables, featureLevels.isolation)) return { suspension, events: ending };
+  const revocations = suspension === undefined ? revokeJoinTokens(tables) : suspendAccess(tables, suspension);
+  if (suspension === undefined && !hasLevel(tables, featureLevels.isolation))
+    return { suspension, events: revocations };
   const witnesses = flaw === undefined ? witnessesAmong(machines) : [];
   const { idFloor, changeNumber } = position;
-  return { suspension, events: [...ending, { kind: "recoveryNoted", idFloor, changeNumber, witnesses }] };
+  return { suspension, events: [...revocations, { kind: "recoveryNoted", idFloor, changeNumber, witnesses }] };
 }
 
 /**
@@ -61,7 +65,7 @@ export function judgeRollback(
   return isCertain(evidence) ? [...events, ...suspendAccess(tables, "rolledBack")] : events;
 }
 
-/** Lists the machines that can confirm a position. A machine appears once for each of its masters. */
+/** Lists the machines that can confirm that no change was lost. A machine appears once for each of its masters. */
 function witnessesAmong(machines: RecoveredAccess["machines"]): readonly Uint8Array[] {
   return machines.flatMap(({ masters, secretSha256 }) => masters.map(() => secretSha256));
 }

@@ -14,12 +14,12 @@ import {
 } from "@holdfast/runtime/node";
 import { decryptBackup } from "../node/backup-encryption.ts";
 import { resetStartRecord } from "../node/start-record.ts";
-import { recoverMaster, restoreMaster } from "./recover.ts";
+import { recoverMaster } from "./recover.ts";
+import { restoreMaster } from "./restore.ts";
 
-// The command line and the supervisor run this script with `askScript`. Its arguments are
-// `inspect DATA [DISCARD_FROM]`, `recover DATA [DISCARD_FROM]` or `restore DATA FILE KEY_FILE MASTERS [RECORDS]`.
-const [action, data = "", file = "", keyFile = "", masterCount, recordsFile] = process.argv.slice(2);
-const discardFrom = Number(process.argv[4] ?? Infinity);
+// The CLI and the supervisor run this script with `askScript`. Its arguments are `inspect DATA [DISCARD_FROM]`,
+// `recover DATA [DISCARD_FROM]` or `restore DATA FILE KEY_FILE MASTERS [RECORDS]`.
+const [action, data = "", ...operands] = process.argv.slice(2);
 const options = {
   data,
   disk: createNodeDisk(),
@@ -30,10 +30,6 @@ const options = {
   removeStore: removeLevelStore,
 };
 
-async function* records(): AsyncGenerator<Uint8Array> {
-  if (recordsFile !== undefined) yield* createReadStream(recordsFile, { highWaterMark: 4 << 20 });
-}
-
 /** Reads the `position.json` in a folder of recovery records. The result is empty if the file is missing or damaged. */
 async function readPosition(
   folder: string,
@@ -42,25 +38,30 @@ async function readPosition(
   return (existsSync(file) ? parseObject(await readFile(file, "utf8")) : undefined) ?? {};
 }
 
-async function restore(): Promise<object> {
-  // Only the recorded size reveals a file that was truncated exactly between two records.
+async function restore([file = "", keyFile = "", masterCount, recordsFile]: readonly string[]): Promise<object> {
+  async function* records(): AsyncGenerator<Uint8Array> {
+    if (recordsFile !== undefined) yield* createReadStream(recordsFile, { highWaterMark: 4 << 20 });
+  }
+  // A file that was truncated exactly between two records looks intact, so its size is compared with the saved size.
   const { sizeBytes = 0 } = recordsFile === undefined ? {} : await readPosition(path.dirname(recordsFile));
   const areRecordsCut = recordsFile !== undefined && statSync(recordsFile).size < sizeBytes;
   const sources = { masterCount: Number(masterCount), records, areRecordsCut };
   return restoreMaster(options, decryptBackup(file, keyFile), sources);
 }
 
-async function recover(): Promise<object> {
+async function recover([firstDiscardedIndex]: readonly string[]): Promise<object> {
+  const discardFrom = Number(firstDiscardedIndex ?? Infinity);
+  // A machine keeps its recovery records in the folder of its first node, next to the master's folder.
   const { idFloor, changeNumber } = await readPosition(path.join(data, "..", "node-1", "labels"));
   const recorded = idFloor === undefined || changeNumber === undefined ? undefined : { idFloor, changeNumber };
   return recoverMaster(options, { isDryRun: action !== "recover", discardFrom, recorded });
 }
 
-async function withNewRecord<T>(work: Promise<T>): Promise<T> {
-  const result = await work;
+async function run(): Promise<object> {
+  const result = await (action === "restore" ? restore(operands) : recover(operands));
   if (action !== "inspect") await resetStartRecord(data);
   return result;
 }
 
 makeFilesPrivate();
-await answerParent(withNewRecord(action === "restore" ? restore() : recover()));
+await answerParent(run());

@@ -41,7 +41,7 @@ export interface RecoveredFiles {
   readonly knownVersionId: number;
 }
 
-/** What a restore knows about access. */
+/** Describes how complete a restore's information about accounts, credentials and shares is. */
 export interface RecoveredAccess {
   /**
    * The position up to which access changes are known. It includes `atMs` if it comes from the recovery records instead
@@ -50,11 +50,11 @@ export interface RecoveredAccess {
   readonly position: LogPosition & { readonly atMs?: number };
   /** The reason why the restore may have lost revocations, or undefined if the recovery records show no such reason. */
   readonly flaw: SuspensionReason | undefined;
-  /** The machines at that position. */
+  /** The machines that belonged to the cluster at `position`. */
   readonly machines: readonly MachineRow[];
 }
 
-/** Applies events to a state that has no log yet. */
+/** Applies events directly to the tables of a restored master, which has no log yet. */
 export function applyWithoutLog(
   { store, machine }: State,
   events: readonly DomainEvent[],
@@ -126,7 +126,11 @@ export async function recoverFiles(
   return { fileCount, replacedCount, movedCount, deletedCount, damagedCount, knownVersionId, access };
 }
 
-/** Returns the functions that apply steps. `open` raises the feature level and makes ids skip ahead; it runs once. */
+/**
+ * Returns two functions. `applyAll` applies a sequence of steps to the tables. `open` prepares the tables before the
+ * first step: it raises the feature level and skips all ids that the lost masters may have issued. Only its first call
+ * has an effect.
+ */
 function stepRunner(state: State, nowMs: number) {
   const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
   // The backup may have been made before an upgrade and the recovery records written after it, so the feature level is
@@ -137,7 +141,8 @@ function stepRunner(state: State, nowMs: number) {
   ];
   const open = async (): Promise<void> => {
     if (opening.length === 0) return;
-    // ETags and revisions are log indexes, and clients still hold those that the lost masters issued after the backup.
+    // The log index skips ahead too. ETags and revisions are log indexes, and clients still hold the indexes that the
+    // lost masters issued after the backup.
     await state.machine.apply([], idFloor as LogIndex);
     await applyWithoutLog(state, opening.splice(0), nowMs);
   };

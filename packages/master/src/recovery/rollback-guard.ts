@@ -24,8 +24,8 @@ import { recoveryEvents } from "./recovery-events.ts";
 const retryMs = 100;
 const reportTimeoutMs = 10_000;
 /**
- * The largest gap between a node's term and this master's term that is treated as a rollback. A larger gap is caused by
- * a recovery that these masters have missed; see `RaftNode.skipToTerm`.
+ * The largest gap between a node's term and this master's term that is treated as a rollback. A larger gap means that
+ * the cluster was recovered without these masters. See `RaftNode.skipToTerm`.
  */
 const termGapMax = 5000;
 /**
@@ -34,12 +34,12 @@ const termGapMax = 5000;
  */
 const termMargin = 100;
 /**
- * For this long after a confirmed rollback, another master whose log is ahead is not treated as evidence of a new
- * rollback.
+ * Within this period after a confirmed rollback, a master whose log is ahead of the leader's does not count as evidence
+ * of a new rollback.
  */
 const sameIncidentMs = 30 * dayMs;
 
-/** What a master found out about its own folder before it started. */
+/** Evidence of a rollback that a master found in its own data folder at startup. */
 export interface FolderRollback {
   readonly evidence: RollbackEvidence;
   /**
@@ -117,7 +117,7 @@ export class RollbackGuard {
     this.#work.start(0);
   }
 
-  /** Resolves when no step is running. */
+  /** Stops the guard. The promise resolves when any check in progress has finished. */
   stop(): Promise<void> {
     this.#stopping.abort();
     return this.#work.stop();
@@ -155,7 +155,7 @@ export class RollbackGuard {
       if (this.#own !== undefined) await this.#checkOwnFolder(this.#own);
       await this.#checkObserved();
     } catch (error) {
-      // There is no leader yet, or it has just changed.
+      // An error usually means that there is no leader yet, or that the leader has just changed.
       if (!isHoldfastError(error)) throw error;
       this.#options.logger.debug("master.rollback_pending", { message: error.message });
     }
@@ -184,7 +184,10 @@ export class RollbackGuard {
     raft.skipToTerm((observed.nodeTerm + termMargin) as Term);
   }
 
-  /** Returns whether the leader has handled the evidence completely. Errors: `notLeader`, `unavailable`. */
+  /**
+   * Sends the evidence to the leader, and returns whether the leader has handled it completely. Throws `notLeader` or
+   * `unavailable`.
+   */
   async #reportToLeader(evidence: RollbackEvidence): Promise<boolean> {
     const { raft, network } = this.#options;
     const { leader, id } = raft.status();
@@ -202,12 +205,13 @@ export class RollbackGuard {
     return answer.isComplete;
   }
 
-  /** Answers a follower whose folder may have been rolled back. Errors: `notLeader`, `unavailable`. */
+  /** Answers a follower whose folder may have been rolled back. Throws `notLeader` or `unavailable`. */
   async #answerReport(evidence: RollbackEvidence, lastIndex: number) {
     const { raft } = this.#options;
     if (this.#isUnchecked) throw new HoldfastError("unavailable", "The leader is still checking its own data folder.");
     await raft.readIndex();
-    // Any other evidence concerns only the follower, and the leader's state replaces what the follower has lost.
+    // A follower's report begins a new epoch only if an administrator has declared the rollback. In all other cases,
+    // only the follower is affected, and it catches up from the leader.
     const isComplete = evidence !== RollbackEvidence.FLAG || (await this.#handle(evidence, lastIndex));
     const index = BigInt(raft.status().appliedIndex);
     const idFloor = BigInt(readCounter(this.#tables, idFloorCounter));
@@ -232,7 +236,7 @@ export class RollbackGuard {
       if (hasEpoch && !canNote) return false;
       this.#isBeginningEpoch = true;
       try {
-        // This waits for the changes in flight, so that the tables below are final.
+        // Committing an empty batch waits for all changes in flight, so that the tables no longer change afterwards.
         await commit(() => []);
         const epoch = hasEpoch ? [] : await recoveryEvents(store, nextIdFloor(this.#tables, clock.wallMs()));
         await commit((tables) => [

@@ -19,9 +19,7 @@ export interface BackupPorts {
     BackupHeader,
     "$typeName" | "$unknown" | "format" | "index" | "madeAtMs" | "masterAddresses" | "replication" | "backupRecipient"
   >;
-  /**
-   * Encrypts a backup with the recipient's public key. Errors: `invalidArgument` if `recipient` is not a public key.
-   */
+  /** Encrypts a backup with the recipient's public key. Throws `invalidArgument` if `recipient` is not a public key. */
   readonly encrypt: (recipient: string, content: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 }
 

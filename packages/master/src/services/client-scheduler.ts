@@ -14,7 +14,7 @@ import type { Clock, Timer, Timers } from "@holdfast/runtime";
 /**
  * The limits for each kind of work. `runningMax` limits the running calls of all clients together. A single client may
  * run `aloneMax` calls, or `contendedMax` while other clients are active. `perClientMax` and `totalMax` limit the
- * waiting calls, and add up to less than the 4,096 calls that a server accepts.
+ * waiting calls. The sum of all `totalMax` values must stay below the 4,096 calls that a server accepts.
  */
 const limitsByKind = {
   /** A short query, or one slice of a long one. It is synchronous, so it never counts as running. */
@@ -26,8 +26,8 @@ const limitsByKind = {
    */
   command: { runningMax: 32, aloneMax: 32, contendedMax: 8, perClientMax: 1024, totalMax: 2048 },
   /**
-   * A query that needs several slices and holds a snapshot or partial results. Running more of them would not be
-   * faster.
+   * A query that runs in several slices and holds a snapshot or partial results in between. Running more of these
+   * queries at the same time would not finish them sooner.
    */
   longQuery: { runningMax: 64, aloneMax: 8, contendedMax: 8, perClientMax: 256, totalMax: 512 },
 } as const;
@@ -50,9 +50,13 @@ const debtMsAllowed = 60;
 const debtMsMax = 1000;
 /** After this much work, the scheduler yields to the event loop so that I/O and timers can run. */
 const turnMs = 5;
-/** An ordinary command has only a few events. A command with more than this number is charged `eventMs` for each. */
+/**
+ * An ordinary command has only a few events. If a command has more than this number, its client is charged `eventMs`
+ * for every event.
+ */
 const unchargedEventsMax = 32;
 const eventMs = 1;
+/** Once this many clients have a budget, the budgets of idle clients are discarded. */
 const budgetsMax = 1024;
 
 /** The debt and the current calls of one top-level client. */

@@ -43,11 +43,14 @@ export interface ClusterStatusOptions {
 }
 
 /**
- * Returns the state of the cluster as the leader sees it. Errors: `notLeader`, `unavailable`, `deadline`, `cancelled`.
+ * Returns the state of the cluster as the leader sees it. Throws `notLeader`, `unavailable`, `deadline` or `cancelled`.
  */
 export type ClusterStatus = (signal: AbortSignal) => Promise<GetClusterStatusResponse>;
 
-/** Implements GetClusterStatus. Cost: proportional to the number of nodes and copy sets, not of chunks or files. */
+/**
+ * Implements GetClusterStatus. Its cost depends on the number of nodes and copy sets, but not on the number of chunks
+ * or files.
+ */
 export function createClusterStatus(options: ClusterStatusOptions): ClusterStatus {
   const { clock, store } = options;
   const tables = readerOf(store);

@@ -60,9 +60,9 @@ function changedEntry(tables: TableReader, principal: Principal, entryId: number
 }
 
 /**
- * Returns the ETag of the version that a command stored, or an empty string if no version was stored. If the content is
- * identical to the existing version, that version is kept, and its ETag may include a restore mark. A new file's ETag
- * never includes a restore mark.
+ * Returns the ETag of the version that a command stored, or an empty string if no version was stored. If the command
+ * replaced a file, the ETag is read from that file, because it may include the file's restore mark. A new file has no
+ * such mark.
  */
 function storedEtag(tables: TableReader, { entryId = 0, versionId = 0, isReplaced }: CommandOutcome): string {
   if (versionId === 0) return "";
@@ -84,8 +84,8 @@ export interface CommandServiceOptions {
 }
 
 /**
- * Turns a `noSpace` error into `tooBusy` if deleted files are about to free up space. If their space cannot be freed
- * yet, adds the reason to the error.
+ * Refines a `noSpace` error. If the space of deleted files will soon be free, the result is `tooBusy`, so that the
+ * client retries. If that space cannot be freed yet, the result is a `noSpace` error that explains why.
  */
 function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: CommandServiceOptions): HoldfastError {
   const { packId, blockedBytes } = planInPlace();

@@ -33,7 +33,10 @@ export interface Fleet {
   endLeadership(): void;
 }
 
-/** Serves heartbeats. The leader has a session for each stream; followers redirect to the leader. */
+/**
+ * Creates the heartbeat service. The leader keeps a session for each node's stream, and followers redirect nodes to the
+ * leader.
+ */
 export function createFleet(given: Omit<SessionOptions, "listingLock">): Fleet {
   const options: SessionOptions = { ...given, listingLock: new Semaphore(1) };
   const sessions = new Sessions();
@@ -111,7 +114,7 @@ class Sessions {
 }
 
 /**
- * Returns the running drills for a node whose heartbeat stream has been cut off by a drill. Errors: `notLeader`,
+ * Returns the running drills for a node whose heartbeat stream has been cut off by a drill. Throws `notLeader` or
  * `notFound`.
  */
 function pollDrills({ leadership, store }: SessionOptions, { nodeUuid }: PollDrillsRequest): PollDrillsResponse {

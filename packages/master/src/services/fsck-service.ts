@@ -53,7 +53,7 @@ export interface FsckServiceOptions {
   readonly timers: Timers;
 }
 
-/** A page of orphans ends at the first bucket boundary after it reaches one of these limits. */
+/** A page of orphans ends after the inventory bucket in which it reaches one of these limits. */
 const pageBucketsMax = 32;
 const pageReplicasMax = 10_000;
 

@@ -12,8 +12,8 @@ import { requireLeader, type Leadership } from "../observed/leadership.ts";
 const reportIdLengthMax = 64;
 
 /**
- * Creates the service that sends this master's samples to other masters, and receives the gateways' counts of failed
- * requests.
+ * Creates the service through which masters exchange samples of the cluster's state, and gateways report how many
+ * requests have failed.
  */
 export function createHistoryService(options: {
   readonly samples: SampleStore;

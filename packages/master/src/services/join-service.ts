@@ -15,7 +15,7 @@ const noIssuerMessage =
   "This cluster does not issue certificates, because it runs without TLS on localhost or a trusted network.";
 
 export interface CertificateIssuer {
-  /** Returns a certificate as PEM. Errors: `invalidArgument` (invalid key or proof). */
+  /** Returns a certificate in PEM format. Throws `invalidArgument` if the key or the proof is invalid. */
   issue(
     request: { readonly publicKey: Uint8Array; readonly proof: Uint8Array },
     identity: PeerIdentity,
@@ -25,7 +25,7 @@ export interface CertificateIssuer {
 
 export interface JoinServiceOptions {
   readonly clusterId: string;
-  /** Undefined in a cluster on loopback, which does not use TLS. */
+  /** The certificate issuer, or undefined if the cluster does not use TLS. */
   readonly issuer: CertificateIssuer | undefined;
   readonly store: KeyValueStore;
   readonly leadership: Leadership;

@@ -18,8 +18,8 @@ const textLengthMax = 200;
 type Page = { readonly beforeIndex: number; readonly eventsMin: number };
 
 /**
- * Implements ListEvents. Batches are never split, because the next page continues before the index of the last event.
- * Errors: `invalidArgument`, `notFound` (machine or node).
+ * Implements ListEvents. A page always contains whole batches, because the request for the next page names only a log
+ * index. Throws `notFound` for an unknown machine or node, and `invalidArgument` for an invalid filter.
  */
 export function* listEvents(tables: TableReader, request: ListEventsRequest): Slices<ListEventsResponse> {
   const page = {

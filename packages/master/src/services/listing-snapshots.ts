@@ -29,8 +29,8 @@ export interface ListingSnapshotsOptions {
 export class ListingSnapshots {
   readonly #options: ListingSnapshotsOptions;
   /**
-   * The snapshots that are waiting for the next request, by id. A snapshot is not in this map while a page is read from
-   * it.
+   * The snapshots that are waiting for the next request, by id. A snapshot is removed from this map while a page is
+   * being read from it.
    */
   readonly #waiting = new Map<bigint, OpenSnapshot & { readonly timer: Timer }>();
   readonly #idsByClient = new ClientTree<bigint>();
@@ -38,7 +38,8 @@ export class ListingSnapshots {
 
   constructor(options: ListingSnapshotsOptions) {
     this.#options = options;
-    // Ids start at the current time, so that an id from another master or from before a restart is unlikely to match.
+    // Snapshot ids start at the current time, so that they are unlikely to collide with ids that another master issued,
+    // or that this master issued before a restart.
     this.#lastId = BigInt(Math.floor(options.clock.wallMs())) * 1000n;
   }
 
@@ -66,7 +67,7 @@ export class ListingSnapshots {
     }
   }
 
-  /** Closes all snapshots that wait for a request. */
+  /** Closes all snapshots that are waiting for a request. */
   stop(): void {
     for (const id of this.#waiting.keys()) this.#drop(id);
   }
@@ -91,7 +92,10 @@ export class ListingSnapshots {
     return open;
   }
 
-  /** Closes a snapshot. That fails only if the store has been closed, which also closes its snapshots. */
+  /**
+   * Closes a snapshot. Errors are ignored, because they occur only if the store has already been closed together with
+   * its snapshots.
+   */
   #drop(id: bigint | undefined): void {
     this.#take(id)?.snapshot.close().catch(ignoreHoldfastError);
   }

@@ -52,7 +52,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
       const decide = (state: TableReader, { atMs }: { readonly atMs: number }) =>
         decideReport(state, report, { secretSha256, proof, atMs, isAway, memberIds: members().map(({ id }) => id) });
-      // A dry run refuses unknown machines before they can cause a Raft round trip.
+      // The report is first decided without committing it, so that unknown machines cannot cause work for Raft.
       const decided = decide(tables, { atMs: clock.wallMs() });
       if (!decided.ok) throw new HoldfastError(decided.error.kind, decided.error.message);
       if (decided.value.events.length > 0) await submitter.submit({ actor: taskActors.supervisor, decide });

@@ -51,8 +51,8 @@ export function createMasterList({ clock, self, peers, clocks, raft }: MasterLis
 }
 
 /**
- * Returns what the leader's Raft node knows about a master. The master's own response is up to a second old, so under
- * load it would always appear to lag.
+ * Returns a master's lag and learner status according to the leader's Raft node. The lag in the master's own response
+ * is not used, because that response is up to a second old and would always show a lag under load.
  */
 function seenByRaft({ masterId, role }: Master, status: RaftStatus): Partial<Pick<Master, "isLearner" | "lagEntries">> {
   if (role === "unreachable") return { isLearner: status.learners.some((id) => id === masterId) };

@@ -16,7 +16,7 @@ import { describeCapacity, readStoredBytes, type CapacityInput } from "./overvie
 import { describeFeatureLevel } from "./overview/feature-level.ts";
 import { groupByMachine, type OverviewInput } from "./overview/machines.ts";
 import { findProblems } from "./overview/problems.ts";
-import { findMustStay } from "./overview/outages.ts";
+import { findSinglePointsOfFailure } from "./overview/outages.ts";
 import { describeTolerance, outageTexts } from "./overview/tolerance.ts";
 
 /**
@@ -61,7 +61,7 @@ export function createOverviewService(options: OverviewOptions & { readonly comm
     async getOverview({ withStatus }, { signal }) {
       const view = await readOverviewInput(options, signal);
       const { status, machines } = view;
-      const mustStay = findMustStay(view);
+      const singlePoints = findSinglePointsOfFailure(view);
       const commits = options.commitTimes.summary(raft.status().term);
       return create(GetOverviewResponseSchema, {
         commitLatency: commits && {
@@ -69,10 +69,10 @@ export function createOverviewService(options: OverviewOptions & { readonly comm
           worstTenthMs: Math.ceil(10 * commits.worstMs),
         },
         machines: machines.map((machine) => {
-          const outage = mustStay.get(machine);
+          const outage = singlePoints.get(machine);
           return { ...machine, mustStayReason: outage === undefined ? "" : outageTexts[outage] };
         }),
-        tolerance: describeTolerance(view, mustStay),
+        tolerance: describeTolerance(view, singlePoints),
         problems: findProblems(view, readerOf(store).get(suspensionTable, [])),
         capacity: describeCapacity({ ...view, stored: await stored() }),
         ...(withStatus ? { status } : {}),

@@ -11,8 +11,9 @@ const setsMax = 32;
 const chunksPerSetMax = 4;
 
 /**
- * Adds candidate chunks to a command that starts a corruption drill. The search happens here because a decision can
- * only read single rows. The decision then checks the candidates again. Other commands are returned unchanged.
+ * Adds candidate chunks to a command that starts a corruption drill, and returns other commands unchanged. The search
+ * happens here because `decide` cannot scan tables. `decide` still checks each candidate, because the tables may change
+ * in between.
  */
 export async function prepareFleetCommand(store: KeyValueStore, command: DomainCommand): Promise<DomainCommand> {
   if (command.kind !== "fleet" || command.request.case !== "startDrill") return command;

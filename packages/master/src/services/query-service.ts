@@ -57,9 +57,9 @@ export interface QueryServiceOptions {
   readonly self: () => Master;
   readonly rankPlaces: RankPlaces;
   readonly planInPlace: (skippedPackIds: readonly number[]) => InPlacePlan;
-  /** Whether any chunk is unreadable. The answer may be a second old. */
+  /** Returns whether any chunk is unreadable. The result may be up to a second old. */
   readonly hasUnreadableChunks: () => Promise<boolean>;
-  /** Bytes of files that the cluster can still store. */
+  /** Returns how many more bytes of files the cluster can store. */
   readonly freeBytes: (tables: TableReader) => number;
   /** Yields to the event loop, so that other work can run. */
   readonly pause: () => Promise<void>;
@@ -77,8 +77,8 @@ interface Read {
 }
 
 /**
- * Creates the query service. Most queries are declared by features in `queryRules`. The handlers here need more than
- * the tables.
+ * Creates the query service. Most queries read only the tables, and features declare them in `queryRules`. The
+ * remaining queries have handlers here, because they also need indexes, range scans or the master's own state.
  */
 export function createQueryService(options: QueryServiceOptions): ServedService {
   const tables = readerOf(options.store);
@@ -163,14 +163,16 @@ async function answerSearch<A extends { readonly entries: readonly FoundEntry[] 
 }
 
 /**
- * Runs the slices of a query, each in its client's turn. Errors: `cancelled`, `tooBusy`, and any error from the query.
+ * Runs a query slice by slice, and waits for the client's turn before each slice. Throws `cancelled` or `tooBusy`, and
+ * passes on errors from the query.
  */
 async function inTurns<T>(
   { scheduler, pause }: QueryServiceOptions,
   call: ScheduledCall,
   nextSlice: () => IteratorResult<undefined, T>,
 ): Promise<T> {
-  // The scheduler may still be timing the caller. Without this await, it would charge the first slice twice.
+  // The caller may itself be running inside the scheduler, which measures its synchronous work. Without this await, the
+  // client would be charged twice for the first slice.
   await Promise.resolve();
   for (;;) {
     const slice = await scheduler.run("step", call, nextSlice);
@@ -227,7 +229,10 @@ function contextOf({ clock, rankPlaces, freeBytes }: QueryServiceOptions, tables
   return { index: BigInt(appliedIndex), nowMs: Math.max(clock.wallMs(), atMs), rankPlaces, freeBytes };
 }
 
-/** Begins to answer a declared query for the principal of its request. */
+/**
+ * Returns a generator that computes the answer to a declared query in slices, with the access rights of the request's
+ * principal.
+ */
 function slicesOf(
   options: QueryServiceOptions,
   tables: TableReader,

@@ -10,8 +10,8 @@ import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { ChangeFeed, FeedMessage } from "../projections/change-feed.ts";
 
 /**
- * Creates the service that streams changes to watchers. Every master serves it. Errors: `invalidArgument`, `tooBusy`
- * (too many watchers).
+ * Creates the service that streams the change feed. Followers serve it too. A call fails with `tooBusy` if the master
+ * has too many watchers, and with `invalidArgument` if the log index is out of range.
  */
 export function createWatchService(feed: ChangeFeed, watchersMax = 1024): ServedService {
   let watcherCount = 0;

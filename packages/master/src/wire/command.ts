@@ -10,7 +10,10 @@ import {
 import type { CommandOutcome, DomainCommand, FleetCommand } from "../domain/kernel/commands.ts";
 import { caseToPlain, messageOf, plainOf } from "@holdfast/proto/plain";
 
-/** The plain form of a command. Errors: `invalidArgument` when it is empty, unknown or has numbers out of range. */
+/**
+ * Converts a command from its protobuf form to plain data. Throws `invalidArgument` if the command is empty or unknown,
+ * or contains a number that is out of range.
+ */
 export function commandFromWire(wire: Command | undefined): DomainCommand {
   const command = wire?.command;
   if (command?.case === undefined) throw unknownCommand();
@@ -29,12 +32,12 @@ function unknownCommand(): HoldfastError {
   return new HoldfastError("invalidArgument", message);
 }
 
-/** The wire form of an outcome. */
+/** Converts a command's outcome to its protobuf form. */
 export function outcomeToWire(outcome: CommandOutcome): WireOutcome {
   return messageOf(CommandOutcomeSchema, outcome);
 }
 
-/** Encodes an outcome for the dedup window, which answers retries. */
+/** Encodes a command's outcome so that it can be stored and returned again if the request is retried. */
 export function encodeOutcome(outcome: CommandOutcome): Uint8Array {
   return toBinary(CommandOutcomeSchema, outcomeToWire(outcome));
 }

@@ -8,12 +8,17 @@ export interface MasterInfo {
   readonly name: string;
   readonly address: string;
   readonly appliedIndex: number;
-  /** See `model.Master`. */
+  /** The id of the file system that holds the master's data folder. */
   readonly fileSystemId: string;
   readonly hasDiskRoom: boolean;
   /** The last damage that the master repaired. */
   readonly repaired?: { readonly atMs: number; readonly reason: string } | undefined;
   readonly isStateDisputed?: boolean;
+}
+
+function shownRole({ role }: RaftStatus, isLearner: boolean): string {
+  if (role === "preCandidate") return "candidate";
+  return isLearner ? "learner" : role;
 }
 
 /** Returns the status that a master reports about itself. */
@@ -23,7 +28,7 @@ export function masterToWire(status: RaftStatus, self: MasterInfo): Master {
   return create(MasterSchema, {
     masterId: status.id,
     name: self.name,
-    role: status.role === "preCandidate" ? "candidate" : isLearner ? "learner" : status.role,
+    role: shownRole(status, isLearner),
     term: BigInt(status.term),
     appliedIndex: BigInt(self.appliedIndex),
     commitIndex: BigInt(status.commitIndex),

@@ -6,9 +6,11 @@ import { isPermittedByGateway } from "../domain/kernel/resources.ts";
 
 /**
  * Returns the principal that sent a command or query. `fields` holds the request's plain fields, and `access` returns
- * the resources that the request needs. A request without a principal normally comes from the cluster itself, which may
- * do everything. However, if such a request concerns files and has a `userId`, it should have had a person as its
- * principal, so it is refused. Errors: `denied`, `invalidArgument` (a number is out of range).
+ * the resources that the request needs.
+ *
+ * A request without a principal normally comes from the cluster itself, which may do everything. However, a request
+ * that concerns files and has a `userId` must name its principal, and fails with `denied` if it does not. Throws
+ * `invalidArgument` if a number is out of range.
  */
 export function principalFromWire(wire: WirePrincipal | undefined, fields: object, access: () => Resources): Principal {
   if (wire === undefined) {
@@ -25,7 +27,7 @@ export function principalFromWire(wire: WirePrincipal | undefined, fields: objec
     const { client: _client, ...link } = kind.value;
     return { kind: "link", ...link, role: link.isUploadOnly ? "uploader" : "viewer" };
   }
-  // A kind from a later version must not be mistaken for the cluster.
+  // A kind of principal that was added in a later version must not be mistaken for the cluster.
   if (wire.$unknown !== undefined && wire.$unknown.length > 0)
     throw new HoldfastError(
       "denied",

@@ -15,12 +15,12 @@ const filesMax = 10_000;
 const chunksMax = 50_000;
 /** The maximum number of example files in a prediction. */
 export const examplesMax = 20;
-/** Maximum number of folders in a path. */
+/** Paths are followed through at most this many folders. */
 const depthMax = 4096;
 
 /** The files that have chunks in the given copy sets. */
 export interface FilesAtRisk {
-  /** Number of distinct files, at most 10,000. */
+  /** The number of distinct files, up to `filesMax`. */
   readonly count: number;
   readonly entryIds: readonly number[];
 }

@@ -12,9 +12,9 @@ export interface FleetQueryOptions {
   readonly observer: FleetObserver;
   readonly clock: Clock;
   readonly preset: () => PresetInForce;
-  /** See `DecideContext`. */
+  /** The number of replicas that a write needs. See `DecideContext`. */
   readonly writeCopiesMin: number;
-  /** Returns the total copy rate, or 0 if nothing was copied recently. */
+  /** Returns the total rate at which replicas are being copied, or 0 if nothing was copied recently. */
   readonly copyBytesPerSecond: () => number;
   /** Yields to the event loop, so that other work can run. */
   readonly pause: () => Promise<void>;

@@ -24,8 +24,8 @@ import type { FleetRead } from "./fleet-read.ts";
 const entriesMax = 200;
 
 /**
- * Returns the history of a chunk's replicas: when and why each was added or removed. Errors: `notFound`,
- * `invalidArgument`, `cancelled`.
+ * Returns the history of a chunk's replicas, which shows when and why each replica was added or removed. Throws
+ * `notFound`, `invalidArgument` or `cancelled`.
  */
 export async function getChunkLedger(request: GetChunkLedgerRequest, read: FleetRead): Promise<GetChunkLedgerResponse> {
   const chunkId = requestInteger(request.chunkId, "chunk_id");
@@ -44,7 +44,8 @@ export async function getChunkLedger(request: GetChunkLedgerRequest, read: Fleet
 }
 
 /**
- * Scans a whole ring for entries about a chunk. There is no index by chunk, because administrators rarely need this.
+ * Scans one of the ledger's ring buffers for entries about a chunk. The ledger has no index by chunk, because
+ * administrators rarely use this query.
  */
 async function readRing(ring: LedgerRing, chunkId: number, { store, signal }: FleetRead): Promise<LedgerEntry[]> {
   const entries: LedgerEntry[] = [];

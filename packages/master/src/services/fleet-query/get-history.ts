@@ -11,12 +11,12 @@ import { troubledNodes } from "../../history/merge-samples.ts";
 import { resolutionFor } from "../../history/sample-store.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
-/** A chart ends at the newest sample, which can be up to this old. */
+/** The range is extended by this margin, because a chart ends at the newest sample, which can be up to this old. */
 const chartMarginMs = 15_000;
 
 /**
- * Returns the samples from the last `rangeMs` milliseconds. The samples include only the requested nodes and any nodes
- * that had problems. If `rangeMs` is 0, they include all nodes. Errors: `invalidArgument`.
+ * Returns the samples from the last `rangeMs` milliseconds. They include only the requested nodes and any nodes that
+ * had problems. If `rangeMs` is 0, the samples include all nodes. Throws `invalidArgument` if a time is out of range.
  */
 export function getHistory(request: GetHistoryRequest, { history }: FleetRead): GetHistoryResponse {
   const rangeMs = requestInteger(request.rangeMs, "range_ms");
@@ -31,7 +31,7 @@ export function getHistory(request: GetHistoryRequest, { history }: FleetRead): 
     const wanted = sample.nodes.filter(({ nodeId }) => nodeIds.has(nodeId));
     return { ...sample, nodes: [...new Set([...wanted, ...troubledNodes(sample)])] };
   };
-  // The store keeps samples that are dated in the future, because the clock may be wrong. They are not returned.
+  // The store keeps samples that are dated in the future, because the clock may be wrong, but they are not returned.
   const isPast = ({ atMs }: HistorySample): boolean => atMs <= nowMs + clockToleranceMs;
   const newest = history.store.newest();
   return create(GetHistoryResponseSchema, {

@@ -2,7 +2,7 @@ import type { FleetRead } from "./fleet-read.ts";
 
 /**
  * Runs a generator to completion and pauses after each step, so that heartbeats and Raft proposals are not delayed.
- * Errors: `cancelled`.
+ * Throws if the signal is aborted.
  */
 export async function inSlices<T>(
   steps: Generator<undefined, T, undefined>,

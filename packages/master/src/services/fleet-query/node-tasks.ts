@@ -27,8 +27,8 @@ const kinds = new Map<number, TaskKind>([
 ]);
 
 /**
- * Returns one task for each node that is not active. The cost is proportional to the number of copy sets, not of
- * chunks.
+ * Returns one task for each node that is being drained, is in maintenance or has failed. The cost depends on the number
+ * of copy sets, but not on the number of chunks.
  */
 export function nodeTasks(tables: TableReader, progress: FleetProgress): readonly NodeTask[] {
   const standings = readStandings(tables);

@@ -29,13 +29,17 @@ interface Question {
   readonly refusal?: string | undefined;
 }
 
-/** Predicts the effect of a loss or a command. Errors: `notFound` (node or zone), `invalidArgument`. */
+/**
+ * Predicts what would happen if nodes were lost or a command were run. Throws `notFound` for an unknown node or zone,
+ * and `invalidArgument` for an invalid question.
+ */
 export async function predict(request: PredictRequest, read: FleetRead): Promise<PredictResponse> {
   const now = await readScenario(read);
   const { subject, scenario, refusal = "" } = await ask(request.question, now, read);
   const result = forecast(scenario);
   const { store, tables, signal, index } = read;
   const files = await countFiles(store, tables, { sets: result.lostSets, signal });
+  // Twice as many paths as needed are looked up, because deleted files have no path.
   const examples = files.entryIds.slice(0, examplesMax * 2).map((entryId) => pathOf(tables, entryId));
   const heldBytesOf = new Map(scenario.nodes.map(({ nodeId, heldBytes }) => [nodeId, heldBytes]));
   return create(PredictResponseSchema, {

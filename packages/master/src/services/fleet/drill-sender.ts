@@ -16,8 +16,8 @@ export interface DrillSenderOptions {
 }
 
 /**
- * Sends a node the list of drills that it should be running, whenever the drills in the node's report differ from those
- * in the log.
+ * Keeps a node's failure drills in line with the log. Whenever the node reports different drills, it is sent the list
+ * of drills that it should be running.
  */
 export class DrillSender {
   readonly #options: DrillSenderOptions;
@@ -26,7 +26,10 @@ export class DrillSender {
     this.#options = options;
   }
 
-  /** Compares the drills in a node's report with the log, and sends them again if a command was lost. */
+  /**
+   * Compares the drills in a node's report with the log. A difference means that a command was lost, so the drills are
+   * sent again.
+   */
   compare(reportedIds: readonly number[]): void {
     const tables = readerOf(this.#options.store);
     const wanted = this.#running(tables);

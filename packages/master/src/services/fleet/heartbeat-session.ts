@@ -95,12 +95,15 @@ export class HeartbeatSession {
     this.#term = options.leadership.term();
   }
 
-  /** Undefined until the node was accepted. */
+  /** The node's id, or undefined until the node has been accepted. */
   get nodeId(): number | undefined {
     return this.#joined?.nodeId;
   }
 
-  /** Processes the node's reports until the stream ends. Errors: `invalidArgument`, and any error from the store. */
+  /**
+   * Processes the node's reports until the stream ends. Throws `invalidArgument` for a malformed report, and passes on
+   * errors from the store.
+   */
   async read(requests: AsyncIterable<HeartbeatRequest>): Promise<void> {
     for await (const request of requests) {
       const report = reportFromWire(request);
@@ -134,7 +137,7 @@ export class HeartbeatSession {
     if (replica !== undefined) this.#joined?.replicas.note("held", replica);
   }
 
-  /** Handles replicas that were not found on the node, by discarding earlier reports that they exist. */
+  /** Discards earlier reports that the node has these replicas, because the replicas have turned out to be missing. */
   onMissing(chunkIds: readonly number[]): void {
     for (const chunkId of chunkIds) this.#early.delete(chunkId);
     this.#joined?.replicas.forget(chunkIds);
@@ -265,7 +268,8 @@ export class HeartbeatSession {
     joined.drills.compare(report.drillIds);
     if (!(await this.#introduce(report))) return false;
     for (const replica of report.added) this.#noteHeld(joined, "added", replica);
-    // These replicas may have been found damaged since they were written, so reporting them must not clear the damage.
+    // A replica in `stillHeld` has not been verified recently, so reporting it must not clear an earlier report of
+    // damage.
     for (const replica of report.stillHeld) this.#noteHeld(joined, "listed", replica);
     for (const replica of report.corrupt) joined.replicas.note("corrupt", replica);
     for (const replica of report.trimmed) joined.replicas.note("trimmed", replica);
@@ -297,10 +301,8 @@ export class HeartbeatSession {
     if (row !== undefined) return;
     this.#early.set(replica.chunkId, replica);
     if (this.#early.size <= earlyReplicasMax) return;
-    for (const oldest of this.#early.keys()) {
-      this.#early.delete(oldest);
-      return;
-    }
+    const [oldestChunkId] = this.#early.keys();
+    if (oldestChunkId !== undefined) this.#early.delete(oldestChunkId);
   }
 
   /**
@@ -321,7 +323,8 @@ export class HeartbeatSession {
       return true;
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
-      if (["notLeader", "unavailable", "tooBusy"].includes(error.kind)) this.end("redirect");
+      const isTemporary = error.kind === "notLeader" || error.kind === "unavailable" || error.kind === "tooBusy";
+      if (isTemporary) this.end("redirect");
       else this.#refuse(error.kind, error.message);
       return false;
     }

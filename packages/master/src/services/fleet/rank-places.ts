@@ -8,9 +8,9 @@ import type { TableReader } from "../../domain/store/tables.ts";
 export type PlaceRanker = (tables: TableReader, nodeIds: readonly number[]) => readonly ChunkPlace[];
 
 /**
- * Creates a ranker that sorts nodes by liveness, then puts slow nodes last, then sorts by load. Nodes of equal rank
- * take turns, because they report their load only once a second. Nodes whose replicas do not count are normally
- * omitted. They are included if there are no other nodes, because a node may wrongly be considered offline.
+ * Creates a ranker that sorts nodes first by liveness, then by whether they are slow, and then by load. Nodes of equal
+ * rank take turns, because they report their load only once a second. Offline and failed nodes are omitted unless no
+ * other node has a replica. In that case they are worth trying, because a node may wrongly be considered offline.
  */
 export function createPlaceRanker(observedNodes: () => ReadonlyMap<number, ObservedNode>): PlaceRanker {
   let turn = 0;

@@ -12,7 +12,7 @@ import {
 const flushDelayMs = 200;
 /** Delay before a failed commit is retried. */
 const retryDelayMs = 1000;
-/** Maximum number of replicas per commit. Each changes three rows. */
+/** The maximum number of replicas in one commit. Each replica changes three rows. */
 export const flushReplicasMax = 256;
 /**
  * The maximum number of reports that wait to be committed. Additional reports can safely be dropped, because the next
@@ -28,8 +28,9 @@ export interface ReplicaReportBufferOptions {
 }
 
 /**
- * The kinds of report about a replica. `held` means that the replica was added while no damage was known. Unlike
- * `added`, `held` never clears damage that is reported before the batch is committed.
+ * The kinds of report about a replica. `added` and `held` both report a new replica, but only `added` clears an earlier
+ * report of damage. `held` is used if no damage was known when the report arrived, so that it cannot clear damage that
+ * is found before the commit.
  */
 type Kind = "added" | "held" | "corrupt" | "trimmed" | "listed" | "missing";
 
@@ -51,8 +52,8 @@ export class ReplicaReportBuffer {
   }
 
   /**
-   * Adds a report about a replica. The result of a listing never overwrites a waiting report, which is newer or more
-   * precise.
+   * Adds a report about a replica. A report that comes from an inventory listing never replaces a waiting report,
+   * because the waiting report is newer or more precise.
    */
   note(kind: Kind, replica: HeldReplica): void {
     if (this.#isStopped || this.#waiting.size >= waitingReplicasMax) return;
@@ -62,7 +63,7 @@ export class ReplicaReportBuffer {
     this.#schedule(flushDelayMs);
   }
 
-  /** Drops waiting reports that these replicas exist. Reports of damage and trims are kept. */
+  /** Drops any waiting reports that say that the node has these replicas. Reports of damage and trims are kept. */
   forget(chunkIds: readonly number[]): void {
     for (const chunkId of chunkIds) {
       const kind = this.#waiting.get(chunkId)?.kind;

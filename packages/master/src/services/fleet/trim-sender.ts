@@ -50,9 +50,7 @@ export class TrimSender {
     this.#send(chunkId, generation);
   }
 
-  /**
-   * Sends one round of commands. Returns `untilWoken` if there are none, and otherwise 0 so that another round follows.
-   */
+  /** Sends one round of commands. Returns 0 to schedule another round, or `untilWoken` if no commands are pending. */
   async #sendAll(): Promise<number> {
     const { store, nodeId, onFailed } = this.#options;
     const range = { prefix: [nodeId], limit: commandsPerRoundMax } as const;

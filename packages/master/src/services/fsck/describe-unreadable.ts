@@ -19,8 +19,9 @@ import { userName } from "../../domain/kernel/users.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
 /**
- * Describes a version if `chunkId` is its first unreadable chunk, so that each version is listed only once. Otherwise
- * returns an empty list. The generator yields once for each row that it reads.
+ * Describes a version if `chunkId` is its first unreadable chunk, so that each version is listed only once. Otherwise,
+ * returns an empty list. `firstUnreadable` caches each version's first unreadable chunk between calls. The generator
+ * yields after each row that it reads, so that the caller can pause.
  */
 export function* describeVersion(
   tables: TableReader,

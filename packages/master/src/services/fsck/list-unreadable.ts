@@ -71,7 +71,7 @@ async function* holdersAfter({ store, setKeys }: UnreadableSource, cursor: Unrea
     const range = { prefix: [copySet, bucketOf(startId), startId], through: [copySet] } as const;
     for await (const [[, , chunkId]] of tableRange(store, copySetChunkTable, range)) {
       const offset = chunkId === startId ? (cursor?.holderOffset ?? 0) : 0;
-      // The limit exceeds the size of a page, so that it never cuts a page short.
+      // The limit is higher than the size of a page, so the page always fills up before this list runs out.
       const versionIds = holdersFrom(readerOf(store), chunkId, { offset, limit: pageRowsMax + 1 });
       for (const [position, versionId] of (versionIds.length > 0 ? versionIds : [undefined]).entries())
         yield { copySet, chunkId, holderOffset: offset + position, versionId };

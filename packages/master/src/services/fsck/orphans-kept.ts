@@ -8,16 +8,16 @@ export interface OrphansView {
   readonly machines: readonly {
     readonly name: string;
     readonly isAway: boolean;
-    /** See `MachineCondition.earlierLabelsVersionId`. */
+    /** The newest file version in the recovery records that the machine had before the restore. */
     readonly earlierLabelsVersionId: number | undefined;
   }[];
-  /** See `ClusterRecovered.knownVersionId`. */
+  /** The id up to which the restore recovered every file version. */
   readonly knownVersionId: number;
 }
 
 /**
- * Explains why orphans must not be freed now, and what to do about it. Returns an empty string if they may be freed, as
- * `GetFsckStatusResponse.orphans_kept_reason` does. With `includeAway`, offline machines and nodes are treated as lost.
+ * Explains why orphaned chunks must not be deleted yet, and what to do about it. Returns an empty string if they may be
+ * deleted. If `includeAway` is true, offline machines and nodes are treated as permanently lost.
  */
 export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): string {
   if (view.checkingNodeNames.length > 0) return stillChecking(view.checkingNodeNames);
@@ -36,7 +36,7 @@ export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): stri
   return "";
 }
 
-/** Returns the message for a request that must wait until the leader has compared or searched these nodes. */
+/** Returns the message for a request that must wait until the leader has checked which replicas these nodes have. */
 export function stillChecking(nodeNames: readonly string[]): string {
   return `The leader is still checking ${listWords(nodeNames)}. Try again in a moment.`;
 }

@@ -9,7 +9,8 @@ const streamsPerMachineMax = 6;
 
 /**
  * Authenticates a machine and registers a long-running call, which counts as open until the result is disposed. The
- * number of open calls is limited, because most of them hold a snapshot of the tables. Errors: `denied`, `tooBusy`.
+ * number of open calls is limited, because most of them hold a snapshot of the tables. Throws `denied` for an unknown
+ * or removed machine, and `tooBusy` if the machine has reached the limit.
  */
 export function openStream(
   tables: TableReader,
@@ -25,7 +26,7 @@ export function openStream(
   return { machineId: row.machineId, [Symbol.dispose]: () => void counts.set(row.machineId, count() - 1) };
 }
 
-/** Returns the hash under which a machine's secret is stored. Errors: `unauthenticated` if it is malformed. */
+/** Returns the hash under which a machine's secret is stored. Throws `unauthenticated` if the secret is malformed. */
 export function hashSecret(secret: string): Uint8Array {
   if (!/^[0-9a-f]{64}$/.test(secret))
     throw new HoldfastError("unauthenticated", "A machine secret must consist of 64 hex digits.");

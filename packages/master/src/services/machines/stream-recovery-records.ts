@@ -25,8 +25,8 @@ export interface RecoveryRecordSources extends BackupSources {
 const pieceBytes = 256 << 10;
 
 /**
- * Streams the encrypted recovery records that follow the position in the request. The first response has no data.
- * Errors: `precondition` if the cluster has no join secret.
+ * Streams the encrypted recovery records that follow the position in the request. The first response contains only the
+ * new position. Throws `precondition` if the cluster has no join secret.
  */
 export async function* streamRecoveryRecords(
   { backup, gate, store, staging, timers, random }: RecoveryRecordSources,

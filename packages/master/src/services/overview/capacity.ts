@@ -1,36 +1,30 @@
 import { create } from "@bufbuild/protobuf";
 import { measureDisks, sumDisks, sumOf } from "@holdfast/base";
 import { CapacitySchema, type Capacity } from "@holdfast/proto/machines/v1/machines";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
-import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
-import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import { roomForFiles, roomForUploads } from "../../domain/cluster/nodes/room.ts";
-import { freeBytesAmong } from "../../domain/cluster/nodes/shared-disks.ts";
+import { Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import { unfinishedTable } from "../../domain/files/tree/upload-tables.ts";
 import { folderSumsTable, trashSumsTable } from "../../domain/files/tree/usage.ts";
 import { usageTable } from "../../domain/kernel/state.ts";
 import { teamsSet, usersSet, usersTable } from "../../domain/kernel/users.ts";
 import { idsIn } from "../../domain/store/ordered-index.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import { hasDiskFailed, isDiskFull } from "./states.ts";
+import { estimateFreeSpace, type FreeSpaceInput } from "./free-space.ts";
 
 /** The total size of the data in all accounts, without replication. */
 export interface StoredBytes {
-  /** Current versions outside the trash. */
+  /** The size of the current versions of files that are not in the trash. */
   readonly fileBytes: number;
-  /** The trash and older versions. */
+  /** The size of trashed files and older versions. */
   readonly trashBytes: number;
   readonly trashedFileCount: number;
   readonly uploadBytes: number;
 }
 
-export interface CapacityInput {
-  readonly status: GetClusterStatusResponse;
-  readonly sets: readonly Omit<CountedSet, "key">[];
+export interface CapacityInput extends FreeSpaceInput {
   readonly stored: StoredBytes;
 }
 
-/** Adds up the data of all accounts and team folders. It reads four rows for each of them. */
+/** Adds up the data of all accounts and team folders. This reads four rows for each account or team folder. */
 export function readStoredBytes(tables: TableReader): StoredBytes {
   let fileBytes = 0;
   let trashedFileCount = 0;
@@ -47,7 +41,10 @@ export function readStoredBytes(tables: TableReader): StoredBytes {
   return { fileBytes, uploadBytes, trashBytes, trashedFileCount };
 }
 
-/** Describes how the disks of the online nodes are used, and how much more fits. See `Capacity` in machines.proto. */
+/**
+ * Describes how the disks of the online nodes are used, and how much more data they can store. See `Capacity` in
+ * machines.proto.
+ */
 export function describeCapacity(input: CapacityInput): Capacity {
   const { nodes } = input.status;
   const disks = measureDisks(nodes);
@@ -72,9 +69,9 @@ export function describeCapacity(input: CapacityInput): Capacity {
 }
 
 /**
- * Divides the bytes of replicas into uploads, current files and the trash. A current file can share chunks with a
- * trashed copy or an older version. Those chunks count for the current file, because emptying the trash would not free
- * them.
+ * Divides the used disk space into current files, their additional replicas, the trash and unfinished uploads. A
+ * current file can share chunks with a trashed copy or an older version. Shared chunks are attributed to the current
+ * file, because emptying the trash would not free them.
  */
 function splitUsed({ status, sets, stored }: CapacityInput, usedBytes: number) {
   const reporting = new Set(status.nodes.filter(({ isSilent }) => !isSilent).map(({ nodeId }) => nodeId));
@@ -97,8 +94,8 @@ function splitUsed({ status, sets, stored }: CapacityInput, usedBytes: number) {
 
 /**
  * Estimates the capacity of the nodes that are not reporting. The log does not say which nodes share a disk, so each
- * host is counted once. A host is skipped if one of its nodes is reporting, or if other nodes report the host's last
- * known disks, as happens with containers.
+ * host is counted once. A host is skipped if its disks are already counted, either because one of its nodes is
+ * reporting or because nodes in other containers report the same disks.
  */
 function silentBytesOf(nodes: readonly Node[]): number {
   const reported = new Set(
@@ -109,53 +106,4 @@ function silentBytesOf(nodes: readonly Node[]): number {
   const hosts = [...Map.groupBy(nodes, ({ ip, mac }) => `${ip} ${mac}`).values()];
   const silentHosts = hosts.filter((host) => host.every((node) => node.isSilent && !isCounted(node)));
   return sumOf(silentHosts, (host) => Math.max(...host.map(({ capacityBytes }) => Number(capacityBytes))));
-}
-
-/** Returns how many bytes of files still fit after repair, in total and with every replica in a different zone. */
-function estimateFreeSpace(
-  input: CapacityInput,
-): Partial<Pick<Capacity, "roomBytes" | "zoneRoomBytes" | "firstFullZone">> {
-  const { status } = input;
-  const { replication, writeCopiesMin, repair } = status;
-  const usable = status.nodes.filter(
-    ({ isSilent, intent, diskState }) => !isSilent && intent === Intent.ACTIVE && !hasDiskFailed(diskState),
-  );
-  const writable = usable.filter(({ diskState }) => !isDiskFull(diskState));
-  const freeByNode = new Map(freeBytesAmong(writable).map((freeBytes, position) => [writable[position], freeBytes]));
-  const freeOf = (node: Node) => freeByNode.get(node) ?? 0;
-  const repairBytes = Math.ceil(Number(repair?.leftBytes ?? 0) / Math.max(1, replication));
-  const roomBytes = Math.max(0, roomForUploads(usable.map(freeOf), { replication, writeCopiesMin }) - repairBytes);
-  const freeByZone = new Map<string, number>();
-  for (const node of usable) freeByZone.set(node.zone, (freeByZone.get(node.zone) ?? 0) + freeOf(node));
-  if (replication < 2 || freeByZone.size < replication) return { roomBytes: BigInt(roomBytes) };
-  const repairBytesIn = planRepairByZone(input, new Set(freeByZone.keys()));
-  const zones = [...freeByZone]
-    .map(([zone, freeBytes]) => ({ zone, freeBytes: Math.max(0, freeBytes - repairBytesIn(zone)) }))
-    .sort((left, right) => left.freeBytes - right.freeBytes);
-  const zoneFreeBytes = zones.map(({ freeBytes }) => freeBytes);
-  const zoneRoomBytes = roomForFiles(zoneFreeBytes, replication);
-  return {
-    roomBytes: BigInt(roomBytes),
-    zoneRoomBytes: BigInt(Math.min(roomBytes, zoneRoomBytes)),
-    firstFullZone: zones[0]?.zone ?? "",
-  };
-}
-
-/**
- * Returns a function that estimates how many bytes repair will copy into a zone. Repair puts a missing replica into one
- * of the zones that have no replica of that chunk.
- */
-function planRepairByZone({ status, sets }: CapacityInput, zones: ReadonlySet<string>): (zone: string) => number {
-  const zoneOf = new Map(status.nodes.filter(({ isSilent }) => !isSilent).map(({ nodeId, zone }) => [nodeId, zone]));
-  let everyZoneBytes = 0;
-  const sparedBytes = new Map<string, number>();
-  for (const { nodeIds, heldBytes } of status.chunks?.under === 0n ? [] : sets) {
-    const holding = nodeIds.flatMap((nodeId) => zoneOf.get(nodeId) ?? []);
-    if (holding.length === 0 || holding.length >= status.replication) continue;
-    const spared = new Set(holding.filter((zone) => zones.has(zone)));
-    const eachBytes = (heldBytes * (status.replication - holding.length)) / (zones.size - spared.size);
-    everyZoneBytes += eachBytes;
-    for (const zone of spared) sparedBytes.set(zone, (sparedBytes.get(zone) ?? 0) + eachBytes);
-  }
-  return (zone) => everyZoneBytes - (sparedBytes.get(zone) ?? 0);
 }

@@ -6,6 +6,7 @@ import { incidentShownMs, recoveryHelpPage, type Finding } from "./finding.ts";
 import type { OverviewInput } from "./machines.ts";
 import { hasDiskFailed, isOffline, isResponding } from "./states.ts";
 
+/** A disk counts as nearly full if more than this fraction of it is used. */
 const diskShareMax = 0.85;
 const certificateWarningMs = 14 * dayMs;
 /**
@@ -34,7 +35,7 @@ export function* checkMachines(view: OverviewInput): Generator<Finding> {
   }
 }
 
-/** Returns whether a reachable master is too far behind the leader's log `index` to take over. */
+/** Returns whether a master lags too far behind the leader to take over from it. `index` is the leader's log index. */
 export function isBehind(
   { standing, appliedIndex }: Pick<Master, "standing" | "appliedIndex">,
   index: bigint,

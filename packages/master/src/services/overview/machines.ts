@@ -98,7 +98,7 @@ function livenessOf(
   return areNodesDead && (nodes.length > 0 || supervisor === undefined) ? "away" : "unknown";
 }
 
-/** Returns when the last of the nodes went offline. As in the message, the result is 0 unless all are offline. */
+/** Returns the time at which the last of the nodes went offline, or 0 if any of them is not offline. */
 function deadSinceMsOf(nodes: readonly Node[]): bigint {
   if (nodes.some(({ deadSinceMs }) => deadSinceMs === 0n)) return 0n;
   return nodes.reduce((latest, { deadSinceMs }) => (deadSinceMs > latest ? deadSinceMs : latest), 0n);

@@ -1,5 +1,5 @@
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
-import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
+import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import { isReachableUrl } from "../../domain/cluster/machines/state.ts";
 import { isBehind } from "./machine-problems.ts";
 import type { OverviewInput } from "./machines.ts";
@@ -9,7 +9,7 @@ import { hasDiskFailed, isDiskFull, isOffline, isResponding } from "./states.ts"
 export type Outage = "filesUnreadable" | "majorityLost" | "noGateway" | "uploadsBlocked";
 
 /** Returns the machines that are single points of failure, each with the outage that its failure would cause. */
-export function findMustStay(view: OverviewInput): ReadonlyMap<Machine, Outage> {
+export function findSinglePointsOfFailure(view: OverviewInput): ReadonlyMap<Machine, Outage> {
   return findIndispensable(view, (machine) => machine);
 }
 
@@ -20,34 +20,20 @@ export function canLoseAnyZone(view: OverviewInput): boolean {
 }
 
 /**
- * Like `findMustStay`, for groups of machines that fail together. The cost is proportional to the nodes and copy sets.
+ * Returns the groups of machines whose joint failure would cause an outage. The cost is proportional to the number of
+ * nodes and copy sets.
  */
 function findIndispensable<Group>(
-  { status, machines, voterIds, sets }: OverviewInput,
+  view: OverviewInput,
   groupOf: (machine: Machine) => Group,
 ): ReadonlyMap<Group, Outage> {
+  const { status, machines, voterIds } = view;
   const voters = status.masters.filter(
     (master) => voterIds.includes(master.masterId) && isResponding(master) && !isBehind(master, status.index),
   );
-  // The nodes of an offline machine can take a little longer to be counted as offline themselves.
-  const offlineIds = new Set(machines.flatMap((machine) => (isOffline(machine) ? machine.nodeIds : [])));
-  const readable = status.nodes.filter(
-    ({ nodeId, liveness, intent }) => liveness !== Liveness.DEAD && intent !== Intent.FAILED && !offlineIds.has(nodeId),
-  );
-  const writableIds = new Set(
-    readable
-      .filter(
-        ({ intent, diskState }) => intent === Intent.ACTIVE && !isDiskFull(diskState) && !hasDiskFailed(diskState),
-      )
-      .map(({ nodeId }) => nodeId),
-  );
-  const ownerOf = new Map(machines.flatMap((machine) => machine.nodeIds.map((id) => [id, groupOf(machine)] as const)));
-  const holderOf = new Map(readable.map(({ nodeId }) => [nodeId, ownerOf.get(nodeId)]));
-  const lastHolders = new Set<Group>();
-  for (const { nodeIds, heldCount } of sets) {
-    const holder = heldCount > 0 ? onlyHolder(nodeIds, holderOf) : undefined;
-    if (holder !== undefined) lastHolders.add(holder);
-  }
+  const readable = readableNodes(view);
+  const writableIds = new Set(readable.filter(isWritable).map(({ nodeId }) => nodeId));
+  const lastHolders = findLastHolders(view, readable, groupOf);
   const gateways = new Set(servingGateways(machines).map(groupOf));
   const outageOf = (group: Group, members: readonly Machine[]): Outage | undefined => {
     if (lastHolders.has(group)) return "filesUnreadable";
@@ -65,6 +51,34 @@ function findIndispensable<Group>(
     if (outage !== undefined) outages.set(group, outage);
   }
   return outages;
+}
+
+function readableNodes({ status, machines }: OverviewInput): readonly Node[] {
+  // The nodes of an offline machine can take a little longer to be counted as offline themselves.
+  const offlineIds = new Set(machines.flatMap((machine) => (isOffline(machine) ? machine.nodeIds : [])));
+  return status.nodes.filter(
+    ({ nodeId, liveness, intent }) => liveness !== Liveness.DEAD && intent !== Intent.FAILED && !offlineIds.has(nodeId),
+  );
+}
+
+function isWritable({ intent, diskState }: Node): boolean {
+  return intent === Intent.ACTIVE && !isDiskFull(diskState) && !hasDiskFailed(diskState);
+}
+
+/** Returns the groups that hold all readable replicas of at least one chunk. */
+function findLastHolders<Group>(
+  { machines, sets }: OverviewInput,
+  readable: readonly Node[],
+  groupOf: (machine: Machine) => Group,
+): ReadonlySet<Group> {
+  const ownerOf = new Map(machines.flatMap((machine) => machine.nodeIds.map((id) => [id, groupOf(machine)] as const)));
+  const holderOf = new Map(readable.map(({ nodeId }) => [nodeId, ownerOf.get(nodeId)]));
+  const lastHolders = new Set<Group>();
+  for (const { nodeIds, heldCount } of sets) {
+    const holder = heldCount > 0 ? onlyHolder(nodeIds, holderOf) : undefined;
+    if (holder !== undefined) lastHolders.add(holder);
+  }
+  return lastHolders;
 }
 
 /**

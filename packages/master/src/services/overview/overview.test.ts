@@ -6,7 +6,7 @@ import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { groupByMachine } from "./machines.ts";
 import { findProblems } from "./problems.ts";
-import { findMustStay } from "./outages.ts";
+import { findSinglePointsOfFailure } from "./outages.ts";
 import { describeTolerance } from "./tolerance.ts";
 
 const dayMs = 86_400_000n;
@@ -111,7 +111,7 @@ it.each([
   ],
 ])("describes the fault tolerance: %s %s", (sentence, nextStep, attic) => {
   const view = viewWith(attic);
-  const told = describeTolerance(view, findMustStay(view));
+  const told = describeTolerance(view, findSinglePointsOfFailure(view));
   expect(`${told.sentence} ${told.detail}`).toContain(sentence);
   expect(told.nextStep).toContain(nextStep);
   expect(told.canLoseAny).toBe(nextStep === "");
@@ -146,13 +146,13 @@ it.each([
 ])("on one machine, the next step addresses the current problem: %s", (_name, node, step) => {
   const machines = [create(MachineSchema, { machineId: 1, name: "cellar", liveness: "live", nodeIds: [1, 2, 3] })];
   const view = viewWith({ node, view: { machines } });
-  expect(describeTolerance(view, findMustStay(view))).toMatchObject(step);
+  expect(describeTolerance(view, findSinglePointsOfFailure(view))).toMatchObject(step);
 });
 
 it("says that a whole zone can fail only if that is true for every zone", () => {
   const view = viewWith({});
   for (const machine of view.machines) machine.zone = machine.name;
-  expect(describeTolerance(view, findMustStay(view)).detail).toContain("even if a whole zone failed");
+  expect(describeTolerance(view, findSinglePointsOfFailure(view)).detail).toContain("even if a whole zone failed");
 });
 
 it("does not advise replacing a node that a drill has stopped", () => {
@@ -193,7 +193,9 @@ it("does not call a machine offline while its node is online, even if its superv
 it("names only the online machine when everything depends on it", () => {
   const view = viewWith({ machine: { liveness: "away" }, node: { liveness: Liveness.SUSPECT } });
   const pair = { ...view, machines: view.machines.slice(0, 2), sets: [{ nodeIds: [2], heldCount: 1 }] };
-  expect(describeTolerance(pair, findMustStay(pair)).sentence).toBe("Everything depends on one machine, cellar.");
+  expect(describeTolerance(pair, findSinglePointsOfFailure(pair)).sentence).toBe(
+    "Everything depends on one machine, cellar.",
+  );
 });
 
 it("names a node that has yet to report, although its machine has", () => {

@@ -6,7 +6,10 @@ import type { MachineLiveness } from "../../observed/machine-observer.ts";
 /** The values of `Machine.master_role`. It is empty if the machine has no master and is not meant to have one. */
 export type MasterRole = "leader" | "master" | "standby" | "joining" | "leaving" | "away" | "";
 
-/** Returns whether a machine is offline. A machine whose state is still unknown after an election is not. */
+/**
+ * Returns whether a machine is offline. A machine whose state is still unknown after an election does not count as
+ * offline.
+ */
 export function isOffline({ liveness }: Machine): boolean {
   return liveness === ("away" satisfies MachineLiveness);
 }
@@ -21,12 +24,17 @@ export function isResponding({ role }: Pick<Master, "role">): boolean {
   return role !== "unreachable";
 }
 
-/** Interprets `Node.disk_state`, or the state of one of a node's disks. */
+/**
+ * Returns whether a disk state means that the disk is full. It accepts `Node.disk_state` or the state of a single disk.
+ */
 export function isDiskFull(state: string): boolean {
   return state === "full";
 }
 
-/** Interprets `Node.disk_state`, or the state of one of a node's disks. */
+/**
+ * Returns whether a disk state means that the disk has failed. It accepts `Node.disk_state` or the state of a single
+ * disk.
+ */
 export function hasDiskFailed(state: string): boolean {
   return state === "failed";
 }

@@ -13,9 +13,12 @@ export const outageTexts: Readonly<Record<Outage, string>> = {
   uploadsBlocked: "too few nodes would be left to accept uploads",
 };
 
-/** Describes which machines can fail without an outage, and how to improve that. */
-export function describeTolerance(view: OverviewInput, mustStay: ReadonlyMap<Machine, Outage>): Tolerance {
-  if (mustStay.size === 0) {
+/**
+ * Describes which machines can fail without causing an outage, and what the administrator can do to make the cluster
+ * more resilient.
+ */
+export function describeTolerance(view: OverviewInput, singlePoints: ReadonlyMap<Machine, Outage>): Tolerance {
+  if (singlePoints.size === 0) {
     const detail = `Files would stay readable and writable${canLoseAnyZone(view) ? ", even if a whole zone failed" : ""}.`;
     return create(ToleranceSchema, {
       canLoseAny: true,
@@ -27,20 +30,20 @@ export function describeTolerance(view: OverviewInput, mustStay: ReadonlyMap<Mac
   const nextStep = chooseNextStep(view, online);
   if (online.length === 1)
     return create(ToleranceSchema, { sentence: `Everything depends on one machine, ${namesOf(online)}.`, ...nextStep });
-  const byOutage = Map.groupBy(mustStay, ([, outage]) => outage);
+  const byOutage = Map.groupBy(singlePoints, ([, outage]) => outage);
   const reasons = [...byOutage].map(([outage, entries]) => {
     const machines = entries.map(([machine]) => machine);
     const subject =
       machines.length === 1 ? namesOf(machines) : `one of ${byOutage.size === 1 ? "them" : namesOf(machines)}`;
     return `If ${subject} failed, ${outageTexts[outage]}.`;
   });
-  if (mustStay.size >= online.length) {
+  if (singlePoints.size >= online.length) {
     const sentence = "Every online machine is a single point of failure.";
     return create(ToleranceSchema, { sentence, detail: reasons.join(" "), ...nextStep });
   }
-  const predicate = mustStay.size === 1 ? "is a single point of failure" : "are single points of failure";
+  const predicate = singlePoints.size === 1 ? "is a single point of failure" : "are single points of failure";
   return create(ToleranceSchema, {
-    sentence: `${namesOf([...mustStay.keys()])} ${predicate}.`,
+    sentence: `${namesOf([...singlePoints.keys()])} ${predicate}.`,
     detail: [...reasons, "The cluster can survive the loss of any other machine."].join(" "),
     ...nextStep,
   });

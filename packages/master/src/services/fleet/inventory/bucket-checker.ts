@@ -14,7 +14,7 @@ export interface BucketCheckerOptions {
   readonly nodeId: number;
   readonly store: KeyValueStore;
   readonly digests: NodeDigests;
-  /** Shared by all nodes, so that the expected replicas of only one node are read at a time. */
+  /** A lock that all checkers share, so that the leader reads the expected replicas of only one node at a time. */
   readonly listingLock: Semaphore;
   /** Asks the node to list these buckets. */
   readonly requestListing: (buckets: readonly number[]) => void;
@@ -34,7 +34,7 @@ export interface BucketCheckerOptions {
 export class BucketChecker {
   readonly #options: BucketCheckerOptions;
   #states: ReadonlyMap<number, BucketState> = new Map();
-  /** Buckets that differ and were not requested yet. */
+  /** The buckets whose digests differ, and that the node has not been asked to list yet. */
   readonly #waiting = new Set<number>();
   /** The buckets that have been requested, each with the replicas that were expected at the time of the request. */
   readonly #asked = new Map<number, ReadonlyMap<number, CopySetChunkRow>>();

@@ -6,7 +6,8 @@ export interface BucketState {
   readonly nodeDigest: number;
   readonly expectedDigest: number;
   /**
-   * The digest of additional replicas on the node that the leader ignores: uncommitted, unknown and damaged replicas.
+   * The digest of the replicas that the node has but the leader ignores, because they are uncommitted, unknown or
+   * damaged.
    */
   readonly extraDigest: number;
   /** The number of consecutive comparisons in which the digests differed. */

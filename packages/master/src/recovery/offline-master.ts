@@ -1,0 +1,98 @@
+/** The steps that a recovery and a restore share. Both work on the folder of a master that is not running. */
+import { HoldfastError, hourMs, taskActors, type SuspensionReason } from "@holdfast/base";
+import type { LogIndex, PeerId, RaftPorts, Survivor, Term } from "@holdfast/raft";
+import { readProgress } from "../application/fold-entry.ts";
+import type { ProjectionsPlace, ProjectionsStore } from "../application/projections-store.ts";
+import { ProjectionsStateMachine } from "../application/state-machine.ts";
+import { openStoredTables } from "../application/stored-tables.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { encodeBatch } from "../event-codec/event-codec.ts";
+import { allProjections } from "../projections/all-projections.ts";
+import { listBatches } from "../projections/event-log.ts";
+import type { AccessVerdict } from "./judge-recovery.ts";
+import { recoveryEvents } from "./recovery-events.ts";
+
+/** The ports and the data folder of a master that is not running. */
+export type RecoveryOptions = ProjectionsPlace & Pick<RaftPorts, "clock" | "random" | "logger">;
+
+/** The opened tables of a master, and the state machine that applies events to them. */
+export interface State {
+  readonly store: ProjectionsStore;
+  readonly machine: ProjectionsStateMachine;
+}
+
+/**
+ * How far this machine's clock may be behind the time of the last change in the log. An hour is much more than the
+ * clock difference that masters tolerate.
+ */
+const clockBehindMsMax = hourMs;
+
+/** Opens the tables of a master. They are closed when `cleanup` is disposed. */
+export async function openState(options: RecoveryOptions, cleanup: AsyncDisposableStack): Promise<State> {
+  const store = (await openStoredTables(options)).projections;
+  cleanup.defer(() => store.close());
+  const machine = new ProjectionsStateMachine({
+    store,
+    formats: store,
+    logger: options.logger,
+    projections: allProjections,
+    pause: async () => undefined,
+    replacing: { begin: () => store.replace(), forget: () => undefined },
+  });
+  return { store, machine };
+}
+
+/** Returns the time of the last applied change, or 0 if there is none. */
+export function lastChangeAtMs({ store }: State): number {
+  return listBatches(readerOf(store), { beforeIndex: 0, eventsMin: 1 })[0]?.atMs ?? 0;
+}
+
+/**
+ * Returns the current time, from which new ids are derived. Throws `precondition` if the clock is far behind
+ * `changedAtMs`.
+ */
+export function requireClock({ clock }: RecoveryOptions, changedAtMs: number): number {
+  const nowMs = Math.floor(clock.wallMs());
+  if (nowMs >= changedAtMs - clockBehindMsMax) return nowMs;
+  throw new HoldfastError("precondition", "The clock of this machine is behind the last change. Set it first.");
+}
+
+/**
+ * Applies the survivor's log, and begins a new epoch with the survivor as the only voter. If credentials were
+ * suspended, returns the reason.
+ */
+export async function leadAlone(
+  options: RecoveryOptions,
+  state: State,
+  survivor: Survivor,
+  start: {
+    readonly members: readonly PeerId[];
+    readonly events?: readonly DomainEvent[];
+    /** Decides whether to suspend credentials. It is called after the whole log has been applied. */
+    readonly judge: (tables: TableReader) => AccessVerdict;
+    /** The id up to which no file version is missing. The default is the id of the newest version in the tables. */
+    readonly knownVersionId?: number;
+  },
+): Promise<SuspensionReason | undefined> {
+  const { members, events = [] } = start;
+  const nowMs = requireClock(options, lastChangeAtMs(state));
+  await survivor.applyAll();
+  const verdict = start.judge(readerOf(state.store));
+  const { appliedIndex, leadTerm, atMs } = readProgress(readerOf(state.store));
+  const { index, term } = recoveryPosition({ index: appliedIndex, term: Math.max(leadTerm, survivor.term) }, nowMs);
+  const data = encodeBatch({
+    requestId: "",
+    actor: taskActors.recovery,
+    // The recovery does not advance the time in the log. The masters do that later, once they have compared their
+    // clocks.
+    atMs,
+    datedAtMs: nowMs,
+    events: [...(await recoveryEvents(state.store, index, start.knownVersionId)), ...events, ...verdict.events],
+    outcome: new Uint8Array(),
+    sequence: 1,
+  });
+  await survivor.leadAlone({ index: index as LogIndex, term: term as Term, data }, members);
+  return verdict.suspension;
+}

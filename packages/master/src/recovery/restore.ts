@@ -1,0 +1,94 @@
+import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
+import { HoldfastError, must, type SuspensionReason } from "@holdfast/base";
+import type { Label } from "@holdfast/proto/machines/v1/machines";
+import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/backup";
+import { openSurvivor, type LogIndex, type PeerId } from "@holdfast/raft";
+import { dataFormat, oldestDataFormat, tooOldError } from "../data-format/data-format.ts";
+import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
+import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
+import { etagSuffixFor } from "../domain/cluster/setup/initialise.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { decryptRecoveryRecords } from "../recovery-records/record-file.ts";
+import { judgeRestored } from "./judge-recovery.ts";
+import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";
+import { type RecoveryOptions, openState, requireClock, leadAlone } from "./offline-master.ts";
+
+interface RestoreSources {
+  readonly masterCount: number;
+  /** Reads the file of recovery records. It is called once for each pass over the file. */
+  readonly records: () => AsyncIterable<Uint8Array>;
+  /** True if the recovery records file is shorter than its recorded size and has therefore been truncated. */
+  readonly areRecordsCut?: boolean;
+}
+
+interface RestoredAccess {
+  /** The reason why the restore suspended all credentials, or undefined if nothing was suspended. */
+  readonly suspension: SuspensionReason | undefined;
+  /**
+   * The time up to which access changes were replayed, in milliseconds since 1970, or undefined if none were replayed.
+   */
+  readonly accessThroughMs: number | undefined;
+}
+
+/**
+ * Creates master 1 in a new folder from a decrypted backup and a file of recovery records. The new master can become
+ * leader without any other masters.
+ *
+ * Throws `invalidArgument` if the backup is too new or too old. May also throw `dataLoss`, `precondition` or any error
+ * from reading `content`. After an error, the caller must remove the folder.
+ */
+export async function restoreMaster(
+  options: RecoveryOptions,
+  content: AsyncIterable<Uint8Array>,
+  { masterCount, records, areRecordsCut = false }: RestoreSources,
+): Promise<BackupHeader & RecoveredFiles & RestoredAccess> {
+  await options.disk.makeDirectory(options.data);
+  await using cleanup = new AsyncDisposableStack();
+  const state = await openState(options, cleanup);
+  const installation = await must(state.machine.snapshots, "the state can be replaced").begin();
+  let header: BackupHeader | undefined;
+  for await (const { record } of sizeDelimitedDecodeStream(BackupRecordSchema, content)) {
+    if (record.case === "rows") await installation.add({ data: record.value, lastKey: new Uint8Array() });
+    else if (record.case === "header" && record.value.format <= dataFormat) header = record.value;
+    else
+      throw new HoldfastError(
+        "invalidArgument",
+        "This backup was created by a newer version of Holdfast. Restore it with that version.",
+      );
+  }
+  if (header === undefined) throw new HoldfastError("dataLoss", "This file is not a Holdfast backup.");
+  if (header.format < oldestDataFormat) throw tooOldError("This backup");
+  const { clusterId, chunkSizeBytes, replication, joinSecret } = header;
+  const nowMs = requireClock(options, Number(header.madeAtMs));
+  if (header.index > 0n) await installation.install(Number(header.index) as LogIndex);
+  else {
+    await installation.discard();
+    await applyWithoutLog(
+      state,
+      [
+        { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication, etagSuffix: etagSuffixFor(clusterId) },
+        { kind: "featureLevelRaised", level: newestFeatureLevel },
+        { kind: "backupKeyChanged", recipient: header.backupRecipient },
+      ],
+      nowMs,
+    );
+  }
+  const decrypted = async function* (): AsyncGenerator<Label | undefined> {
+    yield* decryptRecoveryRecords(records(), joinSecret);
+    // The missing end of a truncated file counts as one damaged record.
+    if (areRecordsCut) yield undefined;
+  };
+  const { access, ...recovered } = await recoverFiles(state, decrypted, nowMs);
+  const place = { clusterId, peer: 1, directory: `${options.data}/raft` };
+  const survivor = await openSurvivor(place, options, state.machine);
+  cleanup.defer(() => survivor.close());
+  const members = Array.from({ length: masterCount }, (_, position) => (position + 1) as PeerId);
+  // The restored machines keep their roles. Each of them is assigned a new master when it next reports to the leader.
+  const events = listAllMachines(readerOf(state.store))
+    .filter(({ masters }) => masters.length > 0)
+    .map((row) => machineChanged({ ...row, masters: [] }, "has no master after the restore"));
+  const { knownVersionId } = recovered;
+  const judge = (tables: TableReader) => judgeRestored(tables, access);
+  const suspension = await leadAlone(options, state, survivor, { members, events, knownVersionId, judge });
+  return { ...header, ...recovered, suspension, accessThroughMs: access.position.atMs };
+}
