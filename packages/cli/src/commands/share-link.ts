@@ -197,7 +197,7 @@ export async function linksReaching(session: Session, entryId: bigint): Promise<
   return [...links, ...inheritedLinks].map((link) => withServerPath(session, link));
 }
 
-/** Lists the links to the caller's own files, except files in the trash. */
+/** Lists the links to the items in "Shared by me". */
 async function ownLinks(session: Session): Promise<readonly Link[]> {
   const all: Link[] = [];
   for await (const page of pagesOf((paging) => session.shares.listSharedByMe(paging))) {

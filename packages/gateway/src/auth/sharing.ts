@@ -130,7 +130,7 @@ export class Sharing {
     return grantees.find(({ email, name }) => (email || name).toLowerCase() === wanted);
   }
 
-  /** Yields the caller's own entries that have shares or links. */
+  /** Yields the entries in "Shared by me". */
   async *sharedByMe(): AsyncGenerator<ListedEntry> {
     let cursor: Uint8Array = new Uint8Array(0);
     do {

@@ -81,7 +81,7 @@ function receivedRow({ entry, owner }: ReceivedShare) {
   return { entry, note: `${from} · ${role}`, place: t("Shared with me") };
 }
 
-/** `/shared-by-me`: the user's own files and folders that have shares or links. */
+/** `/shared-by-me`: the files and folders that the user has shared. */
 export function SharedByMePage(): ReactNode {
   const source = useListing({
     viewKey: "sharedByMe",

@@ -118,6 +118,23 @@ test.each([
   },
 );
 
+test.each([editor, manager])('with role %i, "Shared by me" lists a link that was moved into a team folder', (role) => {
+  const pageOf = (userId: number, request = {}) => world.ask(asAccount(userId), "listSharedByMe", request);
+  const namesOf = (userId: number, request = {}) => pageOf(userId, request).entries.map(({ entry }) => entry?.name);
+  share(ann, teamRootId, bob, role);
+  share(bob, world.folder(bob, bob, "Own"), cy, viewer);
+  link();
+  move(bob, offerId, teamRootId);
+  expect(namesOf(bob)).toEqual(["a.txt", "Own"]);
+  settle();
+  expect([namesOf(bob), namesOf(ann)]).toEqual([["a.txt", "Own"], []]);
+  const { entries, cursor } = pageOf(bob, { limit: 1 });
+  expect(entries).toMatchObject([{ folderPath: "/Shared with me/Design/Offer/Inner", linkCount: 1 }]);
+  expect(namesOf(bob, { cursor })).toEqual(["Own"]);
+  share(ann, teamRootId, bob, viewer);
+  expect(namesOf(bob)).toEqual(["Own"]);
+});
+
 test("a carried share that a manager has confirmed stays after the editor loses access", () => {
   share(bob, offerId, cy, viewer);
   move(bob, offerId, teamRootId);

@@ -29,7 +29,8 @@ import { decideExpireHistories, evolveShareHistoryExpired, firstHistoryExpiryMs 
 import { shareActivity, shareNotification, unshareActivity } from "./activity.ts";
 import { evolveShareHidden, evolveShareRemoved, evolveShareSet } from "./evolve.ts";
 import { previewMove } from "./preview-move.ts";
-import { findGrantees, listHeldShares, listSharedByMe, listSharedWithMe, listShares } from "./queries.ts";
+import { findGrantees, listHeldShares, listSharedWithMe, listShares } from "./queries.ts";
+import { listSharedByMe } from "./shared-by-me.ts";
 
 const movedAtOnceMax = 1000;
 

@@ -1,18 +1,13 @@
 /** The queries that list shares, and that suggest people and groups to share with. */
-import { create } from "@bufbuild/protobuf";
-import { compareBytes, roleOf, roles, type AccountPrincipal } from "@holdfast/base";
+import { roleOf, roles, type AccountPrincipal } from "@holdfast/base";
 import {
   FindGranteesResponseSchema,
   ListHeldSharesResponseSchema,
-  ListSharedByMeResponseSchema,
   ListSharedWithMeResponseSchema,
   ListSharesResponseSchema,
   ReceivedShareSchema,
-  SharedEntrySchema,
   type FindGranteesResponse,
   type ListHeldSharesResponse,
-  type ListSharedByMeRequest,
-  type ListSharedByMeResponse,
   type ListSharedWithMeResponse,
   type ListSharesResponse,
   type Share,
@@ -21,11 +16,9 @@ import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { groupsSet } from "../../kernel/groups.ts";
 import { profileOf } from "../../kernel/profiles.ts";
-import { pageLimit } from "../../kernel/request.ts";
 import { usersSet } from "../../kernel/users.ts";
-import { idsIn, orderedPageAfter } from "../../store/ordered-index.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import { isSponsor } from "../changes/carried-shares.ts";
 import { granteeNameLengthMax } from "../changes/sharing.ts";
 import type { View } from "../tree/access.ts";
@@ -33,13 +26,11 @@ import { fold } from "../tree/collation.ts";
 import { holderOf, needsReview, shareOf } from "../tree/held-shares.ts";
 import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { ownersOf } from "../tree/new-owners.ts";
 import { allReceived, inFolderOrder } from "../tree/received-shares.ts";
-import { granteesSet, sharedBySet, shareTable } from "../tree/shares.ts";
-import { entryWithFolderPath, receivedEntry, shownEntry } from "../tree/shown.ts";
+import { granteesSet, shareTable } from "../tree/shares.ts";
+import { receivedEntry, shownEntry } from "../tree/shown.ts";
 
 const suggestionsMax = 10;
-const sharesPreviewed = 5;
 /** A query yields to other work after this many rows. */
 const sliceRows = 500;
 
@@ -104,31 +95,6 @@ export function* listSharedWithMe(tables: TableReader, { account }: Asker): Slic
     if (answer.shares.push({ ...messageOf(ReceivedShareSchema, rest), entry }) % sliceRows === 0) yield;
   }
   return answer;
-}
-
-/** Returns a page of an account's entries that have shares or links, oldest first. */
-export function listSharedByMe(
-  tables: TableReader,
-  request: Pick<ListSharedByMeRequest, "limit" | "cursor">,
-  { account, view }: Asker,
-): ListSharedByMeResponse {
-  const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
-  const keys = [...ownersOf(tables, account.userId)]
-    .flatMap((ownerId) => orderedPageAfter(tables, sharedBySet(ownerId), { key: request.cursor.slice(0, 8), limit }))
-    .sort(compareBytes)
-    .slice(0, limit);
-  const entries = keys.map(idAtEnd).flatMap((entryId) => {
-    const found = view.find(entryId);
-    const shown = found?.ownerId === account.userId ? entryWithFolderPath(tables, view, entryId) : undefined;
-    if (found === undefined || shown === undefined) return [];
-    const { shareCount, linkCount } = found.entry;
-    const rest = { shares: [...sharesOn(tables, entryId, sharesPreviewed)], shareCount, linkCount };
-    return { ...messageOf(SharedEntrySchema, rest), entry: shown.entry, folderPath: shown.folderPath };
-  });
-  return create(ListSharedByMeResponseSchema, {
-    entries,
-    cursor: keys[limit - 1] ?? new Uint8Array(),
-  });
 }
 
 /**

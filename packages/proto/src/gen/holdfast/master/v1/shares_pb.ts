@@ -467,7 +467,7 @@ export const ListSharedWithMeResponseSchema: GenMessage<ListSharedWithMeResponse
   messageDesc(file_holdfast_master_v1_shares, 12);
 
 /**
- * An entry that the caller owns and that has shares or links.
+ * An entry that the caller has shared. See holdfast.sharing.v1.ShareService.ListSharedByMe.
  *
  * @generated from message holdfast.master.v1.SharedEntry
  */

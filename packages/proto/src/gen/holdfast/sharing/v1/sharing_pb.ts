@@ -452,7 +452,7 @@ export const ShareService: GenService<{
     output: typeof ListSharedWithMeResponseSchema;
   },
   /**
-   * Lists the caller's own files and folders that have shares or links.
+   * Lists the caller's own entries that have shares or links, and other entries that have a link created by the caller.
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.ListSharedByMe
    */
