@@ -7,7 +7,7 @@ import { isTrashedItself } from "../tree/entry-record.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { originalLocation } from "../tree/lookup.ts";
 
-/** An entry was created, or appeared in a folder in another way. */
+/** The activity for an entry that was created, or that appeared in a folder in another way. */
 export const added: ActivityKind = {
   name: "added",
   grouping: "additions",
@@ -22,7 +22,7 @@ export const added: ActivityKind = {
   },
 };
 
-/** An entry was moved to another folder. In a move between owners, `granteeId` is the other owner. */
+/** The activity for an entry that was moved. If the entry changed owners, `granteeId` is the other owner. */
 export const moved: ActivityKind = {
   name: "moved",
   grouping: "summary",
@@ -45,7 +45,7 @@ function moveSentence({ items, folder, source }: SentenceParts): Phrase {
     : phrase("moved {items} from {source} to {folder}", { items, source, folder });
 }
 
-/** Returns both names in quotation marks, if the line is about a single item whose name has changed. */
+/** Returns the old and the new name in quotation marks, or undefined unless the line is about one renamed item. */
 export function renameIn({
   single,
 }: SentenceParts): { readonly oldName: Phrase; readonly newName: Phrase } | undefined {
@@ -53,7 +53,7 @@ export function renameIn({
   return { oldName: quoted(single.formerName), newName: quoted(single.name) };
 }
 
-/** An entry was restored. */
+/** The activity for an entry that was restored. */
 export const restored: ActivityKind = {
   name: "restored",
   grouping: "summary",
@@ -64,17 +64,15 @@ export const restored: ActivityKind = {
 };
 
 /**
- * Describes an action on an entry at its current location, which `details` can override. Returns undefined if the entry
- * is deleted or hidden.
+ * Describes an action on an entry. The action takes place in the entry's current folder, unless `details` names another
+ * folder. Returns undefined if the entry is deleted or hidden.
  */
 export function actionOn(tables: TableReader, entryId: number, details: Partial<Action> = {}): Action | undefined {
   const found = locate(tables, entryId);
   return found && { ...actionOnLocated(tables, found), ...details };
 }
 
-/**
- * Describes an action on a located entry. An action on a trashed entry is attributed to the folder that it came from.
- */
+/** Describes an action on a located entry. If the entry is in the trash, the action refers to its original folder. */
 export function actionOnLocated(tables: TableReader, { entryId, entry, ownerId }: LocatedEntry): Action {
   const folderId = isTrashedItself(entry) ? originalLocation(tables, entry).folderId : entry.parentId;
   return {
@@ -87,7 +85,10 @@ export function actionOnLocated(tables: TableReader, { entryId, entry, ownerId }
   };
 }
 
-/** Drops an action on or inside a transient entry. Apps create such entries while saving, and users never see them. */
+/**
+ * Returns the action, or undefined if it concerns a transient entry or something inside one. Apps create transient
+ * entries while they save a file, and users never see them.
+ */
 export function unlessTransient(tables: TableReader, action: Action | undefined): Action | undefined {
   if (action === undefined || action.folder?.entry.isTransient === true) return undefined;
   return tables.get(entryTable, [action.entryId])?.isTransient === true ? undefined : action;

@@ -11,9 +11,9 @@ import { ActivityFilter, type Asking } from "./visibility.ts";
 
 /** The query yields to other work after this many items. */
 const sliceItemsMax = 500;
-/** One query reads the activity of at most this many present and former owners. */
+/** Limits how many owners' activity one query reads, counting the entry's current owner and its former owners. */
 const ownersMax = 4;
-/** If a row has more items than this, they are summarised in one line. */
+/** If the reader may see more than this many items of a row, the items are summarised in one line. */
 const singleLinesMax = 3;
 
 /** Returns a page of the activity of an entry and everything below it, newest first. */

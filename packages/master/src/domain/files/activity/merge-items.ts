@@ -26,9 +26,9 @@ export function withItem(
 }
 
 /**
- * Records an action when the activity row has no room for another item. The action is counted under the nearest
- * ancestor folder that the row already mentions. Counting it there discloses nothing, because anybody who could read
- * the ancestor could also read its subfolders. Returns undefined if the row mentions no ancestor folder.
+ * Records an action when the activity row has no room for another item. The action is added to the count of the nearest
+ * ancestor folder that the row already mentions. This reveals nothing, because anybody who could read that folder could
+ * also read its subfolders. Returns undefined if the action needs a new row.
  */
 function withCounted(
   items: readonly ActivityItem[],
@@ -50,7 +50,7 @@ function withCounted(
 }
 
 /**
- * Returns whether two items have the same folders and the same shares above them, and so are visible to the same
+ * Returns whether two items have the same folders and the same shared ancestors. Such items are visible to the same
  * people.
  */
 function isSamePlace(one: ActivityItem, other: ActivityItem): boolean {

@@ -1,4 +1,4 @@
-/** Stores the activity that events declare. A batch changes two rows, however many files it has. */
+/** Stores the activity that events declare. Similar actions share a row, so a large batch changes only a few rows. */
 import { controllerNameOfActor, hourMs, isActorOfKind, minuteMs, must, userIdOfActor } from "@holdfast/base";
 import type { Action, ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -22,10 +22,10 @@ import {
 
 /** If an owner has more activity items than this, the oldest row of the actor with the most items is deleted. */
 export const ownerItemsMax = 3000;
-/** A row accepts more actions until there is a pause of this length, or until the row is `rowSpanMs` old. */
+/** A row accepts more actions until there is a pause of this length, or until the row is older than `rowSpanMs`. */
 const pauseMs = 5 * minuteMs;
 const rowSpanMs = hourMs;
-/** Sync apps mix several kinds of action, so this many of an actor's latest rows stay open for additional actions. */
+/** Sync apps alternate between kinds of action, so an action may be added to any of the actor's latest few rows. */
 const openRowsMax = 5;
 
 /**
@@ -42,7 +42,7 @@ type AttributedAction = Action & { readonly kind: ActivityKind; readonly actorId
 
 /** Records the activity that an event declares. Call it before the event is applied. */
 export function recordActivity(tables: Tables, event: DomainEvent, context: EvolveContext, declared: Declared): void {
-  // A draft applies events only as a trial during a decision, so no activity is recorded for it.
+  // A draft only simulates events while a command is being decided, so it records no activity.
   if (context.actor === draftActor) return;
   for (const rule of declared.rulesOfEvent(event).activity) {
     const action = rule.action(event, tables);
@@ -54,8 +54,8 @@ export function recordActivity(tables: Tables, event: DomainEvent, context: Evol
 }
 
 /**
- * Returns the actor of an action, or undefined if unknown. All commands of a batch have the same actor (see
- * `requestsOfGroup`).
+ * Returns the id of whoever performed an action, or undefined if that is unknown. The batch's `actor` is sufficient,
+ * because `requestsOfGroup` puts only commands with the same actor into one batch.
  */
 function actorIdOf(
   tables: TableReader,
@@ -130,7 +130,8 @@ function findOpenRow(
     const row = must(tables.get(activityTable, [ownerId, actorId, number]), "an actor's rows have no gap");
     if (row.kind === kind.name && row.sender === sender)
       return atMs - row.lastAtMs < pauseMs && atMs - row.firstAtMs < rowSpanMs ? { number, row } : undefined;
-    // A new grantee sees nothing from before the share, so later actions must not be merged into earlier rows.
+    // A new grantee cannot see activity from before the share. An action after the share must therefore not be merged
+    // into a row from before it.
     if (kinds.get(row.kind)?.grantsAccess === true) return undefined;
   }
   return undefined;

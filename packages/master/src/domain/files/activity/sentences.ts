@@ -11,9 +11,9 @@ import type { LocatedEntry } from "../tree/locate.ts";
 import { sentenceFields, visitorActorId } from "./actors.ts";
 import { isCounter, type ActivityItem } from "./state.ts";
 
-/** The part of an item that one reader may know. */
+/** An activity item, reduced to the details that a particular reader may see. */
 export interface SeenItem extends ActivityItem {
-  /** Each folder is undefined if the reader may not learn its name. */
+  /** `folder` and `source` are undefined if the reader may not see that folder's name. */
   readonly folder: LocatedEntry | undefined;
   readonly source: LocatedEntry | undefined;
   /** Whether the reader can still open the entry. */
@@ -91,7 +91,10 @@ function partsOf(
   };
 }
 
-/** Names the entry of an item. Deleted entries and root folders have no name, so a team folder uses its team's name. */
+/**
+ * Returns the name to show for an item's entry. The root of a team folder has no name, so the team's name is used. Any
+ * other entry without a name, such as a deleted one, is called "a file" or "a folder".
+ */
 function nameOf(tables: TableReader, { entryId, name, folderCount, folderId }: SeenItem): Phrase | string {
   if (name !== "") return quoted(name);
   const root = folderId === 0 ? tables.get(entryTable, [entryId]) : undefined;

@@ -1,4 +1,7 @@
-/** The tables of activity. It is stored by owner and actor, so an upload changes the same two rows at any depth. */
+/**
+ * The tables that store activity. Rows are grouped by owner and actor, so an upload changes only two rows, however deep
+ * its folder is.
+ */
 import { dayMs } from "@holdfast/base";
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
@@ -6,41 +9,38 @@ import { defineTable, type TableReader } from "../../store/tables.ts";
 import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
 /**
- * One item in an activity row. An item describes either the actions on one entry or the files added to one folder. Once
- * the row is full, further actions may be recorded in items that hold a count but name no entry.
+ * One item in an activity row. An item describes either the actions on one entry or the files added to one folder. When
+ * the row is full, additional actions are recorded in items that only have a count and do not name an entry.
  */
 export interface ActivityItem {
   /** The entry's id. For added files, this is the id of the first file. It is 0 if the item only counts actions. */
   readonly entryId: number;
-  /** The range of ids of the added files. Both are 0 in other items. */
+  /** The lowest and the highest id of the added files. Both are 0 if the item is not about added files. */
   readonly firstFileId: number;
   readonly lastFileId: number;
   /** The entry's name at the time of the action. It is erased after the entry is deleted permanently. */
   readonly name: string;
   readonly formerName: string;
   readonly count: number;
-  /** How many of `count` are folders. */
+  /** How many of the `count` actions concern folders. */
   readonly folderCount: number;
   /** The folder in which the action happened, or the target of a move. */
   readonly folderId: number;
   /** The ids of the entry and its ancestors that had shares at the time of the action. */
   readonly sharedIds: readonly number[];
-  /**
-   * The source folder of a move. `sourceSharedIds` lists the folders that had shares, out of the source folder and its
-   * ancestors.
-   */
+  /** The folder that a moved entry came from. */
   readonly sourceFolderId: number;
+  /** The ids of the source folder and its ancestors that had shares at the time of the move. */
   readonly sourceSharedIds: readonly number[];
-  /**
-   * The other person or group involved in the action, and their role. For a move between owners, `granteeId` identifies
-   * the other owner.
-   */
+  /** The other person or group involved in the action. For a move between owners, this is the other owner. */
   readonly granteeId: number;
+  /** The role that the grantee was given, or 0 if the action gave no role. */
   readonly role: number;
   /** Leader time of the first action. */
   readonly atMs: number;
-  /** The date shown for the last action, and the position of the last action among all of this owner's actions. */
+  /** The date that is shown for the last action. */
   readonly datedAtMs: number;
+  /** The position of the last action among all actions in this owner's files. */
   readonly sequence: number;
 }
 
@@ -64,14 +64,14 @@ export function hasOtherParty({ granteeId }: ActivityItem): boolean {
   return granteeId !== 0;
 }
 
-/** Actions of one kind by one actor in a short time. */
+/** A group of actions of the same kind that one actor performed within a short time. */
 export interface ActivityRow {
   /** The name of an `ActivityKind`. */
   readonly kind: string;
   /** Leader time of the first and of the last action. */
   readonly firstAtMs: number;
   readonly lastAtMs: number;
-  /** The name that the visitor of a link gave. */
+  /** The name that a link's visitor entered, or empty for other actors. */
   readonly sender: string;
   readonly items: readonly ActivityItem[];
 }

@@ -25,8 +25,8 @@ import {
 export const activityLifetimeMs = 180 * dayMs;
 
 /**
- * Decides the controller's next step in cleaning up the first owner whose cleanup is due. If the owner has been
- * removed, all their rows expire immediately.
+ * Decides the controller's next step, which cleans up the activity of the first owner whose cleanup is due. If that
+ * owner has been deleted, all their rows expire immediately.
  */
 export function decideTidyActivity(tables: TableReader, atMs: number): Decision {
   const [ownerId] = firstIds(tables, tidyingSet, 1);

@@ -1,4 +1,4 @@
-/** Determines which activity concerns an entry, and how much of it a reader may know. */
+/** Determines which activity concerns an entry, and which details of that activity a reader may see. */
 import { roleOf, roles, type AccountPrincipal } from "@holdfast/base";
 import type { ActivityKind } from "../../kernel/activity.ts";
 import { usersTable } from "../../kernel/users.ts";
@@ -21,7 +21,7 @@ export interface Asking {
   readonly found: LocatedEntry;
 }
 
-/** The folders of an action that the reader may know. `source` is set only for a move. */
+/** The folders of an action that the reader may see. `source` is set only for a move. */
 type KnownFolders = Pick<SeenItem, "folder" | "source">;
 
 /**
@@ -31,6 +31,7 @@ type KnownFolders = Pick<SeenItem, "folder" | "source">;
 export class ActivityFilter {
   readonly #tables: TableReader;
   readonly #readerId: number;
+  /** The entry whose activity was requested. */
   readonly #subject: LocatedEntry;
   readonly #isOwner: boolean;
   readonly #find: View["find"];
@@ -38,8 +39,8 @@ export class ActivityFilter {
   readonly #outsideTrash: (folderId: number) => number;
   readonly #sharedSinceMs: (entryId: number) => number | undefined;
   /**
-   * Whether the subject's addition has already been listed. The id ranges of several items can include the subject, but
-   * it was added only once.
+   * Whether the action that added the subject has already been listed. The subject's id can fall within the id ranges
+   * of several items, but the subject was added only once.
    */
   #isAdditionListed = false;
 
@@ -54,7 +55,10 @@ export class ActivityFilter {
     this.#sharedSinceMs = memoised((entryId) => shareOf(tables, holder, entryId)?.atMs);
   }
 
-  /** Returns the part of an item that concerns the subject and that the reader may know, or undefined if there is none. */
+  /**
+   * Returns an item with only the details that the reader may see. Returns undefined if the item does not concern the
+   * subject, or if the reader may not see it at all.
+   */
   visiblePartOf(kind: ActivityKind, actorId: number, stored: ActivityItem): SeenItem | undefined {
     const subject = this.#subject;
     const isAddition = isAmongAdded(this.#tables, subject, { actorId, item: stored });
@@ -116,7 +120,7 @@ export class ActivityFilter {
   }
 }
 
-/** A reader who can see only the source or the target of a move learns only the name that the entry had there. */
+/** If the reader can see only one of the two folders of a move, they learn only the name that the entry had there. */
 function knownNames({ name, formerName }: ActivityItem, { folder, source }: KnownFolders) {
   if (folder === undefined) return { name: formerName, formerName: "" };
   return { name, formerName: source === undefined ? "" : formerName };
@@ -142,8 +146,8 @@ function isAmongAdded(
 }
 
 /**
- * Returns the item for one file in a range of added files. The item gets the lowest sequence number, because a file is
- * created before anything else can happen to it.
+ * Narrows an item about many added files to one of those files. The result has the lowest sequence number, because a
+ * file is created before anything else can happen to it.
  */
 function narrowToFile(item: ActivityItem, { entryId, entry }: LocatedEntry): ActivityItem {
   const name = entryId === item.entryId ? item.name : entry.name;

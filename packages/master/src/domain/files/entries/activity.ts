@@ -8,7 +8,7 @@ import { actionOn, added, moved, renameIn, restored, unlessTransient } from "../
 import { entryTable } from "../tree/entries.ts";
 import { locate } from "../tree/locate.ts";
 
-/** A file or folder was created. When a command creates a long path, only the innermost folder is recorded. */
+/** The activity for a new file or folder. If a command creates a long path, only the innermost folder is recorded. */
 export const creationActivity: ActivityRule<EventOf<"fileCreated" | "folderCreated">> = {
   kind: added,
   action(event, tables) {
@@ -59,7 +59,7 @@ function actionOfMove(tables: TableReader, move: EventOf<"entryMoved">, kind: Ac
   return move.isQuiet === true || action?.folder?.entry.isTransient === true ? undefined : action;
 }
 
-/** An entry was moved to the trash from a folder outside it. */
+/** The activity for moving an entry to the trash. Nothing is recorded if the entry was inside a trashed folder. */
 export const trashActivity: ActivityRule<EventOf<"entryTrashed">> = {
   kind: {
     name: "trashed",
@@ -75,14 +75,17 @@ export const trashActivity: ActivityRule<EventOf<"entryTrashed">> = {
       : undefined,
 };
 
-/** An entry was restored from the trash. */
+/** The activity for restoring an entry from the trash. */
 export const restoreActivity: ActivityRule<EventOf<"entryRestored">> = {
   kind: restored,
   action: ({ entryId, targetName, targetParentId }, tables) =>
     actionOn(tables, entryId, { name: targetName, folder: locate(tables, targetParentId) }),
 };
 
-/** An entry was deleted permanently. An event without an owner only cleans up below an entry that was deleted earlier. */
+/**
+ * The activity for deleting an entry permanently. An event with an `ownerId` of 0 has no activity, because it only
+ * cleans up the contents of a folder that was deleted earlier.
+ */
 export const purgeActivity: ActivityRule<EventOf<"entryPurged">> = {
   kind: {
     name: "purged",
@@ -93,7 +96,7 @@ export const purgeActivity: ActivityRule<EventOf<"entryPurged">> = {
     ownerId === 0 ? undefined : unlessTransient(tables, actionOn(tables, entryId)),
 };
 
-/** The trash was emptied. This is recorded for the owner's root folder. */
+/** The activity for emptying the trash. It is recorded as an action on the owner's root folder. */
 export const emptyTrashActivity: ActivityRule<EventOf<"trashEmptied">> = {
   kind: { name: "trashEmptied", grouping: "summary", visibleTo: "owner", sentence: () => phrase("emptied the trash") },
   action: ({ ownerId }, tables) => actionOn(tables, tables.get(usersTable, [ownerId])?.rootEntryId ?? 0),

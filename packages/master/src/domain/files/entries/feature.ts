@@ -141,7 +141,7 @@ export const entriesFeature = [
     journal: ({ entryId }) => ({ entryId }),
     activity: [creationActivity],
   }),
-  // This event is not journalled, because machines find new files by their version ids.
+  // This event is not recorded in the change journal, because machines discover new files by their version ids.
   defineEvent("fileCreated", {
     ...aboutFiles,
     since: "first",
@@ -194,8 +194,8 @@ export const entriesFeature = [
     activity: [restoreActivity],
     changesAccess: true,
   }),
-  // An event without an owner is background cleanup inside a deleted folder or an emptied trash, which was already
-  // announced.
+  // If `ownerId` is 0, the event is background cleanup inside a deleted folder or an emptied trash. Clients are not
+  // notified of it, because they have already been told about the deletion.
   defineEvent("entryPurged", {
     ...aboutFiles,
     since: "first",

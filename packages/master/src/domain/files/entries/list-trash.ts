@@ -44,7 +44,7 @@ interface TrashContext extends QueryContext {
   readonly folder: LocatedEntry | undefined;
 }
 
-/** Returns a page of a trash, or of a trashed folder. */
+/** Returns a page of the entries in a trash, or in a trashed folder. */
 export function* listTrash(
   tables: TableReader,
   request: ListTrashRequest,
@@ -62,7 +62,7 @@ export function* listTrash(
   const retention = readTrashRetention(tables, nowMs);
   const answer = create(ListTrashResponseSchema, { cursor: page.cursor, folders, totalCount, index });
   answer.retentionDays = retention.days;
-  // Origins are cached, because most entries of a page come from a few folders.
+  // The original folders are cached, because most entries on a page come from the same few folders.
   const origins = new Map<number, Pick<TrashOrigin, "path" | "isThere">>();
   let rowCount = 0;
   for (const message of page.entries) {
@@ -87,8 +87,8 @@ export function* listTrash(
 }
 
 /**
- * Returns an entry's original folder. A folder that now has another owner counts as deleted, because entries are never
- * restored to another owner.
+ * Describes the folder that a trashed entry came from. If that folder now has another owner, it is reported as deleted,
+ * because entries are never restored into another owner's folder.
  */
 function originOf(tables: TableReader, view: View, entry: EntryRecord): Pick<TrashOrigin, "path" | "isThere"> {
   const folderId = entry.originParentId || entry.parentId;
@@ -109,8 +109,8 @@ function* trashedAsGuest(tables: TableReader, account: AccountPrincipal): Slices
 }
 
 /**
- * The entries to list: the first `keyCount` keys of a set, and the entries trashed as a guest. In a trash, the keys
- * after `keyCount` belong to entries that have been emptied.
+ * The entries to list. They are the first `keyCount` keys of `set`, followed by `guestIds`, which the account has moved
+ * to other owners' trashes. Any later keys in `set` are left over from emptying the trash.
  */
 interface Listed {
   readonly set: OrderedSet;

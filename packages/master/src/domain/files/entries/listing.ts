@@ -35,7 +35,7 @@ class PackedPage {
   #propertyBytes = 0;
 
   constructor(tables: TableReader, { withProperties = false }: ListFolderRequest, expectedCount: number) {
-    // The extra 1 kB holds the entry that fills the page, so that the buffer does not have to grow.
+    // The additional 1 kB leaves room for the last entry, which exceeds the limit, so that the buffer need not grow.
     this.writer = new ByteWriter(Math.min(expectedCount * usualEntryBytes, pageBytesMax) + 1024);
     this.#tables = tables;
     this.#withProperties = withProperties;
@@ -78,8 +78,8 @@ export function* listingPage(
   if ("kind" in found) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder && request.acceptsFile !== true) throw absent("folder");
-  // For a large folder, yield before doing any work, because everything before the first yield is repeated when the
-  // query restarts on a snapshot.
+  // A query that yields is restarted on a snapshot, which repeats all the work before its first yield. A large folder
+  // therefore yields immediately.
   if (entry.childCount > sliceEntries) yield;
   const place: Place =
     request.omitsAncestors === true && entry.parentId !== 0
@@ -93,7 +93,7 @@ export function* listingPage(
   if (request.cursor.length === 0) {
     page.addPropertiesOf(folder);
     const isListed = sharedFolder !== undefined && (sharedFolder.childCount > 0 || request.keepsSharedFolder === true);
-    // A real folder that was named "Shared with me" before sharing existed takes precedence.
+    // If the user has a real folder named "Shared with me", that folder is listed instead of the virtual one.
     if (isListed && childNamed(tables, entryId, sharedWithMeName) === undefined) page.add(sharedFolder);
   }
   const answer = { totalCount: entry.childCount, folder, ancestors, index };

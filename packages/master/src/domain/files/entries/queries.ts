@@ -30,15 +30,16 @@ const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
 /** A query yields to other work after this many entries. */
 export const sliceEntries = 1000;
 
-/** The result of `listedEntry`, and the requesting principal's view. */
+/** The entry that `listedEntry` has resolved, and the view of the principal who made the request. */
 export interface Listed {
+  /** For the virtual folder "Shared with me", this is the account that the folder belongs to. */
   readonly found: LocatedEntry | AccountPrincipal;
   readonly view: View;
 }
 
 /**
- * An entry and its ancestors. For the root folder of an account that has ever received a share, `sharedFolder` is
- * "Shared with me".
+ * An entry and its ancestors. If the entry is the root folder of an account that has ever received a share,
+ * `sharedFolder` holds the virtual folder "Shared with me".
  */
 export interface Place {
   readonly entry: Entry;
@@ -124,7 +125,7 @@ export function* readPage(
     if (entry !== undefined) entries.push(entry);
   }
   const nextId = ids[limit];
-  // Entries of an emptied trash come last and are hidden from the owner.
+  // After the trash is emptied, its entries stay at the end of the set until they are freed. They are not listed.
   const isLastPage = nextId === undefined || readWireEntry(tables, nextId) === undefined;
   const [cursor = new Uint8Array(0)] = isLastPage
     ? []

@@ -33,7 +33,7 @@ export function* sortedPage(
   { order, cursor, limit }: { readonly order: ListOrder; readonly cursor: Uint8Array; readonly limit: number },
 ): Slices<SortedPage> {
   let best: { readonly key: Uint8Array; readonly entryId: number }[] = [];
-  // One row more than the page is kept, which shows whether another page follows.
+  // Keeping one additional row shows whether another page follows.
   const sortedAndCut = () => best.sort((one, other) => compareBytes(one.key, other.key)).slice(0, limit + 1);
   let lastUsefulKey: Uint8Array | undefined;
   let totalCount = 0;

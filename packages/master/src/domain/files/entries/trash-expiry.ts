@@ -47,7 +47,8 @@ export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: 
 }
 
 /**
- * Returns the next leader time at which a trash needs work: when the time must be recorded, or when an entry expires.
+ * Returns the next leader time at which an entry in an owner's trash expires, or at which `decideNoteTrashTime` has to
+ * record the time. Returns Infinity if neither will happen.
  */
 export function trashDueAtMs(tables: TableReader, ownerId: number, nowMs: number): number {
   const retention = readTrashRetention(tables, nowMs);
@@ -64,8 +65,8 @@ function noteDueAtMs(tables: TableReader, ownerId: number, { notedAtMs }: TrashR
 }
 
 /**
- * Returns when the entry at an offset in a trash was trashed, counting from the newest. Returns Infinity if there is
- * none.
+ * Returns when an entry was moved to the trash. `offset` is its position in the trash, where 0 is the newest entry.
+ * Returns Infinity if there is no such entry.
  */
 function trashedAtMsOf(tables: TableReader, ownerId: number, offset: number): number {
   const [key] = offset < 0 ? [] : orderedPage(tables, trashSet(ownerId), { offset, limit: 1 });
@@ -97,7 +98,7 @@ interface Row {
   readonly entry: EntryRecord;
 }
 
-/** Yields the entries that were trashed up to a time, each preceded by everything inside it. */
+/** Yields the entries that were trashed at or before `throughMs`. The contents of a folder come before the folder. */
 function* bottomUp(tables: TableReader, ownerId: number, throughMs: number): Generator<Row> {
   for (const top of rowsAfter(tables, trashSet(ownerId), newestFirstKey(throughMs, 0))) {
     // If this entry was removed by emptying the trash, so were all older entries, and the walk can stop.

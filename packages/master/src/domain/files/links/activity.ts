@@ -22,7 +22,7 @@ export function linkActivity(name: string, sentence: ActivityKind["sentence"]): 
   };
 }
 
-/** A user revoked a link. The automatic cleanup after an entry is deleted is not recorded. */
+/** The activity for a link that a user revoked. The automatic cleanup of deleted entries has no activity. */
 export const revokeActivity: ActivityRule<EventOf<"linkRemoved">> = {
   ...linkActivity("linkEnded", ({ items }) => phrase("revoked a link to {items}", { items })),
   action: ({ entryId, userId }, tables) => (userId === 0 ? undefined : actionOn(tables, entryId)),
@@ -54,8 +54,8 @@ export const stopNotification: NotificationRule<EventOf<"linkStopped">> = {
 };
 
 /**
- * A visitor added a file or folder. The activity comes from this event rather than from the creation, because only this
- * event has the visitor's name.
+ * The activity for a file or folder that a visitor has uploaded. It is recorded for `linkUploaded`, because the event
+ * that creates the entry does not contain the visitor's name.
  */
 export const uploadActivity: ActivityRule<EventOf<"linkUploaded">> = {
   kind: added,
@@ -83,8 +83,8 @@ export const uploadNotification: NotificationRule<EventOf<"linkUploaded">> = {
 };
 
 /**
- * Returns the people who are notified of uploads through a link. They are the link's creator and, unless it is a team
- * folder, the folder's owner.
+ * Returns the people who are notified of uploads through a link: the link's creator and the folder's owner. For a team
+ * folder, only the link's creator is notified.
  */
 export function uploadRecipients(tables: TableReader, linkId: number): readonly number[] {
   const link = tables.get(linkTable, [linkId]);

@@ -94,8 +94,8 @@ export function decideUpdateLink(
 }
 
 /**
- * Replaces a link with an upload-only link that has the same URL. The new link has a different id, which ends all
- * current visits. The reverse change is not offered, because the people who were given an upload-only link were never
+ * Replaces a link with an upload-only link that has the same URL. The new link has a different id, so all current
+ * visits end. An upload-only link cannot be turned into a viewing link, because the people who know its URL were never
  * meant to see the folder.
  */
 function replaceByUploadOnly(
@@ -174,8 +174,8 @@ export function givingUpUploads(tables: TableReader, linkId: number): readonly D
 }
 
 /**
- * Decides the controller's next step in removing the links of deleted entries. The last link's events may exceed
- * `eventsMax`.
+ * Decides the controller's next step in removing the links of deleted entries. A step always removes whole links, so it
+ * can have more than `eventsMax` events.
  */
 export function decideRemoveOrphanedLinks(tables: TableReader, eventsMax: number): Decision {
   const events: DomainEvent[] = [];

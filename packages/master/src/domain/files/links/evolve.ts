@@ -76,8 +76,8 @@ export function evolveLinkRemoved(tables: Tables, event: EventOf<"linkRemoved">,
 }
 
 /**
- * Moves a visit to the top of the link's list, and gives the visitor a slot in the visitor limit if the event assigns
- * one.
+ * Records a visit at the top of the link's list of visits. If the event has a `placeUntilMs`, the visitor also uses up
+ * one slot of the link's visitor limit.
  */
 export function evolveLinkVisited(tables: Tables, event: EventOf<"linkVisited">, { atMs }: EvolveContext): void {
   const { linkId, visitorId, ip, client, senderName, hasDownloaded, originId, placeUntilMs: untilMs } = event;

@@ -52,8 +52,8 @@ import { decideReviewLinks, evolveLinkReviewAdvanced } from "./review.ts";
 import { decideRecordLinkVisit } from "./visits.ts";
 
 /**
- * The limit for one step of removing links. It is half the usual batch limit, because removing a link changes more rows
- * than most events do.
+ * The maximum number of events in one step that removes links. It is half the usual limit, because removing a link
+ * changes more rows than most events do.
  */
 const removedAtOnceMax = batchCostMax / 2;
 

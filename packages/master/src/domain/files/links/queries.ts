@@ -90,8 +90,8 @@ export function getLink(tables: TableReader, link: FoundLink, nowMs: number): Ge
 }
 
 /**
- * Lists an entry's links, together with the viewing links of any ancestor folders that the principal may share. Editors
- * see only their own links.
+ * Lists an entry's links, and the links through which visitors can view a folder above the entry. A folder's links are
+ * included only if the principal may share that folder. Editors see only the links that they created.
  */
 export function listLinks(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListLinksResponse {
   const linksOf = (entryId: number) =>
@@ -131,7 +131,7 @@ export function* listAllLinks(
   return messageOf(ListAllLinksResponseSchema, { ...always, links, cursor: offset === 0 ? undefined : keys[0] });
 }
 
-/** Returns a link as a plain `SealedLink`, or undefined if the link or its entry was deleted. */
+/** Returns the `SealedLink` fields that describe a link, or undefined if the link or its entry was deleted. */
 export function describeLink(tables: TableReader, linkId: number, nowMs: number) {
   const link = readLink(tables, linkId);
   const found = link && locate(tables, link.entryId);

@@ -35,7 +35,7 @@ interface RelatedEntry {
   readonly located: LocatedEntry;
   /** True for a folder above the reviewed entry. False for the reviewed entry itself and for everything below it. */
   readonly isInherited: boolean;
-  /** How the reviewer sees the entry. The id is 0 and the name is empty if they may not read it. */
+  /** The entry's id and name as the reviewer sees them. They are 0 and empty if the reviewer may not read the entry. */
   readonly origin: Pick<PlainOf<Share>, "entryId" | "entryName">;
 }
 
@@ -58,7 +58,8 @@ export function* reviewAccess(
     if (++rowCount % sliceRows === 0) yield;
     const related = relatedEntry(tables, entryId, context);
     if (related === undefined) continue;
-    // A former manager may know the URL of any link, so all links then need a review, and not only stopped links.
+    // Normally only stopped links need a review. A former manager may know the URL of any link, so all links are listed
+    // if the request names one.
     for (const link of linksToReview(tables, related, context.nowMs))
       if (formerManagerIds !== undefined || isStopped(link.state)) links.push(link);
     for (const share of sharesToReview(tables, related, context.account)) {
@@ -76,8 +77,8 @@ export function* reviewAccess(
 }
 
 /**
- * Returns the grantees whose shares apply to the person, or to the members of the group, that the request names. Returns
- * undefined if the request names nobody.
+ * Returns every grantee through which the person or group in the request can have access. This includes the groups that
+ * the person, or any member of the group, belongs to. Returns undefined if the request names nobody.
  */
 function granteesOfFormerManager(tables: TableReader, request: ReviewAccessRequest): ReadonlySet<number> | undefined {
   const hasId = request.granteeId !== 0n;

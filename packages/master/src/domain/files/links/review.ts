@@ -20,7 +20,9 @@ import { givingUpUploads } from "./decide.ts";
 const nextLinkCounter = "links:review";
 /** Set to 1 if access has changed again during the running review, which must then be repeated. */
 const repeatCounter = "links:reviewAgain";
-/** The most links that one step checks. */
+/** A review starts at this id, which is the lowest that a link can have. */
+const firstLinkId = 1;
+/** The maximum number of links that one step checks. */
 const stepLinksMax = 200;
 /**
  * The maximum number of events in one step. It is low because stopping a link also writes activity and notifications.
@@ -33,8 +35,9 @@ export function scheduleLinkReview(tables: Tables, event: DomainEvent): void {
   const isUpgrade = event.kind === "featureLevelRaised" && event.level >= featureLevels.isolation;
   if (!isUpgrade && !hasLevel(tables, featureLevels.isolation)) return;
   // A running review is never restarted, so frequent changes cannot keep it from reaching the last link.
-  const isUnderWay = readCounter(tables, nextLinkCounter) > 1;
-  setCounter(tables, isUnderWay ? repeatCounter : nextLinkCounter, 1);
+  const isUnderWay = readCounter(tables, nextLinkCounter) > firstLinkId;
+  if (isUnderWay) setCounter(tables, repeatCounter, 1);
+  else setCounter(tables, nextLinkCounter, firstLinkId);
 }
 
 /** Decides the controller's next step of the review. The decision has no events if no review is running. */
@@ -58,7 +61,7 @@ export function withDueStops(
     return decision;
   // The stop events must not refer to a link or an upload that this decision removes.
   if (decision.events.some(({ kind }) => kind === "linkRemoved" || kind === "uploadGivenUp")) return decision;
-  // The stops come last, because the change feed reads an entry's former folder from its first event.
+  // The stop events come last, because the change feed finds an entry's former folder in the entry's first event.
   return { ...decision, events: [...decision.events, ...reviewStep(tables, atMs).stops] };
 }
 
@@ -80,9 +83,9 @@ function reviewStep(tables: TableReader, atMs: number) {
   return { stops, nextLinkId: 0 };
 }
 
-/** Stores the progress of the review. After the last link, it starts again if access has changed in the meantime. */
+/** Stores the progress of the review. If access has changed during the review, it starts again after the last link. */
 export function evolveLinkReviewAdvanced(tables: Tables, { nextLinkId }: EventOf<"linkReviewAdvanced">): void {
   const isRepeated = nextLinkId === 0 && readCounter(tables, repeatCounter) !== 0;
   if (isRepeated) setCounter(tables, repeatCounter, 0);
-  setCounter(tables, nextLinkCounter, isRepeated ? 1 : nextLinkId);
+  setCounter(tables, nextLinkCounter, isRepeated ? firstLinkId : nextLinkId);
 }

@@ -24,7 +24,7 @@ import { partMetadataBytes, uploadMetadataBytes } from "../uploads/totals.ts";
 const uploadsOfLinkMax = 100;
 /** The combined limit for all links of an owner, as a multiple of the limit for one link. */
 const fullLinksMax = 4;
-/** An upload that has not received a part for this long is the first to be cancelled. */
+/** When a limit is reached, uploads that have not received a part for this long are cancelled first. */
 export const idleUploadMs = hourMs;
 
 const measures = ["count", "bytes", "metadataBytes"] as const;
@@ -37,7 +37,7 @@ interface HeldUpload extends Amounts {
   readonly activeAtMs: number;
 }
 
-/** A visitor starts an upload or stores a part. */
+/** An event that starts a visitor's upload or stores a part of it, with the information needed to check the limits. */
 export interface UploadGrowth {
   readonly event: EventOf<"uploadStarted" | "uploadPartStored">;
   readonly link: FoundLink;
@@ -47,8 +47,8 @@ export interface UploadGrowth {
 }
 
 /**
- * Returns the ids of the uploads to cancel so that a visitor's upload can grow, or undefined if it cannot be made to
- * fit.
+ * Returns the ids of the uploads that must be cancelled to make room for a visitor's upload. Returns undefined if the
+ * upload does not fit even after all permitted cancellations.
  */
 export function uploadsToCancel(tables: TableReader, growth: UploadGrowth): readonly string[] | undefined {
   const { link, owner, atMs } = growth;
@@ -80,7 +80,7 @@ export function uploadsToCancel(tables: TableReader, growth: UploadGrowth): read
 /** The limits of one link, or of all links of an owner. */
 interface Pool {
   readonly max: Amounts;
-  /** The pool is divided fairly between visitors, or between links. */
+  /** Whether the pool is divided fairly between visitors or between links. */
   readonly by: "visitorId" | "linkId";
   readonly atMs: number;
 }
@@ -96,16 +96,16 @@ function makeRoom(others: readonly HeldUpload[], growing: HeldUpload, pool: Pool
         ofLargestHolder(holding, growing, { by: pool.by, measure });
       if (cancelled === undefined) return undefined;
       left.splice(left.indexOf(cancelled), 1);
-      // An earlier Holdfast release, or a limit that has since been lowered, may have left more uploads than one batch
-      // can cancel. Cancelling a full batch is then enough, because it still makes the pool smaller.
+      // There may be more excess uploads than one batch can cancel, if the limit was lowered or did not exist in an
+      // earlier release. Cancelling one full batch is then enough, because the pool still gets smaller.
       if (cancelledIds.push(cancelled.uploadId) === uploadsOfLinkMax && measure === "count") break;
     }
   return cancelledIds;
 }
 
 /**
- * Finds the visitor or link that uses the largest part of the pool, and returns that holder's least recently active
- * upload. Returns nothing unless the holder uses more than twice as much as the requester. This margin prevents two
+ * Finds the visitor or link that uses the largest part of the pool, and returns its least recently active upload.
+ * Returns undefined unless that visitor or link uses more than twice as much as the requester. This margin prevents two
  * visitors with similar usage from cancelling each other's uploads.
  */
 function ofLargestHolder(
@@ -137,6 +137,7 @@ function heldIn(tables: TableReader, set: OrderedSet): readonly HeldUpload[] {
 function asHeld(tables: TableReader, uploadId: string, upload: UploadRecord): HeldUpload {
   return {
     uploadId,
+    // A visitor's upload stores the link's id as `ownerId`, and the visitor's id as `appPasswordId`.
     linkId: upload.ownerId,
     visitorId: upload.appPasswordId ?? 0,
     activeAtMs: upload.activeAtMs ?? upload.expiresAtMs - uploadLifetimeMs,

@@ -1,6 +1,6 @@
 /**
- * Defines which requests link visitors may send, and how their uploads differ from those of an account. The dispatchers
- * pass every visitor request through this file, which wraps the same decisions that accounts use.
+ * Defines which requests the visitors of a link may send, and how their uploads differ from those of an account. Every
+ * request from a visitor passes through this file, which adds its checks to the decisions that accounts also use.
  */
 import { checkName, formatBytes, must, ok, phrase, type LinkPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -65,7 +65,10 @@ export function checkVisitorQuery(
   return link.ok ? undefined : link;
 }
 
-/** Decides a visitor's command with `decideUsually`, within the link's limits and without revealing existing names. */
+/**
+ * Decides a visitor's command by calling `decideUsually`. It also enforces the link's limits, and prevents the visitor
+ * from learning which names exist in the folder.
+ */
 export function decideForVisitor(
   tables: TableReader,
   command: DomainCommand,
@@ -83,7 +86,7 @@ export function decideForVisitor(
   return withRoomForUpload(tables, asUploaded(result.value, principal, nameAsSent(tables, command)), link.value, atMs);
 }
 
-/** A name conflict would reveal what is in the folder, so a visitor's files and folders get a free name instead. */
+/** A name conflict would reveal what is in the folder, so a visitor's files and folders get an unused name instead. */
 function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId: number): DomainCommand {
   if (command.kind === "createFolder")
     return { ...command, name: folderNameFor(tables, command, visitorId), keepExisting: true };
@@ -112,8 +115,8 @@ function nameAsSent(tables: TableReader, command: DomainCommand): string {
 }
 
 /**
- * Adds the events that record the sender, and makes the outcome report the name that was sent instead of the stored
- * name.
+ * Adds the events that record who sent each new file or folder. The outcome reports the name that the visitor sent,
+ * because a different stored name would reveal that the name was taken.
  */
 function asUploaded({ events, outcome }: Decision, principal: LinkPrincipal, name: string): Decision {
   const { linkId, visitorId, senderName } = principal;
@@ -147,9 +150,7 @@ function checkLimits(tables: TableReader, link: FoundLink, event: DomainEvent): 
     : undefined;
 }
 
-/**
- * If a decision starts an upload or stores a part, cancels other uploads as needed to stay within the link's limits.
- */
+/** If a decision starts an upload or stores a part, adds the cancellations that keep the link within its limits. */
 function withRoomForUpload(tables: TableReader, decision: Decision, link: FoundLink, atMs: number): DecideResult {
   const event = decision.events.find((one) => one.kind === "uploadStarted" || one.kind === "uploadPartStored");
   if (event === undefined) return ok(decision);

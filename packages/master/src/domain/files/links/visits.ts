@@ -12,15 +12,15 @@ import { visitMs, visitsMax, visitsOf } from "../tree/links.ts";
  * upload can be resumed for a week.
  */
 const placeMs = { download: 12 * hourMs, upload: 7 * dayMs } as const;
-/** At most `visitsMax` new visitors are recorded in this time, so that a popular link does not flood the log. */
+/** At most `visitsMax` new visitors are recorded within this period, so that a popular link does not flood the log. */
 const visitRateWindowMs = 10 * minuteMs;
 const clientLengthMax = 200;
 
 type Clock = Pick<DecideContext, "atMs">;
 
 /**
- * Returns whether a visit needs no event, because it is already recorded or the link has had too many new visitors
- * recently.
+ * Returns whether a visit needs no event. This is the case if the visit is already recorded, or if the link has had too
+ * many new visitors recently.
  */
 export function isRecorded(
   tables: TableReader,
@@ -36,8 +36,8 @@ export function isRecorded(
 }
 
 /**
- * Records a visit, and counts the visitor towards the link's visitor limit. The dispatcher has already checked that
- * limit.
+ * Records a visit, and counts the visitor towards the link's visitor limit. `decideForVisitor` has already checked that
+ * the limit allows this visitor.
  */
 export function decideRecordLinkVisit(
   tables: TableReader,

@@ -33,7 +33,7 @@ import { lockedRefusal, mayBreak, type Asker } from "./refusal.ts";
  * that is waiting to be uploaded.
  */
 export const locksOfAccountMax = 10_000;
-/** The most shared locks on one entry. */
+/** The maximum number of shared locks on one entry. */
 export const locksOfEntryMax = 20;
 /** The longest timeout that a client may request. */
 const askedSecondsMax = 3600;
@@ -43,6 +43,8 @@ const askedSecondsMax = 3600;
  */
 const timeoutGraceFactor = 1.5;
 
+/** No lock has expired yet at this time. */
+const beforeAnyExpiryMs = 0;
 const sha256OfNothing = must(fromHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"), "it is hex");
 
 /** The account that makes a request, and the entry that the request is about. */
@@ -66,7 +68,7 @@ export function lockTarget({
   };
 }
 
-/** Takes a new lock. If the name is free, it first creates an empty file. */
+/** Creates a lock. If the path to lock does not exist, an empty file is created there first. */
 export function decideLockEntry(
   tables: TableReader,
   { token, isShared, isDeep, ownerXml, timeoutSeconds, appPasswordSha256, clientId }: CommandOf<"lockEntry">,
@@ -158,16 +160,8 @@ function decideSet(tables: TableReader, lock: PlacedLock, aboveIds: readonly num
   const active = others.filter((other) => isActive(tables, other, asker.atMs));
   const isFolder = locate(tables, entryId)?.entry.kind === entryKind.folder;
   const belowIds = lock.isDeep && isFolder ? lockedBelow(tables, entryId) : [];
-  const conflicts = (other: PlacedLock) => !lock.isShared || !other.isShared;
-  const conflicting =
-    active.find(conflicts) ??
-    belowIds.flatMap((id) => ownLocks(tables, id)).find((one) => conflicts(one) && isActive(tables, one, asker.atMs));
-  if (conflicting !== undefined) {
-    const coveredId = belowIds.includes(conflicting.entryId) ? conflicting.entryId : entryId;
-    // If the file is only about to be created, the refusal names its folder.
-    const seenId = locate(tables, coveredId) === undefined ? (aboveIds[0] ?? 0) : coveredId;
-    return lockedRefusal(tables, conflicting, { ...asker, entryId: seenId });
-  }
+  const conflict = checkConflicts(tables, lock, { active, aboveIds, belowIds }, asker);
+  if (conflict !== undefined) return conflict;
   const isCounted = stored.some(({ token, isLapsed }) => token === lock.token && !isLapsed);
   const ownCount = active.filter((other) => other.entryId === entryId).length;
   const tooMany = isCounted ? undefined : (checkAllSeen(belowIds) ?? checkLimits(tables, holderId, ownCount));
@@ -177,6 +171,33 @@ function decideSet(tables: TableReader, lock: PlacedLock, aboveIds: readonly num
     events: [...endEvents(others.filter((other) => !active.includes(other))), { kind: "lockSet", ...fields }],
     outcome: { entryId, lock: shownLock(tables, { ...lock, isLapsed: false }) },
   });
+}
+
+/** The locks and entries that a new lock can conflict with. */
+interface Surroundings {
+  /** The active locks that cover the entry. */
+  readonly active: readonly PlacedLock[];
+  /** The entry's ancestors, nearest first. */
+  readonly aboveIds: readonly number[];
+  /** The locked entries below the entry that the new lock would cover. */
+  readonly belowIds: readonly number[];
+}
+
+function checkConflicts(
+  tables: TableReader,
+  lock: PlacedLock,
+  { active, aboveIds, belowIds }: Surroundings,
+  asker: Asker,
+): Refused | undefined {
+  const conflicts = (other: PlacedLock) => !lock.isShared || !other.isShared;
+  const conflicting =
+    active.find(conflicts) ??
+    belowIds.flatMap((id) => ownLocks(tables, id)).find((one) => conflicts(one) && isActive(tables, one, asker.atMs));
+  if (conflicting === undefined) return undefined;
+  const coveredId = belowIds.includes(conflicting.entryId) ? conflicting.entryId : lock.entryId;
+  // If the file does not exist yet, the refusal names its folder.
+  const seenId = locate(tables, coveredId) === undefined ? (aboveIds[0] ?? 0) : coveredId;
+  return lockedRefusal(tables, conflicting, { ...asker, entryId: seenId });
 }
 
 function checkLimits(tables: TableReader, holderId: number, ownCount: number): Refused | undefined {
@@ -208,14 +229,18 @@ export function breakableLocks(entryId: number): Resource<readonly PlacedLock[]>
   return (tables, principal) => {
     const found = aliveEntry("read", entryId)(tables, principal);
     if (!found.ok) return found;
-    // Passing the time 0 disables the expiry check, so that every lock that is still shown can be broken.
-    const locks = locksCovering(tables, found.value).filter((lock) => isActive(tables, lock, 0));
+    // Expiry times are ignored, because a lock is shown until the controller marks it as expired, and every lock that
+    // is shown must be breakable.
+    const locks = locksCovering(tables, found.value).filter((lock) => isActive(tables, lock, beforeAnyExpiryMs));
     if (locks.every((lock) => mayBreak(tables, lock, principal))) return ok(locks);
     return refuse("denied", phrase("Only the person who holds a lock, the owner and managers can break it."));
   };
 }
 
-/** Removes locks without their holders' consent. Unlike expiry, this also invalidates their tokens. */
+/**
+ * Removes locks without their holders' consent. The token of a broken lock is no longer accepted, whereas the token of
+ * an expired lock still is.
+ */
 export function decideBreakLocks(entryId: number, locks: readonly PlacedLock[]): Decision {
   const events = endEvents(locks).map((event) => ({
     ...event,

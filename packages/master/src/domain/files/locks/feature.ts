@@ -42,7 +42,7 @@ export const locksFeature = [
     access: (lock) => ({ account: ownAccount, found: lockTarget(lock) }),
     decide: decideLockEntry,
   }),
-  // This is allowed on a full disk, because LibreOffice stops refreshing a lock after a single refusal.
+  // A refresh is allowed on a full disk, because LibreOffice stops refreshing a lock after a single refusal.
   defineCommand("refreshLock", {
     since: "first",
     onFullDisk: "allow",

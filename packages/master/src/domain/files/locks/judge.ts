@@ -29,9 +29,9 @@ import {
 } from "../tree/locks.ts";
 import { lockedRefusal, type Asker } from "./refusal.ts";
 
-/** The most locked entries below a folder that one command examines. */
+/** The maximum number of locked entries below a folder that one command examines. */
 const lockedBelowMax = 200;
-/** The most locked entries that one step of the review examines. */
+/** The maximum number of locked entries that one step of the review examines. */
 const reviewedMax = 100;
 
 /** Events that can remove a lock holder's access even though they do not declare an access change. */
@@ -68,7 +68,7 @@ export function judgeLocks(tables: TableReader, decision: Decision, context: Ask
     if (refusal !== undefined) return refusal;
   }
   const review = needsReview ? [{ kind: "lockReviewAdvanced", nextEntryId: 1 } as const] : [];
-  // These events come last, because the change feed reads an entry's former folder from its first event.
+  // The added events come last, because the change feed finds an entry's former folder in the entry's first event.
   return ok({ ...decision, events: [...decision.events, ...endEvents(ended), ...review] });
 }
 
@@ -114,7 +114,7 @@ function leaving(tables: TableReader, entryId: number): readonly Touch[] {
 function judgeTouch(tables: TableReader, touch: Touch, asker: Asker, ended: PlacedLock[]): Refused | undefined {
   const belowIds = touch.isLeaving === true ? lockedBelow(tables, touch.entryId) : [];
   for (const entryId of [touch.entryId, ...belowIds]) {
-    // If this decision creates the entry, the entry does not exist yet, so the parent folder is checked instead.
+    // An entry that this decision creates does not exist yet. Its parent folder is checked separately.
     const found = locate(tables, entryId);
     if (found === undefined || found.isInTrash) continue;
     const locks = locksCovering(tables, found);
@@ -128,12 +128,15 @@ function judgeTouch(tables: TableReader, touch: Touch, asker: Asker, ended: Plac
   return checkAllSeen(belowIds);
 }
 
-/** Returns the first locked entries below a folder. If none of them conflicts, call `checkAllSeen` with the result. */
+/**
+ * Returns the locked entries below a folder, up to a limit. If none of their locks conflicts, pass the result to
+ * `checkAllSeen`, because there may be more.
+ */
 export function lockedBelow(tables: TableReader, folderId: number): readonly number[] {
   return orderedPage(tables, lockedBelowSet(folderId), { offset: 0, limit: lockedBelowMax + 1 }).map(idAtEnd);
 }
 
-/** Returns a refusal if `lockedBelow` was cut off, so that some locks have not been checked. */
+/** Returns a refusal if the result of `lockedBelow` reached its limit, which means that some locks were not checked. */
 export function checkAllSeen(belowIds: readonly number[]): Refused | undefined {
   if (belowIds.length <= lockedBelowMax) return undefined;
   return refuse(
@@ -148,14 +151,14 @@ export function locksCovering(tables: TableReader, { entryId, ancestorIds }: Loc
 }
 
 /**
- * Returns whether a lock is in force. It checks time and access directly, without waiting for a controller to remove
- * the lock.
+ * Returns whether a lock is in force. The lock's expiry time and its holder's access are checked here, so the result is
+ * correct even before a controller has removed the lock.
  */
 export function isActive(tables: TableReader, lock: PlacedLock, atMs: number): boolean {
   return !lock.isLapsed && lock.expiresAtMs > atMs && hasAccess(tables, lock, atMs);
 }
 
-/** Returns whether the holder of a lock still has the access that taking it requires. */
+/** Returns whether a lock's holder may still edit the entry, with an account and app password that are still valid. */
 export function hasAccess(tables: TableReader, lock: PlacedLock, atMs: number): boolean {
   const { holderId: userId, appPasswordSha256 } = lock;
   if (!isEnabledPerson(tables, userId)) return false;
@@ -164,8 +167,8 @@ export function hasAccess(tables: TableReader, lock: PlacedLock, atMs: number): 
 }
 
 /**
- * Checks the next locks for holders who have lost access, and returns where to continue. Returns undefined if no review
- * is running.
+ * Performs one step of the lock review. Returns the locks whose holders have lost access, and the entry at which the
+ * next step continues. Returns undefined if no review is running.
  */
 export function reviewStep(
   tables: TableReader,

@@ -22,8 +22,8 @@ export function mayBreak(tables: TableReader, lock: PlacedLock, principal: Princ
 }
 
 /**
- * Returns the refusal for changing a locked entry. It names the entry and the holder only if the principal may read the
- * entry.
+ * Returns the refusal for a change that a lock blocks. The message names the entry and the lock's holder only if the
+ * principal may read the entry.
  */
 export function lockedRefusal(
   tables: TableReader,

@@ -14,14 +14,15 @@ import { endEvents, reviewStep } from "./judge.ts";
  * every ancestor folder.
  */
 const stepEntriesMax = 100;
-/** The most expired locks that are kept for an account. Additional locks are removed as soon as they expire. */
+/** The maximum number of expired locks that are kept for an account. Any others are removed when they expire. */
 export const lapsedOfAccountMax = 1000;
 
 /** Decides the controller's next step in expiring locks. The decision has no events if nothing is due. */
 export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
   const events: DomainEvent[] = [];
   const lapsedCounts = new Map<number, number>();
-  const isKept = (lock: PlacedLock): boolean => {
+  // An expired lock is kept only if its holder has a free slot, which the lock then occupies.
+  const reserveSlot = (lock: PlacedLock): boolean => {
     const count = lapsedCounts.get(lock.holderId) ?? lockCountsOf(tables, lock.holderId).lapsedCount;
     if (lock.isLapsed || count >= lapsedOfAccountMax) return false;
     lapsedCounts.set(lock.holderId, count + 1);
@@ -30,7 +31,7 @@ export function decideExpireLocks(tables: TableReader, atMs: number): Decision {
   for (const entryId of firstIds(tables, lockExpirySet, stepEntriesMax)) {
     const due = ownLocks(tables, entryId).filter((lock) => dueAtMsOf(lock) <= atMs);
     if (due.length === 0) break;
-    const kept = due.filter(isKept);
+    const kept = due.filter(reserveSlot);
     if (kept.length > 0) events.push({ kind: "locksLapsed", entryId, tokens: kept.map(({ token }) => token) });
     events.push(...endEvents(due.filter((lock) => !kept.includes(lock))));
   }

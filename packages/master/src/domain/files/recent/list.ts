@@ -32,13 +32,13 @@ interface RecentFile {
   readonly reason: number;
 }
 
-/** The encoded size of one file: 8 bytes of id, 6 bytes of time and 1 byte for the reason, all big-endian. */
+/** The size of one encoded file: 8 bytes for the id, 6 for the time and 1 for the reason. Numbers are big-endian. */
 const fileBytes = 15;
 
 /**
- * The recent files of each account, newest first, keyed by user id. An account's whole list is stored in one row, so
- * that a batch of uploads writes only that row, and only once. The list is kept in encoded form, so that an upload does
- * not have to decode all of it.
+ * The recent files of each account, newest first, keyed by user id. An account's whole list is stored in one row, so a
+ * batch of uploads needs only one write. The list is kept in encoded form, so that an upload does not have to decode
+ * all of it.
  */
 export const recentTable = defineTable({
   name: "recent",
@@ -79,9 +79,9 @@ export function putFirst(tables: Tables, userId: number, file: RecentFile): void
 }
 
 /**
- * Returns, in ascending order, the list positions to remove when a file is added. The first choice is the file's
- * existing position, followed by the positions of deleted files, the position of a file from the same bulk upload, and
- * finally the last position.
+ * Returns the positions to remove from the list when a file is added, in ascending order. If the file is already in the
+ * list, its old position is removed. Otherwise, a full list drops its deleted files if there are any, or else a file
+ * from the same bulk upload, or else its last file.
  */
 function positionsToDrop(
   tables: TableReader,
@@ -108,8 +108,8 @@ function positionsToDrop(
 }
 
 /**
- * Adds a saved file to its author's recent files. Call it after the event was applied, so that uploads need no extra
- * event.
+ * Adds a saved file to its author's recent files, so that uploads need no separate event for this. Call it after the
+ * event has been applied.
  */
 export function noteSave(tables: Tables, event: EventOf<"versionCommitted">, context: EvolveContext): void {
   const { authorId, entryId, skipsRecent = false } = event;

@@ -6,7 +6,7 @@ import { groupTable } from "../../kernel/groups.ts";
 import type { NotificationRule } from "../../kernel/notifications.ts";
 import { actionOn } from "../activity/actions.ts";
 
-/** An entry was shared, or the role of a share was changed. */
+/** The activity for sharing an entry, or for changing the role of a share. */
 export const shareActivity: ActivityRule<EventOf<"shareSet">> = {
   kind: {
     name: "shared",
@@ -18,7 +18,9 @@ export const shareActivity: ActivityRule<EventOf<"shareSet">> = {
   action: ({ entryId, granteeId, role }, tables) => actionOn(tables, entryId, { granteeId, role, isShared: true }),
 };
 
-/** A user removed a share. The automatic cleanup after an entry or a grantee is deleted is not recorded. */
+/**
+ * The activity for a share that a user removed. The automatic cleanup of deleted entries and grantees has no activity.
+ */
 export const unshareActivity: ActivityRule<EventOf<"shareRemoved">> = {
   kind: {
     name: "unshared",
@@ -29,12 +31,12 @@ export const unshareActivity: ActivityRule<EventOf<"shareRemoved">> = {
     userId === 0 ? undefined : actionOn(tables, entryId, { granteeId }),
 };
 
-/** The grantee is notified of a new share, but not when its role changes. */
+/** Notifies the grantee of a new share. A change of role causes no notification. */
 export const shareNotification: NotificationRule<EventOf<"shareSet">> = {
   kind: {
     name: "shared",
     sentence({ item, role, ownerId, readerId, recipientId }, tables) {
-      // The owner can be a member of the group that got the share.
+      // If the entry was shared with a group that its owner belongs to, the owner is not notified.
       if (ownerId === readerId) return undefined;
       const group = tables.get(groupTable, [recipientId]);
       const values = { item, role: roleWord(role) };

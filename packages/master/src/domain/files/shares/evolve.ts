@@ -21,11 +21,12 @@ import {
   shareTable,
 } from "../tree/shares.ts";
 
-/** Adds a share or changes its role. A new share shows the entry again if the person had hidden it. */
+/** Adds a share or changes its role. If the grantee had hidden the entry, a new share makes it visible again. */
 export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, context: EvolveContext): void {
   const { entryId, granteeId, role, userId, alias } = event;
   const present = tables.get(shareTable, [entryId, granteeId]);
   const aliasedName = alias === "" ? "" : entryOf(tables, entryId).name;
+  // A user who confirms or raises the role becomes the grantor of the share. Lowering the role keeps the grantor.
   const isGranted = role >= (present?.role ?? 0) && hasLevel(tables, featureLevels.isolation);
   const share = { grantedById: userId, atMs: context.atMs, alias, aliasedName, ...present, role };
   tables.set(
@@ -38,7 +39,8 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
   orderedInsert(tables, granteesSet(entryId), idKey(granteeId));
   orderedInsert(tables, receivedSet(granteeId), idKey(entryId));
   addToCounter(tables, shareCounter, 1);
-  // `hiddenFor` compares times, and would miss a share that is added in the millisecond in which the entry was hidden.
+  // The entry is removed from the hidden list explicitly. `hiddenFor` only compares times, so it would miss a share
+  // that was added in the same millisecond in which the entry was hidden.
   if (tables.get(hiddenSharesTable, [granteeId])?.entries.some((one) => one.entryId === entryId) === true)
     evolveShareHidden(tables, { userId: granteeId, entryId, isHidden: false }, context);
 }
@@ -57,7 +59,9 @@ export function evolveShareRemoved(tables: Tables, event: EventOf<"shareRemoved"
   else if (orderedCount(tables, granteesSet(entryId)) === 0) orderedRemove(tables, goneEntriesSet, idKey(entryId));
 }
 
-/** Hides or shows an entry for a person, and drops entries that are no longer shared from their hidden list. */
+/**
+ * Hides or unhides an entry for a person. Entries that are no longer shared are dropped from the person's hidden list.
+ */
 export function evolveShareHidden(
   tables: Tables,
   { userId, entryId, isHidden }: Omit<EventOf<"shareHidden">, "kind">,

@@ -1,4 +1,4 @@
-/** Predicts who gains or loses access by a move, so that the web app can warn before it happens. */
+/** Predicts who would gain or lose access if entries were moved, so that the web app can show a warning first. */
 import type { AccountPrincipal } from "@holdfast/base";
 import { PreviewMoveResponseSchema, type PreviewMoveResponse } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
@@ -13,7 +13,7 @@ import { memoised } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { granteesSet } from "../tree/shares.ts";
 
-/** The most people and groups that are listed in each direction. The rest are only counted. */
+/** The maximum number of people and groups that each list names. Any others are only counted. */
 const namedMax = 20;
 
 /** The access changes caused by moving one entry. */
@@ -66,8 +66,8 @@ export function previewMove(
 }
 
 /**
- * Among the entries that have no shares or links, keeps only one per parent folder. Moving any such entry out of the
- * same folder has the same effect on access.
+ * Drops entries whose move would have the same effect on access as the move of another entry. This is the case for
+ * entries that are in the same folder and have no shares or links of their own.
  */
 function withoutEquivalents(sources: readonly LocatedEntry[]): readonly LocatedEntry[] {
   const keyOf = ({ entryId, entry }: LocatedEntry) => (hasSharesOrLinks(entry) ? entryId : entry.parentId);
@@ -81,7 +81,7 @@ function createAccessComparison(tables: TableReader, target: LocatedEntry) {
     ids.filter((id) => tables.get(entryTable, [id])?.linkCount !== undefined);
   const linkedAfter = linkedAmong([target.entryId, ...target.ancestorIds]);
   return (source: LocatedEntry, { isCopied }: { readonly isCopied: boolean }): AccessChange => {
-    // A copy does not take the entry's own shares and links along.
+    // A copy does not keep the shares and links of the original.
     const sharedAfter = isCopied ? target.sharedIds : [source.entryId, ...target.sharedIds];
     const before = new Set([source.ownerId, ...source.sharedIds.flatMap(granteesOf)]);
     const after = new Set([target.ownerId, ...sharedAfter.flatMap(granteesOf)]);
@@ -96,7 +96,7 @@ function createAccessComparison(tables: TableReader, target: LocatedEntry) {
   };
 }
 
-/** Returns the profiles of people and groups. Team folders appear among the ids only as owners, and are skipped. */
+/** Returns the profiles of people and groups, without duplicates. Team folders are skipped. */
 function distinctProfiles(tables: TableReader, ids: readonly number[]) {
   return [...new Set(ids)].flatMap((id) => profileOf(tables, id) ?? []).filter(({ kind }) => kind !== ProfileKind.TEAM);
 }

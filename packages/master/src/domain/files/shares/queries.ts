@@ -61,7 +61,7 @@ export function* listShares(
   return messageOf(ListSharesResponseSchema, { owner, shares, role, hasCarriedLinks });
 }
 
-/** Returns the fields of a `Share` that identify the shared entry. They are empty if the viewer cannot read that entry. */
+/** Returns the `Share` fields that identify the shared entry. They are empty if the viewer cannot read that entry. */
 export function shareOrigin(
   tables: TableReader,
   view: View,
@@ -70,6 +70,7 @@ export function shareOrigin(
   if (shared === undefined) return { entryId: 0, entryName: "" };
   return { entryId: shared.entryId, entryName: shownEntry(tables, view, shared).name };
 }
+
 /** Yields up to `limit` of an entry's own shares. Shares of removed grantees are skipped. */
 export function* sharesOn(tables: TableReader, entryId: number, limit = Infinity): Generator<PlainOf<Share>> {
   for (const granteeId of firstIds(tables, granteesSet(entryId), limit)) {
@@ -116,8 +117,8 @@ export function* findGrantees(tables: TableReader, text: string, { account }: As
 }
 
 /**
- * Lists all shares that apply to an account, and the ids of its groups. `holdfast.master.v1.HeldShare` explains the
- * fields.
+ * Lists all shares that apply to an account, and the ids of the account's groups. The fields are documented in
+ * `holdfast.master.v1.HeldShare`.
  */
 export function* listHeldShares(
   tables: TableReader,
@@ -133,6 +134,6 @@ export function* listHeldShares(
     ancestorIds: found.ancestorIds,
     ownerId: found.ownerId,
   }));
-  const groupIds = holder.grantees.slice(1).map(({ granteeId }) => granteeId);
+  const groupIds = holder.grantees.map(({ granteeId }) => granteeId).filter((id) => id !== account.userId);
   return messageOf(ListHeldSharesResponseSchema, { shares, groupIds, index: Number(index) });
 }

@@ -14,7 +14,7 @@ import { entryName } from "../tree/entry-names.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { entryWithFolderPath } from "../tree/shown.ts";
 
-/** The most items that one account can star, including items in the trash. */
+/** The maximum number of items that one account can star, including items in the trash. */
 export const starsMax = 1000;
 /** The query yields to other work after this many entries. */
 const sliceEntries = 100;
@@ -33,7 +33,7 @@ function decideSetStar(
   if (entryIds.includes(entryId) === isStarred) return unchanged;
   const event = { kind: "starChanged", userId, entryId, isStarred } as const;
   if (!isStarred || entryIds.length < starsMax) return decided(event);
-  // At the limit, the new star replaces the oldest star on an entry that is deleted or no longer shared.
+  // If the account has reached its limit, the oldest star on a deleted or inaccessible entry is removed to make room.
   const goneId = entryIds.findLast((id) => findFor(tables, asAccount(userId), "read", id) === undefined);
   if (goneId !== undefined)
     return ok({ events: [{ ...event, entryId: goneId, isStarred: false }, event], outcome: {} });
@@ -73,8 +73,8 @@ function* listStarred(tables: TableReader, account: AccountPrincipal, view: View
 }
 
 /**
- * Starred files and folders. A star belongs to the account rather than the entry, so anybody who may read an entry can
- * star it.
+ * Starred files and folders. A star is stored with the account and does not change the entry, so anybody who may read
+ * an entry can star it.
  */
 export const starsFeature = [
   defineCommand("setStar", {
