@@ -135,6 +135,17 @@ test.each([editor, manager])('with role %i, "Shared by me" lists a link that was
   expect(namesOf(bob)).toEqual(["Own"]);
 });
 
+test("only an item that was trashed after its folder changed owners can be restored to that folder", () => {
+  const trash = (entryId: number) => world.must({ kind: "trashEntry", userId: bob, entryId, onlyIfEmpty: false });
+  trash(world.file(bob, innerId, "before.txt"));
+  move(bob, offerId, teamRootId);
+  settle();
+  trash(fileId);
+  const { entries, origins } = world.ask(asAccount(bob), "listTrash", {});
+  const isThere = Object.fromEntries(entries.map(({ name }, position) => [name, origins[position]?.isThere]));
+  expect(isThere).toEqual({ "before.txt": false, "a.txt": true });
+});
+
 test("a carried share that a manager has confirmed stays after the editor loses access", () => {
   share(bob, offerId, cy, viewer);
   move(bob, offerId, teamRootId);

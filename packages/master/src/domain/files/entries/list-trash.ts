@@ -63,14 +63,15 @@ export function* listTrash(
   const answer = create(ListTrashResponseSchema, { cursor: page.cursor, folders, totalCount, index });
   answer.retentionDays = retention.days;
   // The original folders are cached, because most entries on a page come from the same few folders.
-  const origins = new Map<number, Pick<TrashOrigin, "path" | "isThere">>();
+  const origins = new Map<string, Pick<TrashOrigin, "path" | "isThere">>();
   let rowCount = 0;
   for (const message of page.entries) {
     const entry = rowOf(tables, Number(message.entryId));
     const trashedAtMs = folders[0]?.trashedAtMs ?? message.trashedAtMs;
-    const originId = entry.originParentId || entry.parentId;
-    const origin = origins.get(originId) ?? originOf(tables, view, entry);
-    origins.set(originId, origin);
+    // The owner is part of the key, because a folder that has changed owners counts as deleted for its former owner.
+    const originKey = `${message.ownerId} ${entry.originParentId || entry.parentId}`;
+    const origin = origins.get(originKey) ?? originOf(tables, view, entry);
+    origins.set(originKey, origin);
     const isOwn = Number(message.ownerId) === account.userId;
     const found = isOwn ? undefined : findFor(tables, account, "read", Number(message.entryId));
     const owner = isOwn ? undefined : profileOf(tables, Number(message.ownerId));
