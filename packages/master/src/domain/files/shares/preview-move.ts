@@ -70,7 +70,8 @@ export function previewMove(
  * entries that are in the same folder and have no shares or links of their own.
  */
 function withoutEquivalents(sources: readonly LocatedEntry[]): readonly LocatedEntry[] {
-  const keyOf = ({ entryId, entry }: LocatedEntry) => (hasSharesOrLinks(entry) ? entryId : entry.parentId);
+  const keyOf = ({ entryId, entry }: LocatedEntry) =>
+    hasSharesOrLinks(entry) ? `entry ${entryId}` : `folder ${entry.parentId}`;
   return [...new Map(sources.map((source) => [keyOf(source), source])).values()];
 }
 
