@@ -44,7 +44,7 @@ export function sentenceFields(
   };
 }
 
-/** Names an actor. A visitor can enter any name, so that name is marked as a visitor's. */
+/** Returns an actor's name. A visitor can enter any name, so "(visitor)" is appended to prevent impersonation. */
 function subjectOf(tables: TableReader, { actorId, sender }: Actor): Phrase {
   if (actorId === clusterActorId) return phrase("Holdfast");
   if (actorId === visitorActorId)

@@ -17,7 +17,7 @@ import {
   uploadTable,
   type UploadRecord,
 } from "../tree/upload-tables.ts";
-import { uploadLifetimeMs } from "../uploads/decide.ts";
+import { startedAtMsOf } from "../uploads/decide.ts";
 import { partMetadataBytes, uploadMetadataBytes } from "../uploads/totals.ts";
 
 /** The maximum number of unfinished uploads per link. Revoking a link cancels all of its uploads in one batch. */
@@ -137,10 +137,10 @@ function heldIn(tables: TableReader, set: OrderedSet): readonly HeldUpload[] {
 function asHeld(tables: TableReader, uploadId: string, upload: UploadRecord): HeldUpload {
   return {
     uploadId,
-    // A visitor's upload stores the link's id as `ownerId`, and the visitor's id as `appPasswordId`.
+    // In a visitor's upload, `ownerId` is the link's id, and `appPasswordId` identifies the visitor.
     linkId: upload.ownerId,
     visitorId: upload.appPasswordId ?? 0,
-    activeAtMs: upload.activeAtMs ?? upload.expiresAtMs - uploadLifetimeMs,
+    activeAtMs: upload.activeAtMs ?? startedAtMsOf(upload),
     count: 1,
     bytes: upload.storedBytes,
     metadataBytes: uploadMetadataBytes(tables, uploadId, upload),

@@ -28,26 +28,33 @@ import {
 } from "../tree/notifications.ts";
 import { notificationsFor, newestNumberOf } from "./inbox.ts";
 
-/** The shortest time between two e-mails to one person. Each e-mail reports everything that is new. */
+/** The shortest time between two e-mails to one person. An e-mail reports all new notifications together. */
 export const emailPauseMs = 10 * minuteMs;
-/** The most e-mails that one person gets in any 24 hours. */
+/** The maximum number of e-mails that one person receives in any 24 hours. */
 export const dailyEmailsMax = 10;
 const claimedAtOnceMax = 20;
+/** The query yields to other work after an e-mail that has more notifications than this. */
+const sliceNotifications = 20;
 
-/** Queues an e-mail for a person or a group. It is due at the leader time `fromMs`, or later if their limits require. */
+/**
+ * Queues an e-mail for a person or a group. The e-mail is due at the leader time `fromMs`, or later if the recipient
+ * would otherwise get e-mails too often.
+ */
 export function queueEmail(tables: Tables, recipientId: number, fromMs: number): void {
   const { refusesEmails, dueAtMs, emailedAtMs, lastQueuedId } = recipientOf(tables, recipientId);
+  // If e-mails are already being queued for this group's members, the group is processed again afterwards.
   if (lastQueuedId !== 0) return changeRecipient(tables, recipientId, { isQueuedAgain: true });
   if (refusesEmails || orderedHas(tables, dueEmailsSet, idKey(recipientId))) return;
   const afterPauseMs = (emailedAtMs.at(-1) ?? -Infinity) + emailPauseMs;
   const nextDayMs = (emailedAtMs.at(-dailyEmailsMax) ?? -Infinity) + dayMs;
+  // The time must be at least 1, because a `dueAtMs` of 0 means that no e-mail is queued.
   const allowedAtMs = Math.max(1, fromMs, afterPauseMs, nextDayMs);
   if (dueAtMs === 0 || allowedAtMs < dueAtMs) changeRecipient(tables, recipientId, { dueAtMs: allowedAtMs });
 }
 
 /**
- * Decides the controller's next step. It queues the next members of a group that is due, or marks people's e-mails as
- * due.
+ * Decides the controller's next step. If a group's e-mail is due, the step queues e-mails for the next members of that
+ * group. Otherwise, it marks the e-mails of individual people as due.
  */
 export function decideDueEmails(tables: TableReader, atMs: number): Decision {
   const ids = firstIds(tables, waitingEmailsSet, batchCostMax).filter((id) => recipientOf(tables, id).dueAtMs <= atMs);
@@ -61,7 +68,7 @@ export function decideDueEmails(tables: TableReader, atMs: number): Decision {
   return { events, outcome: {} };
 }
 
-/** Queues e-mails for some members of a group, and stores how far the group has been processed. */
+/** Queues e-mails for some members of a group, and stores the member after which the next step continues. */
 export function evolveGroupEmailsQueued(
   tables: Tables,
   { groupId, userIds, isDone }: EventOf<"groupEmailsQueued">,
@@ -82,7 +89,8 @@ export function evolveEmailsFellDue(tables: Tables, { userIds }: EventOf<"emails
 }
 
 /**
- * Returns the notifications that a person has neither read nor been e-mailed, or none if the person gets no e-mails.
+ * Returns the notifications that a person has not read and has not received by e-mail. The list is empty if the person
+ * has turned e-mails off, or if their account is disabled or deleted.
  */
 function unsentFor(tables: TableReader, kinds: NotificationKinds, userId: number) {
   const { refusesEmails, readThroughNumber, emailedThroughNumber } = recipientOf(tables, userId);
@@ -101,12 +109,12 @@ export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): S
       notifications,
       ...languagesOf(tables, userId),
     });
-    if (notifications.length > claimedAtOnceMax) yield;
+    if (notifications.length > sliceNotifications) yield;
   }
   return messageOf(ListDueEmailsResponseSchema, { emails, throughNumber: readCounter(tables, notificationCounter) });
 }
 
-/** Gives a gateway the requested e-mails that no other gateway has claimed. Errors: `invalidArgument`. */
+/** Assigns the requested e-mails to a gateway, unless another gateway has claimed them. Errors: `invalidArgument`. */
 export function decideClaimEmails(
   tables: TableReader,
   kinds: NotificationKinds,
@@ -123,7 +131,10 @@ export function decideClaimEmails(
   return ok({ events: [claimed], outcome: { claimedUserIds: userIds } });
 }
 
-/** Records the e-mails as sent. People who were notified after the gateway had listed them are queued again. */
+/**
+ * Records the e-mails as sent. If a person got another notification after the gateway listed the e-mails, a new e-mail
+ * is queued for that person.
+ */
 export function evolveEmailsClaimed(
   tables: Tables,
   kinds: NotificationKinds,

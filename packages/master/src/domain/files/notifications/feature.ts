@@ -28,7 +28,7 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
     identify: ({ throughNumber }) => [throughNumber],
     access: () => ({ account: wholeAccount }),
     decide(tables, command, { account: { userId } }) {
-      // The number is capped at that of the newest notification, because a higher number would mark future
+      // `throughNumber` is limited to the newest notification's number, because a higher value would also mark future
       // notifications as read.
       const throughNumber = Math.min(command.throughNumber, newestNumberOf(tables, kinds, userId));
       if (throughNumber <= recipientOf(tables, userId).readThroughNumber) return unchanged;
@@ -65,7 +65,8 @@ export const notificationEmailsFeature = (kinds: NotificationKinds) => [
     access: () => ({ account: wholeAccount }),
     decide(tables, { wantsEmails }, { account: { userId } }) {
       const isRemoved = tables.get(usersTable, [userId]) === undefined;
-      if (isRemoved || recipientOf(tables, userId).refusesEmails !== wantsEmails) return unchanged;
+      const wantedEmails = !recipientOf(tables, userId).refusesEmails;
+      if (isRemoved || wantsEmails === wantedEmails) return unchanged;
       return decided({ kind: "notificationEmailsSet", userId, wantsEmails });
     },
   }),

@@ -14,10 +14,10 @@ import { holderOf } from "../tree/held-shares.ts";
 import { inboxTable, recipientOf, type StoredNotification } from "../tree/notifications.ts";
 import { entryWithFolderPath } from "../tree/shown.ts";
 
-/** The inbox of a person or a group keeps this many notifications, and a person is shown this many. */
+/** The maximum number of notifications that an inbox stores, and that a person is shown. */
 export const inboxMax = 100;
 
-/** The unset fields of a message that does not lead to a file or folder. */
+/** The field values for a notification that does not link to a file or folder. */
 const noPlace = { entryId: 0, folderId: 0, path: "" };
 
 /** A notification from an inbox that has reached a person, directly or through a group. */
@@ -30,7 +30,7 @@ type Header = Pick<StoredNotification, "number" | "datedAtMs" | "actorId" | "sen
 interface Worded extends Header {
   readonly kindName: string;
   readonly sentence: Phrase;
-  /** Where the notification leads. Undefined if it is not about a file or folder. */
+  /** The file or folder that the notification links to, if any. */
   readonly place?: NoticeTarget["place"];
 }
 
@@ -83,7 +83,10 @@ function newestFirst(one: Header, other: Header): number {
   return other.number - one.number;
 }
 
-/** Every existing account is notified after a restore, so this notification is derived instead of stored in each inbox. */
+/**
+ * Returns the notification that access was suspended after a restore. It applies to every account that existed then, so
+ * it is computed here instead of being stored in each inbox.
+ */
 function suspensionNotice(tables: TableReader, readerId: number): Worded | undefined {
   const suspension = tables.get(suspensionTable, []);
   if (suspension?.reason === undefined || readerId > suspension.throughUserId) return undefined;
@@ -99,7 +102,7 @@ function suspensionNotice(tables: TableReader, readerId: number): Worded | undef
   };
 }
 
-/** Returns undefined if the reader may no longer see the notification. */
+/** Builds the sentence for a notification. Returns undefined if the reader may no longer see the notification. */
 function putIntoWords(tables: TableReader, received: Received): Worded | undefined {
   const { kind } = received;
   const target = kind.target === undefined ? readableTarget(tables, received) : kind.target(tables, received);

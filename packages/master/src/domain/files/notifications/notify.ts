@@ -17,7 +17,7 @@ export function notifyOfEvent(
   context: EvolveContext,
   rules: readonly NotificationRule<DomainEvent>[],
 ): void {
-  // A restore repeats changes that people were notified of when they happened.
+  // A restore only repeats earlier changes, and people have already been notified of those.
   if (context.actor === taskActors.recovery) return;
   for (const rule of rules) {
     const actorId = userIdOfActor(context.actor) ?? clusterActorId;
@@ -58,8 +58,8 @@ function deliver(
 }
 
 /**
- * Chooses the notification to drop from a full inbox, so that an actor who floods the inbox displaces only their own
- * notifications.
+ * Chooses the notification to drop from a full inbox. It is the oldest one from the actor with the most notifications,
+ * so an actor who floods the inbox displaces only their own.
  */
 function oldestOfBusiestActor(notifications: readonly StoredNotification[]): StoredNotification | undefined {
   const byActor = [...Map.groupBy(notifications, ({ actorId }) => actorId).values()];

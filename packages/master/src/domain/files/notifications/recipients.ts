@@ -1,4 +1,4 @@
-/** Helpers with which features choose the recipients of a notification. */
+/** Helpers that features use to choose the recipients of a notification. */
 import { roles } from "@holdfast/base";
 import type { FeedChange } from "../../kernel/feature.ts";
 import { teamOf } from "../../kernel/users.ts";
@@ -11,8 +11,8 @@ import { granteesSet, shareTable } from "../tree/shares.ts";
 export const recipientsMax = 20;
 
 /**
- * Returns the recipients who are notified on behalf of an owner. A person is notified directly, and a team folder is
- * represented by its first managers.
+ * Returns the recipients who are notified on behalf of an owner. A person is notified directly. For a team folder, up
+ * to `recipientsMax` of its managers are notified.
  */
 export function representativesOf(tables: TableReader, ownerId: number): readonly number[] {
   const rootId = teamOf(tables, ownerId)?.rootEntryId;

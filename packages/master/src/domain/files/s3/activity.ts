@@ -23,7 +23,7 @@ import { isLocking } from "../tree/version-protection.ts";
 
 type LockEvent = EventOf<"versionCommitted" | "versionLockSet">;
 
-/** A delete marker hid a file. */
+/** The activity for a file that was hidden by a delete marker. */
 export const hideActivity: ActivityRule<EventOf<"fileHidden">> = {
   kind: {
     name: "hidden",
@@ -37,7 +37,7 @@ export const hideActivity: ActivityRule<EventOf<"fileHidden">> = {
     actionOn(tables, entryId, { folder: remainingFolder(tables, sourceParentId, bucketId) }),
 };
 
-/** Implied folders are deleted with their last object, so the activity goes to the nearest folder that remains. */
+/** Returns the nearest folder that remains after a file is hidden. Implied folders disappear with their last object. */
 function remainingFolder(tables: TableReader, folderId: number, bucketId: number): LocatedEntry | undefined {
   for (let id = folderId; ;) {
     const folder = tables.get(entryTable, [id]);
@@ -46,7 +46,7 @@ function remainingFolder(tables: TableReader, folderId: number, bucketId: number
   }
 }
 
-/** A hidden file came back, because its delete marker was removed. */
+/** The activity for a file that is visible again, because its delete marker was removed. */
 export const revealActivity: ActivityRule<EventOf<"fileRevealed">> = {
   kind: restored,
   action({ entryId, targetParentId }, tables) {
@@ -55,7 +55,7 @@ export const revealActivity: ActivityRule<EventOf<"fileRevealed">> = {
   },
 };
 
-/** Object Lock was turned on for a bucket, or its default retention was changed. */
+/** The activity for turning on Object Lock for a bucket, and for changing the bucket's default retention. */
 export const lockSettingsActivity = [
   whenSettingChanges(
     { name: "objectLockEnabled", sentence: ({ items }) => phrase("turned on Object Lock for {items}", { items }) },
@@ -90,7 +90,7 @@ function whenSettingChanges(
   };
 }
 
-/** A version was locked on request, or its lock was extended. */
+/** The activity for locking a version explicitly, or for extending its lock. */
 export const lockActivity: ActivityRule<LockEvent> = {
   kind: {
     name: "versionsLocked",

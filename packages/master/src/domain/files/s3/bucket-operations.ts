@@ -27,8 +27,7 @@ const settingsBytesMax = 128 * 1024;
 const firstFileKey = Uint8Array.of(1);
 
 /**
- * Creates a bucket. Its name must follow the S3 naming rules, whereas existing folders are buckets whatever their
- * names.
+ * Creates a bucket. The S3 naming rules apply only to new buckets. An existing folder is a bucket, whatever its name.
  */
 export function decideCreateBucket(
   tables: TableReader,
@@ -92,7 +91,7 @@ export function bucketOf({
   return { name: entry.name, entryId, ownerId, createdAtMs: entry.createdAtMs };
 }
 
-/** Lists the buckets, sorted by name. There are none if the top folder is in the trash or is no longer shared. */
+/** Lists the buckets, sorted by name. The list is empty if the S3 key's folder is in the trash or no longer shared. */
 export function* listBuckets(tables: TableReader, top: TopFolder, view: View): Slices<readonly PlainOf<Bucket>[]> {
   const folder = view.find(top.entryId);
   if (folder === undefined) return [];

@@ -50,6 +50,8 @@ const readRowsMax = 5000;
  * store the outcome in case the request is retried.
  */
 const errorsLengthMax = 2000;
+/** The id that S3 gives a version or a delete marker that was created while versioning was off or suspended. */
+const nullVersionId = "null";
 const noBytes = new Uint8Array(0);
 
 interface DeleteContext extends MayDraft, SparesFolders {
@@ -69,7 +71,7 @@ type ObjectToDelete = CommandOf<"deleteObjects">["objects"][number];
  */
 type Deleted = Result<string | undefined, Refusal>;
 
-/** Deletes keys in order. Each key sees the changes of the previous keys, and gets its own result. */
+/** Deletes keys in order. Each deletion sees the effects of the previous ones, and has its own result. */
 export function decideDeleteObjects(
   tables: TableReader,
   command: CommandOf<"deleteObjects">,
@@ -110,7 +112,7 @@ function deleteObject(deletion: Deletion, { key, conditions, versionId }: Object
   const versioning = key.endsWith("/") ? undefined : versioningIn(draft.tables, bucket.entryId);
   const place = placeOf(deletion, key);
   const { object } = place;
-  const namesNullVersion = versionId === undefined || versionId === "null";
+  const namesNullVersion = versionId === undefined || versionId === nullVersionId;
   if (versioning === undefined && (object === undefined || !namesNullVersion)) return ok(undefined);
   const found = object && findFor(draft.tables, writer, "change", object.entryId);
   const permitted = object === undefined ? findFor(draft.tables, writer, "add", bucket.entryId) : found;
@@ -150,8 +152,9 @@ function placeOf({ draft, bucket: { entryId } }: Pick<Deletion, "draft" | "bucke
 /** Adds a delete marker. While versioning is suspended, the marker replaces the key's "null" version. */
 function addMarker(deletion: Deletion, key: string, isNull: boolean): Deleted {
   const { draft, bucket } = deletion;
+  // An invalid key cannot have an object, so it needs no marker.
   if (checkKey(key) !== undefined) return ok(undefined);
-  const former = isNull ? findItem(draft.tables, placeOf(deletion, key), "null") : undefined;
+  const former = isNull ? findItem(draft.tables, placeOf(deletion, key), nullVersionId) : undefined;
   if (former !== undefined && mayDelete(deletion, former)) removeItem(deletion, key, former);
   const tooMany =
     checkMarkerLimit(draft.tables, bucket.ownerId, draft.tables.get(entryTable, [bucket.entryId])?.hiddenCount ?? 0) ??
@@ -166,7 +169,7 @@ function addMarker(deletion: Deletion, key: string, isNull: boolean): Deleted {
     const hidden = { kind: "fileHidden", entryId, sourceParentId: entry.parentId, ownerId: bucket.ownerId } as const;
     removeWithImplied(deletion, locateFolder(draft.tables, entryId), [{ ...hidden, ...marker }]);
   }
-  return ok(isNull ? "null" : String(markerId));
+  return ok(isNull ? nullVersionId : String(markerId));
 }
 
 function deleteVersion(
@@ -195,8 +198,9 @@ function mayDelete({ writer, bucket }: Pick<Deletion, "writer" | "bucket">, item
 }
 
 /**
- * Removes a version or a delete marker. When the last version that S3 lists is removed, the file is removed too. If the
- * file has other versions that only the web app shows, `removalEvents` decides whether the file goes to the trash.
+ * Removes a version or a delete marker. If this was the last version that S3 lists, the file is removed too. The file
+ * may still have versions that only the web app shows, in which case `removalEvents` decides whether it goes to the
+ * trash.
  */
 function removeItem(deletion: Deletion, key: string, item: Item): void {
   const { draft, bucket } = deletion;
@@ -227,7 +231,7 @@ function revealNewest(deletion: Deletion, key: string): Refused | undefined {
   const folder = must(findFor(draft.tables, writer, "read", way.folderId), "a folder of a bucket can be read");
   const parent = createNestedFolders(draft, folder, way.missingNames.map(impliedFolder));
   if (!parent.ok) return parent;
-  // Hidden files are not counted among the account's files.
+  // A hidden file does not count towards the account's limit on files and folders, so the limit is checked now.
   const beyond = checkDepth(parent.value, 0) ?? checkEntryLimit(draft.tables, bucket.ownerId, 1);
   if (beyond !== undefined) return beyond;
   draft.add([{ kind: "fileRevealed", entryId: newest.entryId, targetParentId: parent.value.entryId }]);

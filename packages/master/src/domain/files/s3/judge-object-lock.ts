@@ -1,7 +1,7 @@
 /**
- * Enforces Object Lock. The dispatcher checks the events of every command and controller here, so no decision can
- * bypass it. `violationOf` covers every way to lose a version, because an entry is always trashed before it is deleted
- * permanently.
+ * Enforces Object Lock. The events of every command and controller are checked here, so no decision can bypass a lock.
+ * `violationOf` does not need to check the permanent deletion of an entry, because an entry is always moved to the
+ * trash first.
  */
 import { phrase, retentionModes, utcMinuteText, type Phrase } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
@@ -112,8 +112,8 @@ function explainProtected({ kind, name }: EntryRecord, endMs: number): Phrase {
 }
 
 /**
- * Refuses to move a folder into a bucket that has a default retention period. A single command cannot apply the
- * retention to every file in the folder, and a folder that is itself a bucket would bring conflicting settings.
+ * Refuses to move a folder into a bucket that has a default retention period, because one command cannot apply the
+ * retention to every file in the folder. An empty folder is allowed, unless it has versioning settings of its own.
  */
 function checkArriving(
   tables: TableReader,
@@ -131,12 +131,8 @@ function checkArriving(
 function checkRetention(tables: TableReader, wanted: EventOf<"versionLockSet">, atMs: number): Refused | undefined {
   const { retentionMode, retainUntilMs = 0 } = readVersion(tables, wanted.versionId) ?? {};
   const isExtended = wanted.retentionMode === retentionMode && (wanted.retainUntilMs ?? 0) >= retainUntilMs;
-  if (
-    retainUntilMs <= atMs ||
-    isExtended ||
-    (retentionMode === retentionModes.governance && wanted.isBypassed === true)
-  )
-    return undefined;
+  const isBypassed = retentionMode === retentionModes.governance && wanted.isBypassed === true;
+  if (retainUntilMs <= atMs || isExtended || isBypassed) return undefined;
   return refuseLocked(
     `This version is locked until ${utcMinuteText(retainUntilMs)} UTC (Object Lock), and its retention can only be extended.`,
   );

@@ -36,7 +36,7 @@ export function decideIndexKeys(tables: TableReader, folder: Child): DecideResul
   return decided({ kind: "keysIndexed", entryId: folder.entryId, childCount: indexedAtOnceMax });
 }
 
-/** Indexes the next children of a folder. From the first step on, `attach` and `detach` keep the index up to date. */
+/** Indexes the next children of a folder. After the first step, `attach` and `detach` also update the index. */
 export function evolveKeysIndexed(tables: Tables, { entryId, childCount }: EventOf<"keysIndexed">): void {
   const key = tables.get(keyIndexingTable, [entryId])?.afterKey ?? noBytes;
   const keys = orderedPageAfter(tables, childrenSet(entryId), { key, limit: childCount });
@@ -70,8 +70,8 @@ interface Level {
 }
 
 /**
- * Walks through a bucket in key order. A folder precedes its contents, and the walk visits these only after a call to
- * `enter`.
+ * Walks through a bucket in key order. A folder comes before its contents, which are skipped unless the caller passes
+ * the folder to `enter`.
  */
 export class KeyWalk {
   /** Set when the walk has reached a folder that must be indexed first. The walk ends at that folder. */
@@ -93,6 +93,7 @@ export class KeyWalk {
   seek(from: Uint8Array): void {
     this.#levels = [];
     let folder: KeyedEntry = { ...this.#bucket, key: "" };
+    // Each iteration takes the next path segment of `from`, and descends if a folder has exactly that name.
     for (let rest = from; ;) {
       const head = rest.subarray(0, rest.indexOf(slash) + 1 || rest.length);
       rest = rest.subarray(head.length);

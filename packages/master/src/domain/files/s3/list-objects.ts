@@ -13,8 +13,8 @@ import type { LocatedEntry } from "../tree/locate.ts";
 import { KeyWalk } from "./key-order.ts";
 
 /**
- * Returns a page of a bucket's objects. The keys below a common prefix are skipped, so the cost does not grow with the
- * bucket.
+ * Returns a page of a bucket's objects. The keys below a common prefix are skipped without being read, so the cost does
+ * not depend on the size of the bucket.
  */
 export function* listObjects(
   tables: TableReader,
@@ -61,8 +61,8 @@ export function commonPrefixOf(
 }
 
 /**
- * Returns the smallest key that a page can start with. Keys contain no control characters, so appending U+0001 to
- * `after` skips no key.
+ * Returns the smallest key that a page can start with. Keys contain no control characters, so no key sorts between
+ * `after` and `after` followed by U+0001.
  */
 export function startOf(request: Pick<ListObjectsRequest, "prefix" | "delimiter" | "after">): Uint8Array {
   const [after = ""] = request.after.split("\0", 1);

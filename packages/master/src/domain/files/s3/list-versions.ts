@@ -20,7 +20,9 @@ const pageItemsMax = 1000;
 /** The query yields to other work after this many items. */
 const sliceItems = 500;
 
-/** One line of the listing: a version or a delete marker or, without `item`, a common prefix. */
+/**
+ * One line of the listing. If `item` is set, the line is a version or a delete marker. Otherwise it is a common prefix.
+ */
 interface Line {
   readonly key: string;
   readonly item?: Item;
@@ -65,7 +67,10 @@ export function* listObjectVersions(
   return messageOf(ListObjectVersionsResponseSchema, page);
 }
 
-/** Merges the keys of the folder tree with the keys of the delete markers. Yielding undefined lets other work run. */
+/**
+ * Yields the lines for the keys in the folder tree and the keys with delete markers, merged in key order. It yields
+ * undefined whenever the caller should let other work run.
+ */
 function* linesOf(
   tables: TableReader,
   request: ListObjectVersionsRequest,
@@ -108,7 +113,10 @@ function* linesOf(
   }
 }
 
-/** Returns the bucket as if it had no delete markers, which avoids a lookup for a key that is known to have none. */
+/**
+ * Returns a copy of the bucket that claims to have no delete markers. Use it for a key that is known to have none, to
+ * save `historyOf` a lookup.
+ */
 function withoutHidden({ entryId, entry }: Child): Child {
   return entry.hiddenCount === undefined
     ? { entryId, entry }

@@ -33,7 +33,7 @@ export const multipartFeature = [
     }),
     decide: decideStoreMultipartSegment,
   }),
-  // This is allowed on a full disk, because the parts are already stored and a refusal would save no space.
+  // Completing is allowed on a full disk, because the parts are already stored and a refusal would save no space.
   defineCommand("completeMultipartUpload", {
     since: "first",
     onFullDisk: "allow",
@@ -48,6 +48,7 @@ export const multipartFeature = [
     since: "first",
     onFullDisk: "allow",
     identify: ({ upload }) => [upload?.uploadId],
+    // Read access is enough, so that a user who may no longer edit the bucket can still cancel their own upload.
     access: ({ upload }) => ({ upload: multipartUploadNamed("read", upload) }),
     decide: decideAbortMultipartUpload,
   }),

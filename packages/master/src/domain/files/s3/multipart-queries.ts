@@ -20,8 +20,8 @@ import { decodeMetadata } from "../changes/object-metadata.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { multipartUploadTable, uploadsOfUserSet, uploadTable } from "../tree/upload-tables.ts";
 import { isHiddenFrom } from "../uploads/access.ts";
-import { isOpen, uploadLifetimeMs } from "../uploads/decide.ts";
-import { completePieces } from "../uploads/pieces.ts";
+import { isOpen, startedAtMsOf } from "../uploads/decide.ts";
+import { allSegments, completePieces } from "../uploads/pieces.ts";
 import { commonPrefixOf } from "./list-objects.ts";
 import { noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
 
@@ -109,7 +109,7 @@ function* uploadsWithPrefix(
       if (upload.parentId !== bucket.entryId || !upload.name.startsWith(request.prefix)) continue;
       const commonPrefix = commonPrefixOf(upload.name, request);
       const [key, uploadId] = commonPrefix === undefined ? [upload.name, id] : [commonPrefix, ""];
-      const createdAtMs = upload.expiresAtMs - uploadLifetimeMs;
+      const createdAtMs = startedAtMsOf(upload);
       found.set(`${uploadId}/${key}`, { key, keyBytes: encodeUtf8(key), uploadId, createdAtMs });
     }
     if (keys.length < sliceUploads) return [...found.values()];

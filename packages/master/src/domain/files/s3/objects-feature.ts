@@ -90,8 +90,8 @@ function evolveBucketSettingsSet(tables: Tables, { entryId, settings }: EventOf<
 }
 
 /**
- * Exposes folders and files as S3 buckets and objects (ADR 63). A PUT is a `commitFile` or `commitUpload` with `object`
- * set.
+ * Exposes folders and files as S3 buckets and objects (ADR 63). There is no separate command for a PUT request, which
+ * uses `commitFile` or `commitUpload` with the `object` field set.
  */
 export const objectsFeature = [
   defineCommand("createBucket", {
@@ -172,8 +172,8 @@ export const objectsFeature = [
     }),
     decide: decideSetObjectLock,
   }),
-  // This command is allowed on a full disk, because a large bucket cannot be listed without its index, and so could not
-  // be emptied.
+  // This command is allowed on a full disk, because without an index a large bucket could be neither listed nor
+  // emptied.
   defineCommand("indexKeys", {
     since: "first",
     onFullDisk: "allow",

@@ -12,7 +12,7 @@ import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
 import { versionsOf } from "../tree/versions.ts";
 
-/** Up to this many implied folders are removed one by one when their last object is deleted. */
+/** If deleting an object empties up to this many implied folders, they are removed one by one. */
 const singleRemovalsMax = 8;
 
 /** The state of a command that removes objects from a bucket. */
@@ -25,9 +25,8 @@ export interface Removal {
 }
 
 /**
- * Removes an object, along with any implied folders that become empty as a result. An implied folder that is shared or
- * otherwise in use is kept and becomes an ordinary folder. If `events` is given, those events are used to remove the
- * object.
+ * Removes an object, along with any implied folders that become empty as a result. An implied folder is kept if it is
+ * shared or otherwise in use. If `events` is given, those events are used to remove the object.
  */
 export function removeWithImplied(removal: Removal, object: LocatedEntry, events?: readonly DomainEvent[]): void {
   const { draft, writer, isInUse } = removal;

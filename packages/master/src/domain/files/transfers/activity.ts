@@ -1,6 +1,6 @@
 /** The activity and notifications for an entry that gets a new owner through a transfer or a move (ADR 48, ADR 82). */
 import { asAccount, phrase, roles, sharedWithMeId, sharedWithMeName, type Phrase } from "@holdfast/base";
-import { quoted, type ActivityKind, type ActivityRule } from "../../kernel/activity.ts";
+import { quoted, type Action, type ActivityKind, type ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { NotificationKind, NotificationRule, Notice, ShownNotice } from "../../kernel/notifications.ts";
 import { profileName } from "../../kernel/profiles.ts";
@@ -24,24 +24,26 @@ const handedOver: ActivityKind = {
       : phrase("transferred {items} to {people}", { items, people }),
 };
 
-/** Records a transfer in the activity of both the former and the new owner. */
+/** Records a change of owner in the activity of both the former and the new owner. */
 export const transferActivity = [moved, handedOver].flatMap((kind) =>
   (["former", "new"] as const).map((owner): ActivityRule<Transfer> => ({
     kind,
-    action(transfer, tables) {
-      const isMove = transfer.isMove === true;
-      const before = isMove === (kind === moved) ? actionOn(tables, transfer.entryId) : undefined;
-      if (before === undefined) return undefined;
-      const { ownerId, targetName: name } = transfer;
-      const arrival = { name, folder: locate(tables, transfer.targetParentId) };
-      if (!isMove) return { ...before, granteeId: ownerId, ...(owner === "new" && { ...arrival, ownerId }) };
-      const move = { ...before, ...arrival, formerName: before.name, source: locate(tables, transfer.sourceParentId) };
-      return owner === "new" ? { ...move, ownerId, granteeId: before.ownerId } : { ...move, granteeId: ownerId };
-    },
+    action: (transfer, tables) =>
+      kind === (transfer.isMove === true ? moved : handedOver) ? actionFor(tables, transfer, owner) : undefined,
   })),
 );
 
-/** The receiver is notified of an offer for as long as it is open. */
+function actionFor(tables: TableReader, transfer: Transfer, owner: "former" | "new"): Action | undefined {
+  const before = actionOn(tables, transfer.entryId);
+  if (before === undefined) return undefined;
+  const { ownerId, targetName: name, isMove = false } = transfer;
+  const arrival = { name, folder: locate(tables, transfer.targetParentId) };
+  if (!isMove) return { ...before, granteeId: ownerId, ...(owner === "new" && { ...arrival, ownerId }) };
+  const move = { ...before, ...arrival, formerName: before.name, source: locate(tables, transfer.sourceParentId) };
+  return owner === "new" ? { ...move, ownerId, granteeId: before.ownerId } : { ...move, granteeId: ownerId };
+}
+
+/** Notifies the receiver of an offer. The notification is shown only while the offer is open. */
 export const offerNotification: NotificationRule<EventOf<"transferOffered">> = {
   kind: {
     name: "offered",
@@ -66,7 +68,7 @@ export const offerNotification: NotificationRule<EventOf<"transferOffered">> = {
   }),
 };
 
-/** The notification for a new owner who did not have to accept the entry. */
+/** The notification for a person who became an entry's owner without having to accept an offer. */
 export const handedOverNotice: NotificationKind = {
   name: "handedOver",
   roleMin: roles.owner,

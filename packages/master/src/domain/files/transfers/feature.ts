@@ -30,6 +30,9 @@ import {
 } from "./offers.ts";
 import { decideFollowTransfers, evolveEntryTransferred, evolveTransferAdvanced } from "./transfer.ts";
 
+/** An access change with this grantee id is sent to every client. */
+const allGranteesId = 0;
+
 /** Transfers a file or folder to another owner (ADR 48). */
 export const transfersFeature = [
   defineCommand("offerTransfer", {
@@ -76,11 +79,13 @@ export const transfersFeature = [
     evolve: evolveEntryTransferred,
     describe: ({ targetName, formerOwnerId, ownerId }, tables) =>
       `"${targetName}" transferred from ${userName(tables, formerOwnerId)} to ${userName(tables, ownerId)}`,
-    // Unlike a transfer, a move does not reset every client's watch (grantee 0), because moves are too frequent for
-    // that. The grantees of the moved entry learn of the move from the entry's own feed change.
+    // A transfer makes every client reload, but moves are too frequent for that. The grantees of a moved entry learn of
+    // the move from the "entry" change instead.
     changes: ({ entryId, sourceParentId, formerOwnerId, ownerId, isMove }) => [
       { kind: "entry", entryId, sourceParentId },
-      ...[formerOwnerId, ownerId, ...(isMove ? [] : [0])].map((granteeId) => ({ kind: "access", granteeId }) as const),
+      ...[formerOwnerId, ownerId, ...(isMove ? [] : [allGranteesId])].map(
+        (granteeId) => ({ kind: "access", granteeId }) as const,
+      ),
     ],
     journal: ({ entryId }) => ({ entryId }),
     activity: transferActivity,
@@ -118,13 +123,13 @@ function transferableEntry(entryId: number): Resource<LocatedEntry> {
 }
 
 /**
- * Announces an offer to both parties. For a team folder it goes to all grantees (id 0), which includes the folder's
- * managers.
+ * Announces an offer to both parties. An offer to a team folder is announced to all clients, so that it reaches the
+ * folder's managers.
  */
 function changesOfOffer(
   { userId, receiverId }: { readonly userId: number; readonly receiverId: number },
   tables: TableReader,
 ): readonly FeedChange[] {
-  const granteeIds = [userId, teamOf(tables, receiverId) === undefined ? receiverId : 0];
+  const granteeIds = [userId, teamOf(tables, receiverId) === undefined ? receiverId : allGranteesId];
   return granteeIds.map((granteeId) => ({ kind: "access", granteeId }));
 }

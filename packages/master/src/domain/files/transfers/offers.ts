@@ -33,9 +33,9 @@ import { sumsOf } from "../tree/sums.ts";
 import { decideTransfer } from "./transfer.ts";
 
 const offerLifetimeMs = 14 * dayMs;
-/** The most open offers that one person can have made. */
+/** The maximum number of open offers from one person. */
 const offersMax = 50;
-/** The most offers that are listed for one receiver. */
+/** The maximum number of offers that are listed for one receiver. */
 const listedMax = 200;
 
 /** See `holdfast.events.v1.TransferOffered`. */
@@ -63,7 +63,7 @@ function offersBySet(userId: number): OrderedSet {
   return { family: orderedFamily.offersBy, group: userId };
 }
 
-/** The offers of all people. No account has the id 0. */
+/** The set of all offers. It can use the id 0, because no account has that id. */
 const allOffersSet = offersBySet(0);
 
 /** The transfer offers to a person or a team folder; keys as in `offersBySet`. */
@@ -116,7 +116,7 @@ export function offerOf(purpose: "accept" | "end", entryId: number): Resource<Op
   };
 }
 
-/** Offers an entry to a receiver. If the same person could accept the offer, the entry is transferred immediately. */
+/** Offers an entry to a receiver. If the caller could also accept the offer, the entry is transferred immediately. */
 export function decideOfferTransfer(
   tables: TableReader,
   { receiverName, keptRole }: CommandOf<"offerTransfer">,

@@ -32,9 +32,9 @@ import { beginFollowing, ownerOf, pendingFoldersSet, pendingFolderTable, unmarkP
 import { shareTable } from "../tree/shares.ts";
 import { sumsOf } from "../tree/sums.ts";
 
-/** The most entries and older versions that one step updates. Each changes a few rows. */
+/** The maximum number of entries and older versions that one step updates. Each of them changes a few rows. */
 const followedAtOnceMax = 100;
-/** Sorts after every key of `childrenSet`. */
+/** A key prefix that sorts after every key in `childrenSet`. */
 const afterChildren = Uint8Array.of(0xff);
 
 type Terms = Pick<EventOf<"transferOffered">, "userId" | "receiverId" | "keptRole">;
@@ -73,9 +73,9 @@ export function decideTransfer(
 }
 
 /**
- * Returns a refusal if the entry does not fit within the receiver's limits. The refusal can safely include the
- * receiver's usage and limits, because the message is shown to the receiver when accepting the transfer. Older versions
- * are never deleted to make room for a transfer.
+ * Returns a refusal if the entry does not fit within the receiver's limits. The message may include the receiver's free
+ * space, because it is shown only to a person who accepts the transfer. Older versions are never deleted to make room
+ * for a transfer.
  */
 function checkRoom(tables: TableReader, { entryId, entry }: LocatedEntry, receiverId: number): Refused | undefined {
   const { bytes, oldBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
@@ -138,7 +138,7 @@ export function decideFollowTransfers(tables: TableReader): Decision {
   return { events, outcome: {} };
 }
 
-/** Updates the `ownerId` of a folder's next children, and queues the children that have children of their own. */
+/** Updates the `ownerId` of the next entries in a folder, and queues any subfolders that are not empty. */
 export function evolveTransferAdvanced(tables: Tables, { folderId, childCount }: EventOf<"transferAdvanced">): void {
   const keys = pendingChildren(tables, folderId, childCount + 1);
   const ownerId = keys.length === 0 ? 0 : ownerOf(tables, entryOf(tables, folderId));

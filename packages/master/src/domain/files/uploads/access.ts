@@ -56,7 +56,8 @@ export function cancellableUpload(uploadId: string): Resource<UploadRecord | und
 export type FoundUpload = UploadRecord & { readonly uploadId: string };
 
 /**
- * Resolves the caller's uploads with a client-chosen name, as far as `ownUpload` allows. Some of them may have expired.
+ * Resolves the caller's uploads that have this client-chosen name. Uploads that `ownUpload` would refuse are skipped,
+ * but expired uploads are included.
  */
 export function ownUploadsNamed(clientName: string): Resource<readonly FoundUpload[]> {
   return (tables, principal) => {
@@ -75,8 +76,8 @@ export function ownUploadsNamed(clientName: string): Resource<readonly FoundUplo
 }
 
 /**
- * Resolves the destination that a client announces. It is undefined if none is announced or the folder does not exist
- * yet. Errors: `denied`.
+ * Resolves the destination that a client announces when it starts an upload. The result is undefined if the client
+ * announces none, or if the folder does not exist yet. Errors: `denied`.
  */
 export function plannedDestination(file: FilePlace | undefined): Resource<Destination | undefined> {
   return (tables, principal) => {

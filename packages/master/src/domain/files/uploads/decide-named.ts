@@ -1,7 +1,7 @@
 /**
  * In a named upload (ADR 60), the client chooses the upload's name and the numbers of its pieces, and gives the
- * destination only at the end. Pieces are stored as segments, which are ordinary parts, so the usual limits, listing
- * and cleanup apply.
+ * destination only at the end. Each piece is stored as one or more segments. A segment is an ordinary part, so named
+ * uploads are limited, listed and cleaned up like any other upload.
  */
 import { asAccount, checkModifiedAt, checkName, formatBytes, ok, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -32,6 +32,7 @@ import {
   fileChunksMax,
   isOpen,
   partSizeBytesMax,
+  startedAtMsOf,
   tooLarge,
   uploadLifetimeMs,
   type UploadContext,
@@ -46,6 +47,7 @@ interface StartContext extends SaveContext {
   /** The topmost folder that the writer can access. */
   readonly top: Destination;
   readonly target: Destination | undefined;
+  /** The writer's other uploads that have the requested name. */
   readonly namesakes: readonly FoundUpload[];
 }
 
@@ -86,9 +88,8 @@ export function decideStartNamedUpload(
 }
 
 /**
- * Limits the size of uploads whose destination is not known yet. The limit is the largest quota to which the uploads
- * could eventually be charged. The candidates are the writer's own quota and the quotas of all owners who have given
- * the writer edit access. The shares are looked up only if the writer's own quota is exceeded.
+ * Returns a refusal if uploads without a known destination are too large for every quota that they could be charged to.
+ * These quotas are the writer's own, and those of all owners who have given the writer edit access.
  */
 function checkUnplacedBytes(tables: TableReader, writer: AccountPrincipal, heldBytes: number): Refused | undefined {
   const fits = (ownerId: number) => heldBytes <= quotaLimitOf(tables, ownerId);
@@ -103,7 +104,7 @@ function checkUnplacedBytes(tables: TableReader, writer: AccountPrincipal, heldB
   );
 }
 
-/** Adds a segment of a piece to a named upload. Its chunks are already durable. */
+/** Adds a segment of a piece to a named upload. The segment's chunks are already durable. */
 export function decideStoreUploadPiece(
   tables: TableReader,
   command: CommandOf<"storeUploadPiece">,
@@ -170,7 +171,7 @@ export function decideSegment(
 }
 
 function checkSegment({ number, writeId, pieceName }: IncomingSegment): Refused | undefined {
-  // Rows store optional numbers increased by one, so the largest safe integer is not allowed.
+  // An optional number is stored as its value plus one, so the largest safe integer cannot be stored.
   if (writeId === 0 || Math.max(number, writeId) >= Number.MAX_SAFE_INTEGER)
     return invalid("The piece number or write id is out of range");
   if (pieceName !== undefined && (pieceName.length > pieceNameLengthMax || checkName(pieceName) !== undefined))
@@ -190,8 +191,8 @@ function checkGrowth(
   // Each piece may end with a short chunk, so the estimate can be up to twice the real number of chunks.
   const chunkCount = chunkCountMax({ partCount, storedBytes }, chunkSizeOf(tables));
   if (upload.partLimit >= fileChunksMax || chunkCount > 2 * fileChunksMax) return tooLarge();
-  const tooTiny = checkTinyParts(upload, storedBytes) ?? checkUploadMetadata(tables, userId);
-  if (tooTiny !== undefined) return tooTiny;
+  const tooManyParts = checkTinyParts(upload, storedBytes) ?? checkUploadMetadata(tables, userId);
+  if (tooManyParts !== undefined) return tooManyParts;
   const ownerId = upload.name === "" ? undefined : context.target?.folder.ownerId;
   if (ownerId === undefined)
     return checkUnplacedBytes(tables, context.writer, (tables.get(unfinishedTable, [userId])?.bytes ?? 0) + moreBytes);
@@ -213,8 +214,8 @@ export function decideDeleteUploadPiece(
 }
 
 /**
- * Returns the file that a commit describes. If the command describes no file, it returns a file without a folder, which
- * causes the commit to be refused.
+ * Returns the file that a commit command describes. If the command has no file, the result is a placeholder without a
+ * folder, so that the commit is refused.
  */
 export function fileOf({ file, userId }: CommandOf<"commitNamedUpload">): Omit<CommandOf<"commitFile">, "kind"> {
   const nothing = { sizeBytes: 0, sha256: noBytes, chunks: [], inlineContent: noBytes, modifiedAtMs: 0 };
@@ -272,10 +273,11 @@ export function decideJoinPieces(
     crc32: checksumOf(segments),
     sha256: inline?.sha256 ?? noBytes,
     inlineContent: inline?.inlineContent ?? noBytes,
-    startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
+    startedAtMs: startedAtMsOf(upload),
   });
   if (!committed.ok) return committed;
   const { events, outcome } = committed.value;
+  // The upload stays open if the gateway must first compare its content with the existing file and then commit again.
   if (outcome.comparison !== undefined) return committed;
   if (outcome.isUnchanged === true) return ok({ events: [...events, discarded(tables, uploadId, upload)], outcome });
   const used = new Set(segments.map(({ part }) => part));

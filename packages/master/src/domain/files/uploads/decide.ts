@@ -39,21 +39,21 @@ import {
 } from "../tree/upload-tables.ts";
 import { discarded } from "./discard.ts";
 
-/** The most parts that one upload can have. */
+/** The maximum number of parts in one upload. */
 export const uploadPartsMax = 10_000;
-/** The largest size of a part. */
+/** The maximum size of a part. */
 export const partSizeBytesMax = 2 ** 30;
 /**
- * Each part needs at least one chunk, which masters and nodes must track, so only this many parts of an upload may be
- * tiny.
+ * If an upload has more parts than this, their average size must be at least `tinyPartBytes`. The reason is that each
+ * part needs at least one chunk, which the masters and nodes must track.
  */
 const tinyPartsMax = 100;
 const tinyPartBytes = 4096;
-/** How long after its start an upload expires. */
+/** An upload expires this long after it was started. */
 export const uploadLifetimeMs = 7 * dayMs;
 /**
- * The most chunks that one file can have, which is 128 GiB with 4 MiB chunks. A commit changes the row of every chunk
- * in a single log entry.
+ * The maximum number of chunks in one file, which allows 128 GiB with 4 MiB chunks. The limit is needed because
+ * committing a file changes the row of every chunk in a single log entry.
  */
 export const fileChunksMax = 32_768;
 
@@ -160,6 +160,11 @@ export function tooLarge(): Refused {
   );
 }
 
+/** Returns the leader time at which an open upload was started. */
+export function startedAtMsOf({ expiresAtMs }: UploadRecord): number {
+  return expiresAtMs - uploadLifetimeMs;
+}
+
 /** Returns whether an upload exists and has neither expired nor been cancelled. */
 export function isOpen<U extends UploadRecord>(
   upload: U | undefined,
@@ -177,8 +182,8 @@ export function decideStoreUploadPart(
   const { uploadId, part, chunks, lengthBytes, sha256 } = command;
   const { upload, target } = context;
   if (!isOpen(upload, context) || hasPieces(upload)) return notFound("upload");
-  // The upload may continue while the writer's own folder is in the trash, because the folder can still be restored
-  // before the commit.
+  // If the destination folder is in the writer's own trash, the upload may continue, because the folder can still be
+  // restored before the commit.
   if (target === undefined && locate(tables, upload.parentId)?.ownerId !== upload.ownerId) return notFound("folder");
   if (part >= uploadPartsMax) return invalid(`An upload can have at most ${uploadPartsMax} parts`);
   if (sha256.length !== sha256Bytes) return malformedSha256;
@@ -231,8 +236,8 @@ export function decideCommitUpload(
   if (upload.storedBytes !== sizeBytes) return invalid("The size does not match the total size of the parts");
   if (upload.sizeBytes !== 0 && upload.sizeBytes !== sizeBytes)
     return invalid("The size does not match the size that was announced");
-  const otherParts = checkParts(parts.value, command.partSha256s);
-  if (otherParts !== undefined) return otherParts;
+  const mismatch = checkParts(parts.value, command.partSha256s);
+  if (mismatch !== undefined) return mismatch;
   const chunkIds = parts.value.flatMap((part) => part.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
   const { name, conflict, modifiedAtMs } = upload;
@@ -250,7 +255,7 @@ export function decideCommitUpload(
     clientChecksums: command.clientChecksums,
     birthAtMs: command.birthAtMs,
     clientId: command.clientId,
-    startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
+    startedAtMs: startedAtMsOf(upload),
   };
   const object = command.wholeFile?.object;
   const committed =
@@ -261,6 +266,7 @@ export function decideCommitUpload(
         );
   if (!committed.ok) return committed;
   const { events, outcome } = committed.value;
+  // The upload stays open if the gateway must first compare its content with the existing file and then commit again.
   if (outcome.comparison !== undefined) return committed;
   const ended: DomainEvent =
     outcome.isUnchanged === true

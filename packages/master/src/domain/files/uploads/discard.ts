@@ -17,7 +17,9 @@ import {
   type UploadRecord,
 } from "../tree/upload-tables.ts";
 
-/** Cancels an upload. Its chunks become garbage. For a large upload, `decideExpireUploads` releases them in steps. */
+/**
+ * Cancels an upload, so that its chunks become garbage. `decideExpireUploads` frees a large upload's chunks in steps.
+ */
 export function decideAbortUpload(
   tables: TableReader,
   { uploadId }: CommandOf<"abortUpload">,

@@ -80,7 +80,9 @@ function addToPiece(tables: Tables, event: EventOf<"uploadPartStored">): void {
   tables.set(uploadPieceTable, [uploadId, pieceNumber], { ...piece, ...completed, parts: [...piece.parts, part] });
 }
 
-/** Removes a segment from a piece. If the piece was complete, it becomes incomplete. */
+/**
+ * Removes a segment from a piece. If the segment belonged to the piece's complete write, the piece becomes incomplete.
+ */
 function removeFromPiece(
   tables: Tables,
   { uploadId, part }: EventOf<"uploadPartDropped">,

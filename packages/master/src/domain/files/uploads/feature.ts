@@ -60,7 +60,7 @@ export const uploadsFeature = [
     access: ({ uploadId }) => accessToContinue(uploadId),
     decide: decideStoreUploadPart,
   }),
-  // This is allowed on a full disk, because the parts are already stored and a refusal would save no space.
+  // A commit is allowed on a full disk, because the parts are already stored and a refusal would save no space.
   defineCommand("commitUpload", {
     since: "first",
     onFullDisk: "allow",
@@ -140,7 +140,7 @@ export const uploadsFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveUploadGivenUp,
-    describe: () => "Large upload cancelled",
+    describe: () => "Upload cancelled and queued for cleanup",
   }),
   defineEvent("uploadEnded", {
     ...unannounced,
@@ -171,7 +171,7 @@ export const uploadsFeature = [
   }),
 ];
 
-/** Gives a commit the same identity as a `commitFile` of the same file, because a retry may use either command. */
+/** Returns the identity that a `commitFile` command for the same file has, because a retry may use either command. */
 function identifyCommit(commit: CommandOf<"commitUpload">): RequestIdentity {
   const { wholeFile, sizeBytes, sha256, partSha256s } = commit;
   return {

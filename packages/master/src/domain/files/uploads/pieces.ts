@@ -48,6 +48,7 @@ export function completePieces(
     const segments = stored
       .filter((one) => one.writeId === piece.writeId)
       .toSorted((one, other) => (one.segment ?? 0) - (other.segment ?? 0));
+    // A `writeId` of 0 means that no write of this piece is complete.
     return piece.writeId === 0 ? [] : [{ ...piece, number, lengthBytes: totalBytes(segments), segments }];
   });
   return pieces.toSorted((one, other) => one.number - other.number);

@@ -10,7 +10,6 @@ import {
   type GetUploadResponse,
   type ListUploadsRequest,
   type ListUploadsResponse,
-  type StoredPart,
 } from "@holdfast/proto/master/v1/uploads";
 import { messageOf } from "@holdfast/proto/plain";
 import type { QueryContext } from "../../kernel/feature.ts";
@@ -32,18 +31,17 @@ import { ownersOf } from "../tree/new-owners.ts";
 import { shownEntry, shownFormerPath } from "../tree/shown.ts";
 import {
   linkUploadsSet,
-  uploadPartTable,
   uploadsOfUserSet,
   uploadTable,
   type UploadRecord,
 } from "../tree/upload-tables.ts";
 import { isHiddenFrom, managesUpload, type FoundUpload } from "./access.ts";
-import { isOpen, uploadLifetimeMs } from "./decide.ts";
-import { completePieces } from "./pieces.ts";
+import { isOpen, startedAtMsOf } from "./decide.ts";
+import { allSegments, completePieces } from "./pieces.ts";
 
 interface Found {
   readonly upload: UploadRecord | undefined;
-  /** The uploads with the requested client name. Set only if the request asks by name. */
+  /** The uploads that have the requested client-chosen name. Undefined if the request identifies the upload by id. */
   readonly namesakes: readonly FoundUpload[] | undefined;
   readonly view: View;
 }
@@ -60,15 +58,12 @@ export function getUpload(
   const { uploadId } = upload;
   const isNamed = upload.clientName !== undefined;
   const pieces = isNamed && request.withPieces === true ? completePieces(tables, upload) : [];
-  const parts: StoredPart[] = [];
-  const segments = request.withLayout === true ? pieces.flatMap((piece) => piece.segments) : [];
-  const chunkIds = segments.flatMap((segment) => segment.chunkIds);
-  for (let part = 0; part < (isNamed ? 0 : upload.partLimit); part++) {
-    const stored = tables.get(uploadPartTable, [uploadId, part]);
-    if (stored === undefined) continue;
-    parts.push(create(StoredPartSchema, { part, lengthBytes: stored.lengthBytes, sha256: stored.sha256 }));
-    if (request.withLayout === true) chunkIds.push(...stored.chunkIds);
-  }
+  const storedParts = isNamed ? [] : allSegments(tables, upload);
+  const parts = storedParts.map(({ part, lengthBytes, sha256 }) =>
+    create(StoredPartSchema, { part, lengthBytes, sha256 }),
+  );
+  const segments = isNamed ? pieces.flatMap((piece) => piece.segments) : storedParts;
+  const chunkIds = request.withLayout === true ? segments.flatMap((segment) => segment.chunkIds) : [];
   const layout = create(GetFileLayoutResponseSchema, {
     chunks: chunkIds.map((chunkId) => extentLayout(tables, wholeChunk(tables, chunkId), options.rankPlaces)),
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
@@ -118,7 +113,7 @@ export function listUploads(
         parentId: Number(parentId),
         name: name || (upload.clientName ?? ""),
         folderPath: name === "" ? "" : folderPath,
-        startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
+        startedAtMs: startedAtMsOf(upload),
         ...(isThroughLink && { linkId: upload.ownerId, senderName: senderOf(tables, upload) }),
       },
     ];
@@ -140,8 +135,9 @@ function senderOf(tables: TableReader, { ownerId: linkId, appPasswordId }: Uploa
 }
 
 /**
- * Returns an upload's destination as the uploader sees it. If a file is shared without its folder, the destination is
- * "Shared with me". The folder id is 0 if the folder belongs to somebody else and is not visible to the uploader.
+ * Returns an upload's destination as the uploader sees it. If the upload replaces a file that was shared without its
+ * folder, the destination is "Shared with me". The folder id is 0 if the uploader can see neither the folder nor the
+ * file.
  */
 function shownPlace(
   tables: TableReader,

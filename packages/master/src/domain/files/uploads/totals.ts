@@ -14,12 +14,12 @@ import {
   type UploadRecord,
 } from "../tree/upload-tables.ts";
 
-/** The metadata of an upload, or of one part with its chunk, in bytes. */
+/** The number of metadata bytes that are counted for an upload, and for each of its parts. */
 export const partMetadataBytes = 2 * rowBytes;
 
 /**
- * Returns the metadata of an upload and its parts, in bytes. A cancelled upload counts as 0, because it is about to be
- * deleted.
+ * Returns the size of the metadata of an upload and its parts, in bytes. A cancelled upload counts as 0, because it is
+ * about to be deleted.
  */
 export function uploadMetadataBytes(tables: TableReader, uploadId: string, upload: UploadRecord | undefined): number {
   if (upload === undefined || isCancelled(upload)) return 0;

@@ -7,7 +7,7 @@ import type { View } from "../tree/access.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import { largeFilesSet } from "../tree/usage.ts";
 
-/** This many of the largest files are counted exactly. A sample of the same size represents all the others. */
+/** This many of the largest files are counted exactly. The remaining files are estimated from a sample of this size. */
 const sampleFiles = 1000;
 /** The query yields to other work after this many files. */
 const sliceFiles = 100;

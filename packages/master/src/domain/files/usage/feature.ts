@@ -36,7 +36,7 @@ interface UsageContext extends QueryContext {
   readonly target: Destination | undefined;
 }
 
-/** Returns the storage that an account uses. It takes a few reads, regardless of the number of files. */
+/** Returns the storage that an account uses. The query reads only a few rows, regardless of the number of files. */
 function getUsage(tables: TableReader, request: GetUsageRequest, context: UsageContext): GetUsageResponse {
   const { userId } = context.account;
   const user = userOf(tables, userId);
@@ -65,8 +65,7 @@ function getUsage(tables: TableReader, request: GetUsageRequest, context: UsageC
 function requireQuota(tables: TableReader, request: GetUsageRequest, { account, target, nowMs }: UsageContext): void {
   const { plannedFile, plannedRequestId } = request;
   if (plannedFile === undefined || target === undefined || findOutcome(tables, plannedRequestId) !== undefined) return;
-  // If the destination folder does not exist yet, it cannot contain a file to replace, so the folder id 0 is used,
-  // which matches nothing.
+  // If the destination folder does not exist yet, there is no file to replace. The folder id 0 matches no file.
   const parentId = target.missingNames.length === 0 ? target.folder.entryId : 0;
   const file = { ...plainOf(CommitFileSchema, plannedFile), parentId, name: target.fileName ?? plannedFile.name };
   const problem =

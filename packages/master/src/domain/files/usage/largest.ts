@@ -64,11 +64,12 @@ function* largestFiles(tables: TableReader, userId: number, view: View): Generat
 }
 
 /**
- * Yields folders from largest to smallest. It searches down from the root, because no folder is larger than its parent.
+ * Yields folders from largest to smallest. No folder is larger than its parent, so a search that starts at the root and
+ * always opens the largest known folder finds them in this order.
  */
 function* largestFolders(tables: TableReader, rootId: number): Generator<number, void, undefined> {
   let candidates = foldersIn(tables, rootId);
-  for (let looks = 0; looks < visitsMax && candidates.length > 0; looks++) {
+  for (let visitCount = 0; visitCount < visitsMax && candidates.length > 0; visitCount++) {
     const largest = candidates.reduce((one, other) => (other.bytes > one.bytes ? other : one));
     yield largest.entryId;
     candidates = candidates.filter((one) => one !== largest).concat(foldersIn(tables, largest.entryId));

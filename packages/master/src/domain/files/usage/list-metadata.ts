@@ -26,15 +26,15 @@ import { sumsOf } from "../tree/sums.ts";
 /** The query yields to other work after this many entries. */
 const sliceEntries = 200;
 
-interface Holder {
+interface MeasuredEntry {
   readonly entryId: number;
   readonly entry: EntryRecord;
   readonly metadataBytes: number;
 }
 
 /**
- * Lists the entries with the most metadata (see `ListMetadataRequest`). It skips folders whose total is too small to
- * matter.
+ * Lists the entries with the most metadata (see `ListMetadataRequest`). A folder is skipped if its total is too small
+ * for anything inside it to make the list.
  */
 export function* listMetadata(
   tables: TableReader,
@@ -43,12 +43,12 @@ export function* listMetadata(
 ): Slices<ListMetadataResponse> {
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
   const { onlyWithProperties } = request;
-  const largest: Holder[] = [];
+  const largest: MeasuredEntry[] = [];
   const bytesToBeat = () => largest[limit - 1]?.metadataBytes ?? 0;
   const isComplete = () => onlyWithProperties && largest.length === limit;
-  const consider = (holder: Holder): void => {
-    if (holder.metadataBytes <= bytesToBeat() || (onlyWithProperties && holder.entry.hasProperties !== true)) return;
-    largest.push(holder);
+  const consider = (measured: MeasuredEntry): void => {
+    if (measured.metadataBytes <= bytesToBeat() || (onlyWithProperties && measured.entry.hasProperties !== true)) return;
+    largest.push(measured);
     largest.sort((one, other) => other.metadataBytes - one.metadataBytes).splice(limit);
   };
   const pending = [withTotal(tables, top.entryId)];
@@ -66,14 +66,14 @@ export function* listMetadata(
     consider({ ...folder, metadataBytes: ownBytes });
   }
   const entries = [];
-  for (const holder of largest) {
-    entries.push(toWire(tables, view, holder));
+  for (const measured of largest) {
+    entries.push(toWire(tables, view, measured));
     yield;
   }
   return create(ListMetadataResponseSchema, { entries });
 }
 
-function* childrenOf(tables: TableReader, folderId: number): Generator<readonly Holder[], void, undefined> {
+function* childrenOf(tables: TableReader, folderId: number): Generator<readonly MeasuredEntry[], void, undefined> {
   for (let key: Uint8Array | undefined = new Uint8Array(0); key !== undefined;) {
     const keys: readonly Uint8Array[] = orderedPageAfter(tables, childrenSet(folderId), { key, limit: sliceEntries });
     yield keys.map((one) => withTotal(tables, idAtEnd(one)));
@@ -81,12 +81,12 @@ function* childrenOf(tables: TableReader, folderId: number): Generator<readonly 
   }
 }
 
-function withTotal(tables: TableReader, entryId: number): Holder {
+function withTotal(tables: TableReader, entryId: number): MeasuredEntry {
   const entry = must(tables.get(entryTable, [entryId]), "a listed entry exists");
   return { entryId, entry, metadataBytes: sumsOf(tables, entryId, entry).metadataBytes };
 }
 
-function toWire(tables: TableReader, view: View, { entryId, entry, metadataBytes }: Holder) {
+function toWire(tables: TableReader, view: View, { entryId, entry, metadataBytes }: MeasuredEntry) {
   return create(MetadataUseSchema, {
     entry: shownEntry(tables, view, must(view.find(entryId), "a folder's manager can read everything in it")),
     path: shownFormerPath(tables, view, entryId),

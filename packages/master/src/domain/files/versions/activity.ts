@@ -4,7 +4,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import { actionOn, unlessTransient } from "../activity/actions.ts";
 import { entryTable } from "../tree/entries.ts";
 
-/** A new version was saved. A file's first version is not recorded, because the file was just recorded as added. */
+/** The activity for saving a new version. A file's first version is skipped, because the file was just added. */
 export const saveActivity: ActivityRule<EventOf<"versionCommitted">> = {
   kind: {
     name: "saved",

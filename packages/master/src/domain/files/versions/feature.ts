@@ -51,7 +51,10 @@ import {
 import { saveActivity } from "./activity.ts";
 import { decidePurgeOlderVersions } from "./purge-older.ts";
 
-/** The most pinned versions per file. It is well below `recentVersionsMax`, so that recent versions always fit. */
+/**
+ * The maximum number of pinned versions of one file. It is well below `recentVersionsMax`, so that there is always room
+ * for recent versions.
+ */
 export const pinnedVersionsMax = 20;
 const nameLengthMax = 100;
 

@@ -28,7 +28,8 @@ export interface GivenUp {
 }
 
 /**
- * Decides `FsckService.GiveUp`. It deletes only the listed versions and uploads, and only if they are still unreadable.
+ * Decides `FsckService.GiveUp`, which deletes the listed versions and uploads if they are still unreadable. A file that
+ * loses its current version reverts to its newest readable version, or is deleted if it has none.
  */
 export function decideGiveUp(tables: TableReader, request: GiveUpRequest): GivenUp {
   const given: GivenUp = {
@@ -74,14 +75,15 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
     given.events.push(...named.map(versionPurged));
     given.olderVersionCount += named.filter(({ versionId }) => versionId !== entry.versionId).length;
   }
-  const uploadIds = request.uploadChunkIds
-    .filter(isUnreadable)
-    .map((id) => tables.get(chunkTable, [id])?.holderUploadId);
-  for (const uploadId of new Set(uploadIds)) {
-    const upload = uploadId ? tables.get(uploadTable, [uploadId]) : undefined;
-    if (!uploadId || upload === undefined || isCancelled(upload)) continue;
-    given.events.push(discarded(tables, uploadId, upload));
-    given.uploadCount++;
-  }
-  return { ...given, events: [...skippingRecent(given.events)] };
+  const discards = discardUploads(tables, request.uploadChunkIds.filter(isUnreadable));
+  return { ...given, events: [...skippingRecent(given.events), ...discards], uploadCount: discards.length };
+}
+
+/** Returns one event for each upload that holds any of these chunks and has not been cancelled yet. */
+function discardUploads(tables: TableReader, chunkIds: readonly number[]): readonly DomainEvent[] {
+  const uploadIds = new Set(chunkIds.flatMap((chunkId) => tables.get(chunkTable, [chunkId])?.holderUploadId || []));
+  return [...uploadIds].flatMap((uploadId) => {
+    const upload = tables.get(uploadTable, [uploadId]);
+    return upload === undefined || isCancelled(upload) ? [] : [discarded(tables, uploadId, upload)];
+  });
 }

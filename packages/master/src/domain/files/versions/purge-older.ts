@@ -14,7 +14,7 @@ import { versionRank } from "../tree/version-retention.ts";
 import { versionsOf, type Version } from "../tree/versions.ts";
 
 const offeredAgesDays = [30, 7, 0];
-/** The most versions that one decision or one count examines. */
+/** The maximum number of versions that one decision or one count examines. */
 const examinedMax = 2000;
 /** The query yields to other work after this many versions. */
 const sliceVersions = 100;
@@ -42,8 +42,8 @@ export function decidePurgeOlderVersions(
 }
 
 /**
- * Counts the versions outside the trash that `decidePurgeOlderVersions` would delete, for each age that the web app
- * offers.
+ * Counts the versions that `decidePurgeOlderVersions` would delete, for each minimum age that the web app offers. Files
+ * in the trash are not counted.
  */
 export function* countOlderVersions(
   tables: TableReader,

@@ -7,8 +7,8 @@ import { thinnedOut } from "../tree/version-retention.ts";
 import { versionsOf } from "../tree/versions.ts";
 
 /**
- * Deletes as many of a file's old versions as its age rules allow and one batch can hold. Files in the trash are
- * skipped.
+ * Deletes the older versions of a file that are no longer kept because of their age, up to the size of one batch. Files
+ * in the trash are skipped.
  */
 export function decideThinVersions(tables: TableReader, entryId: number, nowMs: number): Decision {
   const entry = tables.get(entryTable, [entryId]);

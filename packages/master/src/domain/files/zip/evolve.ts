@@ -1,24 +1,17 @@
-import { concatBytes } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { idKey } from "../../store/time-key.ts";
 import { linkTable } from "../tree/links.ts";
 import { locate } from "../tree/locate.ts";
-import { allArchivesSet, archiveKey, archivesSet, archiveTable, linkArchivesSet } from "./state.ts";
+import { allArchivesSet, archiveKey, archivesSet, archiveTable, linkArchiveKey, linkArchivesSet } from "./state.ts";
 
 /** Stores the manifest of a zip download. */
 export function evolveArchiveSaved(tables: Tables, event: EventOf<"archiveKept">): void {
   const { archiveId, ownerId, manifest, expiresAtMs } = event;
   const linkOwnerId = hasLevel(tables, featureLevels.isolation) ? linkOwnerOf(tables, ownerId) : undefined;
   tables.set(archiveTable, [archiveId], { ownerId, manifest, expiresAtMs, linkOwnerId });
-  if (linkOwnerId !== undefined)
-    orderedInsert(
-      tables,
-      linkArchivesSet(linkOwnerId),
-      concatBytes([archiveKey(expiresAtMs, archiveId), idKey(ownerId)]),
-    );
+  if (linkOwnerId !== undefined) orderedInsert(tables, linkArchivesSet(linkOwnerId), linkArchiveKey(archiveId, event));
   for (const set of [archivesSet(ownerId), allArchivesSet])
     orderedInsert(tables, set, archiveKey(expiresAtMs, archiveId));
 }
@@ -31,7 +24,7 @@ export function evolveArchiveEnded(tables: Tables, { archiveId }: EventOf<"archi
   const key = archiveKey(archive.expiresAtMs, archiveId);
   for (const set of [archivesSet(archive.ownerId), allArchivesSet]) orderedRemove(tables, set, key);
   if (archive.linkOwnerId !== undefined)
-    orderedRemove(tables, linkArchivesSet(archive.linkOwnerId), concatBytes([key, idKey(archive.ownerId)]));
+    orderedRemove(tables, linkArchivesSet(archive.linkOwnerId), linkArchiveKey(archiveId, archive));
 }
 
 /** Returns the owner of a link's entry, or undefined if the id does not belong to a link. */

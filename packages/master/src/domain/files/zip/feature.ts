@@ -36,11 +36,11 @@ export const archiveLifetimeMs = dayMs;
  */
 export const archivesMax = 20;
 /**
- * The maximum number of archives across all of an owner's links. Creating another archive deletes the oldest archive of
- * the link with the most archives.
+ * The maximum number of zip downloads that are stored for all of an owner's links together. When another is created,
+ * the link that has the most downloads loses its oldest one.
  */
 export const linkArchivesMax = 100;
-/** The largest manifest, which is enough for about 300,000 files. */
+/** The maximum size of a manifest. It is enough for about 300,000 files. */
 const manifestBytesMax = 6 * 2 ** 20;
 
 /** Stores the manifest of a zip download, so that a resumed download gets exactly the same bytes. */

@@ -1,12 +1,13 @@
-import { fromHex, must } from "@holdfast/base";
+import { concatBytes, fromHex, must } from "@holdfast/base";
 import { textPart } from "../../store/key-codec.ts";
 import { blob, later, optionalUint, record, uint } from "../../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
-import { oldestFirstKey } from "../../store/time-key.ts";
+import { idKey, oldestFirstKey } from "../../store/time-key.ts";
 
 /** The contents of a zip file that is being downloaded. See `holdfast.events.v1.ArchiveKept`. */
 export interface ArchiveRecord {
+  /** The account or link that started the download. */
   readonly ownerId: number;
   readonly manifest: Uint8Array;
   readonly expiresAtMs: number;
@@ -30,12 +31,20 @@ export function archivesSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.archives, group: ownerId };
 }
 
-/** The archives of all owners. No owner has the id 0. */
+/** The set of all archives. It can use the id 0, because no account or link has that id. */
 export const allArchivesSet = archivesSet(0);
 
-/** The archives with this `linkOwnerId`; keys: their `archiveKey`, then the id of the link. */
+/** The archives that were created through the links of one owner; keys by `linkArchiveKey`. */
 export function linkArchivesSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.linkArchives, group: ownerId };
+}
+
+/** Returns a key that consists of an archive's `archiveKey` and the id of the link through which it was created. */
+export function linkArchiveKey(
+  archiveId: string,
+  { expiresAtMs, ownerId: linkId }: Pick<ArchiveRecord, "expiresAtMs" | "ownerId">,
+): Uint8Array {
+  return concatBytes([archiveKey(expiresAtMs, archiveId), idKey(linkId)]);
 }
 
 /** Returns a key that consists of the expiry time and the 16 bytes of the archive id. */

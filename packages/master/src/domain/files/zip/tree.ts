@@ -19,7 +19,7 @@ import type { EntryRecord } from "../tree/entry-record.ts";
 import { shownEntry } from "../tree/shown.ts";
 import { readVersion } from "../tree/versions.ts";
 
-/** The most entries in one answer, which must fit into one message. */
+/** The maximum number of entries in one answer. It is limited because the answer must fit into one message. */
 const entriesMax = 200_000;
 /** The query yields to other work after this many entries. */
 const sliceEntries = 500;
