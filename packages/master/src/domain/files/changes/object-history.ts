@@ -18,6 +18,9 @@ import { objectFieldsInEntry, readVersion, versionBefore, versionWithId, type Ve
 import { bucketNamed, noSuchKey, objectAt, type Child } from "./object-access.ts";
 import { summaryOf } from "./object-metadata.ts";
 
+/** The id that S3 gives a version or a delete marker that was created while versioning was off or suspended. */
+export const nullVersionId = "null";
+
 /** A version of a file in a key's history. For a folder object, `version` is undefined. */
 export interface StoredItem extends Child {
   readonly id: number;
@@ -51,7 +54,7 @@ export function keyIn(tables: TableReader, bucket: Child, key: string): KeyInBuc
 
 /** Returns an item's version id as S3 shows it. */
 export function idText({ id, isNull }: Item): string {
-  return isNull ? "null" : String(id);
+  return isNull ? nullVersionId : String(id);
 }
 
 /** Yields all versions and delete markers of a key, newest first. */
@@ -116,7 +119,7 @@ function* hiddenItems(
 
 /** Finds an item by its S3 version id, or the newest item if no id is given. Only the id "null" requires a scan. */
 export function findItem(tables: TableReader, place: KeyInBucket, text: string | undefined): Item | undefined {
-  if (text === undefined || text === "null")
+  if (text === undefined || text === nullVersionId)
     return findFirst(historyOf(tables, place), (one) => text === undefined || one.isNull);
   if (!/^[1-9]\d{0,14}$/.test(text)) return undefined;
   const versionId = Number(text);

@@ -21,7 +21,7 @@ import { checkNotLost } from "./lost-content.ts";
 import { decideCreateFolder, decideIn, type PathFolder } from "./new-entries.ts";
 import { bucketNamed } from "./object-access.ts";
 import { checkConditions, checkConditionsAt } from "./object-conditions.ts";
-import { findItem, idText, isLastListed, keyIn, type StoredItem } from "./object-history.ts";
+import { findItem, idText, isLastListed, keyIn, nullVersionId, type StoredItem } from "./object-history.ts";
 import { checkStatedLock, folderHasNoLock, isOwnerOf } from "./object-lock.ts";
 import {
   checkMetadata,
@@ -85,7 +85,7 @@ function formerNullRemoval(
   writer: AccountPrincipal,
 ): readonly DomainEvent[] {
   const bucket = bucketNamed("read", name)(before, writer);
-  const former = bucket.ok ? findItem(before, keyIn(before, bucket.value, key), "null") : undefined;
+  const former = bucket.ok ? findItem(before, keyIn(before, bucket.value, key), nullVersionId) : undefined;
   if (!bucket.ok || former === undefined) return [];
   if (former.entry === undefined)
     return [{ kind: "deleteMarkerRemoved", bucketId: bucket.value.entryId, key, markerId: former.id }];

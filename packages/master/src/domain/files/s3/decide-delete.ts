@@ -19,6 +19,7 @@ import {
   idText,
   isLastListed,
   keyIn,
+  nullVersionId,
   type Item,
   type KeyInBucket,
 } from "../changes/object-history.ts";
@@ -50,8 +51,6 @@ const readRowsMax = 5000;
  * store the outcome in case the request is retried.
  */
 const errorsLengthMax = 2000;
-/** The id that S3 gives a version or a delete marker that was created while versioning was off or suspended. */
-const nullVersionId = "null";
 const noBytes = new Uint8Array(0);
 
 interface DeleteContext extends MayDraft, SparesFolders {

@@ -21,7 +21,7 @@ import type { LocatedEntry } from "../tree/locate.ts";
 import { multipartUploadTable, uploadsOfUserSet, uploadTable } from "../tree/upload-tables.ts";
 import { isHiddenFrom } from "../uploads/access.ts";
 import { isOpen, startedAtMsOf } from "../uploads/decide.ts";
-import { allSegments, completePieces } from "../uploads/pieces.ts";
+import { completePieces } from "../uploads/pieces.ts";
 import { commonPrefixOf } from "./list-objects.ts";
 import { noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
 

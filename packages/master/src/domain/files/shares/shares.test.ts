@@ -317,7 +317,9 @@ test("rule 10: the preview of a move shows who gains and who loses access", () =
 test("the preview of a move includes an item that is selected together with its shared folder", () => {
   share(innerId, bob, viewer);
   const request = { entryIds: [fileId, innerId].map(BigInt), targetParentId: BigInt(ann) };
-  expect(world.ask(asAccount(ann), "previewMove", request).effect?.losing).toMatchObject([{ email: "bob@example.org" }]);
+  expect(world.ask(asAccount(ann), "previewMove", request).effect?.losing).toMatchObject([
+    { email: "bob@example.org" },
+  ]);
 });
 
 test("rule 12: an editor's saves never delete another user's version", () => {

@@ -29,12 +29,7 @@ import { entryTable } from "../tree/entries.ts";
 import { visitsOf } from "../tree/links.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import { shownEntry, shownFormerPath } from "../tree/shown.ts";
-import {
-  linkUploadsSet,
-  uploadsOfUserSet,
-  uploadTable,
-  type UploadRecord,
-} from "../tree/upload-tables.ts";
+import { linkUploadsSet, uploadsOfUserSet, uploadTable, type UploadRecord } from "../tree/upload-tables.ts";
 import { isHiddenFrom, managesUpload, type FoundUpload } from "./access.ts";
 import { isOpen, startedAtMsOf } from "./decide.ts";
 import { allSegments, completePieces } from "./pieces.ts";

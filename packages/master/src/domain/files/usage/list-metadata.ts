@@ -47,7 +47,8 @@ export function* listMetadata(
   const bytesToBeat = () => largest[limit - 1]?.metadataBytes ?? 0;
   const isComplete = () => onlyWithProperties && largest.length === limit;
   const consider = (measured: MeasuredEntry): void => {
-    if (measured.metadataBytes <= bytesToBeat() || (onlyWithProperties && measured.entry.hasProperties !== true)) return;
+    if (measured.metadataBytes <= bytesToBeat() || (onlyWithProperties && measured.entry.hasProperties !== true))
+      return;
     largest.push(measured);
     largest.sort((one, other) => other.metadataBytes - one.metadataBytes).splice(limit);
   };
