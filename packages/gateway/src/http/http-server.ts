@@ -1,12 +1,13 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
-import type { AddressInfo, Socket } from "node:net";
+import type { Socket } from "node:net";
 import { HoldfastError } from "@holdfast/base";
 import type { Metrics } from "@holdfast/observability";
 import { isSendingResponse, readOpenFilesMax } from "@holdfast/runtime/node";
 import { limitCounters } from "../fs/limit-metrics.ts";
 import { Connections, type Connection } from "./connections.ts";
 import type { HttpConfig } from "./http-config.ts";
+import { listenOnSharedPort, type ListeningSockets } from "./listening-sockets.ts";
 import type { ServerCertificate } from "./tls/served-certificate.ts";
 
 export interface HttpServer {
@@ -28,15 +29,15 @@ export async function startHttpServer(
   handler: HttpHandler,
   { portFlag = "--port", metrics }: { readonly portFlag?: string; readonly metrics?: Metrics } = {},
 ): Promise<HttpServer> {
+  // TCP keep-alive detects clients that have disappeared during a paused download.
+  const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: config.idleTimeoutMs };
   const options = {
+    ...socketOptions,
     maxHeaderSize: config.headerBytesMax,
     headersTimeout: config.headersTimeoutMs,
     // Requests have no time limit, because uploads can take hours. The idle timeout ends inactive requests.
     requestTimeout: 0,
     keepAliveTimeout: config.keepAliveTimeoutMs,
-    // TCP keep-alive detects clients that have disappeared during a paused download.
-    keepAlive: true,
-    keepAliveInitialDelay: config.idleTimeoutMs,
     connectionsCheckingInterval: 5000,
   };
   const { tls } = config;
@@ -60,12 +61,18 @@ export async function startHttpServer(
   // Other `Expect` values are ignored, as RFC 9110 allows. By default, Node would refuse even an empty value.
   server.on("checkExpectation", inTurn);
   server.on("clientError", refuseConnection);
-  await listen(server, config, portFlag);
-  const { port } = server.address() as AddressInfo;
+  // Node's plain HTTP server allows half-open connections, and its HTTPS server does not.
+  const allowHalfOpen = tlsServer === undefined;
+  const sockets = await listenOnSharedPort(server, config, { ...socketOptions, allowHalfOpen }).catch(
+    (cause: unknown) => {
+      const message = `The gateway cannot listen on ${config.host}:${config.port}. Nothing was started. Choose another port with ${portFlag}.`;
+      throw new HoldfastError("precondition", message, { cause });
+    },
+  );
   return {
-    address: `${config.host}:${port}`,
+    address: `${config.host}:${sockets.port}`,
     useCertificate: ({ certificate, key }) => tlsServer?.setSecureContext({ cert: certificate, key }),
-    stop: () => stop(server, connections, config.stopGraceMs),
+    stop: () => stop(sockets, connections, config.stopGraceMs),
   };
 }
 
@@ -108,26 +115,9 @@ function oneAtATime(handler: Listener): Listener {
   };
 }
 
-/**
- * The number of connections that the kernel may queue for the server to accept. The value is Linux's default maximum,
- * because Node accepts only one connection per event loop iteration. If the queue is full, a client waits for 1, 3, 7
- * or more seconds before trying again.
- */
-const backlog = 4096;
-
-async function listen(server: Server, config: HttpConfig, portFlag: string): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", (cause) => {
-      const message = `The gateway cannot listen on ${config.host}:${config.port}. Nothing was started. Choose another port with ${portFlag}.`;
-      reject(new HoldfastError("precondition", message, { cause }));
-    });
-    server.listen({ port: config.port, host: config.host, backlog }, resolve);
-  });
-}
-
-async function stop(server: Server, connections: Connections, graceMs: number): Promise<void> {
-  const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-  server.closeIdleConnections();
+async function stop(sockets: ListeningSockets, connections: Connections, graceMs: number): Promise<void> {
+  // Node's HTTP server closes its idle connections when it is closed.
+  const closed = sockets.close();
   const cut = setTimeout(() => connections.closeAll(), graceMs);
   await closed;
   clearTimeout(cut);
