@@ -17,7 +17,7 @@ export function applyEntry(
   const { entries } = useDrive.getState();
   const before = entries.get(entry.id);
   if (before !== undefined && before.revision > entry.revision) return;
-  // The change feed does not report unreadable content, so the known state is kept for the same version.
+  // The change feed does not say whether a file is unreadable, so the file keeps that mark until its version changes.
   const isStillUnreadable = before?.unreadable !== undefined && before.versionId === entry.versionId;
   entries.set(
     entry.id,

@@ -65,8 +65,8 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
 }
 
 /**
- * Polls until the server has finished copying into a new folder or the signal aborts, and reports the number of files
- * copied so far. Throws if the copy fails.
+ * Waits for the server to finish copying into a new folder, and reports the number of files copied so far. Polling
+ * stops early if the signal aborts. Throws if the copy fails.
  */
 export async function awaitCopy(
   folderId: number,

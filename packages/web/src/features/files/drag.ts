@@ -22,7 +22,7 @@ export const noDrag: Drag = { ids: [], targetId: undefined, isAimed: false };
 /** The state of the current drag. `WindowDrop` updates it and handles the drop. */
 export const useDrag = create<Drag>(() => noDrag);
 
-/** Starts dragging entries, with their name or their number as the drag image. */
+/** Starts dragging entries. The drag image shows the name of a single entry, or the number of entries. */
 export function startDrag(event: DragEvent, ids: readonly number[]): void {
   useDrag.setState({ ids });
   event.dataTransfer.setData(entriesType, ids.join(","));

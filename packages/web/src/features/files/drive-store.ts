@@ -17,8 +17,8 @@ interface DriveState {
   /** The errors that occurred while loading folders, by folder id. */
   readonly failures: ReadonlyMap<number, Failure>;
   /**
-   * The numbers of the pages that failed to load, by folder id. A folder's error is cleared when it has no failed pages
-   * left.
+   * The pages that failed to load, as lists of page numbers by folder id. A folder's error is cleared when it has no
+   * failed pages left.
    */
   readonly failedPages: ReadonlyMap<number, readonly number[]>;
   readonly connection: Connection;
@@ -103,7 +103,8 @@ export function storeEntries(entries: readonly DriveEntry[]): void {
 }
 
 /**
- * Stores only the totals of these folders. Names and locations come from the change feed, which also moves the rows.
+ * Updates the totals of these folders, and ignores their other fields. A new name or location must come from the change
+ * feed, because the feed's handler also moves the folder's row.
  */
 export function storeTotals(folders: readonly DriveEntry[]): void {
   storeEntries(folders.flatMap((folder) => entriesOf([folder.id]).map((known) => withNewerTotals(known, folder))));

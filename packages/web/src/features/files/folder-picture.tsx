@@ -42,7 +42,9 @@ function InsideCard({ entry }: { readonly entry: DriveEntry }): ReactNode {
 
 const cachedMs = 300_000;
 const shownMax = 3;
-/** Subfolders are listed first, so load enough entries to find files after them. */
+/**
+ * The number of entries to request. A listing starts with the subfolders, so this must be enough to reach the files.
+ */
 const listedEntriesMax = 24;
 
 /**

@@ -166,7 +166,8 @@ function useChildFolders(id: number, isExpanded: boolean): readonly number[] | u
   const childIds = useDrive(
     useShallow((state) => page?.ids.filter((childId) => state.entries.get(childId)?.kind === "folder")),
   );
-  // A collapsed folder's stale rows are not reloaded, so use the folder's totals to tell whether it has subfolders.
+  // The rows of a collapsed folder are not reloaded when they become stale. In that case, the folder's totals show
+  // whether it has subfolders.
   const isKnown = childIds !== undefined && (isExpanded || page?.isStale === false);
   return isKnown ? childIds : hasNone ? [] : undefined;
 }

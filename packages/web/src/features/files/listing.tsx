@@ -32,7 +32,10 @@ export type WireOrder = Pick<ListOrder, "by" | "isDescending">;
 
 interface ListingOptions<Cursor>
   extends Pick<RowSource, "viewKey" | "label" | "empty">, Partial<Pick<RowSource, "actions" | "order" | "dateTitle">> {
-  /** A key for everything that `load` depends on. When it changes, the old rows stay until the new ones have loaded. */
+  /**
+   * A string that identifies the inputs of `load`. When the string changes, the listing is reloaded, and the old rows
+   * stay on screen until the new rows arrive.
+   */
   readonly input?: string;
   /** Loads a page. The cursor of the first page is undefined. */
   readonly load: (cursor: Cursor | undefined, signal: AbortSignal, order?: WireOrder) => Promise<ListingPage<Cursor>>;
@@ -80,7 +83,8 @@ function usePages<Cursor>(options: ListingOptions<Cursor>, order: WireOrder | un
   const isFetching = query.isFetching || isPaused;
   useRefetchOnChange({ isFetching, refetch: query.refetch }, useThrottled(changeCount, reloadEveryMs));
   const failure = failureOf(query.error ?? query.failureReason);
-  // Loaded rows stay after a failure, unless they belong to an earlier input or the list no longer exists.
+  // After a failed request, the loaded rows stay on screen unless they were loaded for a previous `input` or the list
+  // no longer exists.
   const areRowsInvalid = failure !== undefined && (query.isPlaceholderData || failure.kind === "notFound");
   return { query, failure, pages: areRowsInvalid ? undefined : query.data?.pages };
 }

@@ -83,7 +83,7 @@ export function takeMessage(message: FeedMessage): void {
     mayHaveMissedChanges ||
     message.changes.some(({ change }) => change.case === "personalList" && change.value.list === list);
   if (affects("starred")) void reloadStars();
-  // Granting or revoking a share arrives as a reset, which also covers the notification about it.
+  // When a share is granted or revoked, the feed sends a reset. A reset therefore reloads the notifications too.
   if (affects("notifications"))
     useDrive.setState((state) => ({ notificationChangeCount: state.notificationChangeCount + 1 }));
   if (affects("appPasswords")) useAppPasswordUses.setState(({ count }) => ({ count: count + 1 }));

@@ -7,7 +7,7 @@ import { entryFromWire } from "./model/entry.ts";
 import { emptyFolderPages, pageRowsMax, pagesStillFailed, pagesToFetch, withPage } from "./model/folder-pages.ts";
 import { idsInRange, rowsOfPages } from "./model/rows.ts";
 
-/** The error for a shared folder that was loaded earlier and can no longer be found. */
+/** The error to show when a shared folder can no longer be found, although this tab loaded it earlier. */
 export const accessLost: Failure = {
   kind: "notFound",
   title: t("You no longer have access to this folder."),
@@ -63,9 +63,9 @@ export async function loadIds(folderId: number, firstRow: number, lastRow: numbe
 const loadingAll = new Map<number, Promise<unknown>>();
 
 /**
- * Loads all rows of a folder that are missing or outdated. Concurrent calls share one run, because the folder's state
- * changes with each page that arrives. Several workers load pages in parallel. A worker stops at its first error, and
- * the remaining workers retry the failed page.
+ * Loads all rows of a folder that are missing or outdated. Each page that arrives can trigger another call, so
+ * concurrent calls share one run. Several workers load pages in parallel. A worker stops at its first error, and the
+ * remaining workers retry the failed page.
  */
 export async function loadAllRows(folderId: number): Promise<void> {
   const running = loadingAll.get(folderId);

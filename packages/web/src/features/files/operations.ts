@@ -79,8 +79,8 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
     if (isInRoot && restored.parentId !== (entry.originParentId || entry.parentId)) relocated.push(restored);
     if (restored.name !== entry.name) renamed.push(restored);
   };
-  // Restoring an entry before its folder would create a second folder. So folders are restored first, one at a time,
-  // beginning with the most recently deleted.
+  // If an entry were restored before its deleted parent folder, the server would create a duplicate of that folder.
+  // Folders are therefore restored first, one at a time, beginning with the most recently deleted.
   const rank = ({ kind, trashedAtMs }: DriveEntry) => (kind === "folder" ? trashedAtMs : -1);
   let folders: Promise<unknown> = Promise.resolve();
   const restoredText = (subject: Subject) =>

@@ -15,7 +15,7 @@ import { TypeTile } from "../../ui/type-tile.tsx";
 export function Picture({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const url = useThumbnail(entry);
   const kind = kindOf(entry);
-  // Source code has no thumbnail, so a ".ts" file that has one is a video.
+  // A ".ts" file can be source code or a video. Source code has no thumbnail, so a file with a thumbnail is a video.
   const isVideo = kind === "video" || kind === "code";
   if (url === undefined && hasTextThumbnail(entry, kind))
     return (

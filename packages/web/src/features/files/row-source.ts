@@ -106,7 +106,7 @@ export interface EntryAction {
   readonly isDangerous?: boolean;
   /** The text of the action's button in the selection toolbar. If this is omitted, the action has no button there. */
   readonly barWord?: string;
-  /** A narrow selection bar omits the action, so it is available only in the menu. */
+  /** Whether the action is hidden when the selection toolbar is narrow. The action remains available in the menu. */
   readonly isSecondary?: boolean;
   /**
    * Actions with the same `toggle` value share one toolbar button, so the button keeps the focus when one action

@@ -3,7 +3,7 @@ import { drive } from "../../lib/rpc.ts";
 import { runBulkAction, type BulkAction } from "./bulk-action.ts";
 import { entriesOf, useDrive } from "./drive-store.ts";
 
-/** Removing a star offers an undo, because the entry may be hard to find again. */
+/** The user can undo the removal of a star, because the entry may be hard to find again without the star. */
 const removal = {
   done: (subject) =>
     t("{count, plural, one {Removed {name} from Starred} other {Removed # items from Starred}}", subject),

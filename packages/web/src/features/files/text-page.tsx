@@ -8,7 +8,7 @@ import { readBytes } from "./preview/read-bytes.ts";
 
 /** The number of bytes to read from the start of the file, which is enough text to fill the thumbnail. */
 const lengthBytes = 1200;
-/** Wait before loading, so that files that are only scrolled past are not read. */
+/** The request is delayed, so that a file is not read if the user only scrolls past it. */
 const requestDelayMs = 250;
 const cachedMs = 300_000;
 

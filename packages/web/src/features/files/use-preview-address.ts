@@ -15,8 +15,8 @@ export function usePreviewAddress(): PreviewAddress {
   const { preview: previewId }: { readonly preview?: number } = useSearch({ strict: false });
   const navigate = useNavigate();
   const { history } = useRouter();
-  // The list's history state, if the viewer was opened from the list. Following links in a document adds more history
-  // entries.
+  // The browser's history state for the list, which is set only if the viewer was opened from the list. Going back one
+  // step may not reach the list, because links in a document add history entries.
   const listState = useRef<{ readonly __TSR_index: number }>(undefined);
   const isClosing = useRef(false);
   const wantedNext = useRef<number | undefined>(undefined);

@@ -37,7 +37,7 @@ interface DetailsPanelProps {
   readonly isFloating?: boolean;
 }
 
-/** Details of the selected entry, or of the folder if nothing is selected. */
+/** Shows the details of the selected entry, or of the open folder if nothing is selected. */
 export function DetailsPanel({ source, isFloating = false }: DetailsPanelProps): ReactNode {
   const { folderId } = source;
   const selection = useSelection((state) => state.selection);

@@ -30,7 +30,10 @@ interface StoredDraft {
 
 const storageKey = "holdfast.draft";
 
-/** A longer draft is stored only after a pause, because storing it on every keystroke would slow down typing. */
+/**
+ * A draft with more characters than this is stored only when the user pauses, because storing it on every keystroke
+ * would slow down typing.
+ */
 const immediateCharactersMax = 100_000;
 const pauseMs = 1000;
 

@@ -61,7 +61,7 @@ const layouts = [
   { value: "preview", label: t("Preview") },
 ] as const;
 
-/** A longer text is edited in `LongField`, and its Markdown preview is hidden by default. */
+/** A text with more characters than this is edited in `LongField`, and its Markdown preview is hidden by default. */
 const shortCharactersMax = 100_000;
 
 function OpenEditor(props: { readonly account: string; readonly opened: Draft; readonly isResumed: boolean }) {

@@ -23,7 +23,7 @@ const translations = {
   close: t("Close the search"),
   "Go to line": t("Go to line"),
   go: t("Go to line"),
-  // Only screen readers announce the remaining texts.
+  // The remaining texts are not displayed. They are announcements for screen readers.
   "current match": t("Current match"),
   "on line": t("on line"),
   "replaced match on line $": t("Replaced the match on line {line}", { line: "$" }),

@@ -4,7 +4,7 @@ import { createDecoder, encodeText, type Encoding } from "@holdfast/text";
 export const lineEndNames = { "\n": "LF", "\r\n": "CRLF", "\r": "CR" } as const;
 type LineEnd = keyof typeof lineEndNames;
 
-/** The properties of a file that a text field loses, and that saving must restore. */
+/** The details of a file's format that are lost in a text field. They are restored when the file is saved. */
 export interface TextFormat {
   readonly encoding: Encoding;
   readonly hasBom: boolean;

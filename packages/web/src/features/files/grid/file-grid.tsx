@@ -19,7 +19,7 @@ import { useView } from "../view-store.ts";
 
 const FileCell = lazy(() => import("./file-cell.tsx").then((module) => ({ default: module.FileCell })));
 
-/** The server cannot look up the row of an entry, so up to this many rows are loaded to find it. */
+/** The server cannot say which row an entry is in, so the list loads up to this many rows to find the entry. */
 const searchedRowsMax = 2000;
 /** This many rows are loaded before and after the visible ones. */
 const nearRows = 20;

@@ -24,7 +24,7 @@ import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
  * identifies the target by `data-row` and `data-part`.
  */
 export interface GridItem {
-  /** Undefined while its page is loading. */
+  /** The entry's id, or undefined while the page that contains this row is loading. */
   readonly id: number | undefined;
   readonly row: number;
   readonly info: RowInfo | undefined;

@@ -157,8 +157,8 @@ export function shortcutOf(event: KeyboardEvent): string {
 }
 
 /**
- * Returns a key in upper case. For non-Latin layouts such as Russian, it is the letter at that position on a US
- * keyboard.
+ * Returns the pressed key in upper case. On a non-Latin layout such as Russian, it returns the letter that a US
+ * keyboard has in the same position.
  */
 function latinKeyOf({ key, code }: KeyboardEvent): string {
   return /^[^\p{ASCII}\p{Script=Latin}]/u.test(key) ? code.replace("Key", "") : key.toUpperCase();

@@ -111,7 +111,10 @@ function ignoreClick(): void {
   for (const type of ["pointerdown", "keydown"]) addEventListener(type, () => ignoring.abort(), options);
 }
 
-/** Adds the rows that a fast drag covered before they were loaded, unless the selection changes in the meantime. */
+/**
+ * Selects the rows that had not loaded yet when the user dragged over them. Does nothing if the selection changes while
+ * these rows are loading.
+ */
 async function selectUnloaded(source: RowSource, rows: readonly number[]): Promise<void> {
   const [first = 0, last = 0] = [rows[0], rows.at(-1)];
   if (rows.every((row) => source.rows.idAt(row) !== undefined)) return;

@@ -94,7 +94,9 @@ export function entryFromWire(wire: Entry): DriveEntry {
 export function isTrashed({ trashedAtMs }: DriveEntry): boolean {
   return trashedAtMs > 0;
 }
-/** Returns `entry` with the totals of `other`, another copy of the same entry, if those are newer. */
+/**
+ * Returns `entry` with the newer of two sets of folder totals. `other` is the same entry, loaded at a different time.
+ */
 export function withNewerTotals(entry: DriveEntry, other: DriveEntry | undefined): DriveEntry {
   const isNewer = other?.below !== undefined && other.below.revision > (entry.below?.revision ?? -1);
   return isNewer ? { ...entry, sizeBytes: other.sizeBytes, below: other.below } : entry;

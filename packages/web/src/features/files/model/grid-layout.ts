@@ -1,4 +1,7 @@
-/** Arrangement of entries in lines of equal height, so that positions can be computed without measuring. */
+/**
+ * Describes how entries are arranged in lines. All lines have the same height, so positions can be computed without
+ * measuring any elements.
+ */
 export interface GridLayout {
   readonly columns: number;
   readonly lineHeightPx: number;

@@ -1,6 +1,6 @@
 /**
- * Selected rows, by id, so that sorting and live changes do not affect them. Mode `all` makes "select all" cheap for
- * large folders.
+ * The selected rows. Rows are identified by entry id, so sorting and live changes do not affect the selection. The mode
+ * `all` stores only the deselected ids, which makes "Select all" cheap in a large folder.
  */
 export interface Selection {
   readonly mode: "some" | "all";

@@ -40,8 +40,8 @@ export function createFileFinder(fileId: number): FindFile {
 const pageRows = 200;
 
 /**
- * Returns the entries next to a file in name order: all entries of a small folder, or at least 50 on each side in a
- * large folder.
+ * Returns the entries that surround a file in name order. The result contains all entries of a small folder. In a large
+ * folder, it contains up to a page of entries near the file.
  */
 export async function entriesAround(file: DriveEntry, signal: AbortSignal): Promise<readonly DriveEntry[]> {
   if (file.parentId === noParentId) return [];

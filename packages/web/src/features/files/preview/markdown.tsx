@@ -17,7 +17,7 @@ import { viewerOf } from "./viewer.ts";
 /** YAML at the beginning of a file, which static site generators read. */
 const frontMatter = /^---\n([\s\S]*?)\n---\n/;
 
-/** The maximum number of images that are looked up in one document, and in parallel. */
+/** The limits on image lookups: the total for one document, and the number that can run in parallel. */
 const picturesMax = 500;
 const lookupsAtOnce = 3;
 
@@ -53,8 +53,8 @@ function useFollowLink(findFile: FindFile): FollowLink {
   const follow = async (path: string, hash: string, isNewTab: boolean) => {
     const entry = await findFile(path);
     if (entry === undefined) showToast(t("“{path}” doesn’t exist, or you don’t have access to it", { path }));
-    // Navigating would happen behind the editor or the version viewer, so a new tab is opened while one of them is
-    // shown.
+    // If the editor or the version viewer is open, it would hide the page that the link leads to. The link then opens
+    // in a new tab.
     else if (isNewTab || useOverlays.getState().dialog !== undefined) window.open(entryAddress(entry));
     else if (entry.kind === "folder") await navigate({ to: "/f/$folderId", params: { folderId: String(entry.id) } });
     else await navigate({ to: ".", search: (before) => ({ ...before, preview: entry.id }), hash });
@@ -90,7 +90,8 @@ function connectLink(link: HTMLAnchorElement, article: HTMLElement, follow: Foll
 }
 
 /**
- * Scrolls to an anchor and focuses it, for keyboards and screen readers. As in HTML, "" and "top" mean the beginning.
+ * Scrolls to an anchor and focuses it, so that keyboard and screen reader users continue from there. As in HTML, the
+ * anchors "" and "top" refer to the start of the document.
  */
 function goToAnchor(article: HTMLElement, anchor: string): void {
   const name = CSS.escape(anchorPrefix + anchor);

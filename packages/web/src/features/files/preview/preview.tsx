@@ -67,8 +67,8 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
   const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
   const isFullScreen = useFullScreen();
   const isListed = source.has(openId);
-  // The list's selection follows the file in the viewer if the details panel is open, or if the first file was already
-  // selected when the viewer opened. That is not always the case, because a tap opens a file without selecting it.
+  // The list selects each file that the viewer shows, but only if the details panel is open or the viewer was opened on
+  // a selected file. On a touch screen, a tap opens a file without selecting it.
   const [wasSelected] = useState(() => isSelected(useSelection.getState().selection, openId));
   const isSelecting = wasSelected || isDetailsOpen;
   useEffect(() => void (isListed && revealEntry(openId, isSelecting)), [openId, isListed, isSelecting]);

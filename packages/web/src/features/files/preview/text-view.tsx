@@ -44,8 +44,8 @@ function CodePiece({ text, extension }: { readonly text: string; readonly extens
 }
 
 /**
- * Returns a text as HTML with syntax highlighting. It is undefined while loading, and for long texts and unknown
- * languages.
+ * Returns a text as HTML with syntax highlighting. Returns undefined while the highlighter is loading, if the text is
+ * too long, or if the language is unknown.
  */
 export function useHighlighted(text: string, language: string): string | undefined {
   const [html, setHtml] = useState<string | undefined>(undefined);

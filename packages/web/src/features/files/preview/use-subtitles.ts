@@ -17,11 +17,12 @@ export interface Track {
 }
 
 /**
- * Loads the subtitle files next to a video. Subtitles are optional, so files or a folder that cannot be read are
- * skipped.
+ * Loads the subtitle files in a video's folder. Subtitles are optional, so unreadable files are skipped, and the result
+ * is empty if the folder cannot be listed.
  */
 export function useSubtitles(video: DriveEntry): readonly Track[] {
   const [tracks, setTracks] = useState<readonly Track[]>([]);
+  // The hook keeps the first `video` object, so that later updates to the entry do not reload the subtitles.
   const [opened] = useState(video);
   useEffect(() => {
     const stopped = new AbortController();

@@ -8,7 +8,10 @@ const wheelStep = 1.2;
 const arrowStepPx = 120;
 /** An image whose height is this many times its width, such as a long screenshot, is enlarged from the top. */
 const tallRatio = 3;
-/** If the actual size is at most this much larger than the fitted size, `toggle` zooms by `closeUpFactor` instead. */
+/**
+ * If the image's actual size is at most this multiple of its fitted size, switching between the two sizes would hardly
+ * be visible. `toggle` then zooms by `closeUpFactor` instead.
+ */
 const nearlyActualScale = 1.1;
 const closeUpFactor = 2.5;
 

@@ -43,7 +43,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const { videoCodec, audioCodec, durationMs } = useTags(entry);
   const url = contentUrl(entry, true);
   const isStream = /\.(m|m2)?ts$/i.test(entry.name);
-  // The transport stream player would wait forever for any other video codec, such as MPEG-2.
+  // The transport stream player supports only AVC and HEVC. With another codec, such as MPEG-2, it would wait forever.
   const isUnplayable = isRefused || (isStream && !["avc", "hevc", undefined].includes(videoCodec));
   useSource(video, isStream ? undefined : url);
   useTransportStream(video, isStream && !isUnplayable ? url : undefined, () => setRefused(true));

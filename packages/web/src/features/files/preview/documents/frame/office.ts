@@ -1,4 +1,7 @@
-/** The code that the frames for Word, Excel and PowerPoint files share. They are rendered by @silurus/ooxml. */
+/**
+ * Shared code for the frames that show Word, Excel and PowerPoint files. All three formats are rendered by
+ * @silurus/ooxml.
+ */
 import { chartEx } from "@silurus/ooxml/chart-ex";
 import { math } from "@silurus/ooxml/math";
 import { threeD } from "@silurus/ooxml/three-d";

@@ -13,8 +13,8 @@ import {
 import styles from "./frame.css?raw";
 
 /**
- * The services that the web app provides to the frame. No promise rejects, because the web app removes the frame on
- * failure.
+ * The services that the web app provides to the frame. These methods never reject, because the web app removes the
+ * frame if a request fails.
  */
 export interface Page {
   readonly sizeBytes: number;

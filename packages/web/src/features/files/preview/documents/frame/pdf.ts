@@ -21,13 +21,14 @@ const rangeBytes = 256 * 1024;
  */
 const canvasPixelsMax = 2 ** 24;
 /**
- * The icon for annotations. pdf.js appends an icon name to this URL, and the trailing "#" makes the browser ignore it.
+ * The icon for annotations. pdf.js appends an icon name to this URL, so the URL ends with "#" to make the browser
+ * ignore the appended name.
  */
 const noteIcon = `data:image/svg+xml,${encodeURIComponent(
   '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 20 20"><path d="M2 2h16v12H9l-4 4v-4H2z" fill="#fd5" stroke="#860"/></svg>',
 )}#`;
 
-// The style sheet's images, a spinner and editor icons, are removed, because the frame cannot load them.
+// The frame cannot load the style sheet's images (a spinner and editor icons), so they are removed.
 addStyles(viewerStyles.replaceAll(/url\("?images\/[^)]*\)/g, "none"));
 
 onStart(
