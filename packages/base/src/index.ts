@@ -133,6 +133,7 @@ export { isRetentionMode, retentionModes } from "./retention-mode.ts";
 export type { Result } from "./result.ts";
 export { parseSearch, searchForm, searchTerms } from "./search-query.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";
+export { suspendedKindOf, type SuspendedKind } from "./suspended-kind.ts";
 export { errorCodeOf, errorMessageOf, isSystemError, stackOf } from "./thrown.ts";
 export { trashDaysMax } from "./trash-days.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";

@@ -1,4 +1,4 @@
-import { counted, isHoldfastError } from "@holdfast/base";
+import { counted, isHoldfastError, suspendedKindOf, type SuspendedKind } from "@holdfast/base";
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
 import { defineCommand } from "../command.ts";
 import { isUnknownRequest, UsageError } from "../exit-code.ts";
@@ -8,7 +8,7 @@ import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
 
-const kindNames: Readonly<Record<string, string>> = {
+const kindNames: Readonly<Record<SuspendedKind, string>> = {
   appPassword: "app password",
   s3Key: "S3 key",
   link: "public link",
@@ -60,7 +60,7 @@ export const suspendedLs = defineCommand({
     });
     if (credentials.length === 0) return output.line("Nothing is suspended.");
     output.line(formatTable(["ID", "KIND", "NAME", "CREATED", "ACCESS"], credentials.map(rowOf)));
-    if (credentials.some(({ kind }) => kind === "appPassword")) output.line(syncWarning);
+    if (credentials.some((credential) => suspendedKindOf(credential) === "appPassword")) output.line(syncWarning);
   },
 });
 
@@ -81,6 +81,8 @@ export const suspendedConfirm = defineCommand({
   },
 });
 
-function rowOf({ credentialId, kind, name, createdAtMs, detail }: SuspendedCredential): string[] {
-  return [credentialId, kindNames[kind] ?? kind, name, formatTime(createdAtMs), detail];
+function rowOf(credential: SuspendedCredential): string[] {
+  const { credentialId, name, createdAtMs, detail } = credential;
+  const kind = suspendedKindOf(credential);
+  return [credentialId, kind === undefined ? credential.kind : kindNames[kind], name, formatTime(createdAtMs), detail];
 }

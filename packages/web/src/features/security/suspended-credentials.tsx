@@ -1,3 +1,4 @@
+import { suspendedKindOf, type SuspendedKind } from "@holdfast/base";
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
 import { KeyRound, Link2, User, Users, type LucideIcon } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
@@ -34,7 +35,7 @@ function revocation(run: Refusal["run"]): Refusal {
 
 const revokeKey = revocation(({ credentialId }) => security.endAppPassword({ appPasswordId: credentialId }));
 
-const kinds: Readonly<Record<string, Kind>> = {
+const kinds: Readonly<Record<SuspendedKind, Kind>> = {
   appPassword: { name: t("App password"), icon: KeyRound, refusal: revokeKey },
   s3Key: { name: t("S3 key"), icon: KeyRound, refusal: revokeKey },
   link: {
@@ -62,14 +63,14 @@ async function disableAccount({ granteeId }: SuspendedCredential): Promise<void>
 }
 
 /**
- * Lists the credentials and shares that a restore has suspended, for the user to confirm. It is hidden if there are
- * none.
+ * Lists the credentials and shares that a restore has suspended, so that the user can confirm or revoke them. Renders
+ * nothing if none are suspended.
  */
 export function SuspendedCredentials(): ReactNode {
   const { data, error } = useSecurityQuery("suspended", () => security.listSuspended({}));
   if (error !== null) return <p role="alert">{problemOf(error)}</p>;
-  const { own = [], others = [] } = Object.groupBy(data?.credentials ?? [], ({ kind }) =>
-    kind === "otherShare" ? "others" : "own",
+  const { own = [], others = [] } = Object.groupBy(data?.credentials ?? [], (credential) =>
+    suspendedKindOf(credential) === "otherShare" ? "others" : "own",
   );
   const confirmAll = ({ currentTarget }: MouseEvent<HTMLElement>) =>
     followRowChange(security.confirmSuspended({ all: true }), t("Everything in the list works again"), currentTarget);
@@ -85,7 +86,7 @@ export function SuspendedCredentials(): ReactNode {
               "The server was restored from an earlier state, so this list may include access that you had revoked. Confirm the access that you still need, and revoke the rest.",
             )}
           </p>
-          {own.some(({ kind }) => kind === "appPassword") && (
+          {own.some((credential) => suspendedKindOf(credential) === "appPassword") && (
             <p className={styles["quiet"]}>
               {t(
                 "If a desktop sync app then reports that it is paused, or keeps reporting errors, remove the account from the app and add it again. Keep the same local folder, so that your newer files are uploaded.",
@@ -121,7 +122,12 @@ function SuspendedList({ credentials }: { readonly credentials: readonly Suspend
 
 function SuspendedItem({ credential }: { readonly credential: SuspendedCredential }): ReactNode {
   const { credentialId, name, createdAtMs, detail } = credential;
-  const { name: kindName, icon, refusal } = kinds[credential.kind] ?? { name: credential.kind, icon: KeyRound };
+  const kind = suspendedKindOf(credential);
+  const {
+    name: kindName,
+    icon,
+    refusal,
+  }: Kind = kind === undefined ? { name: credential.kind, icon: KeyRound } : kinds[kind];
   // Several rows can have the same name, so each button is also labelled by the text of its row.
   const textId = useId();
   const [refuseId, confirmId] = [useId(), useId()];

@@ -9,6 +9,7 @@ import {
   roles,
   type AccountPrincipal,
   type Phrase,
+  type SuspendedKind,
 } from "@holdfast/base";
 import {
   ListSuspendedResponseSchema,
@@ -39,7 +40,7 @@ import { appPasswordIdOf, formatCredentialId } from "./credential-id.ts";
 /** The query yields to other work after checking this many rows. */
 const sliceRows = 200;
 
-type Item = Partial<PlainOf<SuspendedCredential>>;
+type Item = Partial<PlainOf<SuspendedCredential>> & { readonly kind: SuspendedKind };
 
 /** A generator that yields one value for each row that it checks: the item to list, or undefined to skip the row. */
 type Checked = Generator<Item | undefined>;
@@ -89,7 +90,7 @@ function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: numb
       isSuspended(tables, link) &&
       managedLink(linkId)(tables, account).ok &&
       stateOf(tables, link, nowMs) === LinkState.SUSPENDED;
-    const item = {
+    const item: Item = {
       credentialId: formatCredentialId("link", linkId),
       kind: "link",
       linkId,
@@ -113,7 +114,7 @@ function linkDetail(tables: TableReader, account: AccountPrincipal, link: LinkRe
   return joinSentences(access, phrase("{name} created this link. Ask them whether they had revoked it.", { name }));
 }
 
-function detailFields(detail: Phrase): Item {
+function detailFields(detail: Phrase): Pick<SuspendedCredential, "detail" | "detailPhraseJson"> {
   return { detail: englishOf(detail), detailPhraseJson: encodePhrase(detail) };
 }
 
