@@ -12,8 +12,8 @@ import type { MessageTransport } from "../messages/messages.ts";
 import { linkTokenIn } from "../messages/wording.ts";
 
 /**
- * The port that shows the outbox to the machine's operator. It exists because an administrator may need a code from the
- * outbox in order to sign in.
+ * The port that writes the outbox to a file on the gateway's machine. An administrator who needs a code from the outbox
+ * in order to sign in can read the code there.
  */
 export interface OutboxFile {
   /** Replaces the content with these messages, which are sorted newest first. */

@@ -69,7 +69,10 @@ export interface MessagesDeps {
 
 /** When more than this many messages are waiting, the client with the most queued messages loses its newest message. */
 export const waitingMessagesMax = 1000;
-/** The most messages that are sent at once. It matches nodemailer's connection pool, whose own queue is not fair. */
+/**
+ * The maximum number of messages that are sent at once. It equals the size of nodemailer's connection pool, so that
+ * messages wait in the gateway's fair queue and not in nodemailer's queue.
+ */
 const sendingMax = 5;
 
 /** Implements `Messages` with a bounded queue in memory. */

@@ -8,7 +8,7 @@ export interface SmsSettings {
   readonly url: string;
   /** Headers such as `Authorization`. If there is no `Content-Type`, the body is sent as JSON. */
   readonly headers: Readonly<Record<string, string>>;
-  /** See `filledTemplate`. */
+  /** The template for the request body, with the placeholders `{to}` and `{text}`. */
   readonly body: string;
 }
 
@@ -18,7 +18,7 @@ const tooManyRequests = 429;
 
 /** Sends SMS through a provider's HTTP API. */
 export function createSmsTransport({ url, headers, body }: SmsSettings, timers: Timers): MessageTransport {
-  // `fetch` would join two spellings of one header name, so all names are in lower case.
+  // Convert header names to lower case, because `fetch` would combine the values of `Content-Type` and `content-type`.
   const given = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
   const contentType = given["content-type"] ?? "application/json";
   const { host } = new URL(url);

@@ -59,7 +59,10 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
   };
 }
 
-/** Splits "Name <address>". In a string, nodemailer would read a name with a colon as a group of addresses. */
+/**
+ * Splits a sender of the form "Name <address>" into its parts. If it were passed as one string, nodemailer would
+ * mistake a name that contains a colon for a group of addresses.
+ */
 function senderOf(from: string): string | { name: string; address: string } {
   const [, name, address] = /^([^"<>]*)<([^<>]+)>$/.exec(from) ?? [];
   return name === undefined || address === undefined ? from : { name: name.trim(), address };

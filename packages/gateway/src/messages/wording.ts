@@ -47,8 +47,8 @@ export function passwordLinkMessage(link: string, language: Language): Wording {
 }
 
 /**
- * Returns the token in an invitation or password reset e-mail. Only these e-mails have such a link in a paragraph of
- * its own.
+ * Returns the token from the link in an invitation or password reset e-mail, or undefined for any other text. The link
+ * must be in a paragraph of its own, so a link that is quoted in a notification does not match.
  */
 export function linkTokenIn(text: string): string | undefined {
   return /\n\nhttps?:\/\/\S+\/(?:invite|reset)#([\w-]{43})\n\n/.exec(text)?.[1];

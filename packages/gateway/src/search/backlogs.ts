@@ -1,19 +1,22 @@
 import type { Backlog, Step } from "./search-index.ts";
 
-/** An owner with a new file ("a fresh owner") has priority for this long, starting when they are first served. */
+/**
+ * An owner who has a new file is called "fresh". A fresh owner has priority for this long after indexing of their files
+ * begins.
+ */
 const freshMs = 5000;
 /**
  * The length of one turn for owners without priority. Turns are long, because switching owners restarts the worker
- * process. This is also how long an owner with a remaining backlog must wait to regain priority, so that constant
- * uploads do not starve the other owners.
+ * process. An owner who still has unindexed files must also wait this long to regain priority, so that constant uploads
+ * do not starve the other owners.
  */
 const turnMs = 20_000;
 
 /** Tracks each owner's remaining work, and chooses the owner to serve next. All times are Unix times in ms. */
 export class Backlogs {
-  /** When each step is due, by owner, in the order of the owners' turns. Owners without work have no entry. */
+  /** The times at which each owner's steps are due. The map is ordered by turn, and omits owners who have no work. */
   readonly #dueAtMs = new Map<number, Backlog["dueAtMs"]>();
-  /** When each fresh owner's priority ends, least recently served first. */
+  /** The time at which each fresh owner's priority ends. The owner who has waited longest comes first. */
   readonly #freshUntilMs = new Map<number, number | "notServedYet">();
   readonly #isPaused: (ownerId: number) => boolean;
   #turnEndMs = 0;
@@ -38,7 +41,7 @@ export class Backlogs {
     return this.#dueAtMs.get(ownerId)?.[step] !== undefined;
   }
 
-  /** The number of owners who have files that wait for one of these steps. */
+  /** Counts the owners who have files waiting for any of these steps. */
   count(...steps: readonly Step[]): number {
     return [...this.#dueAtMs.keys()].filter((ownerId) => steps.some((step) => this.has(ownerId, step))).length;
   }
@@ -82,8 +85,8 @@ export class Backlogs {
   }
 
   /**
-   * Returns Infinity if the step cannot run. An owner's scans and retries wait until the step "text" is no longer due
-   * for that owner.
+   * Returns the time at which an owner's step is due, or Infinity if the step cannot run. The "scan" and "retry" steps
+   * cannot run while the same owner's "text" step is due.
    */
   #dueAtMsOf(ownerId: number, step: Step, nowMs: number): number {
     const { [step]: dueAtMs = Infinity, text = Infinity } = this.#dueAtMs.get(ownerId) ?? {};

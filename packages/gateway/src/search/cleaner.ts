@@ -5,14 +5,17 @@ import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
 import { firstStepOf } from "./core/first-step.ts";
 
-/** The most files that the masters look up in one query. */
+/** The maximum number of files that the masters look up in one query. */
 const pageFiles = 1000;
 /**
- * After cleaning an index, the cleaner pauses for this many times as long as the cleaning took, so that the next pass
- * covers many deletions at once.
+ * After cleaning an index, the cleaner pauses for the time that the cleaning took, multiplied by this factor. The pause
+ * lets the next pass cover many deletions at once.
  */
 const restFactor = 9;
-/** The delay before the words of a replaced version are erased. It grows with the index, which has to be rewritten. */
+/**
+ * The words of a replaced version are erased after a delay. The delay is longer for a larger index, because erasing
+ * rewrites the whole index.
+ */
 const replaced = { bytesPerMs: 100, minMs: 1000, maxMs: 600_000 };
 
 /**
@@ -49,7 +52,10 @@ export class Cleaner {
     this.plan(ownerId, Math.min(replaced.maxMs, Math.max(replaced.minMs, withinMs)));
   }
 
-  /** Records `Backlog.needsErasing`. Call it after every change of an owner's index. */
+  /**
+   * Records whether an owner's index still contains removed words that must be erased. Call this method after every
+   * change to the index.
+   */
   setNeedsErasing(ownerId: number, needsErasing: boolean): void {
     if (!needsErasing) return void this.#needsErasing.delete(ownerId);
     this.#needsErasing.add(ownerId);
@@ -84,7 +90,8 @@ export class Cleaner {
   }
 
   /**
-   * Removes the deleted files in one page of an index. Returns the page's last id, or undefined after the last page.
+   * Checks one page of indexed files, and removes the deleted files from the index. Returns the last id on the page, or
+   * undefined if it was the last page.
    */
   async #removeGone(ownerId: number, afterEntryId: number): Promise<number | undefined> {
     const { index, masters, signal } = this.#deps;

@@ -52,14 +52,16 @@ export class Indexer {
    */
   readonly #readingSlowly: OnDemandWork;
   readonly #scanning: OnDemandWork;
-  /** The files that the feed has reported and that are not yet noted in the index, by entry id. */
+  /** The changed files that have not been recorded in the index yet, by entry id. */
   readonly #changed = new Map<number, ChangedFile>();
-  /** See `Batch.unchangedIds`. */
+  /** The files that are being read and have not changed during the read. See `Batch.unchangedIds`. */
   readonly #unchangedIds = new Set<number>();
-  /** The walk in progress. */
+  /** The position of the current walk through all files, or undefined if no walk is in progress. */
   #walk: { afterEntryId: bigint } | undefined = { afterEntryId: 0n };
   #isOpen = false;
-  /** See `SearchIndex.checkRoom`. */
+  /**
+   * An owner's index accepts no more files once it has reached this size. The limit comes from `SearchIndex.checkRoom`.
+   */
   #ownerBytesMax = Infinity;
   /** The owners whose files were skipped for lack of disk space. A walk adds those files once there is space. */
   readonly #fullOwnerIds = new Set<number>();
@@ -130,7 +132,10 @@ export class Indexer {
     return [this.#noting, this.#reading, this.#readingSlowly, this.#scanning, this.#cleaner.work, this.#scrubbing];
   }
 
-  /** This runs for every change in the cluster, so it only records the changes in memory. */
+  /**
+   * Handles a message from the change feed. It runs for every change in the cluster, so it only records the changes in
+   * memory.
+   */
   #onMessage({ isReset, changes }: WatchResponse): void {
     if (isReset) this.#compareAll();
     if (changes.length === 0) return;
@@ -147,7 +152,8 @@ export class Indexer {
   #onEntry({ entry, sourceParentId }: EntryChanged): void {
     if (entry === undefined) return;
     this.#unchangedIds.delete(Number(entry.entryId));
-    // A new owner has inherited this folder from the trash of a removed account. Until now nobody could see its files.
+    // This folder was in the trash of a deleted account, and now has a new owner. Nobody could see its files until now,
+    // so a walk must add them to the index.
     if (entry.kind === EntryKind.FOLDER && entry.trashedAtMs > 0n && sourceParentId === 0n) this.#beginWalk();
     // A file that is now empty may have had text before.
     if (entry.kind === EntryKind.FILE && entry.sizeBytes === 0n) this.#cleaner.planForReplaced(Number(entry.ownerId));
@@ -191,8 +197,8 @@ export class Indexer {
   }
 
   /**
-   * Whether an owner's index is too large to accept more files. If so, the owner stays marked as full until there is
-   * free space again.
+   * Returns true if an owner's index is too large to accept more files. The owner then stays marked as full until there
+   * is free space again.
    */
   #checkFull(ownerId: number): boolean {
     if (this.index.sizeBytesOf(ownerId) >= this.#ownerBytesMax) this.#fullOwnerIds.add(ownerId);

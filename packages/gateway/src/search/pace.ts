@@ -1,6 +1,6 @@
 import type { Clock } from "@holdfast/runtime";
 
-/** The gateway counts as busy once one time window has this many requests and changes. */
+/** The gateway is considered busy when the number of requests and changes in one time window reaches this value. */
 const busyCount = 40;
 const windowMs = 1000;
 

@@ -37,7 +37,7 @@ interface Search {
   readonly ownerIds: ReadonlySet<number>;
 }
 
-/** A page of `holdfast.drive.v1.DriveService.Search`. Errors: invalidArgument, unavailable, cancelled. */
+/** Returns one page of results for `DriveService.Search`. Errors: invalidArgument, unavailable, cancelled. */
 export async function searchFiles(
   indexer: Indexer | undefined,
   requester: Requester,
@@ -94,7 +94,7 @@ function judge({ requester, request, query }: Search, files: readonly Version[],
   });
 }
 
-/** All hits after a rank, the best first, in batches. */
+/** Yields all hits after the given rank in batches, best first. */
 function hitsAfter({ indexer: { index }, ownerIds, query, requester }: Search, rank: Rank): AsyncGenerator<Hit[]> {
   const ask = async (ownerId: number, after: Rank, limit: number) =>
     index.ownerIds().has(ownerId)
@@ -124,7 +124,8 @@ async function rankedPage(search: Search, names: SearchResponse): Promise<Search
 }
 
 /**
- * Returns a page of name matches and text hits in the requested order, by merging the first page of each batch of hits.
+ * Returns a page of name matches and text hits in the requested order. The masters sort each batch of hits, and this
+ * function merges the sorted batches.
  */
 async function sortedPage(search: Search, names: SearchResponse): Promise<SearchResponse> {
   const { text: exceptText, order, orderCursor } = search.request;
@@ -143,7 +144,10 @@ async function sortedPage(search: Search, names: SearchResponse): Promise<Search
   return { ...names, entries: page.map(({ found }) => found), totalCount, orderCursor: last?.key ?? new Uint8Array() };
 }
 
-/** Adds excerpts. Each comes from exactly the version that the masters have authorised for the caller. */
+/**
+ * Adds an excerpt to each result. The excerpt always comes from the file version that the masters have authorised for
+ * the caller.
+ */
 async function withExcerpts(
   { indexer: { index }, query, requester }: Search,
   entries: readonly FoundEntry[],

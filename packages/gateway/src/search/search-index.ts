@@ -50,11 +50,11 @@ export interface Reading extends Version {
 export interface Backlog {
   /** The earliest Unix time in ms at which each pending step is due. */
   readonly dueAtMs: Partial<Readonly<Record<Step, number>>>;
-  /** Words of files or versions that were removed are still on the disk. */
+  /** Whether the words of removed files or versions are still on the disk. */
   readonly needsErasing: boolean;
 }
 
-/** The position at which an index scrub resumes, which is a token in a file's text. */
+/** The token at which a scrub of the index resumes. */
 export interface ScrubPosition {
   readonly entryId: number;
   readonly tokenOffset: number;
@@ -64,8 +64,8 @@ export interface ScrubPosition {
 export interface IndexQueries {
   hits(request: HitsRequest): Hit[];
   /**
-   * Returns an excerpt for each file. It is empty unless this version is indexed and contains all phrases. `isHit`
-   * skips the check for the phrases.
+   * Returns an excerpt for each file. An excerpt is empty unless the given version is indexed and contains all phrases.
+   * Set `isHit` to skip the phrase check for a file that is already known to match.
    */
   excerpts(request: {
     readonly phrases: readonly Phrase[];
@@ -75,7 +75,7 @@ export interface IndexQueries {
    * Lists files in ascending id order. If `step` is given, only the files that are waiting for that step are listed.
    */
   files(request: { readonly afterEntryId: number; readonly limit: number; readonly step?: Step }): Version[];
-  /** The files for which a step is due, the newest first. */
+  /** Lists the files for which a step is due, newest first. */
   due(request: { readonly step: Step; readonly nowMs: number; readonly limit: number }): DueFile[];
   /** Returns the text of an already indexed file with the same content, or undefined if there is none any more. */
   twinText(entryId: number): string | undefined;
@@ -114,7 +114,7 @@ export interface SearchIndex {
   ownerIds(): ReadonlySet<number>;
   /** Returns the size of an owner's index on disk, or 0 if the owner has none. */
   sizeBytesOf(ownerId: number): number;
-  /** Queries an owner's index. Clients take turns. */
+  /** Queries an owner's index. Waiting queries are served in rotation between clients. */
   ask<N extends keyof IndexQueries>(
     client: ClientId,
     ownerId: number,

@@ -17,15 +17,17 @@ import type { WorkDeps } from "./background-work.ts";
 import type { DueFile, Reading, Step } from "./search-index.ts";
 
 /**
- * The limits for a batch. `durationMs` is how long new files may be started, `concurrency` is how many files are open
- * at a time, and `limit` is the total number of files. The workers read one file while the other files are being
- * opened.
+ * The limits for a batch. No new file is started after `durationMs`. At most `concurrency` files are open at a time, so
+ * that the workers can read one file while the next is being opened. `limit` is the total number of files.
  */
 const batches = {
   quiet: { durationMs: 500, concurrency: 3, limit: 256 },
   busy: { durationMs: 30, concurrency: 1, limit: 32 },
 };
-/** The most text in one batch, in UTF-16 code units. Searches have to wait while a batch is stored. */
+/**
+ * The maximum length of the text in one batch, in UTF-16 code units. It is limited because searches wait while a batch
+ * is stored.
+ */
 const batchLengthMax = 200_000;
 /**
  * If reading a file takes longer than `afterMs` and other files are waiting, the file is postponed. This condition is
@@ -91,7 +93,8 @@ export async function readBatch(deps: WorkDeps, batch: Batch): Promise<void> {
   };
   const ends = await Promise.allSettled(Array.from({ length: concurrency }, readSome));
   ending.release();
-  // A file that was not found but has changed since then may have been restored, so it stays due.
+  // If a file was not found but has changed since the read began, it may have been restored. Discard that result, so
+  // that the file is read again.
   const settled = readings.filter(({ entryId, isGone }) => unchangedIds.delete(entryId) || isGone !== true);
   await index.change(ownerId, "store", settled);
   const help = "Files that were read for the search index.";
@@ -107,8 +110,8 @@ type Job = DueFile & { readonly ownerId: number; readonly step: Step };
 type Result = Omit<Reading, "entryId" | "versionId"> & { readonly error?: HoldfastError };
 
 /**
- * Reads one file of a batch. Returns undefined if another file ended the batch first. `makeWay` ends the batch if
- * others are waiting, and returns whether it did.
+ * Reads one file of a batch. Returns undefined if the batch ended early because another file was slow. If this file is
+ * slow, `makeWay` is called to end the batch. It returns false if no other files are waiting.
  */
 async function readInTurn(
   deps: WorkDeps,

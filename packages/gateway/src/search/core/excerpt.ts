@@ -17,9 +17,12 @@ const excerptLength = 200;
  * screen.
  */
 const leadLength = 24;
-/** A later match is included in the excerpt if it ends within this distance of where the first match starts. */
+/** A later match is included in the excerpt if it ends within this many characters of the start of the first match. */
 const nearLength = excerptLength - leadLength;
-/** After the first match, this much more text is searched for a place that contains more of the phrases. */
+/**
+ * After the first match, the search continues for this many characters, in case a later excerpt contains more of the
+ * phrases.
+ */
 const laterLengthMax = 30_000;
 
 /**

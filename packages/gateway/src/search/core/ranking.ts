@@ -77,7 +77,8 @@ export function bestRanks(matcher: Matcher, request: HitsRequest): Rank[] {
 }
 
 /**
- * Ranks a single word. The index lists each score's hits in order, so the work does not grow with the number of texts.
+ * Ranks the hits for a single word. The index returns the hits for each score in order, so the cost does not grow with
+ * the number of texts.
  */
 function bestOfWord(matcher: Matcher, word: Phrase, { after, limit }: HitsRequest): Rank[] {
   let ranks: Rank[] = [];
@@ -92,7 +93,7 @@ function bestOfWord(matcher: Matcher, word: Phrase, { after, limit }: HitsReques
   return ranks;
 }
 
-/** Scores every matching text. For a prefix, the matching word with the highest weight counts. */
+/** Scores every matching text. If a prefix matches several words in a text, only the highest weight is used. */
 function bestOfAll(matcher: Matcher, words: readonly Phrase[], { phrases, after, limit }: HitsRequest): Rank[] {
   const entryIds = matcher.all(matchOf(phrases));
   if (entryIds.length === 0) return [];

@@ -4,7 +4,7 @@
  */
 import { searchForm } from "@holdfast/base";
 
-/** A word in its search form, and where it is in a text, in UTF-16 code units. */
+/** A word in its search form, with its position in the text. The position is measured in UTF-16 code units. */
 export interface Word {
   readonly form: string;
   readonly start: number;
@@ -20,7 +20,10 @@ export interface Passage extends Pick<Word, "start" | "end"> {
   readonly letters: string;
 }
 
-/** Scripts without spaces between words, and Korean, which joins particles to them. Each letter counts as a word. */
+/**
+ * Matches a letter of a script that has no spaces between words. Each such letter is indexed as a word. Korean is
+ * included because it attaches particles to its words.
+ */
 const unspaced = String.raw`[[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}\u30fc\uff70]&&[\p{L}\p{Nl}\p{No}]]`;
 const spaced = String.raw`[[\p{L}\p{N}]--${unspaced}]`;
 /** Soft hyphens and joiners don't end a word. */
@@ -59,7 +62,7 @@ function valueOfDigit(digit: string): number {
   return before % 10;
 }
 
-/** The words of a text in NFC. */
+/** Splits an NFC-normalised text into words. */
 export function wordsOf(text: string): Word[] {
   const words: Word[] = [];
   const forms = new Map<string, string>();

@@ -22,8 +22,8 @@ import {
 import { IndexProcess, type IndexCall } from "./index-process.ts";
 
 /**
- * The version of the index format. Raise it when files are read, split into words or stored differently, to rebuild all
- * indexes.
+ * The version of the index format. Increase it whenever you change how files are read, split into words or stored. A
+ * new version makes every gateway rebuild its indexes.
  */
 const recipe = 3;
 /**

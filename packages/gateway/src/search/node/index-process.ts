@@ -51,7 +51,8 @@ export class IndexProcess {
   }
 
   /**
-   * Sends a call; clients take turns. Errors: unavailable (the process died or was stopped, or too many calls wait).
+   * Sends a call to the process. Waiting calls are served in rotation between clients. Throws `unavailable` if the
+   * process has exited or too many calls are waiting.
    */
   async call(client: ClientId, call: IndexCall): Promise<IndexAnswer> {
     // A killed process must exit before a new one starts.

@@ -24,7 +24,7 @@ process.umask(0o077);
 // Lower the priority so that masters and transfers on the same machine run first. 19 is the lowest priority.
 setPriority(Math.min(19, getPriority() + 5));
 process.on("message", ({ id, ...call }: IndexCall & { readonly id: number }) => {
-  // If the gateway has gone, nobody waits for the answer.
+  // Errors are ignored, because sending fails only if the gateway has disconnected.
   process.send?.({ id, ...answer(call) }, () => undefined);
 });
 
@@ -45,7 +45,8 @@ function answer({ file, isNew, name, request, isChange }: IndexCall): IndexAnswe
 }
 
 /**
- * Returns a cached connection. Opening a file takes longer than most queries, and a search sends several to each file.
+ * Returns a cached connection to an index file. Connections are cached because opening a file takes longer than most
+ * queries, and one search sends several queries to each file.
  */
 function openForQueries(file: string): OwnerFile {
   const known = openFiles.get(file);

@@ -25,13 +25,16 @@ const schema = `
   CREATE TABLE IF NOT EXISTS texts (entry_id INTEGER PRIMARY KEY, deflated BLOB NOT NULL);
   CREATE VIRTUAL TABLE IF NOT EXISTS words USING fts5 (tokens, content = '', contentless_delete = 1, tokenize = ascii);`;
 
-/** Selects the twins of a row of `files`: the files with the same content and extension that have already been read. */
+/**
+ * Selects the twins of a row in `files`. A twin is a file with the same content and extension whose text has already
+ * been read.
+ */
 const twinOfFile = `
   SELECT twin.entry_id FROM files twin WHERE twin.sha256 = files.sha256 AND twin.step IS NULL AND twin.extension = files.extension`;
 
-/** The number of 4 KiB pages that one erase step writes, which takes some tens of milliseconds. */
+/** The number of 4 KiB pages to write in one erase step. A step of this size takes tens of milliseconds. */
 const erasePages = 250;
-/** The number of tokens that one step of a scrub looks up, which takes some tens of milliseconds. */
+/** The number of tokens to look up in one scrub step. A step of this size takes tens of milliseconds. */
 const scrubStepTokens = 1000;
 /** The number of tokens that a scrub looks up in one query. */
 const scrubPhraseTokens = 200;
@@ -191,7 +194,8 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     const changeCount = () => this.#value<number>("SELECT total_changes()") ?? 0;
     const before = changeCount();
     this.#run("INSERT INTO words (words, rank) VALUES ('merge', ?)", -erasePages);
-    // Source: https://sqlite.org/fts5.html#the_merge_command
+    // The merge had nothing left to do if it made fewer than two changes. See
+    // https://sqlite.org/fts5.html#the_merge_command
     if (changeCount() - before < 2) this.#database.exec("PRAGMA user_version = 0");
   }
 
@@ -273,8 +277,8 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   /** Returns the number of rows that were changed. */
   #run(sql: string, ...values: SQLInputValue[]): number {
     const statement = this.#statement(sql);
-    // A second deletion in FTS5 leaves the last rowid above 2^53, and `run` throws if it has to return that value as a
-    // number.
+    // Read integers as bigints, because repeated deletions in FTS5 can leave the last rowid above 2^53. `run` would
+    // throw if it had to return that rowid as a number.
     statement.setReadBigInts(true);
     return Number(statement.run(...values.map(bound)).changes);
   }
@@ -283,7 +287,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     return this.#statement(sql).all(...values.map(bound)) as R[];
   }
 
-  /** The first column of the first row. */
+  /** Returns the first column of the first row, or undefined if there are no rows. */
   #value<V>(sql: string, ...values: SQLInputValue[]): V | undefined {
     return Object.values(this.#statement(sql).get(...values.map(bound)) ?? {})[0] as V | undefined;
   }

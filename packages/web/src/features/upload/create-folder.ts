@@ -7,7 +7,7 @@ import { delay } from "../../lib/time.ts";
 import type { UploadEffect } from "./model/upload-item.ts";
 import { retriesMax, retryPauses, type UploadQueue } from "./model/upload-queue.ts";
 
-/** Creates a folder of an upload, and reports the result to the queue. Temporary failures are retried. */
+/** Creates a folder for an upload, and reports the result to the queue. Temporary failures are retried. */
 export async function createFolder(
   target: UploadQueue,
   effect: Extract<UploadEffect, { kind: "makeFolder" }>,

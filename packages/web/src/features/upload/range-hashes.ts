@@ -10,7 +10,10 @@ export interface FileRange {
 /** Browsers compute hashes in other threads, so hashing several ranges in parallel is faster. */
 const rangesAtOnce = 4;
 
-/** The last SHA-256 of each range of a file, with the `quickSum` of the bytes from which it was computed. */
+/**
+ * Caches the most recent SHA-256 of each file range. The `quickSum` that is stored with it shows whether the bytes have
+ * changed since then.
+ */
 const knownHashes = new WeakMap<File, Map<string, { readonly sum: number; readonly sha256: string }>>();
 
 /**

@@ -16,7 +16,7 @@ export interface BatchProgress {
   readonly totalCount: number;
   /** False while the dropped folders are still being read. */
   readonly isCounted: boolean;
-  /** This is set if only one file remains and it is partly uploaded. */
+  /** The progress of the last file. It is set only if a single file remains and that file is partly uploaded. */
   readonly lastFile?: { readonly storedBytes: number; readonly sizeBytes: number };
 }
 

@@ -6,7 +6,10 @@ interface Version {
   readonly modifiedAtMs: number;
 }
 
-/** Dates this close together count as equal, because some file systems store dates in steps of two seconds. */
+/**
+ * Two modification times are treated as equal if they differ by at most this much, because some file systems store
+ * times in steps of two seconds.
+ */
 const sameDateMs = 2000;
 
 /** Describes how a new file differs from the existing file, for example "Newer · 265 kB instead of 352 kB". */

@@ -3,7 +3,7 @@ export interface Rate {
   readonly bytesPerSecond: number;
   readonly atMs: number;
   readonly sentBytes: number;
-  /** Time of the first sample. The remaining time is only estimated after a while. */
+  /** The time of the first sample. The remaining time is not estimated until `stableAfterMs` after this time. */
   readonly sinceMs: number;
 }
 
@@ -23,8 +23,7 @@ export function withSample(rate: Rate, sentBytes: number, atMs: number): Rate {
   if (elapsedMs <= 0) return rate;
   const sampleRate = (Math.max(0, sentBytes - rate.sentBytes) * 1000) / elapsedMs;
   const ageMs = atMs - rate.sinceMs;
-  // The second argument makes the rate a plain average at the start of an upload, so that the initial value of 0 does
-  // not distort the estimate.
+  // At the start of an upload, use a plain average, so that the initial rate of 0 does not distort the estimate.
   const weight = Math.max(1 - 2 ** (-elapsedMs / halfLifeMs), elapsedMs / Math.max(ageMs, elapsedMs));
   return {
     ...rate,
@@ -34,7 +33,7 @@ export function withSample(rate: Rate, sentBytes: number, atMs: number): Rate {
   };
 }
 
-/** Estimates the remaining time in ms; undefined until the rate is stable. */
+/** Estimates the remaining time in milliseconds. Returns undefined until the rate is stable. */
 export function timeLeftMs(rate: Rate, leftBytes: number): number | undefined {
   if (rate.atMs - rate.sinceMs < stableAfterMs || rate.bytesPerSecond < 1) return undefined;
   return (leftBytes / rate.bytesPerSecond) * 1000;

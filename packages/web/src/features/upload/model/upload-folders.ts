@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 
 interface BatchFolder {
   state: "waiting" | "ready" | "failed";
-  /** The id on the server, which is valid once the folder is ready. */
+  /** The folder's id on the server. It is valid only when the state is "ready". */
   entryId: number;
   /** The files and subfolders that are waiting for this folder to be created. */
   readonly heldItemIds: number[];
@@ -73,7 +73,10 @@ export function folderReady(batch: UploadBatch, path: string, entryId: number): 
   return folder.heldItemIds.splice(0);
 }
 
-/** Marks a folder as failed. Returns all files below it. `reviveFolder` allows a retry. */
+/**
+ * Marks a folder and its subfolders as failed, and returns the ids of the files that were waiting for them. Call
+ * `reviveFolder` to try again.
+ */
 export function folderFailed(batch: UploadBatch, path: string): readonly number[] {
   const folder = batch.folders.get(path);
   if (folder === undefined) return [];

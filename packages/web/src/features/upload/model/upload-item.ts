@@ -46,8 +46,8 @@ export interface UploadItem {
   status: UploadStatus;
   choice: ConflictChoice;
   /**
-   * Whether the file was compared with the existing file of the same name. `due` means that the server refused the
-   * name, so the comparison comes next.
+   * Whether the file has been compared with the existing file of the same name. `due` means that the server has
+   * reported a name conflict, so the comparison is the next step.
    */
   comparison: "none" | "due" | "made";
   /** Number of failures since the last progress. */

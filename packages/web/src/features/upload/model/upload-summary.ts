@@ -121,7 +121,7 @@ export function problemsOf(items: Iterable<UploadItem>): UploadProblem[] {
   return [...groups.values()].map(({ first: { name, problem, isOutOfSpace }, moreCount }) => {
     if (moreCount === 0) return { subject: name, message: problem, isOutOfSpace };
     if (!isOutOfSpace) return { subject: formatNames([name], moreCount + 1), message: problem, isOutOfSpace };
-    // The message names the sizes of the first file only.
+    // The message gives only the size of the first file, so the other files are mentioned in a separate sentence.
     const others = t("{count, plural, one {# other file} other {# other files}} did not fit either.", {
       count: moreCount,
     });
