@@ -293,6 +293,16 @@ describe("upload queue: folders and many files", () => {
     expect(drain()).toEqual(["putWhole deep.txt"]);
   });
 
+  test("a cancelled file stays cancelled if its folder cannot be created", () => {
+    const [cleared, cancelled] = [add("cleared.txt", 1, "a"), add("cancelled.txt", 1, "a")];
+    drain();
+    queue.cancel(cleared.id);
+    queue.clearFinished();
+    queue.cancel(cancelled.id);
+    queue.folderRefused(batch, "a", "A file has that name.");
+    expect(cancelled.status).toBe("cancelled");
+  });
+
   test("a file in a new subfolder of a failed folder fails too, and can be retried", () => {
     add("near.txt", 1, "a");
     drain();

@@ -127,7 +127,8 @@ export class UploadQueue {
 
   folderRefused(batchId: number, path: string, message: string): void {
     this.#foldersInFlight -= 1;
-    for (const id of folderFailed(this.#batch(batchId), path)) this.#fail(this.#item(id), message);
+    for (const id of folderFailed(this.#batch(batchId), path))
+      if (this.items.get(id)?.status === "waiting") this.#fail(this.#item(id), message);
   }
 
   /** Updates the number of bytes sent for a request. */
