@@ -19,6 +19,7 @@ export function putBytes(
   },
 ): Promise<void> {
   return new Promise((resolve, reject) => {
+    if (options.signal.aborted) return reject(cancelled());
     const request = new XMLHttpRequest();
     let cancelSilence = after(silenceMaxMs, () => request.abort());
     const restartSilenceTimer = () => {
@@ -35,7 +36,7 @@ export function putBytes(
       cancelSilence();
       options.signal.removeEventListener("abort", abort);
       if (request.status >= 200 && request.status < 300) resolve();
-      else if (options.signal.aborted) reject(new HoldfastError("cancelled", t("The upload was cancelled.")));
+      else if (options.signal.aborted) reject(cancelled());
       else reject(errorFromHttp(request.status, request.responseText));
     };
     request.open("PUT", url);
@@ -43,4 +44,8 @@ export function putBytes(
     for (const [name, value] of Object.entries(options.headers)) request.setRequestHeader(name, value);
     request.send(body);
   });
+}
+
+function cancelled(): HoldfastError {
+  return new HoldfastError("cancelled", t("The upload was cancelled."));
 }
