@@ -1,7 +1,7 @@
 import { clientWords } from "../../../lib/client-words.ts";
 import { t } from "../../../lib/i18n.ts";
 
-/** See `holdfast.master.v1.AccountIncident`. */
+/** A security-related event in an account's history. It mirrors `holdfast.master.v1.AccountIncident`. */
 export interface Incident {
   readonly kind: string;
   readonly atMs: number;
@@ -17,7 +17,7 @@ export interface IncidentDescription {
 }
 
 /** A sentence for each kind of incident. */
-const sentences: Readonly<Record<string, (incident: Incident) => string>> = {
+const sentences = {
   userCreated: () => t("Account created"),
   userReplaced: () => t("An administrator set a new password"),
   userPasswordChanged: () => t("Password changed"),
@@ -37,10 +37,13 @@ const sentences: Readonly<Record<string, (incident: Incident) => string>> = {
   codeWaysSet: () => t("An administrator changed how you receive sign-in codes"),
   accountLinkIssued: ({ subject }) =>
     subject === "invitation" ? t("Invitation created") : t("Password reset link created"),
-};
+} satisfies Record<string, (incident: Incident) => string>;
+
+type IncidentKind = keyof typeof sentences;
+type KnownIncident = Incident & { readonly kind: IncidentKind };
 
 /** The kinds of incident that somebody other than the account's owner may have caused. */
-const suspiciousKinds = new Set([
+const suspiciousKinds = new Set<IncidentKind>([
   "attemptsFailed",
   "userReplaced",
   "authenticatorRemoved",
@@ -54,36 +57,38 @@ const suspiciousKinds = new Set([
  * are skipped.
  */
 export function describeIncidents(incidents: readonly Incident[]): readonly (Incident & IncidentDescription)[] {
-  return incidents.flatMap((incident, position) => {
-    const text = sentences[incident.kind]?.(incident);
-    if (text === undefined) return [];
-    const before = incidents.slice(position + 1);
-    if (isInvitation(incident)) return [{ ...incident, text, isWarning: false }];
-    if (isAcceptance(incident, before)) return [{ ...incident, text: t("Invitation accepted"), isWarning: false }];
-    if (isFromNewClient(incident, before))
-      return [
-        {
-          ...incident,
-          text: t("New sign-in with {client}", { client: clientWords(incident.subject) }),
-          isWarning: true,
-        },
-      ];
-    return [{ ...incident, text, isWarning: suspiciousKinds.has(incident.kind) }];
+  const known = incidents.filter(isKnown);
+  return known.map((incident, position) => {
+    const text = sentences[incident.kind](incident);
+    const before = known.slice(position + 1);
+    if (isInvitation(incident)) return { ...incident, text, isWarning: false };
+    if (isAcceptance(incident, before)) return { ...incident, text: t("Invitation accepted"), isWarning: false };
+    if (isFromNewClient(incident, before)) {
+      const client = clientWords(incident.subject);
+      return { ...incident, text: t("New sign-in with {client}", { client }), isWarning: true };
+    }
+    return { ...incident, text, isWarning: suspiciousKinds.has(incident.kind) };
   });
 }
 
+function isKnown(incident: Incident): incident is KnownIncident {
+  return Object.hasOwn(sentences, incident.kind);
+}
+
 /** Whether an incident is a sign-in from a browser or system that none of the earlier sign-ins used. */
-function isFromNewClient({ kind, subject }: Incident, before: readonly Incident[]): boolean {
+function isFromNewClient({ kind, subject }: KnownIncident, before: readonly KnownIncident[]): boolean {
   if (kind !== "sessionStarted") return false;
   const knownClients = before.filter((earlier) => earlier.kind === kind).map((earlier) => clientWords(earlier.subject));
   return knownClients.length > 0 && !knownClients.includes(clientWords(subject));
 }
-function isInvitation({ kind, subject }: Incident): boolean {
+
+function isInvitation({ kind, subject }: KnownIncident): boolean {
   return kind === "accountLinkIssued" && subject === "invitation";
 }
 
 /** Whether an incident is an invited user choosing their first password, without having used the account before. */
-function isAcceptance({ kind }: Incident, before: readonly Incident[]): boolean {
-  const wasInUse = before.some((one) => ["userPasswordChanged", "userReplaced", "sessionStarted"].includes(one.kind));
+function isAcceptance({ kind }: KnownIncident, before: readonly KnownIncident[]): boolean {
+  const signsOfUse: readonly IncidentKind[] = ["userPasswordChanged", "userReplaced", "sessionStarted"];
+  const wasInUse = before.some((earlier) => signsOfUse.includes(earlier.kind));
   return kind === "userPasswordChanged" && before.some(isInvitation) && !wasInUse;
 }
