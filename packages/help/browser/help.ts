@@ -68,7 +68,8 @@ form.addEventListener("keydown", (event) => {
     results.hidden = true;
   }
 });
-// A click on a result closes the panel too, because a result on the current page only scrolls.
+// Close the panel on any click outside the search field. This includes clicks on results, because a link to the current
+// page does not reload it.
 document.addEventListener("click", ({ target }) => {
   if (target !== input) results.hidden = true;
 });

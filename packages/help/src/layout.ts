@@ -1,8 +1,8 @@
 import { escapeHtml, type Page } from "./render-page.ts";
 
-/** A heading of the documentation's home page, and the links that begin the list items below it. */
+/** A group of links in the navigation. Each group corresponds to a heading on the documentation's home page. */
 export interface NavigationGroup {
-  /** HTML. */
+  /** The heading as HTML. */
   readonly heading: string;
   readonly links: readonly { readonly url: string; readonly label: string }[];
 }

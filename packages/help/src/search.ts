@@ -23,7 +23,10 @@ const hitsPerPageMax = 2;
 const excerptLength = 160;
 /** An excerpt starts up to this many characters before the matching word. */
 const excerptLeadLength = 40;
-/** Shorter words must match exactly, because too many other words begin with them or differ by one letter. */
+/**
+ * Typos are allowed only in words of at least this length, because a short word differs from too many other words by
+ * one letter.
+ */
 const inexactLengthMin = 5;
 /** Most readers want to complete a task, so guides rank above the reference. */
 const referenceWeight = 0.5;

@@ -93,7 +93,7 @@ function utf16Of(bytes: Uint8Array): Encoding | undefined {
   });
 }
 
-/** ISO-2022-JP changes to kanji with ESC $ B or ESC $ @. */
+/** Looks for the escape sequences ESC $ B and ESC $ @, which ISO-2022-JP uses to switch to kanji. */
 function hasJapaneseEscape(bytes: Uint8Array): boolean {
   const text = createDecoder("utf-8").decode(bytes);
   return text.includes("\u001b$B") || text.includes("\u001b$@");

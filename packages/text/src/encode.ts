@@ -4,8 +4,8 @@ const doubleByteEncodings: ReadonlySet<Encoding> = new Set(["shift_jis", "euc-jp
 
 /**
  * Encodes a text. Returns undefined if the bytes would not decode to the same text. A byte order mark is written if the
- * text begins with U+FEFF. In legacy encodings only characters of one or two bytes can be written, and in ISO-2022-JP
- * only ASCII.
+ * text begins with U+FEFF. For legacy encodings, only one-byte and two-byte characters are supported. For ISO-2022-JP,
+ * only ASCII is supported.
  */
 export function encodeText(text: string, encoding: Encoding): Uint8Array<ArrayBuffer> | undefined {
   const bytes = encode(text, encoding);
@@ -45,8 +45,8 @@ function codesOf(encoding: Encoding): ReadonlyMap<string, number> {
   };
   for (let code = 0; code <= 0xff; code++) add(code, Uint8Array.of(code));
   if (!doubleByteEncodings.has(encoding)) return codes;
-  // Some characters have two codes. The standard codes start at 0xa140 and take precedence over Big5's extensions
-  // below.
+  // Some Big5 characters have both a standard code and an extension code. The standard range is added first, so that
+  // its codes take precedence.
   for (const [from, to] of [
     [0xa140, 0xfefe],
     [0x8140, 0xa0fe],

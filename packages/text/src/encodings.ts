@@ -40,7 +40,10 @@ export type Encoding = keyof typeof encodingNames;
 export const encodings = Object.keys(encodingNames) as readonly Encoding[];
 
 interface Decoder {
-  /** With `stream`, a character that is cut off at the end waits for the next call. */
+  /**
+   * Decodes bytes. If `stream` is set and the input ends in the middle of a character, that character is left for the
+   * next call.
+   */
   decode(bytes: Uint8Array, options?: { readonly stream: boolean }): string;
 }
 

@@ -20,7 +20,10 @@ export function translatePhrase(message: Phrase | string, language: Language): s
   return formatPhrase(withTranslations(message, translations, language), language);
 }
 
-/** Replaces the template of a phrase, and the templates of the phrases among its values, with their translations, and rewrites its sizes for the language. */
+/**
+ * Translates the template of a phrase and of any phrases nested in it. Sizes are converted to the language's number
+ * format.
+ */
 function withTranslations({ template, values }: Phrase, translations: Translations, language: Language): Phrase {
   const translatedValues = Object.entries(values).map(([name, value]) => {
     if (typeof value === "object") return [name, withTranslations(value, translations, language)] as const;

@@ -47,7 +47,8 @@ function PasswordForm({ token, account }: PasswordFormProps): ReactNode {
     mutationFn: async (form: FormData) => {
       const password = formText(form, "password");
       await sessions.setPasswordByLink({ token, password, ...(isInvited ? { name: formText(form, "name") } : {}) });
-      // The password is now set and the link has been used. If signing in fails, the sign-in page opens next.
+      // The link cannot be used again, so a failed sign-in is not shown here. The user is sent to the sign-in page
+      // instead.
       const answer = await sessions.signIn({ email, password, channel: "browser" }).catch(ignoreHoldfastError);
       if (answer?.secondStep === undefined) enter();
       return answer?.secondStep;

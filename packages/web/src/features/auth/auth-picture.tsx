@@ -3,7 +3,7 @@ import { t } from "../../lib/i18n.ts";
 import { Kelp } from "../../ui/kelp.tsx";
 import styles from "./auth-picture.module.css";
 
-/** The drawing on the sign-in page. It is an inline SVG, so it needs no request and follows the theme. */
+/** The drawing on the sign-in page. It is an inline SVG, so it loads with the page and uses the theme's colours. */
 export function AuthPicture(): ReactNode {
   return (
     <figure className={styles["frame"]}>

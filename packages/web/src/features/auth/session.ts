@@ -20,7 +20,7 @@ interface SessionState {
   readonly providerSignOutUrl: string | undefined;
 }
 
-/** The current session. `signedIn` is undefined if nobody is signed in or the server was not asked yet. */
+/** The current session. `signedIn` is undefined if nobody is signed in or the session has not been loaded yet. */
 export const useSession = create<SessionState>(() => ({ signedIn: undefined, providerSignOutUrl: undefined }));
 
 let loading: Promise<SignedIn> | undefined;

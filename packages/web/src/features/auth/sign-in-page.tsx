@@ -28,7 +28,8 @@ export function SignInPage(): ReactNode {
   const navigate = useNavigate();
   const [failure, setFailure] = useState<Failure | undefined>(() => refusalOf(search.refused));
   const [challenge, setChallenge] = useState<SecondStep | undefined>(undefined);
-  // If this request fails, the form offers only the password, and signing in reports the problem.
+  // An error is ignored here. The form then offers no single sign-on, and the user sees the problem when they try to
+  // sign in.
   const { data: options } = useQuery({
     queryKey: ["signInOptions"],
     queryFn: () => sessions.getSignInOptions({}),
@@ -54,7 +55,7 @@ export function SignInPage(): ReactNode {
       });
       if (answer.secondStep !== undefined) return setChallenge(answer.secondStep);
       await enter();
-      // The passkey suggestion is a toast, so it is skipped on the way to the approval page, which shows no toasts.
+      // Do not suggest a passkey if the approval page opens next, because that page cannot show toasts.
       if (!isForApproval) offerPasskey((to) => void navigate({ to }));
     },
     onError: (thrown) => {

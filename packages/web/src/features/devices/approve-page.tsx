@@ -18,8 +18,8 @@ import { devices } from "./device-client.ts";
 import styles from "./devices.module.css";
 
 /**
- * `/approve/REQUEST`: an app opens this page to get an app password. It has no sidebar or header, to fit into a web
- * view.
+ * The page at `/approve/REQUEST`, which an app opens to get an app password. It has no sidebar or header, so that it
+ * fits into the app's web view.
  */
 export function ApprovePage(): ReactNode {
   const params: { readonly request?: string } = useParams({ strict: false });

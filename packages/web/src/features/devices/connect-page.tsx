@@ -34,6 +34,7 @@ const icons: Readonly<Record<DeviceKindId, LucideIcon>> = {
 };
 
 const bold = (text: ReactNode) => <b>{text}</b>;
+
 /** `/connect`: shows the setup steps for a kind of device, and reports when the device has connected. */
 export function ConnectPage(): ReactNode {
   const { data: settings, error } = useQuery({

@@ -22,14 +22,17 @@ import { LinkHeading } from "./link-heading.tsx";
 import styles from "./link.module.css";
 import { checkLink, sendVisit, useVisit, type OpenLink } from "./visit.ts";
 
-/** The page of an upload-only link. The visitor uploads into a folder, and sees only its name. */
+/**
+ * The page for an upload-only link. The visitor can upload files to a folder and see its name, but cannot see its
+ * contents.
+ */
 export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
   const { entryId, name } = link;
   const uploader = { account: `link to ${entryId}`, partSizeBytes: defaultPartSizeBytes };
   const nameInput = useRef<HTMLInputElement>(null);
   const [initialName] = useState(link.senderName);
   const isEmpty = useUploads((view) => view.summary.total === 0 && view.preparing === undefined);
-  // If this request fails, the uploads fail for the same reason and report it.
+  // An error is not shown here, because the uploads would fail for the same reason and show the error themselves.
   const saveSenderName = () => sendVisit({ senderName: nameInput.current?.value.trim() ?? "" }).catch(handledElsewhere);
   useEffect(() => onUploadOffered((offer) => void saveSenderName().then(() => takeOffer(offer, uploader))));
   // The drop overlay looks up the name of its target folder in the store.

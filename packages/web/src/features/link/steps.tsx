@@ -105,7 +105,8 @@ export function VisitorLimitStep(props: { link: OpenLink; placesLeft: number; on
 }
 
 /**
- * Says that a link does not work. Except for a suspension, the reason is withheld, so that a stranger learns nothing.
+ * Tells the visitor that a link does not work. The reason is shown only if the link is suspended, so that a stranger
+ * cannot tell whether a link has ever existed.
  */
 export function LinkGone({ isSuspended }: { readonly isSuspended: boolean }): ReactNode {
   if (isSuspended)

@@ -22,8 +22,9 @@ export function NotificationBell(): ReactNode {
   const answer = useNotifications();
   const panelId = useId();
   const panel = useRef<HTMLDivElement>(null);
-  // While the list is open, `newAfter` is the number of the newest notification that had been read before the list was
-  // opened. Newer notifications keep their "new" badge, even though opening the list has marked them as read.
+  // `newAfter` is undefined while the list is closed. When the list opens, it is set to the number of the last
+  // notification that the user has read. Later notifications keep their "new" badge while the list is open, even though
+  // opening it marks them as read.
   const [newAfter, setNewAfter] = useState<bigint>();
   const loaded = answer === "failed" ? undefined : answer;
   const all = loaded?.notifications;

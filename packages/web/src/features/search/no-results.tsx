@@ -15,7 +15,10 @@ import { conditionsOf, type ChosenFilters } from "../files/model/filters.ts";
 import styles from "./search-page.module.css";
 
 const nearNamesMax = 5;
-/** How long to wait for a pause in typing, because a search that allows typos is expensive for the leader. */
+/**
+ * The search for similar names starts only after typing has paused for this long, because that search is expensive for
+ * the masters.
+ */
 const pauseMs = 150;
 
 interface NoResultsProps {

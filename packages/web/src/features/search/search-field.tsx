@@ -8,7 +8,8 @@ import { useSlashKey } from "../../ui/use-slash-key.ts";
 import { isComposing } from "../../ui/use-window-event.ts";
 
 /**
- * `submitted` is the text for which Enter or ↓ was pressed. It is cleared once the results page has taken the focus.
+ * `submitted` holds the search text after the user presses Enter or the down arrow in the search field. It is cleared
+ * once the focus has moved to the results.
  */
 export const useSearchField = create<{ readonly submitted: string | undefined }>(() => ({ submitted: undefined }));
 

@@ -98,8 +98,8 @@ export function SearchPage(): ReactNode {
 }
 
 /**
- * After Enter in the search field, focuses the first result or similar name as soon as the results for that text have
- * loaded. `resultCount` is undefined until then.
+ * Focuses the first result or similar name after the user has submitted a search. It waits until the results have
+ * loaded, and `resultCount` is undefined until then.
  */
 function useSubmitted(text: string, resultCount: number | undefined): void {
   const isSubmitted = useSearchField(({ submitted }) => submitted === text);

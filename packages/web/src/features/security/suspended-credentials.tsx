@@ -167,8 +167,8 @@ function SuspendedItem({ credential }: { readonly credential: SuspendedCredentia
 }
 
 /**
- * Reports a change that removes the pressed button. The keyboard focus moves to the same button of a neighbouring row, or
- * to the page if there is none.
+ * Waits for a change that removes the clicked button's row, and shows the result. The keyboard focus then moves to the
+ * matching button in a neighbouring row, or to the page if there is no such button.
  */
 function followRowChange(change: Promise<unknown>, message: string, button: HTMLElement): void {
   const moveFocus = () => {

@@ -18,7 +18,10 @@ const unfilteredMax = 10;
 
 interface AccessListProps {
   readonly access: EntryAccess;
-  /** Changes a role, where `noRole` removes the share on this entry. It is undefined if the user may not share. */
+  /**
+   * Changes a person's role. Passing `noRole` removes their share on this item. The callback is undefined if the user
+   * may not share the item.
+   */
   readonly onChange: ((access: Access, role: Role) => void) | undefined;
 }
 

@@ -22,7 +22,8 @@ interface AccessReviewProps {
 type Change = () => Promise<unknown>;
 
 /**
- * Lists the links and shares that former managers left on an entry or inside it, with buttons to keep or revoke them.
+ * Lists the links and shares that former managers created for an item or its contents, with buttons to keep or revoke
+ * them.
  */
 export function AccessReview({ entryId, formerManager }: AccessReviewProps): ReactNode {
   const granteeId = formerManager?.id ?? 0n;

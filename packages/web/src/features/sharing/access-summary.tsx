@@ -20,6 +20,7 @@ const avatarsMax = 3;
 const rowsMax = 5;
 
 const placeholders = { private: t("Only you"), loading: "…", unknown: t("This list could not be loaded.") };
+
 interface Person {
   readonly profile: Profile;
   readonly roleText: string;

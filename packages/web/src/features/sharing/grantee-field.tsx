@@ -75,7 +75,7 @@ export function GranteeField({ chosen, onChange, problem, input, children }: Gra
       setOpen(false);
       event.stopPropagation();
     } else if (key === "Backspace" && text === "") remove(grantees.at(-1));
-    // Outdated suggestions are ignored, because they may name a different person from the one who was typed.
+    // Ignore outdated suggestions, because they may not match the text that the user has typed since.
     else if (key === "Enter" && text.trim() !== "") add(active !== undefined && isCurrent ? [active] : undefined);
     else if ([",", ";", " "].includes(key) && addressesIn(text).length > 0) add();
     else return;
@@ -186,7 +186,7 @@ interface ChipProps {
 function Chip({ grantee, problem, onRemove }: ChipProps): ReactNode {
   const isTyped = typeof grantee === "string";
   const name = isTyped ? grantee : nameOf(grantee);
-  // Each language has its own quotation marks.
+  // The error message is translated, so it can quote the name with any language's quotation marks.
   const isRefused = isTyped && problem.split(/["“”„«»]/).includes(name);
   return (
     <span className={`${styles["chip"]} ${isRefused ? styles["refused"] : ""}`}>

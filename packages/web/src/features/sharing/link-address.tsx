@@ -10,7 +10,10 @@ import styles from "./link-section.module.css";
 
 const copiedMs = 2000;
 
-/** Shows a link's URL with a copy button. If the browser refuses to copy, the URL is selected for Ctrl+C. */
+/**
+ * Shows a link's URL with a Copy button. If the browser denies access to the clipboard, the URL is selected so that the
+ * user can copy it manually.
+ */
 export function LinkAddress({ address: serverAddress }: { readonly address: string }): ReactNode {
   // Add the reverse proxy's path prefix to the URL, because the gateway does not know that prefix unless `--public-url`
   // is set.

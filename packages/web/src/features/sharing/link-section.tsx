@@ -64,7 +64,7 @@ interface CarriedLinksProps {
 }
 
 /**
- * Lists the links that an editor created before moving the entry into its current owner's files. The editor can revoke
+ * Lists the links that the user created for an item before moving it into another owner's folder. The user can revoke
  * these links, but cannot change them.
  */
 export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
@@ -225,7 +225,10 @@ function TakeOver({ link: { linkId, creator } }: { readonly link: Link }): React
   );
 }
 
-/** Asks before revoking a link. That cannot be undone, because a new link has a different URL. */
+/**
+ * Asks for confirmation before revoking a link. Revoking cannot be undone, because a new link would have a different
+ * URL.
+ */
 function RevokeQuestion({ link, onClose }: { readonly link: Link; readonly onClose: () => void }): ReactNode {
   const remove = useLinkChange(async (requestId) => {
     await links.removeLink({ requestId, linkId: link.linkId });

@@ -28,8 +28,8 @@ const usualDays = 30;
 const gigabyte = 1e9;
 
 /**
- * Returns the suggested expiry time: the end of the day in 30 days, or the latest day that the policy allows if that is
- * sooner.
+ * Returns the suggested expiry time, which is the end of the day 30 days from now. If the policy sets a shorter limit,
+ * that limit is used instead.
  */
 export function defaultEndMs(policy: LinkPolicy): number {
   const days = Math.min(usualDays, daysMaxOf(policy) ?? usualDays);
@@ -40,6 +40,7 @@ function daysMaxOf({ requiresExpiry, expiryDaysMax }: LinkPolicy): number | unde
   return requiresExpiry && expiryDaysMax > 0 ? expiryDaysMax : undefined;
 }
 
+/** Shows a button for each setting of a link, and the form for the setting that is being edited. */
 export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "policy">): ReactNode {
   const [openLabel, setOpenLabel] = useState<string>();
   const opener = useRef<HTMLElement>(undefined);

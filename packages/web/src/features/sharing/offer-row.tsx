@@ -14,7 +14,10 @@ import { teams } from "./team-client.ts";
 import styles from "./teams.module.css";
 import { TransferProblem } from "./transfer-problem.tsx";
 
-/** An offer with its buttons. `onEnded` is called before the row disappears, so that the parent can move the focus. */
+/**
+ * Shows an offer to transfer ownership, with buttons to accept, decline or withdraw it. `onEnded` is called before the
+ * row disappears, so that the parent component can move the focus.
+ */
 export function OfferRow({
   offer,
   onEnded,

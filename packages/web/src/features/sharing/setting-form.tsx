@@ -29,8 +29,8 @@ export interface SettingFormProps {
   readonly input: ComponentProps<"input">;
   readonly hint: string;
   /**
-   * Whether the field differs from the saved setting. This is also true for a suggested value, which looks as if it
-   * were saved.
+   * Whether the field differs from the saved setting. A suggested default also counts as unsaved, because the user
+   * could mistake it for the saved value.
    */
   readonly isUnsaved: boolean;
   /** The label of the submit button. The default is "Save". */

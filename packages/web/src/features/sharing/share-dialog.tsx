@@ -121,8 +121,8 @@ function Head({ entry, mayShare }: { readonly entry: DriveEntry | undefined; rea
 }
 
 /**
- * Gives grantees a role, in batches. If a grantee is unknown, its batch fails, and only the earlier batches take
- * effect.
+ * Grants a role to people and groups, in batches. If the server does not know a grantee, that batch fails and the
+ * remaining batches are not sent. Earlier batches stay in effect.
  */
 async function setShares(entryId: number, grantees: readonly Grantee[], role: Role): Promise<void> {
   for (let first = 0; first < grantees.length; first += granteesAtOnceMax) {
@@ -166,7 +166,8 @@ function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
     setChosen(edited);
     if (error !== null) reset();
   };
-  // The standard advice for `notFound` is about files, so only the server's message about the grantee is shown.
+  // For `notFound`, show only the server's message about the unknown grantee, because the web app's standard advice is
+  // about missing files.
   const problem = isHoldfastError(error, "notFound") ? error.message : problemOf(error);
   return (
     <form onSubmit={submit}>

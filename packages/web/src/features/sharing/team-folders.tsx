@@ -37,7 +37,10 @@ interface OwnershipProps {
   readonly isInFolder: boolean;
 }
 
-/** The last section of the share dialog: a team folder's usage, or the button that transfers ownership. */
+/**
+ * Renders the last section of the share dialog. It shows the storage usage for a team folder, or a button for
+ * transferring ownership for any other item.
+ */
 export function Ownership({ entryId, isInFolder }: OwnershipProps): ReactNode {
   const { data: teamFolders, error } = useTeamFolders();
   // Only owners may delete permanently, so this permission identifies the owner.

@@ -4,8 +4,8 @@ import { problemOf } from "../../lib/query.ts";
 import styles from "./teams.module.css";
 
 /**
- * Shows an error. For some kinds of error, the standard advice is about uploads and files, so only the server's message
- * is shown.
+ * Shows an error from an ownership transfer. For some kinds of error, only the server's message is shown, because the
+ * web app's standard advice for them is about files and uploads.
  */
 export function TransferProblem({ error }: { readonly error: Error | null }): ReactNode {
   const isPlain = isHoldfastError(error, "notFound", "quotaExceeded", "denied");

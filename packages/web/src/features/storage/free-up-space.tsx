@@ -19,7 +19,10 @@ import { reloadUsage, type Usage } from "./usage.ts";
 
 interface FreeUpSpaceProps {
   readonly usage: Usage;
-  /** The totals of older versions for each minimum age, highest age first. It is undefined until they have loaded. */
+  /**
+   * The number and size of the older versions for each age threshold, highest threshold first. It is undefined while
+   * the figures are loading.
+   */
   readonly olderVersions: readonly OlderVersions[] | undefined;
 }
 
@@ -113,8 +116,8 @@ interface DeleteVersionsDialogProps {
 }
 
 /**
- * Asks for a minimum age, and deletes those older versions in batches. Closing the dialog stops after the current
- * batch.
+ * Asks how old a version must be to be deleted, and then deletes the matching versions in batches. If the user closes
+ * the dialog, the deletion stops after the current batch.
  */
 function DeleteVersionsDialog({ offers, onClose }: DeleteVersionsDialogProps): ReactNode {
   const [chosen, choose] = useState(offers.find(({ versionCount }) => versionCount > 0));

@@ -49,7 +49,10 @@ const running = new Set<string>();
 /** Ignores the errors of an IndexedDB that is blocked or full. */
 const ignoreRefusal = ignoringInstancesOf(DOMException);
 
-/** Records a running batch until `end` is called, and shows other tabs that its page is open. */
+/**
+ * Saves the progress of a running batch until `end` is called. It also lets other tabs detect that the batch is still
+ * running.
+ */
 export class BatchLog {
   readonly #target: BatchTarget;
   readonly #batchKey: string;
@@ -78,7 +81,7 @@ export class BatchLog {
     handles.then(keep).catch(ignoreRefusal);
   }
 
-  /** Notes that a file is uploaded. The next `save` writes the note. */
+  /** Records that a file has been uploaded. The record is stored by the next call to `save`. */
   done(path: string, file: File): void {
     if (this.#hasHandles) this.#donePaths.push(path);
     if (isLinkPage) this.#donePaths.push(sentKey(path, file));

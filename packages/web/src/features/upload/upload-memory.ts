@@ -16,7 +16,9 @@ export function recallUpload(identity: FileIdentity): string | undefined {
   return read()[identityKey(identity)];
 }
 
-/** Stores the id of an upload in parts, so that it can continue when the same file is dropped again after a reload. */
+/**
+ * Stores the id of a multipart upload, so that the upload can resume if the same file is dropped again after a reload.
+ */
 export function rememberUpload(identity: FileIdentity, uploadId: string): void {
   const entries = [
     ...Object.entries(read()).filter(([known]) => known !== identityKey(identity)),

@@ -28,7 +28,7 @@ interface UploadPanelProps {
 const collapseAfterMs = 5000;
 const rowPx = 56;
 const problemsMax = 20;
-/** How far toasts reach from the left edge of a wide window. */
+/** The distance from the left edge of a wide window to the right edge of the toasts. */
 const toastsReachPx = 700;
 
 /** Uploads offered files and shows their progress at the bottom right. */
@@ -178,8 +178,8 @@ function Rows({ shownMax }: { readonly shownMax: number }): ReactNode {
 }
 
 /**
- * Shows each distinct failure once. The early warning about space is hidden once the server refuses a file for lack of
- * space.
+ * Shows each distinct failure once. It also shows the warning that the files may not fit, until the server refuses a
+ * file for lack of space.
  */
 function Problems(): ReactNode {
   const { tick, spaceWarning, summary } = useUploads();

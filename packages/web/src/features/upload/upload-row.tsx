@@ -25,7 +25,10 @@ const words: Readonly<Record<Exclude<UploadStatus, "uploading" | "done">, string
   cancelled: t("Cancelled"),
 };
 
-/** A file or a dropped folder in the upload panel. It renders at every tick, because items are changed in place. */
+/**
+ * Shows a file or a dropped folder in the upload panel. The row renders on every update of the panel, because the queue
+ * changes items in place and React cannot detect those changes.
+ */
 export function UploadRow({ row, top }: { readonly row: PanelRow; readonly top: number }): ReactNode {
   const { folderName, items } = row;
   const [first] = items;

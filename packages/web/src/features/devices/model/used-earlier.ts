@@ -1,8 +1,8 @@
 /**
- * Returns the ids of the app passwords that were already in use when the page was opened. `used` is the first list of
- * used passwords that the page loaded. If earlier requests failed, that list arrives late and may include the device
- * that the user is now connecting. Creation times are compared only in that case, because the browser's clock may be
- * wrong.
+ * Returns the ids of the app passwords that were already in use when the page was opened. `used` comes from the page's
+ * first successful request. If earlier requests failed (`isListLate`), the list may already include the device that the
+ * user is connecting, so passwords created after the page was opened are excluded. Otherwise, creation times are
+ * ignored, because the browser's clock may be wrong.
  */
 export function idsUsedEarlier(
   used: readonly { readonly appPasswordId: string; readonly createdAtMs: bigint }[],
