@@ -21,15 +21,14 @@ export function every(intervalMs: number, action: () => void): () => void {
 export function delay(waitMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted === true) return resolve();
-    const cancel = after(waitMs, resolve);
-    signal?.addEventListener(
-      "abort",
-      () => {
-        cancel();
-        resolve();
-      },
-      { once: true },
-    );
+    // Polling loops reuse one signal for hours, so each delay must remove its listener.
+    const finish = (): void => {
+      cancel();
+      signal?.removeEventListener("abort", finish);
+      resolve();
+    };
+    const cancel = after(waitMs, finish);
+    signal?.addEventListener("abort", finish);
   });
 }
 
