@@ -52,7 +52,8 @@ export async function inOneTab(
     }
     take(name, tab);
     await delay(settleMs, signal);
-    if (read(name)?.tab === tab) await whileHeld({ name, tab, signal }, work);
+    if (signal.aborted) giveUp(name, tab);
+    else if (read(name)?.tab === tab) await whileHeld({ name, tab, signal }, work);
   }
 }
 
