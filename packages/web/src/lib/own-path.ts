@@ -1,4 +1,7 @@
-/** Whether a redirect target is a path on this site. Browsers treat `//host` and `/\host` as other sites. */
+/**
+ * Returns whether a redirect target is a path on this site. Browsers treat `//host` and `/\host` as other sites, even
+ * with tabs or line breaks between the slashes.
+ */
 export function isOwnPath(next: unknown): next is string {
-  return typeof next === "string" && next.startsWith("/") && !next.startsWith("//") && !next.startsWith("/\\");
+  return typeof next === "string" && /^\/(?![\t\n\r]*[/\\])/.test(next);
 }
