@@ -100,8 +100,10 @@ function ChecksDialog({ choices, presentIds, error, save, ...dialog }: ChecksDia
     .filter(({ id, isRemoveOnly }) => !isRemoveOnly || present.has(id))
     .toSorted((one, other) => Number(present.has(other.id)) - Number(present.has(one.id)));
   const found = listed.filter(({ label, note }) => folded(`${label} ${note}`).includes(folded(wanted.trim())));
+  // A box that was clicked twice is back in its original state, so it does not count as a change.
+  const saveChanges = () => save(new Map([...changes].filter(([id, isChecked]) => isChecked !== present.has(id))));
   return (
-    <FormDialog {...dialog} verb="Save" isDisabled={changes.size === 0} save={() => save(changes)}>
+    <FormDialog {...dialog} verb="Save" isDisabled={changes.size === 0} save={saveChanges}>
       {listed.length >= searchFromCount && (
         <Field label="Find" type="search" value={wanted} onChange={({ target }) => setWanted(target.value)} />
       )}
