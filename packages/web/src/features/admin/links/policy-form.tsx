@@ -66,7 +66,9 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
               label="Maximum lifetime in days"
               text={daysText}
               hint={
-                isValid ? "Leave blank to allow any expiry date." : "Enter a whole number above 0, or leave this blank."
+                isValid
+                  ? "Leave blank to allow any expiry date."
+                  : "Enter a whole number from 1 to 9999, or leave this blank."
               }
               isValid={isValid}
               onChange={setTypedDays}
