@@ -46,7 +46,7 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
           suggestions={others.map((other) => ({ value: other.email, label: other.name }))}
           hint={
             newOwner === undefined
-              ? "No account has this e-mail address."
+              ? "No other account has this e-mail address."
               : `${shownName(newOwner)} will find the files in a folder named “Files of ${name}”.`
           }
           onChange={(event) => setNewOwnerEmail(event.target.value)}
