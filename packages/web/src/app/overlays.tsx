@@ -42,6 +42,8 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   const account = useSession((state) => state.signedIn?.email);
   useOtherGateways();
   useUnsavedDraft(account, dialog !== undefined);
+  // The next user who signs in must not see a dialog from this session.
+  useEffect(() => closeDialogIfSignedOut, []);
   return (
     <>
       <MenuHost />
@@ -75,8 +77,6 @@ function useUnsavedDraft(account: string | undefined, isDialogOpen: boolean): vo
     const draft = account === undefined || isDialogOpen ? undefined : draftOf(account);
     if (draft !== undefined) openDialog({ kind: "editor", entryId: draft.entryId, encoding: draft.format.encoding });
   }, [account, isDialogOpen]);
-  // The next user who signs in must not see a dialog from this session.
-  useEffect(() => closeDialogIfSignedOut, []);
 }
 
 function closeDialogIfSignedOut(): void {

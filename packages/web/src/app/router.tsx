@@ -54,7 +54,10 @@ const AccountLinkPage = lazyRouteComponent(() => import("../features/auth/accoun
 
 const root = createRootRoute({ component: () => <Outlet /> });
 
-/** The parent of all pages that require a session. It redirects other visitors to `/signin`, and back afterwards. */
+/**
+ * The parent route of all pages that require a session. A visitor without a session is redirected to `/signin`, and
+ * returns after signing in.
+ */
 const inside = createRoute({
   getParentRoute: () => root,
   id: "inside",
@@ -136,7 +139,7 @@ const signIn = createRoute({
   component: lazyRouteComponent(() => import("../features/auth/sign-in-page.tsx"), "SignInPage"),
 });
 
-/** URLs contain ids instead of names, so that they stay valid when a folder is renamed. */
+/** The web app's router. Folder URLs contain ids instead of names, so that they stay valid when a folder is renamed. */
 export const router = createRouter({
   routeTree: root.addChildren([
     inside.addChildren([
@@ -170,8 +173,8 @@ export const router = createRouter({
 });
 
 /**
- * Gateways respond with 404 to any path that is missing from `PagePath`. This type makes a route with such a path a
- * compile error.
+ * A gateway responds with 404 to any page path that is not listed in `PagePath`. The check below causes a compile error
+ * if a route has such a path.
  */
 type UnlistedPath = Exclude<keyof typeof router.routesByPath, PagePath | `${PagePath}/` | "" | "/$">;
 true satisfies [UnlistedPath] extends [never] ? true : UnlistedPath;

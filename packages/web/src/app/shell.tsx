@@ -37,10 +37,11 @@ const Uploads = lazy(() =>
 );
 
 /**
- * A placeholder id that no real folder has. It is used as the root folder's id after the user has signed out, until the
- * browser leaves the page.
+ * A placeholder id that no real folder has. It stands in for the root folder's id in the moment between signing out and
+ * leaving the page.
  */
 const noFolderId = 0;
+
 /** The layout of all pages for signed-in users. */
 export function Shell(): ReactNode {
   const navigate = useNavigate();
@@ -184,8 +185,8 @@ function NewButton({
 }
 
 /**
- * Menus, dialogs, tooltips and the upload engine. They are loaded when the browser is idle, or earlier if they are
- * needed.
+ * Renders the menus, dialogs, tooltips and upload panel. Their code is loaded when the browser is idle, or earlier if
+ * one of them is needed.
  */
 function DeferredParts({ isStarting }: { readonly isStarting: boolean }): ReactNode {
   const [isIdle, setIdle] = useState(false);
@@ -218,7 +219,7 @@ function DeferredParts({ isStarting }: { readonly isStarting: boolean }): ReactN
   );
 }
 
-/** Keeps the account and the connection state in the top bar current, and closes the drawer after navigation. */
+/** Keeps the top bar's account details and connection state up to date, and closes the drawer after each navigation. */
 function useChromeState(): void {
   const email = useSession((state) => state.signedIn?.email ?? "");
   const name = useSession((state) => state.signedIn?.name ?? "");
@@ -229,6 +230,7 @@ function useChromeState(): void {
   useEffect(() => setDrawerOpen(false), [path]);
 }
 
+/** Returns whether a path belongs to the Admin pages. */
 export function isAdminPath(path: string): boolean {
   return /^\/admin(\/|$)/.test(path);
 }

@@ -33,6 +33,7 @@ function isAlternative(url: string): boolean {
   const isDowngrade = location.protocol === "https:" && !url.startsWith("https:");
   return new URL(url).origin !== location.origin && !isDowngrade;
 }
+
 function offer(url: string): number {
   return showToast(t("{host} is not responding", { host: location.host }), {
     detail: t("Your files are also available at {host}. You may have to sign in again.", { host: new URL(url).host }),

@@ -32,7 +32,10 @@ function storedCacheKey(): string | undefined {
   return tryStorage(() => localStorage.getItem(storageKey)) ?? undefined;
 }
 
-/** Builds the URL of a file's route. The `cache` parameter only separates browser caches; the gateway ignores it. */
+/**
+ * Builds the URL for a request about a file. The gateway ignores the `cache` parameter, which only keeps the browser
+ * from reusing responses from another session or cluster.
+ */
 function fileUrl(id: number, route: string, query = ""): string {
   cacheKey ??= storedCacheKey() ?? renewCacheKey();
   return gatewayUrl(`api/v1/files/${id}/${route}?${query}${query === "" ? "" : "&"}cache=${clusterKey}${cacheKey}`);

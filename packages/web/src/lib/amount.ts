@@ -14,7 +14,7 @@ export function parseAmount(text: string, scale: number, separator = decimalSepa
   return Math.round(Number(trimmed.replace(",", ".")) * scale) || undefined;
 }
 
-/** The reverse of `parseAmount`. */
+/** Formats an amount as text that `parseAmount` can read. An amount of 0 gives an empty string. */
 export function formatAmount(amount: number, scale: number, decimalsMax = 6): string {
   if (amount === 0) return "";
   const digits = (amount / scale).toFixed(decimalsMax).replace(/\.?0+$/, "");

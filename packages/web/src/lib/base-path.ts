@@ -12,7 +12,10 @@ const linkPath = /^s\/[^/]+/.exec(location.pathname.slice(appPath.length))?.[0];
 /** Whether this is the page of a public link. Its visitors have no account, and can either read or upload. */
 export const isLinkPage = linkPath !== undefined;
 
-/** The prefix of all URLs on this page. For a public link, the gateway serves the permitted API calls below its URL. */
+/**
+ * The prefix of all URLs on this page. On the page of a public link, the prefix is the link's own path, because the
+ * gateway serves the visitor's API calls below that path.
+ */
 export const basePath = isLinkPage ? `${appPath}${linkPath}/` : appPath;
 
 /**

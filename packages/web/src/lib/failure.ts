@@ -19,7 +19,10 @@ const temporaryProblem: Explanation = {
   advice: t("Your files are safe. Try again in a moment."),
 };
 
-/** The messages of these errors are meant for administrators or come from the browser, so the web app replaces them. */
+/**
+ * The web app shows its own text for these kinds of error, because their original messages are written for
+ * administrators or come from the browser.
+ */
 const explanations: Partial<Record<ErrorKind, Explanation>> = {
   unavailable: { ...temporaryProblem, title: t("The server cannot be reached") },
   notLeader: temporaryProblem,

@@ -117,8 +117,8 @@ export function formatDate(atMs: number): string {
 const minuteFormat = dateFormatOf({ dateStyle: "medium", timeStyle: "short" });
 
 /**
- * Formats the last minute before an expiry. An expiry at midnight is therefore shown as "31 Jan 2027, 23:59" rather
- * than as the next day.
+ * Formats an expiry time as the last minute in which the item is still valid. For example, an expiry at midnight is
+ * shown as "31 Jan 2027, 23:59" rather than as the next day.
  */
 export function formatLastMinute(endsAtMs: number): string {
   return minuteFormat(endsAtMs - 1);

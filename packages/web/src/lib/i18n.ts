@@ -7,7 +7,10 @@ const isBrowser = typeof document !== "undefined";
 /** The language of the page. The gateway chooses it by serving the HTML file for that language. */
 const language: string = isBrowser ? document.documentElement.lang : "en";
 
-/** Only the usual form of a tag is accepted, because some browsers report tags that `Intl` rejects ("en-US@posix"). */
+/**
+ * Matches a language tag with a region, such as "en-US". The pattern is strict, because some browsers report tags that
+ * `Intl` rejects, such as "en-US@posix".
+ */
 const regionalTag = new RegExp(`^${language}-([A-Z]{2}|\\d{3})$`, "i");
 const browserLocale = isBrowser ? navigator.languages.find((tag) => regionalTag.test(tag)) : undefined;
 
@@ -27,7 +30,10 @@ export function t(message: string, values?: Readonly<Record<string, string | num
   return format(message, values) as string;
 }
 
-/** Like `t`, for a message that has elements as values, or tags such as `<link>the guide</link>`. */
+/**
+ * Translates a message that contains markup. Its values can be React elements, or functions that render tags such as
+ * `<link>the guide</link>`.
+ */
 export function tRich(message: string, values: RichValues): ReactNode {
   return createElement(Fragment, null, ...[format(message, values)].flat());
 }

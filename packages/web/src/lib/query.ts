@@ -1,6 +1,6 @@
 /**
  * Wraps the hooks of TanStack Query so that they use one shared client. The web app has no `QueryClientProvider`,
- * because a provider at the root would add the library to the first view.
+ * because a provider at the root would force the browser to download the library before it can show anything.
  */
 import * as library from "@tanstack/react-query";
 import { useEffect, useRef } from "react";

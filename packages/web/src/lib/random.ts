@@ -1,4 +1,4 @@
-/** Returns random bytes as lower-case hex. The default length is that of request ids and upload ids. */
+/** Returns random bytes as lower-case hex. Request ids and upload ids use the default length. */
 export function randomHex(byteCount = 16): string {
   const bytes = crypto.getRandomValues(new Uint8Array(byteCount));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");

@@ -46,11 +46,11 @@ export function fromConnect(thrown: unknown): HoldfastError {
 }
 
 /**
- * Wraps a client so that its unary calls fail with `HoldfastError`, prompt for the password when the server requires
- * it, and report when the session has ended. An interceptor cannot do this job, because Connect wraps any error that an
- * interceptor throws. Streaming calls are not wrapped, so code that reads a stream must call `fromConnect`. In the
- * session service, an `unauthenticated` error can mean a wrong password, so that error is not reported as the end of
- * the session.
+ * Wraps a client so that its unary calls throw `HoldfastError`. The wrapper also prompts for the password when the
+ * server requires it, and reports when the session has ended. An interceptor cannot do this, because Connect wraps any
+ * error that an interceptor throws. Streaming calls are not wrapped, so code that reads a stream must call
+ * `fromConnect`. Set `isSessionService` for the session service, where an `unauthenticated` error can mean a wrong
+ * password rather than an ended session.
  */
 export function translated<Client extends object>(client: Client, isSessionService = false): Client {
   return new Proxy(client, {
@@ -96,5 +96,7 @@ export const transport = createConnectTransport({
   defaultTimeoutMs: 15_000,
 });
 
+/** The client for signing in and out. */
 export const sessions = translated(createClient(SessionService, transport), true);
+/** The client for files and folders. */
 export const drive = translated(createClient(DriveService, transport));

@@ -1,6 +1,6 @@
 import { toHex } from "@holdfast/base";
 
-/** The library hashes in steps of this size, so that the page stays responsive. */
+/** Without the browser's own hash function, data is hashed in steps of this size, so that the page stays responsive. */
 const hashStepBytes = 256 * 1024;
 
 /**

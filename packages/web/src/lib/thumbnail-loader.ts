@@ -1,5 +1,6 @@
 import { after, delay, nowMs } from "./time.ts";
 
+/** Whether a thumbnail is still loading ("waiting"), can be shown ("ready") or is unavailable ("none"). */
 export type ThumbnailState = "waiting" | "ready" | "none";
 
 interface ThumbnailRequest {

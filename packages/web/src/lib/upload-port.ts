@@ -73,7 +73,10 @@ interface HandleItem {
   getAsFileSystemHandle(): Promise<FileSystemHandle | null>;
 }
 
-/** Chromium supports this method, but the DOM types lack it. */
+/**
+ * Returns whether a dropped item can provide a file handle. Chromium supports this, but TypeScript's DOM types do not
+ * declare the method.
+ */
 function canBeHandle(item: DataTransferItem): item is DataTransferItem & HandleItem {
   return "getAsFileSystemHandle" in item;
 }

@@ -17,6 +17,7 @@ export interface Chrome {
   readonly connection: "connecting" | "live" | "lost";
 }
 
+/** The store for the state of the header and the sidebar. */
 export const useChrome = create<Chrome>(() => ({
   email: "",
   name: "",

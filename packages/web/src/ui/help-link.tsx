@@ -9,6 +9,7 @@ function helpUrl(page: string): string {
 export function openDocumentation(): void {
   window.open(helpUrl(""), "_blank", "noreferrer");
 }
+
 /** A link to the documentation. `page` is its path below `docs/` without ".md", such as "how-to/share-files". */
 export function HelpLink({ page, children }: { readonly page: string; readonly children: ReactNode }) {
   return (

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 
+/** Draws the Holdfast logo, which is hidden from screen readers. */
 export function Logo({ size = 24 }: { readonly size?: number }): ReactNode {
   return (
     <svg width={size} height={size} viewBox="0 0 32 32" aria-hidden>

@@ -54,7 +54,8 @@ export function MenuHost(): ReactNode {
 }
 
 /**
- * Whether a dialog opened from the menu is showing. In that case the menu must not take the focus back when it closes.
+ * Returns whether the user has opened a dialog from the menu. If so, the closing menu must leave the focus in that
+ * dialog.
  */
 function isDialogOpen(returnTo: HTMLElement | undefined): boolean {
   const dialogs = Array.from(document.querySelectorAll("[role=dialog]"));

@@ -3,22 +3,24 @@ import type { ComponentType } from "react";
 import { create } from "zustand";
 import { afterUnsavedInput } from "./unsaved-input.ts";
 
+/** One choice in a menu. */
 export interface MenuItem {
   readonly label: string;
   readonly icon?: ComponentType<{ readonly size?: number }>;
   readonly shortcut?: string;
   readonly isDangerous?: boolean;
-  /** Shows a separator above. */
+  /** Whether a separator is shown above this item. */
   readonly startsGroup?: boolean;
   readonly onSelect: () => void;
 }
 
+/** Describes the open menu. */
 export interface OpenMenu {
   /** The name of the menu for screen readers. */
   readonly label: string;
   /** Shown above the items. Screen readers get `label` instead. */
   readonly heading?: { readonly title: string; readonly detail?: string };
-  /** An element, or a position in the window. */
+  /** The element or window position next to which the menu appears. */
   readonly anchor: Element | { readonly x: number; readonly y: number };
   readonly items: readonly MenuItem[];
   readonly align?: "start" | "end";

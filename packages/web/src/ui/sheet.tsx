@@ -25,6 +25,7 @@ export function Sheet({ title, lead, actions, children }: SheetProps): ReactNode
   );
 }
 
+/** The main heading of a page. */
 export function SheetTitle({ children }: { readonly children: ReactNode }): ReactNode {
   return <h1 className={styles["title"]}>{children}</h1>;
 }

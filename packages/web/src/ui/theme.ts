@@ -1,6 +1,7 @@
 import { create } from "zustand";
 import { tryStorage } from "../lib/browser-storage.ts";
 
+/** A colour theme. The "system" theme follows the operating system's setting. */
 export type Theme = "system" | "light" | "dark";
 
 const key = "holdfast.theme";

@@ -23,8 +23,8 @@ export interface Pictured extends FileVersion {
 }
 
 /**
- * Returns the URL of a thumbnail after it has loaded. Until then, and for an item without a thumbnail, returns
- * undefined.
+ * Returns the URL of an item's thumbnail once it has loaded. Returns undefined while it is loading, or if the item has
+ * no thumbnail.
  */
 export function useThumbnail(entry: Pictured): string | undefined {
   const mayHaveOne = kindsWithThumbnails.has(kindOf(entry)) || mayBeTransportStream(entry);

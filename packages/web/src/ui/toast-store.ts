@@ -14,6 +14,7 @@ export interface Toast {
   readonly action: ToastAction | undefined;
 }
 
+/** A button in a toast. */
 export interface ToastAction {
   readonly label: string;
   readonly onSelect: () => void;
@@ -29,6 +30,7 @@ const toastsMax = 3;
 const undoMax = 20;
 let nextId = 1;
 
+/** The store that holds the visible toasts and the actions that can be undone. */
 export const useToasts = create<ToastState>(() => ({ toasts: [], undoStack: [] }));
 
 /**

@@ -17,7 +17,7 @@ export function TooltipHost(): ReactNode {
     <Tooltip.Root open onOpenChange={(isOpen) => !isOpen && setTarget(undefined)}>
       <Tooltip.Portal>
         <Tooltip.Positioner
-          // Screen readers announce the element's own label instead.
+          // The tooltip is hidden from screen readers, because they announce the element's own label.
           aria-hidden
           anchor={target}
           sideOffset={6}

@@ -14,7 +14,10 @@ import { openDocumentation } from "./help-link.tsx";
 /** The warning about a lost connection appears only after this delay. */
 const lostAfterMs = 1500;
 
-/** The theme menu. On a phone, these items are in the account menu, which leaves more space for the search field. */
+/**
+ * The items of the theme menu. On a phone, they appear in the account menu instead, to leave more space for the search
+ * field.
+ */
 const themeItems: readonly MenuItem[] = [
   { label: t("System theme"), icon: Monitor, onSelect: () => setTheme("system") },
   { label: t("Light theme"), icon: Sun, onSelect: () => setTheme("light") },
@@ -25,6 +28,7 @@ const helpItems: readonly MenuItem[] = [
   { label: t("Documentation"), icon: BookOpen, onSelect: openDocumentation },
   { label: t("Keyboard shortcuts"), icon: Keyboard, onSelect: () => openDialog({ kind: "shortcuts" }) },
 ];
+
 interface TopBarProps {
   readonly children: ReactNode;
   readonly bell: ReactNode;

@@ -14,7 +14,10 @@ export function holdUnsavedInput(ask: Question): () => void {
   return () => void questions.delete(ask);
 }
 
-/** Runs an action once no form has unsaved input. It never runs if the user neither saves nor discards that input. */
+/**
+ * Runs an action once no form has unsaved input. If the user neither saves nor discards the input, the action never
+ * runs.
+ */
 export function afterUnsavedInput(action: () => void): void {
   const [ask] = questions;
   if (ask === undefined) return action();

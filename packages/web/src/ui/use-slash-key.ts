@@ -1,8 +1,8 @@
 import { useEffect, type RefObject } from "react";
 
 /**
- * Focuses a search field when the user presses "/". Other characters jump to a file by its name, but names cannot
- * contain a slash.
+ * Focuses a search field when the user presses "/". In a file list, typing any other character jumps to a file with
+ * that name. The slash is free for searching, because file names cannot contain it.
  */
 export function useSlashKey(input: RefObject<HTMLInputElement | null>): void {
   useEffect(() => {

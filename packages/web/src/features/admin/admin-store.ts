@@ -7,9 +7,13 @@ import type { Master } from "./model/masters.ts";
 /** A change to the cluster's automatic repair or balancing. */
 export type HousekeepingChange = "pauseBalance" | "resumeBalance" | "pauseRepair" | "resumeRepair" | "acceptLoss";
 
+/** A change to a machine's roles, or the removal of the machine itself. */
 export type MachineChange = "addMaster" | "removeMaster" | "addGateway" | "removeGateway" | "remove";
 
-/** An action and its subject. Its form opens either as a dialog or in a row of a machine's or node's page. */
+/**
+ * An action and what it applies to. The action's form opens either as a dialog, or inline on the page of a machine or
+ * node.
+ */
 export type AdminDialog =
   | { readonly kind: "machine"; readonly machine: Machine; readonly change: MachineChange }
   | {
@@ -29,15 +33,17 @@ interface AdminDialogState {
   readonly returnTo: HTMLElement | undefined;
 }
 
+/** The store that holds the open dialog of the Admin pages. */
 export const useAdminDialog = create<AdminDialogState>(() => ({ dialog: undefined, returnTo: undefined }));
 
+/** Opens a dialog. When the dialog closes, `returnTo` receives the focus. */
 export function openAdminDialog(dialog: AdminDialog, returnTo?: HTMLElement): void {
   useAdminDialog.setState({ dialog, returnTo });
 }
 
 /**
- * Opens a dialog from a menu with a delay. Otherwise the click that follows the choice would count as a click outside
- * the dialog and close it.
+ * Opens a dialog after the user has chosen a menu item. The dialog opens with a short delay, because the click on the
+ * menu item would otherwise count as a click outside the dialog and close it.
  */
 export function openAdminDialogFromMenu(dialog: AdminDialog, returnTo: HTMLElement): void {
   after(0, () => openAdminDialog(dialog, returnTo));

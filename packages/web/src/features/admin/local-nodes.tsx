@@ -13,7 +13,10 @@ interface IdleLocalNodesProps {
   readonly cluster: Cluster;
 }
 
-/** Lists the local nodes that are stopped, or removed but still running, with a button to start or stop each. */
+/**
+ * Lists the local nodes that are stopped, and those that are still running although they were removed from the cluster.
+ * Each node has a button that starts or stops it.
+ */
 export function IdleLocalNodes({ processes, cluster }: IdleLocalNodesProps): ReactNode {
   const toggle = useMutation({ mutationFn: startOrStop, onError: showFailure });
   const idle = idleProcesses(processes, cluster.nodes, cluster.lastNodeId);

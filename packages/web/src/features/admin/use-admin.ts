@@ -6,7 +6,7 @@ import type { Snapshot } from "./model/snapshot.ts";
 
 /** The data that all pages under `/admin` share. The layout keeps it up to date. */
 export interface AdminView extends Snapshot {
-  /** Tasks, drills, balancing and join tokens; undefined until they have arrived. */
+  /** The cluster's tasks, drills, balancing status and join tokens. This is undefined until they have been loaded. */
   readonly fleet: Fleet | undefined;
   /** Undefined if the cluster was not started by `npm start`. */
   readonly localNodes: readonly LocalNode[] | undefined;
@@ -14,6 +14,7 @@ export interface AdminView extends Snapshot {
   readonly isStale: boolean;
 }
 
+/** The context through which the layout provides the data for `useAdmin`. */
 export const AdminContext = createContext<AdminView | undefined>(undefined);
 
 /** Returns the state of the cluster on any page under `/admin`. The caller re-renders after every poll. */

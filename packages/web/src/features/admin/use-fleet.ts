@@ -59,8 +59,8 @@ export function usePolled<Data>(
 }
 
 /**
- * A `useQuery` for polling. It pauses while the cluster is not responding. Otherwise, hanging requests would occupy the
- * six connections that a browser opens over HTTP/1.1, and other pages could not load their scripts.
+ * A version of `useQuery` that stops polling while the cluster is not responding. A browser opens only six HTTP/1.1
+ * connections to a server, so hanging requests could otherwise prevent other pages from loading their scripts.
  */
 export function usePollingQuery<Data>(
   options: Parameters<typeof useQuery<Data>>[0],

@@ -19,7 +19,7 @@ export function ActionList({ actions }: { readonly actions: readonly Action[] })
   const list = useRef<HTMLUListElement>(null);
   const onDone = () => {
     setOpenTitle(undefined);
-    // The focused row may disappear, as when "Drain" is replaced by "Cancel drain", so the list takes the focus.
+    // The focus moves to the list, because the focused row may disappear. For example, "Cancel drain" replaces "Drain".
     list.current?.focus({ preventScroll: true });
   };
   // The rows are hidden rather than unmounted, so that a brief outage does not discard what the user has typed, or a

@@ -1,4 +1,4 @@
-import { formatBytes, minuteMs, sumOf } from "@holdfast/base";
+import { formatBytes, sumOf } from "@holdfast/base";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import {
@@ -21,13 +21,13 @@ import {
 } from "lucide-react";
 import { formatItems } from "../../../lib/format.ts";
 import type { FleetQuestion } from "../admin-client.ts";
-import type { AdminDialog, MachineChange } from "../admin-store.ts";
+import type { AdminDialog } from "../admin-store.ts";
 import type { ClusterNode } from "../model/cluster.ts";
 import { successorOf } from "../model/masters.ts";
 import { absenceText, copyText, type Prediction } from "../model/prediction.ts";
 import { nodesOf } from "../model/snapshot.ts";
 import type { AdminView } from "../use-admin.ts";
-import { replaceCommand, rolesCommand } from "./commands.ts";
+import { drillDefaults, maintenanceDefaultMs, replaceCommand, type RoleChange, rolesCommand } from "./commands.ts";
 import { questionOf } from "./use-prediction.ts";
 
 /** An action that is currently available for a machine or node. */
@@ -38,8 +38,8 @@ export interface Action {
   /** The form that carries out the action. */
   readonly request: AdminDialog;
   /**
-   * The prediction to request while the form is closed, based on the form's default values. If the command would be
-   * refused, the reason is shown instead of the effect.
+   * The question that is sent to the predictor while the form is closed. It uses the form's default values. If the
+   * command would be refused, the reason is shown instead of the effect.
    */
   readonly question?: FleetQuestion;
   /**
@@ -66,8 +66,9 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
   const isOtherRepairDue = view.cluster.repair.leftBytes > 0 && node.liveness !== "dead";
   const moved = (prediction: Prediction) =>
     `${copyText(prediction)}${isOtherRepairDue ? ", including pending repairs" : ""}`;
-  const drill = { nodeId, kind: DrillKind.STOP, durationMs: BigInt(minuteMs), delayMs: 200 };
-  const maintenance = { nodeId, durationMs: BigInt(30 * minuteMs), reason: "", isForced: false };
+  const { durationMs: drillMs, delayMs } = drillDefaults;
+  const drill = { nodeId, kind: DrillKind.STOP, durationMs: BigInt(drillMs), delayMs };
+  const maintenance = { nodeId, durationMs: BigInt(maintenanceDefaultMs), reason: "", isForced: false };
   return present([
     undo !== undefined && { ...undo, icon: Undo2, request: { kind: "activate", node } },
     intent === "active" && {
@@ -139,10 +140,7 @@ export function actionsOfMachine(view: AdminView, machine: Machine): readonly Ac
   const ofNode = only === undefined ? present([scrubAction(nodes)]) : actionsOfNode(view, only);
   const successor = masterRole === "leader" ? successorOf(view.cluster.masters, masterIds) : undefined;
   const isLocal = view.localNodes?.some(({ nodeId }) => nodeIds.includes(nodeId)) === true;
-  const role = (
-    change: Exclude<MachineChange, "remove">,
-    words: Pick<Action, "title" | "icon" | "effect">,
-  ): Action => ({
+  const role = (change: RoleChange, words: Pick<Action, "title" | "icon" | "effect">): Action => ({
     ...words,
     request: { kind: "machine", machine, change },
     question: questionOf(rolesCommand(machine, change)),
@@ -195,6 +193,7 @@ const cannotRepair = "The remaining nodes could not restore all replicas";
 
 /** With fewer masters than this, the cluster cannot elect a new leader after a failure. */
 const faultTolerantMastersMin = 3;
+
 function withoutMasterText({ overview }: AdminView): string {
   const leftCount = overview.machines.filter(({ wantsMaster }) => wantsMaster).length - 1;
   const consequence =
@@ -215,7 +214,10 @@ function scrubAction(nodes: readonly ClusterNode[]): Action | false {
   return reporting.length > 0 && { title: "Scrub", icon: ScanSearch, request, effect };
 }
 
-/** Returns the action that starts or stops a node. Only the local nodes of `npm start` have one. */
+/**
+ * Returns the action that starts or stops a node. Only the local nodes that `npm start` runs can be started and stopped
+ * this way.
+ */
 function processAction({ localNodes }: AdminView, node: ClusterNode, absence: Action["effect"]): Action | false {
   const process = localNodes?.find(({ nodeId }) => nodeId === node.nodeId);
   if (process === undefined) return false;

@@ -55,7 +55,7 @@ export function HousekeepingForm({ change }: { readonly change: HousekeepingChan
   return <CommandForm {...words} command={{ case: "setHousekeeping", value }} leavesReplicas />;
 }
 
-/** Starts a scrub on some nodes. It fails only if none of them could be reached. */
+/** Starts a scrub on the given nodes. The form reports a failure only if none of the nodes could be reached. */
 export function ScrubForm({ nodes }: { readonly nodes: readonly ClusterNode[] }): ReactNode {
   const perform = async () => {
     const { startedCount, unreachedNodes } = await fleetControl.startScrub({
@@ -83,7 +83,7 @@ export function TransferForm({ master: { masterId, name } }: { readonly master: 
     <CommandForm
       title={`Transfer leadership to ${name}`}
       text="Changes are delayed briefly, but none will fail. The nodes then take a few seconds to report to the new leader."
-      verb={`Transfer leadership`}
+      verb="Transfer leadership"
       perform={() => fleetControl.transferLeadership({ masterId })}
       done={`${name} is now the leader`}
     />

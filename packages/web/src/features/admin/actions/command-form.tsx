@@ -14,8 +14,8 @@ import { Problem } from "./problem.tsx";
 import { questionOf, textOf, usePrediction } from "./use-prediction.ts";
 
 /**
- * Forms inside this context are shown in the page instead of in a dialog. Its value is called when a form has
- * succeeded.
+ * Forms inside this context are shown in the page instead of in a dialog. The context's value is a function that a form
+ * calls when it has succeeded.
  */
 export const InlineForm = createContext<(() => void) | undefined>(undefined);
 
@@ -29,7 +29,7 @@ interface FormFrameProps {
   readonly children: ReactNode;
 }
 
-/** Shows a form as a dialog, or in its place on the page; see `InlineForm`. */
+/** Shows a form as a dialog, or as part of the page if the form is inside `InlineForm`. */
 export function FormFrame({ title, text, button, children }: FormFrameProps): ReactNode {
   if (use(InlineForm) !== undefined)
     return (

@@ -1,14 +1,22 @@
 /**
- * Builds the commands whose predicted effect is shown in two places: in the command's form and in its row in a list of
- * actions.
+ * An action's predicted effect is shown both in its form and in the list of actions. This module holds the commands and
+ * default values that the two must agree on.
  */
-import { hourMs } from "@holdfast/base";
+import { hourMs, minuteMs } from "@holdfast/base";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import type { FleetCommand } from "../admin-client.ts";
 import type { MachineChange } from "../admin-store.ts";
 
 const tokenHashBytes = 32;
 
+/** The duration that the maintenance form starts with. */
+export const maintenanceDefaultMs = 30 * minuteMs;
+
+/** The values that the failure drill form starts with. */
+export const drillDefaults = { durationMs: minuteMs, delayMs: 200 };
+
+/** A change that adds a role to a machine or removes a role from it. */
+export type RoleChange = Exclude<MachineChange, "remove">;
 const roles = {
   addMaster: { master: true },
   removeMaster: { master: false },
@@ -17,7 +25,7 @@ const roles = {
 } as const;
 
 /** Returns the command that adds or removes one role of a machine. */
-export function rolesCommand({ machineId }: Machine, change: Exclude<MachineChange, "remove">): FleetCommand {
+export function rolesCommand({ machineId }: Machine, change: RoleChange): FleetCommand {
   return { case: "setRoles", value: { machineId, ...roles[change] } };
 }
 

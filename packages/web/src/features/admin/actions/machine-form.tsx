@@ -1,10 +1,7 @@
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import { useState, type ReactNode } from "react";
-import type { MachineChange } from "../admin-store.ts";
-import { rolesCommand } from "./commands.ts";
+import { type RoleChange, rolesCommand } from "./commands.ts";
 import { CommandForm } from "./command-form.tsx";
-
-type RoleChange = Exclude<MachineChange, "remove">;
 
 type FormWords = Record<"title" | "text" | "verb" | "done", string>;
 
@@ -43,6 +40,7 @@ export function RoleForm({ machine, change }: { readonly machine: Machine; reado
   return <CommandForm {...wordsOf(machine)[change]} command={rolesCommand(machine, change)} leavesReplicas />;
 }
 
+/** Removes a machine from the cluster permanently, once the user has typed its name. */
 export function RemoveMachineForm({ machine: { machineId, name } }: { readonly machine: Machine }): ReactNode {
   const [isForced, setForced] = useState(false);
   return (

@@ -6,6 +6,7 @@ import type { ClusterNode } from "../model/cluster.ts";
 import styles from "./form.module.css";
 import { drillTexts } from "../model/fleet.ts";
 import { CommandForm } from "./command-form.tsx";
+import { drillDefaults, maintenanceDefaultMs } from "./commands.ts";
 import { DurationField, TextField } from "./fields.tsx";
 
 interface NodeFormProps {
@@ -29,6 +30,7 @@ const reasonLengthMax = 200;
 const labelLengthMax = 64;
 const drillDelayMsMax = 10_000;
 
+/** Starts moving all replicas off a node. */
 export function DrainForm({ node }: NodeFormProps): ReactNode {
   const [reason, setReason] = useState("");
   return (
@@ -77,8 +79,9 @@ function activationWords({ intent, name }: ClusterNode): Record<"title" | "verb"
   };
 }
 
+/** Starts maintenance, during which a node can be offline without triggering repair. */
 export function MaintenanceForm({ node }: NodeFormProps): ReactNode {
-  const [durationMs, setDurationMs] = useState<number>(30 * minuteMs);
+  const [durationMs, setDurationMs] = useState(maintenanceDefaultMs);
   const [reason, setReason] = useState("");
   const [isForced, setForced] = useState(false);
   const value = { nodeId: node.nodeId, durationMs: BigInt(durationMs), reason, isForced };
@@ -97,6 +100,7 @@ export function MaintenanceForm({ node }: NodeFormProps): ReactNode {
   );
 }
 
+/** Marks a node as failed, so that repair starts immediately. */
 export function FailForm({ node }: NodeFormProps): ReactNode {
   const [reason, setReason] = useState("");
   const [isForced, setForced] = useState(false);
@@ -115,6 +119,7 @@ export function FailForm({ node }: NodeFormProps): ReactNode {
   );
 }
 
+/** Removes a node from the cluster permanently, once the user has typed its name. */
 export function RemoveForm({ node }: NodeFormProps): ReactNode {
   const [isForced, setForced] = useState(false);
   return (
@@ -159,8 +164,8 @@ export function LabelForm({ node }: NodeFormProps): ReactNode {
 /** Starts a failure drill. */
 export function DrillForm({ node }: NodeFormProps): ReactNode {
   const [word, setWord] = useState<DrillWord>("stop");
-  const [durationMs, setDurationMs] = useState<number>(minuteMs);
-  const [delayMs, setDelayMs] = useState(200);
+  const [durationMs, setDurationMs] = useState(drillDefaults.durationMs);
+  const [delayMs, setDelayMs] = useState(drillDefaults.delayMs);
   const value = { nodeId: node.nodeId, kind: drillKinds[word], durationMs: BigInt(durationMs), delayMs };
   return (
     <CommandForm
@@ -204,6 +209,7 @@ export function DrillForm({ node }: NodeFormProps): ReactNode {
   );
 }
 
+/** Stops a local node. */
 export function StopLocalForm({ node, processName }: NodeFormProps & { readonly processName: string }): ReactNode {
   return (
     <CommandForm
@@ -218,6 +224,7 @@ export function StopLocalForm({ node, processName }: NodeFormProps & { readonly 
   );
 }
 
+/** Starts a local node that was stopped. */
 export function StartLocalForm({ node, processName }: NodeFormProps & { readonly processName: string }): ReactNode {
   return (
     <CommandForm

@@ -13,9 +13,11 @@ const typingMs = 250;
  */
 const renewEveryMs = 30_000;
 
+/** The state of a request for a prediction. */
 export interface Answer {
   /** The latest prediction. It may answer an earlier question (see `isCurrent`). */
   readonly prediction: Prediction | undefined;
+  /** Whether the prediction or failure belongs to the current question. */
   readonly isCurrent: boolean;
   readonly failure: Failure | undefined;
   readonly askAgain: () => void;

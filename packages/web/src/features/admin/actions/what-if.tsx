@@ -14,7 +14,7 @@ const nodesShownMax = 24;
 /** The nodes or the zone whose failure is simulated. */
 export interface Loss {
   readonly nodeIds: readonly number[];
-  /** The zone that is lost, or an empty string (as in the `select`) to ask about `nodeIds` instead. */
+  /** The zone that fails. If this is empty, the nodes in `nodeIds` fail instead. */
   readonly zone: string;
 }
 

@@ -58,8 +58,8 @@ export function AddMachinePage(): ReactNode {
 }
 
 /**
- * Explains how to make the cluster reachable. After a plain `npm start`, it listens on localhost only, so a join
- * command would not work on another machine.
+ * Explains how to make the cluster reachable. A cluster that was started with a plain `npm start` listens only on
+ * localhost, so a join command would not work on another machine.
  */
 function UnreachableNotice({ onSkip }: { readonly onSkip: () => void }): ReactNode {
   const guessed = guessOwnAddress(useAdmin().cluster);

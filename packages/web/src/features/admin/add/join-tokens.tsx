@@ -16,7 +16,7 @@ import styles from "./add-machine.module.css";
 
 const usedShownMax = 5;
 
-/** The join tokens that still work, and the last few that were used today. */
+/** Lists the join tokens that are still valid, and the last few tokens that were used today. */
 export function JoinTokens(): ReactNode {
   const tokens = useAdmin().fleet?.joinTokens ?? [];
   const nameOf = useContext(NodeNames);

@@ -27,7 +27,10 @@ interface ChartsProps {
   readonly node?: string | undefined;
 }
 
-/** A section with charts of the last minutes or hours. Load it lazily: recharts is large. */
+/**
+ * Shows a section with charts of the last minutes or hours. Load this component lazily, because the recharts library is
+ * large.
+ */
 export function Charts({ machine, node }: ChartsProps): ReactNode {
   const { cluster, overview, isStale } = useAdmin();
   const navigate = useNavigate();
@@ -38,7 +41,7 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
     overview.machines.find(({ name }) => name === machine)?.nodeIds ??
     cluster.nodes.filter(({ name }) => name === node).map(({ nodeId }) => nodeId);
   const nodesKey = nodeIds.join();
-  // The list is memoised, because a new one would redraw every strip.
+  // The list is memoised, because a new list would cause every chart to be redrawn.
   const series = useMemo(() => (isCluster ? clusterSeries : seriesOfNodes(nodeIds)), [isCluster, nodesKey]);
   const { history, problem } = useHistory(range, nodeIds);
   const eventFilter = { machine, node, kinds: isCluster ? markedKinds : [] };
@@ -109,7 +112,8 @@ function Strips({ history, series, marks, isCurrent }: StripsProps): ReactNode {
         className={styles["overlay"]}
         onPointerDown={point}
         onPointerMove={point}
-        // This event also fires when a finger is lifted from a touch screen. In that case, the values stay visible.
+        // The pointerleave event also fires when the user lifts a finger from a touch screen. The values should stay
+        // visible then, so they are hidden only for a mouse.
         onPointerLeave={({ pointerType }) => pointerType === "mouse" && setPointedMs(undefined)}
         onPointerCancel={() => setPointedMs(undefined)}
       >

@@ -9,12 +9,16 @@ const worstFirst = ["critical", "warning", "ok", "info"];
 export interface Mark {
   /** The most severe event, or the earliest of several that are equally severe. */
   readonly event: ClusterEvent;
-  /** Oldest first. */
+  /** All events that the mark represents, oldest first. */
   readonly events: readonly ClusterEvent[];
+  /** The mark's position on the time axis, from 0 to 100. */
   readonly percent: number;
 }
 
-/** Groups events, given newest first, into the marks of a time axis, oldest first. */
+/**
+ * Groups events into marks on a time axis. The events must be sorted newest first, and the marks are returned oldest
+ * first.
+ */
 export function marksOf(span: Span, events: readonly ClusterEvent[]): readonly Mark[] {
   const groups: ClusterEvent[][] = [];
   for (const event of events.filter(({ atMs }) => atMs >= span.fromMs).toReversed()) {

@@ -12,7 +12,8 @@ export interface Span {
 }
 
 /**
- * The ranges by their names in the URL, shortest first. `tickMs` is the distance between the labels of the time axis.
+ * The available time ranges, shortest first. Each key is the range's name in the URL, and `tickMs` is the time between
+ * two labels on the time axis.
  */
 export const ranges = {
   "5min": { label: "5 min", title: "Last 5 minutes", lengthMs: 5 * minuteMs, tickMs: minuteMs },
@@ -59,7 +60,10 @@ export function sampleAt({ samples }: Pick<History, "samples">, atMs: number): S
   return samples.find((sample) => sample.fromMs <= atMs && atMs <= sample.atMs);
 }
 
-/** Returns the time from which the samples include every node, or undefined if all samples include every node. */
+/**
+ * Returns the time from which the samples have data for every node. Returns undefined if that is true of all the
+ * samples.
+ */
 export function nodesKeptSinceMs({ samples }: Pick<History, "samples">): number | undefined {
   return samples.findLast(({ hasAllNodes }) => !hasAllNodes)?.atMs;
 }
@@ -119,7 +123,7 @@ export function percentOf({ fromMs, toMs }: Span, atMs: number): number {
   return Math.min(100, Math.max(0, (100 * (atMs - fromMs)) / (toMs - fromMs)));
 }
 
-/** The style that places an element over a part of a span. */
+/** Returns the CSS position and width of an element that covers `part` on a time axis that shows `whole`. */
 export function placeIn(whole: Span, part: Span): { readonly left: string; readonly width: string } {
   const left = percentOf(whole, part.fromMs);
   return { left: `${left}%`, width: `${percentOf(whole, part.toMs) - left}%` };

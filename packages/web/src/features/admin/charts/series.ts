@@ -40,7 +40,10 @@ export function readingOf(series: Series, sample: Sample | undefined): string {
   return (series.readFully ?? series.read)(sample);
 }
 
-/** Says that a value was always zero. A range with gaps gets "none recorded" instead of "none in 6 h". */
+/**
+ * Returns the remark for a value that was always zero, such as "none in 6 h". If the history has gaps, the remark is
+ * "none recorded" instead.
+ */
 function noneIn({ samples, range, fromMs, toMs }: History): string {
   const knownMs = sumOf(samples, (sample) => sample.atMs - Math.max(fromMs, sample.fromMs));
   return knownMs >= toMs - fromMs ? `none in ${ranges[range].label}` : "none recorded";
@@ -111,6 +114,7 @@ function spread(
 const shortCount = (sample: Sample): number => sample.chunksUnder + sample.chunksMissing;
 const balanceRate = (sample: Sample): number => Math.max(0, sample.copyBytesPerSecond - sample.repairBytesPerSecond);
 
+/** The chart of chunks that have too few replicas, or none. */
 export const shortChunks: Series = {
   title: "Chunks with too few replicas",
   lines: [
@@ -126,6 +130,7 @@ export const shortChunks: Series = {
   remark: peakRemark(shortCount, formatCount),
 };
 
+/** The chart that compares the request latency of the median node and the slowest node. */
 export const latency: Series = {
   title: "Latency (99th percentile)",
   topMin: scaleMin.tenthMs,
@@ -202,7 +207,8 @@ function storage(valueOf: ValueOf): Series {
 }
 
 /**
- * Returns the charts for one node, or for the nodes of one machine. They have gaps where none of the nodes was online.
+ * Returns the charts for one node, or for the nodes of one machine. The charts have gaps for the periods in which none
+ * of these nodes was online.
  */
 export function seriesOfNodes(nodeIds: readonly number[]): readonly Series[] {
   type NodeSample = Sample["nodes"][number];

@@ -19,11 +19,14 @@ const margin = { top: 5, right: 0, bottom: 1, left: 0 };
 
 /** When the crosshair is to the right of this position, its value is shown to the left of the line. */
 const flipPercent = 55;
-/** Labels outside this part of the axis would be cut off, or overlap "now". */
+/**
+ * Time labels are shown only within this part of the axis. Outside it, they would be cut off or overlap the label
+ * "now".
+ */
 const labelledPercent = { from: 4, to: 88 };
 const spokenGapsMax = 3;
 
-/** The moment that the user points at. Its sample is undefined in a gap. */
+/** The moment that the user points at. `sample` is undefined if nothing was recorded at that moment. */
 export interface Moment {
   readonly atMs: number;
   readonly sample: Sample | undefined;

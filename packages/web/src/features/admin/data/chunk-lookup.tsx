@@ -40,7 +40,8 @@ export function ChunkLookup({ chunkId, onChange }: ChunkLookupProps): ReactNode 
     queryFn: ({ signal }) => fleetQueries.getChunkLedger({ chunkId: chunkId ?? 0n }, { signal }),
     enabled: chunkId !== undefined,
   });
-  // A chunk can also be chosen in the list of files, further up.
+  // The user can also choose a chunk in the list of files above, so the field shows the chosen chunk and scrolls into
+  // view.
   useEffect(() => {
     if (chunkId === undefined) return;
     setText(String(chunkId));

@@ -17,7 +17,8 @@ interface FilesAtRiskProps {
 }
 
 /**
- * Lists the files that are unreadable or have too few replicas. The list is requested only while there are such chunks.
+ * Lists the files that are unreadable or have too few replicas. The list is requested only while the cluster reports
+ * chunks with too few replicas.
  */
 export function FilesAtRisk({ onChunk }: FilesAtRiskProps): ReactNode {
   const { chunks, nodes } = useAdmin().cluster;

@@ -112,7 +112,10 @@ function UnreadableList({ unreadable }: Pick<Findings, "unreadable">): ReactNode
   );
 }
 
-/** Offers to delete what fsck has found. Only the listed items are deleted, even if more were lost after the run. */
+/**
+ * Offers to delete what fsck has found. Only the listed items are deleted, even if more items were lost after the
+ * check.
+ */
 function Remedies({ findings, onChanged }: { readonly findings: Findings; readonly onChanged: () => void }): ReactNode {
   const { unreadable, orphanChunkCount, status } = findings;
   const [includeAway, setIncludeAway] = useState(false);
@@ -120,7 +123,7 @@ function Remedies({ findings, onChanged }: { readonly findings: Findings; readon
   const chosen: readonly Unreadable[] = unreadable.filter(({ reason }) => includeAway || reason === "lost");
   const keptReason = includeAway ? findings.keptReasonWithoutAway : status.orphansKeptReason;
   const away = listFewWords(status.awayNodes.map(({ name }) => name));
-  // Fsck also runs again after a failure, because part of the work may have been done.
+  // The check is repeated even if a remedy fails, because the remedy may have done part of its work.
   const ending = { onError: showFailure, onSettled: onChanged };
   const deletion = useMutation({
     mutationFn: async () => showToast(`${formatItems(await giveUp(chosen, includeAway), "item")} deleted permanently`),

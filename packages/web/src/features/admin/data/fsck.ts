@@ -26,6 +26,7 @@ export interface Unreadable {
   readonly notes: readonly string[];
 }
 
+/** The result of an integrity check. */
 export interface Findings {
   readonly atMs: number;
   readonly status: GetFsckStatusResponse;
@@ -97,7 +98,9 @@ export async function giveUp(chosen: readonly Unreadable[], includeAway: boolean
   return done.deletedFileCount + done.revertedFileCount + done.olderVersionCount + done.uploadCount;
 }
 
-/** Returns the number of replicas that were freed. Throws the errors of `FreeOrphans`. */
+/**
+ * Frees the orphan replicas that the check found, and returns how many were freed. Throws the errors of `FreeOrphans`.
+ */
 export function freeOrphans({ orphans }: Findings, includeAway: boolean): Promise<number> {
   return freeAllOrphans((request) => fsck.freeOrphans({ ...request, includeAway }), orphans);
 }

@@ -23,8 +23,9 @@ export interface EventFilter {
   readonly untilMs?: number | undefined;
 }
 
+/** The events that have been loaded so far. */
 export interface Events {
-  /** Newest first; undefined until the first answer. */
+  /** The events, newest first. This is undefined until the first response has arrived. */
   readonly events: readonly ClusterEvent[] | undefined;
   /** The error message if the events can't be loaded. Otherwise it is empty. */
   readonly problem: string;

@@ -2,7 +2,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { ChartNoAxesGantt, Folder, HardDrive, Search, Server } from "lucide-react";
 import { useId, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import field from "../../../ui/search-field.module.css";
-import { useMedia } from "../../../ui/use-media.ts";
+import { useIsNarrow } from "../../../ui/use-media.ts";
 import { useSlashKey } from "../../../ui/use-slash-key.ts";
 import { isComposing } from "../../../ui/use-window-event.ts";
 import { findInCluster } from "../model/find.ts";
@@ -21,7 +21,7 @@ interface Suggestion {
 export function AdminSearch(): ReactNode {
   const navigate = useNavigate();
   const listId = useId();
-  const isNarrow = useMedia("(max-width: 639px)");
+  const isNarrow = useIsNarrow();
   const input = useRef<HTMLInputElement>(null);
   useSlashKey(input);
   const [text, setText] = useState("");
@@ -79,7 +79,8 @@ export function AdminSearch(): ReactNode {
               id={`${listId}-${index}`}
               role="option"
               aria-selected={index === chosen}
-              // The field keeps the focus; otherwise the list would close before the click.
+              // Preventing the default action keeps the focus in the search field. Otherwise the list would close
+              // before the click event fires.
               onMouseDown={(event) => event.preventDefault()}
               onClick={() => open(suggestion)}
             >

@@ -25,7 +25,10 @@ export const useClusterStore = create<ClusterState>(() => initialState);
 
 let following: AbortController | undefined;
 let cancelExpiry: () => void = () => undefined;
-/** Resolves to undefined if the early request failed. The normal request then follows, and reports any error. */
+/**
+ * The response to the request that public/theme.js sent. The promise resolves to undefined if that request failed. In
+ * that case, a normal request is sent, and its error is reported.
+ */
 let earlyAnswer: Promise<GetOverviewResponse | undefined> | undefined;
 
 /**
@@ -49,7 +52,10 @@ export function takeEarlyAnswer(): void {
   });
 }
 
-/** Starts polling before the layout is rendered, to save time. Polling stops if the layout does not take over soon. */
+/**
+ * Starts polling before the layout is rendered, to save time. Polling stops again unless the layout calls
+ * `followCluster` soon.
+ */
 export function prefetchCluster(): void {
   if (following !== undefined) return;
   const stopFollowing = followCluster();
@@ -100,7 +106,10 @@ async function readSnapshot(signal: AbortSignal): Promise<Snapshot> {
   return snapshotFromWire(overview, overview.status);
 }
 
-/** The response grows with the number of nodes, so large clusters are polled less often: every 3 s with 1,000 nodes. */
+/**
+ * Returns the polling interval. The response grows with the number of nodes, so large clusters are polled less often.
+ * For example, a cluster of 1,000 nodes is polled every 3 seconds.
+ */
 function intervalMsOf(snapshot: Snapshot | undefined): number {
   const msPerNode = 3;
   return Math.max(secondMs, msPerNode * (snapshot?.cluster.nodes.length ?? 0));

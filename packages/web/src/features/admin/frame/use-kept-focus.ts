@@ -18,12 +18,12 @@ export function useKeptFocus(): void {
     trail.current = event.composedPath().filter((target) => target instanceof HTMLElement);
     standIn.current = undefined;
   });
-  // After a click on plain text, the user has moved the focus to the body on purpose.
+  // If the user clicks on plain text, the focus moves to the body on purpose, so it must not be restored.
   useWindowEvent("pointerdown", (event) => {
     if (!isWithin(event, "button, a") && document.querySelector(popups) === null) trail.current = [];
   });
-  // The user also moves the focus away on purpose by pressing Tab on the last control, which focuses the browser's
-  // toolbar.
+  // Pressing Tab on the last control moves the focus to the browser's toolbar. The focus must not be restored in that
+  // case either.
   useWindowEvent("keydown", (event) => {
     if (event.key === "Tab" && document.querySelector(popups) === null) trail.current = [];
   });
@@ -44,8 +44,8 @@ export function useKeptFocus(): void {
       if (standIn.current?.hasAttribute("tabindex") === false) standIn.current.tabIndex = -1;
       standIn.current?.focus({ preventScroll: true });
     };
-    // No event reports that the focused element was removed. Waiting for a frame lets a closing dialog restore the
-    // focus first.
+    // A MutationObserver is needed, because no event reports that the focused element was removed. The observer waits
+    // for one frame, so that a closing dialog can restore the focus first.
     const observer = new MutationObserver(() => {
       cancelAnimationFrame(frame);
       frame = requestAnimationFrame(keep);

@@ -20,7 +20,10 @@ import { PolicyForm } from "./policy-form.tsx";
 
 const reload = () => queryClient.invalidateQueries({ queryKey: ["allLinks"] });
 
-/** `/admin/links`: the link policy and all links. The page never shows a link's URL, so it gives no access to files. */
+/**
+ * `/admin/links`: shows the link policy and all public links. The page never shows a link's URL, so administrators
+ * cannot use it to open other people's files.
+ */
 export function LinksPage(): ReactNode {
   const [typed, setTyped] = useState("");
   const address = typed.trim();

@@ -40,6 +40,7 @@ interface LayoutProps {
   readonly children: ReactNode;
 }
 
+/** Shows the name, state, disks and actions of a machine or node, followed by the page's own sections. */
 export function Layout({ name, parent, state, roles, verdict, nodes, actions, children }: LayoutProps): ReactNode {
   const { isStale } = useAdmin();
   const crumbs = (

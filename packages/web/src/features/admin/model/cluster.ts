@@ -44,7 +44,7 @@ function nodeOf(node: PlainOf<Node>): ClusterNode {
   return {
     ...node,
     liveness,
-    // A node without a known liveness has not reported to this leader.
+    // If a node's liveness is unknown, the node has not reported to the current leader yet.
     isSilent: node.isSilent || liveness === "dead" || liveness === "unknown",
     // If the node has an intent that was added in a newer version of Holdfast, the intent is treated as "active".
     intent: intent === "unknown" ? "active" : intent,

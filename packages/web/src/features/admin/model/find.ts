@@ -6,7 +6,7 @@ export interface Found {
   readonly kind: "machine" | "node";
   readonly name: string;
   readonly state: State;
-  /** Its address and zone. */
+  /** The address and zone of the machine or node. */
   readonly detail: string;
 }
 

@@ -16,6 +16,7 @@ export interface Fleet extends PlainOf<GetFleetResponse> {
   readonly balance: PlainOf<BalanceStatus>;
 }
 
+/** An operation that is in progress on a node, such as a drain. */
 export type FleetTask = Fleet["tasks"][number];
 
 /** The title and the explanation of each failure drill. */
@@ -26,6 +27,7 @@ export const drillTexts: Readonly<Record<DrillWord, { readonly title: string; re
   corrupt: { title: "Damage a replica", text: "One bit in one replica is flipped. Other replicas are not affected." },
 };
 
+/** Converts the fleet from its wire format. */
 export function fleetFromWire(wire: GetFleetResponse): Fleet {
   const balance = plainOf(BalanceStatusSchema, create(BalanceStatusSchema, wire.balance));
   return { ...plainOf(GetFleetResponseSchema, wire), balance };

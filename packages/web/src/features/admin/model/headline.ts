@@ -16,7 +16,7 @@ export interface Headline {
   readonly basis: string;
 }
 
-/** The leader's bounded list of versions that have too few replicas. */
+/** The file versions that have too few replicas. The leader limits the length of this list. */
 export interface FilesAtRisk {
   readonly files: readonly Pick<FileAtRisk, "isCurrent">[];
   readonly hasMore: boolean;
@@ -52,7 +52,7 @@ export function headlineOf(
   return other === undefined ? data : withLead(other.title);
 }
 
-/** Returns the subject of a sentence about all files, such as "All 36 files, and 4 in the trash,". */
+/** Returns the opening words of a sentence about all files, such as "All 36 files, and 4 in the trash,". */
 function describeFiles(totalCount: number, trashedCount: number): string {
   const count = Math.max(0, totalCount - trashedCount);
   const all = (fileCount: number) => (fileCount === 1 ? "The only file" : `All ${formatCount(fileCount)} files`);

@@ -16,13 +16,16 @@ export interface LocalNode {
 /** A local node that the user may want to start or stop. */
 export interface IdleProcess {
   readonly name: string;
-  /** Name in the cluster, or the local name if it has not joined. */
+  /** The node's name in the cluster, or its local name if it has not joined yet. */
   readonly nodeName: string;
-  /** "removed": the node was removed, but its process still runs. */
+  /** The kind is "removed" if the node was removed from the cluster but its process is still running. */
   readonly kind: "stopped" | "removed";
 }
 
-/** Returns processes that were stopped, and running ones whose node was removed. */
+/**
+ * Returns the local nodes that are stopped, and those that are still running although they were removed from the
+ * cluster.
+ */
 export function idleProcesses(
   processes: readonly LocalNode[] | undefined,
   nodes: readonly Pick<ClusterNode, "nodeId" | "name">[],

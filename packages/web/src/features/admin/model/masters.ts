@@ -10,7 +10,7 @@ export function canLead({ role, isLearner }: Pick<Master, "role" | "isLearner">)
   return role === "follower" && !isLearner;
 }
 
-/** Returns the first master outside `exceptIds` that leadership can be transferred to, if there is one. */
+/** Returns the first master that can become the leader, ignoring the masters in `exceptIds`. */
 export function successorOf(masters: readonly Master[], exceptIds: readonly number[]): Master | undefined {
   return masters.find((master) => canLead(master) && !exceptIds.includes(master.masterId));
 }

@@ -6,7 +6,7 @@ import type { Tone } from "./headline.ts";
 /** The predicted effect of a loss or a command. The protocol describes the fields. */
 export interface Prediction {
   readonly tone: Tone;
-  /** One sentence. */
+  /** A summary of the effect in one sentence. */
   readonly summary: string;
   /** Why the command would be refused. It is empty if the command would be accepted. */
   readonly refusal: string;
@@ -28,6 +28,7 @@ export interface Prediction {
 const filesCountedMax = 10_000;
 const receiversMax = 3;
 
+/** Converts a prediction from its wire format. */
 export function predictionFromWire(wire: PredictResponse): Prediction {
   const { refusal, filesLostExamples, isRepairable, isWritable } = wire;
   const chunksByReplicas = wire.chunksByCopiesLeft.map(safeInteger);
@@ -53,7 +54,7 @@ export function predictionFromWire(wire: PredictResponse): Prediction {
   };
 }
 
-/** Returns the first sentence with its full stop. A dot within a name does not end it. */
+/** Returns the first sentence of a text, including its full stop. A dot inside a name does not end the sentence. */
 export function firstSentence(text: string): string {
   return text.split(/(?<=\.) /, 1)[0] ?? "";
 }
@@ -78,7 +79,7 @@ export function absenceText({ filesLost, chunksByReplicas, isWritable }: Predict
   return `${formatItems(shortCount, "chunk")} would have too few replicas`;
 }
 
-/** Formats the number of chunks by their number of replicas, such as "7 with none, 410 with 1". */
+/** Describes how many chunks have each number of replicas, such as "7 with none, 410 with 1". */
 export function replicasText(chunksByReplicas: readonly number[]): string {
   const parts = chunksByReplicas
     .map((count, replicaCount) => ({ count, replicaCount }))

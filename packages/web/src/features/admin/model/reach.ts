@@ -9,8 +9,8 @@ type Addresses = {
 };
 
 /**
- * Returns whether the masters listen on localhost only, as after a plain `npm start`, so that no other machine can
- * join.
+ * Returns true if the masters listen only on localhost, so that no other machine can join. This is the default for `npm
+ * start`.
  */
 export function isUnreachable({ masters }: Pick<Addresses, "masters">): boolean {
   return isOnLoopback({ masterAddresses: masters.map(({ address }) => address) });

@@ -18,6 +18,7 @@ export type State = ClusterNode["liveness"];
 
 const worstFirst: readonly State[] = ["dead", "suspect", "unknown", "live"];
 
+/** Builds a snapshot from the server's overview and cluster status. */
 export function snapshotFromWire(
   overview: GetOverviewResponse,
   status: GetClusterStatusResponse | undefined,
@@ -26,6 +27,7 @@ export function snapshotFromWire(
   return { cluster, overview, nodesById: new Map(cluster.nodes.map((node) => [node.nodeId, node])) };
 }
 
+/** Returns the nodes that run on a machine. */
 export function nodesOf({ nodesById }: Pick<Snapshot, "nodesById">, machine: Machine): readonly ClusterNode[] {
   return machine.nodeIds.flatMap((nodeId) => nodesById.get(nodeId) ?? []);
 }

@@ -28,7 +28,10 @@ export function momentText(atMs: number, nowMs: number): string {
   return Math.abs(nowMs - atMs) < 20 * hourMs ? time : `${formatDay(atMs)}, ${time}`;
 }
 
-/** Formats a state with its time, such as "online, seen 0.3 s ago" or "offline since 07:10". A time of 0 is unknown and is omitted. */
+/**
+ * Formats a state with its time, such as "online, seen 0.3 s ago" or "offline since 07:10". If the time is 0, which
+ * means unknown, only the state is returned.
+ */
 export function stateText(
   state: State,
   { heartbeatAgeMs, deadSinceMs }: { readonly heartbeatAgeMs: number; readonly deadSinceMs: number },

@@ -22,7 +22,7 @@ export function upkeepOf(
   };
 }
 
-/** Returns the commit latency or, if a master is offline, the number of masters that are online. */
+/** Describes the commit latency. If a master is offline, it describes how many masters are online instead. */
 function mastersText(masters: Snapshot["cluster"]["masters"], latency: Snapshot["overview"]["commitLatency"]): string {
   const answeringCount = masters.filter(({ role }) => role !== "unreachable").length;
   if (latency === undefined || answeringCount < masters.length) return `${answeringCount} of ${masters.length} online`;

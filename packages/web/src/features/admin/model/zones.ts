@@ -14,7 +14,7 @@ export interface TableRow {
   readonly fill: Omit<DiskUse, "path"> | undefined;
 }
 
-/** A zone with the sums over all its rows. */
+/** A zone, with totals that cover all its rows. */
 export interface ZoneGroup extends Pick<TableRow, "zone" | "fill"> {
   readonly states: readonly State[];
   /** The number of chunks on the nodes that are online. */
@@ -24,11 +24,12 @@ export interface ZoneGroup extends Pick<TableRow, "zone" | "fill"> {
 }
 
 /**
- * The limits up to which machines are shown as cards. A larger cluster is shown as a table, because its cards would not
- * fit on a screen or two.
+ * The largest cluster whose machines are shown as cards. A larger cluster is shown as a table, because its cards would
+ * fill more than two screens.
  */
 const cardsMax = { machines: 12, nodes: 24 };
 
+/** Returns whether the cluster is so large that its machines are shown as a table. */
 export function isTooManyForCards({ overview, cluster }: Pick<Snapshot, "overview" | "cluster">): boolean {
   return overview.machines.length > cardsMax.machines || cluster.nodes.length > cardsMax.nodes;
 }
@@ -40,9 +41,9 @@ export function fillOf(nodes: readonly ClusterNode[]): TableRow["fill"] {
 }
 
 /**
- * Finds the rows that contain `text`, keeps the `rowsMax` least healthy rows, and groups them by zone, worst zone
- * first. If `text` is empty, the remaining zones are appended without rows, up to a total of `rowsMax` zones.
- * `foundCount` is the total number of matching rows.
+ * Returns the rows that contain `text`, grouped by zone, with the least healthy zone first. Only the `rowsMax` least
+ * healthy rows are included, but `foundCount` counts all matching rows. If `text` is empty, zones that have no included
+ * row are listed too, up to `rowsMax` zones in total.
  */
 export function zonesWorstFirst(
   snapshot: Snapshot,

@@ -9,7 +9,7 @@ import { Section } from "../parts/admin-sheet.tsx";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./figures.module.css";
 
-/** Optional parts are hidden while they are empty. */
+/** The parts of the capacity bar. An optional part is hidden while its size is zero. */
 const capacityParts = [
   {
     part: "file",
@@ -44,7 +44,7 @@ const capacityParts = [
  * would grow by at least this factor.
  */
 const notableRoomFactor = 1.1;
-/** The rows for replica counts below this value are shown even when they are empty. */
+/** The rows for replica counts below this value are shown even if no chunk has that many replicas. */
 const alwaysShownBelow = 3;
 const numberWords = ["None", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
@@ -134,7 +134,7 @@ interface ReplicaRowsProps {
   readonly hasMore: boolean;
 }
 
-/** Shows the chunks by their number of replicas. It must be inside a list with the class `rows`. */
+/** Shows how many chunks have each number of replicas. The component must be inside a list with the class `rows`. */
 export function ReplicaRows({ byReplicas, hasMore }: ReplicaRowsProps): ReactNode {
   const replication = byReplicas.length - 1;
   const rows = byReplicas.map((chunkCount, replicaCount) => ({ chunkCount, replicaCount })).toReversed();

@@ -78,8 +78,8 @@ function ProblemItem({ problem }: { readonly problem: Problem }): ReactNode {
 }
 
 /**
- * Links to the page on which a problem can be fixed. A subject such as "attic:node-1" starts with the name of the
- * machine or node that it belongs to.
+ * Links to the page on which a problem can be fixed. The page is chosen by the problem's subject, which starts with the
+ * name of a machine or node, as in "attic:node-1".
  */
 function ProblemLink({ problem: { kind, subject } }: { readonly problem: Problem }): ReactNode {
   const { cluster, overview } = useAdmin();

@@ -14,7 +14,10 @@ import { Summary } from "./summary.tsx";
 
 const Charts = lazy(() => import("../charts/charts.tsx").then((module) => ({ default: module.Charts })));
 
-/** `/admin`: the health of the data, the failures that the cluster would survive, open problems, and the machines. */
+/**
+ * `/admin`: shows whether the data is healthy, which failures the cluster would survive, any open problems, and the
+ * machines.
+ */
 export function OverviewPage(): ReactNode {
   const { cluster, fleet } = useAdmin();
   const isPaused = fleet?.isRepairPaused === true;

@@ -20,7 +20,10 @@ const toneWords: Readonly<Record<Tone, string>> = {
   unknown: "Unknown",
 };
 
-/** The top of the overview: the health of the data, the failures that the cluster would survive, and open problems. */
+/**
+ * Shows the top of the overview, which says whether the data is healthy, which failures the cluster would survive, and
+ * what needs attention.
+ */
 export function Summary(): ReactNode {
   const view = useAdmin();
   const seenAtMs = useClusterStore((state) => state.seenAtMs);

@@ -9,7 +9,10 @@ import styles from "./parts.module.css";
 interface AdminSheetProps {
   /** The title of the page and of the browser tab. */
   readonly title: string;
-  /** Replaces the heading. With `null` the page has no header, and must itself say when its data is stale. */
+  /**
+   * Content to show instead of the heading. If this is `null`, the page has no header, so the page itself must tell the
+   * user when its data is stale.
+   */
   readonly lead?: ReactNode;
   /** Buttons beside the heading. They are hidden while the cluster is not responding. */
   readonly actions?: ReactNode;
@@ -50,7 +53,10 @@ export function Actions({ children }: { readonly children: ReactNode }): ReactNo
   return useClusterStore((state) => state.isStale) ? null : children;
 }
 
-/** Like `Actions`, but for a form. The form is hidden rather than unmounted, so that it keeps its input. */
+/**
+ * Wraps a form that changes the cluster, and hides it while the cluster is not responding. The form stays mounted, so
+ * that it keeps its input.
+ */
 export function ActionForm({ children }: { readonly children: ReactNode }): ReactNode {
   return (
     <div className={styles["actionForm"]} hidden={useClusterStore((state) => state.isStale)}>

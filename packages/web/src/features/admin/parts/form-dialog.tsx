@@ -8,7 +8,10 @@ import { showToast } from "../../../ui/toast-store.ts";
 import form from "../actions/form.module.css";
 import { Problem } from "../actions/problem.tsx";
 
-/** Like `problemOf`, but shows the server's own message where the usual advice would talk about files. */
+/**
+ * Returns the text to show for an error. For some errors, the standard advice is about files and would be misleading
+ * here, so the server's own message is used instead.
+ */
 function refusalOf(error: Error | null): string {
   const isPlain = error !== null && ["notFound", "nameTaken", "internal"].includes(explainFailure(error).kind);
   return isPlain ? error.message : problemOf(error);
@@ -21,8 +24,8 @@ interface FormDialogProps {
   readonly isDangerous?: boolean;
   readonly isDisabled?: boolean;
   /**
-   * Receives a function that reads a field by its name, and returns the text for a toast. Errors are shown in the
-   * dialog.
+   * Saves the form, and returns the text for a toast. Its argument reads a form field by name. If it throws, the dialog
+   * shows the error.
    */
   readonly save: (field: (name: string) => string) => Promise<string>;
   readonly onClose: () => void;

@@ -37,7 +37,10 @@ interface StateMarkProps {
   readonly size?: number;
 }
 
-/** Shows the state of a machine or node as a shape and a name. It is unknown while the cluster is not responding. */
+/**
+ * Shows the state of a machine or node as a shape and a name. While the cluster is not responding, the state is shown
+ * as unknown.
+ */
 export function StateMark({ state, children, isWordHidden = false, size = 12 }: StateMarkProps): ReactNode {
   const isStale = useClusterStore((store) => store.isStale);
   return (

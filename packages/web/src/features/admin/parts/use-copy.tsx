@@ -6,7 +6,10 @@ import { after } from "../../../lib/time.ts";
 const resultShownMs = 2000;
 const messages = { copied: "Copied", failed: "Select the text and press Ctrl+C" } as const;
 
-/** Returns the click handler and the icon of a button that copies `text`, and a message that briefly reports the result. */
+/**
+ * Returns what a button needs to copy `text`: a click handler, an icon, and a message that reports the result for a
+ * short time.
+ */
 export function useCopy(text: string) {
   const [result, setResult] = useState<keyof typeof messages>();
   const copy = async (button: Element) => {

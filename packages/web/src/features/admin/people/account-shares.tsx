@@ -12,8 +12,8 @@ import { closePeopleDialog } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
 
 /**
- * Shows what an account shares, with the form field `shares` ("keep" or "end"). `keeping` explains the effect of
- * "keep".
+ * Shows what an account shares, and lets the administrator keep or revoke those shares. The choice is submitted in the
+ * form field `shares`, as "keep" or "end". `keeping` is the text that explains what happens if the shares are kept.
  */
 export function AccountShares({ person, keeping }: { readonly person: Person; readonly keeping: string }): ReactNode {
   const { data: shares, isError } = useQuery({

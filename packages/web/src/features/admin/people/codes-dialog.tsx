@@ -5,7 +5,10 @@ import { FormDialog } from "../parts/form-dialog.tsx";
 import { closePeopleDialog } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
 
-/** Sets how a user receives sign-in codes, and removes an authenticator app that they have lost. */
+/**
+ * Sets how a user receives sign-in codes. The dialog can also remove the user's authenticator app, for example if their
+ * phone was lost.
+ */
 export function CodesDialog({ person }: { readonly person: Person }): ReactNode {
   const [isBySms, setBySms] = useState(person.channels.includes("sms"));
   const save = async (field: (name: string) => string) => {

@@ -13,8 +13,8 @@ export function personActions(person: Person, isSelf: boolean): readonly MenuIte
   const userId = BigInt(person.userId);
   const enable = () => admin.changeUser({ userId, isDisabled: false });
   const signOutAll = () => admin.endUserSessions({ userId });
-  // The dialog opens in the next task, because the click on the menu item would count as a click outside it and close
-  // it.
+  // The dialog opens with a short delay, because the click on the menu item would otherwise count as a click outside
+  // the dialog and close it.
   const open = (kind: "change" | "codes" | "groups" | "disable" | "remove") => () =>
     void after(0, () => openPeopleDialog({ kind, person }));
   const items = {

@@ -17,11 +17,13 @@ export interface IssuedLink {
   readonly isSent: boolean;
 }
 
+/** A dialog of the People page. */
 export type PeopleDialog =
   | { readonly kind: "invite" }
   | { readonly kind: "change" | "codes" | "groups" | "disable" | "remove"; readonly person: Person }
   | { readonly kind: "link"; readonly issued: IssuedLink };
 
+/** The store that holds the open dialog of the People page. */
 export const usePeopleDialog = create<{ readonly dialog: PeopleDialog | undefined }>(() => ({ dialog: undefined }));
 
 const queryKey = ["admin", "people"];
@@ -48,7 +50,9 @@ export function closePeopleDialog(): void {
   usePeopleDialog.setState({ dialog: undefined });
 }
 
-/** Runs a change, reports its success or failure in a toast, and reloads the accounts after a success. */
+/**
+ * Performs a change, and reports its success or failure in a toast. If the change succeeds, the accounts are reloaded.
+ */
 export async function carryOut({ work, done }: { work: () => Promise<unknown>; done: string }): Promise<void> {
   try {
     await work();

@@ -22,7 +22,7 @@ export interface Person {
   /** The time of the user's last sign-in, or 0 if they have never signed in. */
   readonly lastSignInAtMs: number;
   readonly sessionCount: number;
-  /** How one-time codes are sent: "email", "sms". */
+  /** The channels through which the user receives sign-in codes: "email", "sms" or both. */
   readonly channels: readonly string[];
   /** The user's phone number, which can be empty. */
   readonly phone: string;
@@ -31,7 +31,9 @@ export interface Person {
   readonly invitedUntilMs: number;
 }
 
-/** Converts the server's answer, sorted by the name or address that is shown. */
+/**
+ * Converts the server's list of accounts, and sorts it by the name or e-mail address that is shown for each account.
+ */
 export function peopleFromWire({ users, activities }: Pick<ListUsersResponse, "users" | "activities">): Person[] {
   const people = users.map((user, position): Person => {
     const activity = activities[position];

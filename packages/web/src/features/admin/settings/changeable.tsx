@@ -68,7 +68,8 @@ const tuningFields = [
 ] as const;
 
 /**
- * Sets the delay and the rates of repair and balancing. An empty field is stored as 0, which means the preset's value.
+ * Sets the repair delay and the speeds of repair and balancing. An empty field is stored as 0, which tells the cluster
+ * to use the value from its preset.
  */
 export function TuningSetting({ tuning, preset }: { readonly tuning: Tuning; readonly preset: Tuning }): ReactNode {
   const [typed, setTyped] = useState<Partial<Record<keyof Tuning, string>>>({});
@@ -167,7 +168,7 @@ export function TrashSetting({ days }: { readonly days: number }): ReactNode {
   );
 }
 
-/** Sets the longest retention that Object Lock accepts. */
+/** Sets the longest retention period that Object Lock accepts. */
 export function RetentionLimitSetting({ days }: { readonly days: number }): ReactNode {
   const [typed, setTyped] = useState<string>();
   const text = typed ?? String(days);

@@ -1,12 +1,12 @@
 import type { MailSettings } from "@holdfast/proto/drive/v1/drive";
-import { useState, type InputHTMLAttributes, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { submitHandler } from "../../../lib/form-text.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { HelpLink } from "../../../ui/help-link.tsx";
 import { showToast } from "../../../ui/toast-store.ts";
 import { useSession } from "../../auth/session.ts";
-import form from "../actions/form.module.css";
+import { TextField } from "../actions/fields.tsx";
 import { Problem } from "../actions/problem.tsx";
 import { admin } from "../admin-client.ts";
 import { ActionForm } from "../parts/admin-sheet.tsx";
@@ -74,9 +74,10 @@ function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
       await onSaved();
     },
   });
-  const bind = (name: keyof Fields): InputHTMLAttributes<HTMLInputElement> => ({
+  const bind = (name: keyof Fields) => ({
     value: fields[name],
-    onChange: (event) => setFields({ ...fields, [name]: event.target.value }),
+    autoComplete: name === "password" ? "new-password" : "off",
+    onChange: (text: string) => setFields({ ...fields, [name]: text }),
   });
   const isChanged = JSON.stringify(fields) !== JSON.stringify(fieldsOf(stored));
   const keepsPassword = user !== "" && host === stored?.host && Number(port) === stored.port && user === stored.user;
@@ -90,7 +91,6 @@ function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
         <TextField
           label="SMTP password"
           type="password"
-          autoComplete="new-password"
           placeholder={keepsPassword ? "Unchanged" : ""}
           {...bind("password")}
         />
@@ -118,11 +118,12 @@ function TestMessage(): ReactNode {
           label="Recipient (e-mail address or phone number)"
           required
           value={address}
-          onChange={(event) => setAddress(event.target.value)}
+          autoComplete="off"
+          onChange={setAddress}
         />
         <Button type="submit">{isPending ? "Sending…" : "Send a test message"}</Button>
       </form>
-      {/* `problemOf` would replace the mail server's response with a general message about being offline. */}
+      {/* The error's own message is shown, because `problemOf` would hide what the mail server replied. */}
       <Problem text={error?.message ?? ""} />
       <p className={pages["small"]} role="status">
         {data?.isKept === true &&
@@ -130,14 +131,5 @@ function TestMessage(): ReactNode {
         {data?.isKept === false && "The test message was sent."}
       </p>
     </>
-  );
-}
-
-function TextField({ label, ...input }: { readonly label: string } & InputHTMLAttributes<HTMLInputElement>): ReactNode {
-  return (
-    <label className={form["field"]}>
-      {label}
-      <input className={form["input"]} autoComplete="off" {...input} />
-    </label>
   );
 }

@@ -51,8 +51,8 @@ export function NumberField({ label, text, hint, placeholder, isValid, onChange 
 }
 
 /**
- * Submits a setting when the user presses Enter. The browser does not do this, because the fields are outside the form,
- * which appears only after a value has changed.
+ * Submits a setting when the user presses Enter. The browser does not do this itself, because the fields are outside
+ * the form element. That element is rendered only after a value has changed.
  */
 function submitOnEnter({ key, currentTarget }: KeyboardEvent<HTMLInputElement>): void {
   if (key === "Enter") currentTarget.closest("section")?.querySelector("form")?.requestSubmit();

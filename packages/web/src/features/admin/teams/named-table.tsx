@@ -56,8 +56,8 @@ export function NamedTable({ label, titles, rows, error, empty }: NamedTableProp
 
 function Row({ row, titles }: { readonly row: NamedRow; readonly titles: readonly string[] }): ReactNode {
   const label = `Actions on ${row.name}`;
-  // Each action runs in the next task, because the click on the menu item would count as a click outside its dialog and
-  // close it.
+  // Each action runs with a short delay, because the click on the menu item would otherwise count as a click outside
+  // the action's dialog and close it.
   const items = row.actions.map((item) => ({ ...item, onSelect: () => void after(0, item.onSelect) }));
   return (
     <tr role="row">

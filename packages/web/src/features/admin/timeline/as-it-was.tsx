@@ -10,7 +10,7 @@ import { Shape } from "../parts/state-mark.tsx";
 import { pastHeadlineOf, pastRepairOf } from "./past.ts";
 import styles from "./timeline.module.css";
 
-/** A sample that is longer than this was merged from several. */
+/** A sample that covers more time than this was created by merging several samples. */
 const singleSampleMsMax = 15_000;
 
 interface AsItWasProps {

@@ -10,8 +10,8 @@ import { useDraft, useTimelineSearch } from "./use-timeline-search.ts";
 
 const eventsPerPage = 100;
 /**
- * How many events are listed: `later` events after the chosen moment and, initially, `earlier` events before it. Each
- * request for more events adds `step`.
+ * The list initially shows `later` events after the chosen moment and `earlier` events before it. Each click on "Show
+ * older events" adds `step` more.
  */
 const listed = { later: 4, earlier: 12, step: 50 };
 
@@ -27,14 +27,17 @@ const kindChoices = {
 
 type Kind = keyof typeof kindChoices;
 
-/** Returns the chosen kind of events. A search from the top bar names no kind, and covers all of them. */
+/**
+ * Returns the kind of events that the URL selects. A search from the top bar does not specify a kind, so it covers all
+ * events.
+ */
 function kindOf({ kind, q }: ReturnType<typeof useTimelineSearch>["search"]): Kind {
   return (Object.keys(kindChoices) as Kind[]).find((each) => each === kind) ?? (q === undefined ? "cluster" : "all");
 }
 
 /**
- * Loads the newest events that match the filters in the URL. If all of those events are later than the selected time,
- * the events leading up to the selected time are loaded.
+ * Loads the newest events that match the filters in the URL. If those events do not reach back to the selected time,
+ * the hook loads the events that lead up to that time instead.
  */
 export function useEventsAround(): Events {
   const { search } = useTimelineSearch();
@@ -57,7 +60,8 @@ function Filters(): ReactNode {
   const kind = kindOf(search);
   const [text, setText] = useDraft(search.q ?? "", (q) => change({ q: q || undefined, kind }));
   const { machine, node } = search;
-  // A name from the URL is listed even if it was removed or misspelt, so that the user can see and clear the filter.
+  // A name from the URL is listed even if no machine or node has that name, so that the user can see and clear the
+  // filter.
   const machines = new Set([...overview.machines.map(({ name }) => name), ...(machine === undefined ? [] : [machine])]);
   const ownNames = cluster.nodes.map(({ name }) => name).filter((name) => !machines.has(name));
   const nodes = new Set([...ownNames, ...(node === undefined ? [] : [node])]);

@@ -29,7 +29,7 @@ interface NodeLaneProps extends LaneProps {
   readonly node: { readonly nodeId: number; readonly name: string; readonly zone: string; readonly isAsked: boolean };
 }
 
-/** Shows a node's states over time, and next to its name the state at the chosen moment. */
+/** Shows a node's states over time. Its state at the chosen moment is shown next to its name. */
 export function NodeLane({ history, sample, node: { nodeId, name, zone, isAsked } }: NodeLaneProps): ReactNode {
   const state = sample && nodeStateIn(sample, nodeId, isAsked);
   const { words = "not known", tone = "unknown" } = state === undefined ? {} : looks[state];

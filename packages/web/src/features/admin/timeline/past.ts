@@ -25,8 +25,8 @@ function stateOf({ liveness, intent, isFetching }: NodeSample): LaneState {
 }
 
 /**
- * Returns a node's state in a sample, or undefined if the state cannot be determined from the sample. `isAsked` is true
- * if the history was requested for this node. Other nodes appear in a sample only while they have a problem.
+ * Returns a node's state in a sample, or undefined if the sample does not reveal it. Set `isAsked` if the history
+ * request named this node. A node that the request did not name appears in a sample only while it has a problem.
  */
 export function nodeStateIn(sample: Sample, nodeId: number, isAsked: boolean): LaneState | undefined {
   const node = sample.nodes.find((each) => each.nodeId === nodeId);
@@ -37,7 +37,10 @@ export function nodeStateIn(sample: Sample, nodeId: number, isAsked: boolean): L
   return silentCount === sample.nodesTotal - sample.nodesLive ? "live" : undefined;
 }
 
-/** Returns the names of the nodes that had problems during a history, by id, the most recent first. */
+/**
+ * Returns a map from id to name for the nodes that had problems during a history. The node with the most recent problem
+ * comes first.
+ */
 export function troubledIn({ samples }: History): ReadonlyMap<number, string> {
   // A sample stores the name of a node only while that node is in trouble.
   const troubled = samples.toReversed().flatMap(({ nodes }) => nodes.filter(({ name }) => name !== ""));

@@ -131,7 +131,9 @@ interface EventStepperProps {
   readonly onNow: () => void;
 }
 
-/** Shows buttons that jump to the previous or the next event. The step after the newest event is the present. */
+/**
+ * Shows buttons that jump to the previous or the next event. At the newest event, "Next event" jumps to the present.
+ */
 function EventStepper({ events, chosenMs, onChoose, onNow }: EventStepperProps): ReactNode {
   const previous = events.find(({ atMs }) => chosenMs === undefined || atMs < chosenMs);
   const next = events.findLast((event) => isAfter(event, chosenMs));

@@ -38,8 +38,8 @@ function textOf(value: unknown): string | undefined {
 }
 
 /**
- * Holds a URL parameter that changes quickly. The URL is updated after a pause, because browsers limit how often it may
- * change.
+ * Holds the value of a URL parameter that changes quickly. The URL is updated only once the value stops changing,
+ * because browsers limit how often a page may change its URL.
  */
 export function useDraft<Value>(
   stored: Value,
