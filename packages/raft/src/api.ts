@@ -32,8 +32,8 @@ export interface RaftConfig {
   readonly isFounded?: boolean;
   /**
    * True if the log folder may have been restored from a disk snapshot. The node then forgets the votes and
-   * acknowledgements that it received from other members. Otherwise, if the members were restored from snapshots of
-   * different ages, the newest member would force all the others to set their logs aside.
+   * acknowledgements that it received from other members. Without this option, restoring the members from snapshots of
+   * different ages would make the member with the newest snapshot reject all the other members' logs.
    */
   readonly mayBeRolledBack?: boolean;
   /**
@@ -112,9 +112,7 @@ export interface SnapshotSupport {
 export interface SnapshotPiece {
   /** At most 4 MiB; about 256 KiB is best. */
   readonly data: Uint8Array;
-  /**
-   * The key after which the transfer resumes if this is the last piece received before an interruption. Never empty.
-   */
+  /** The last key in this piece, which is never empty. If the transfer is interrupted, it resumes after this key. */
   readonly lastKey: Uint8Array;
 }
 
@@ -259,7 +257,7 @@ export type RaftEvent =
    * `apply` was not called for them.
    */
   | { readonly kind: "snapshotInstalled"; readonly index: LogIndex; readonly from: PeerId }
-  /** Damaged entries (bit rot, misdirected writes) were received from the leader again and are on disk. */
+  /** The leader has resent entries that were damaged on this node's disk, and they have been written again. */
   | { readonly kind: "logRepaired"; readonly entries: number }
   /** The oldest pending write has been waiting for `sinceMs` milliseconds. */
   | { readonly kind: "diskStalled"; readonly sinceMs: number }
@@ -303,8 +301,9 @@ export interface RaftNode {
    */
   readIndex(signal?: AbortSignal): Promise<LogIndex>;
   /**
-   * Whether a read that has already started is linearizable without `readIndex`. This is true if the lease is valid and
-   * all committed entries have been applied. The check sends no messages, and must be repeated for every read.
+   * Whether a read that has already started is linearizable without a call to `readIndex`. This is true if the lease is
+   * valid and all committed entries have been applied. The check sends no messages, and must be repeated for every
+   * read.
    */
   canReadLocally(): boolean;
   /** Resolves when this node has applied `index`. Errors: `cancelled`. */

@@ -13,14 +13,11 @@ import { provenKey, type CertificateRequest } from "./certificate-request.ts";
 import { createSelfSigned, signCertificate, spkiOf } from "./certificate.ts";
 import { pemBlock } from "./pem.ts";
 
-/**
- * The lifetime of every certificate except the authority's. Certificates are renewed after two thirds of their
- * lifetime.
- */
+/** The lifetime of the certificates that an authority issues. They are renewed after two thirds of their lifetime. */
 export const certificateLifetimeMs = 90 * dayMs;
 /**
- * All certificates are valid from 1970 onwards. A later start date would add no security, but would stop the cluster if
- * a clock was wrong when a certificate was issued.
+ * Cluster certificates are valid from 1970 onwards. A later start date would add no security, and a certificate issued
+ * by a master with a wrong clock could be rejected as not yet valid.
  */
 const notBeforeMs = 0;
 /** The authority's certificate never expires: "no well-defined expiration date" in RFC 5280, 4.1.2.5. */
@@ -34,7 +31,8 @@ export interface CertificateAuthority {
   /** The authority's own certificate in PEM; not secret. */
   readonly certificate: string;
   /**
-   * Returns a certificate in PEM for the key in the request. Errors: invalidArgument (unsupported key or wrong proof).
+   * Issues a certificate in PEM format for the key in the request. Throws `invalidArgument` if the key type is
+   * unsupported or the request's signature is invalid.
    */
   issue(request: CertificateRequest, identity: PeerIdentity, nowMs: number): string;
 }
@@ -44,7 +42,7 @@ export function createAuthority(clusterId: string): string {
   return createSelfSigned(`Holdfast cluster ${clusterId}`, { kind: "clusterAuthority" }, neverMs);
 }
 
-/** Reads the cluster id from an authority's certificate (PEM); empty if it is not an authority's. */
+/** Reads the cluster id from an authority's certificate (PEM). Returns "" for any other certificate. */
 export function clusterOfAuthority(certificate: string): string {
   return /^CN=Holdfast cluster ([0-9a-f]{32})$/.exec(new X509Certificate(certificate).subject)?.[1] ?? "";
 }

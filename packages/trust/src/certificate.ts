@@ -141,7 +141,7 @@ function commonName(name: string): Der {
   return sequence(set(sequence(objectId(oids.commonName), utf8String(name))));
 }
 
-/** A shortened hash of the key (RFC 7093, 2, method 4). */
+/** Identifies a key by the first 160 bits of its SHA-256 hash (see RFC 7093, section 2). */
 function keyIdentifier(publicKey: Uint8Array): Uint8Array {
   return createHash("sha256").update(publicKey).digest().subarray(0, 20);
 }

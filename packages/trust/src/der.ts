@@ -41,7 +41,7 @@ export const bitString = (bytes: Uint8Array, unusedBits = 0): Der =>
 export function integer(bytes: Uint8Array): Der {
   const start = bytes.findIndex((byte) => byte !== 0);
   const significant = start < 0 ? Buffer.from([0]) : bytes.subarray(start);
-  // Without a leading zero byte, a set first bit would make the number negative.
+  // A number whose first bit is set would be read as negative, so it needs a leading zero byte.
   const sign = (significant[0] ?? 0) >= 0x80 ? [Buffer.from([0])] : [];
   return tagged(tags.integer, ...sign, significant);
 }

@@ -4,8 +4,8 @@ import type { CertificateAuthority } from "./authority.ts";
 import { createCertificateRequest } from "./certificate-request.ts";
 
 /**
- * Issues a key and a certificate for a process that has the authority's private key itself. The authority's certificate
- * is appended, so that new nodes can compare its fingerprint with their join token.
+ * Issues a key and a certificate for a process that holds the authority's private key. The authority's certificate is
+ * appended, so that a new node can check it against the fingerprint in the node's join token.
  */
 export function issueOwnCredentials(
   authority: CertificateAuthority,

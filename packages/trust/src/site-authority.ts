@@ -28,8 +28,8 @@ export function issueSiteCertificate(
     {
       issuer: issuer.subject.replace("CN=", ""),
       subject: "Holdfast",
-      // The validity cannot start in 1970, because Apple's systems refuse more than 825 days
-      // (support.apple.com/103769).
+      // The start date cannot be 1970, because Apple's systems reject certificates that are valid for more than 825
+      // days (support.apple.com/103769).
       notBeforeMs: nowMs - dayMs,
       notAfterMs: nowMs + certificateLifetimeMs,
       purpose: { kind: "site", hosts },

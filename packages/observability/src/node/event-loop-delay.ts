@@ -5,12 +5,11 @@ import type { Metrics } from "../metrics.ts";
 
 const intervalMs = 1000;
 /**
- * The sampling interval. It is a compromise, because each sample wakes the process, but a delay can be underestimated
- * by up to one interval. The `samplePerIteration` option needs no timer, but in Node 26.10 that option misses delays
- * inside I/O callbacks.
+ * The sampling interval. A shorter interval wakes the process more often, and a longer one underestimates delays more.
+ * Node's `samplePerIteration` option would need no timer, but in Node 26.10 it misses delays inside I/O callbacks.
  */
 const resolutionMs = 50;
-/** Sampling continues for this long after a busy second. */
+/** Sampling continues for this long after the process was last busy. */
 const samplingMs = 10_000;
 
 /** All roles in a process share one event loop, so they also share one monitor. */
@@ -19,7 +18,7 @@ let stopMonitor = (): void => undefined;
 
 /**
  * Measures the longest delay of the event loop in each second, which shows whether something blocks the process.
- * Returns a function that stops it.
+ * Returns a function that stops the measurement.
  */
 export function measureEventLoopDelay(metrics: Metrics): () => void {
   const delays = durationHistogram(metrics, {

@@ -24,8 +24,9 @@ export interface HealthServer {
 }
 
 /**
- * HTTP server for operators: `GET /healthz` (200 if the process runs), `GET /readyz` (200, or 503 with a reason), `GET
- * /metrics` (Prometheus text). Throws `precondition` if the port is taken.
+ * Starts the HTTP server for monitoring. `/healthz` returns 200 while the process is running, `/readyz` returns 200 or
+ * 503 with a reason, and `/metrics` returns the metrics in the Prometheus text format. Throws `precondition` if the
+ * server cannot listen on the address.
  */
 export async function startHealthServer(options: HealthServerOptions): Promise<HealthServer> {
   const server = createServer((request, response) => {

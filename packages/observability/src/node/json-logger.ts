@@ -104,7 +104,10 @@ function lineOf(
 
 let lastSecond = { seconds: Number.NaN, text: "" };
 
-/** Formats a time like `toISOString`. That call costs more than the rest of a line, so it is made once a second. */
+/**
+ * Formats a time like `toISOString`. Because `toISOString` is slower than formatting the rest of a log line, its result
+ * is cached for each second.
+ */
 function isoTime(atMs: number): string {
   const seconds = Math.floor(atMs / 1000);
   if (seconds !== lastSecond.seconds) lastSecond = { seconds, text: new Date(atMs).toISOString().slice(0, -4) };

@@ -47,8 +47,8 @@ export class LogOutput {
 export type StandardDescriptor = 1 | 2;
 
 /**
- * Opens standard output or standard error for log lines. A file is written synchronously, and a terminal or pipe
- * through Node's stream.
+ * Opens standard output or standard error for log lines. If the output is a file, writes are synchronous. If it is a
+ * terminal or a pipe, they go through Node's stream.
  */
 export function openLogOutput(descriptor: StandardDescriptor, describeLoss: (lineCount: number) => string): LogOutput {
   return new LogOutput(sinkOf(descriptor), describeLoss);

@@ -31,9 +31,12 @@ export interface Switches {
    * their own commit indexes.
    */
   readonly commitByVote: boolean;
-  /** Heartbeats contain the actual commit index instead of one limited to the follower's match index. Default true. */
+  /**
+   * If true (the default), heartbeats contain the leader's full commit index. If false, the index is capped at the last
+   * entry that the follower is known to have.
+   */
   readonly commitInHeartbeats: boolean;
-  /** An elected candidate leads before its own term and vote are durable. Default false. */
+  /** Whether an elected candidate may lead before its own term and vote are durable. Defaults to false. */
   readonly leadBeforeOwnVote: boolean;
   /**
    * A node's messages to itself go through `sendAfter` and `receive` instead of being handled in `persisted`. Default

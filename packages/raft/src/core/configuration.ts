@@ -49,7 +49,7 @@ function activate(state: RaftState, entry: Entry): void {
   if (entry.payload.kind !== "configuration") return;
   const changed = changeMembership(state.membership, entry.payload.change);
   if (!changed.ok) {
-    // This depends only on the log, so all members refuse the change.
+    // The outcome depends only on the log, so every member refuses the same change.
     emitEvent(state, { kind: "inputDropped", reason: `configuration entry ${entry.index}: ${changed.error}` });
     return;
   }

@@ -1,8 +1,8 @@
 import type { RaftState } from "./state.ts";
 
 /**
- * A 64-bit hash of the state, for comparing states in tests. It does not include future random numbers, events and the
- * number of ticks.
+ * Returns a 64-bit hash of the state, which tests use to compare states. The hash excludes the random number generator,
+ * pending events and the absolute tick count.
  */
 export function digestState(state: RaftState): bigint {
   const mix = new Mixer();

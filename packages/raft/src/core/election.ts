@@ -99,9 +99,9 @@ function isTermDurable(state: RaftState): boolean {
 }
 
 /**
- * Advances the commit index using the commit index in a vote message. Without this, the only node with the longest log
- * might not know that a configuration change in that log is committed, and no candidate could win an election (raft-rs
- * `maybe_commit_by_vote`, etcd #12359).
+ * Advances the commit index to the one in a vote message. This prevents a deadlock in which no candidate can win,
+ * because the node with the longest log does not know that a configuration change has been committed (see
+ * `maybe_commit_by_vote` in raft-rs, and etcd #12359).
  */
 function learnCommit(state: RaftState, commit: EntryId): void {
   const { log } = state;
@@ -129,8 +129,8 @@ export function isLeaderAlive(state: RaftState): boolean {
 }
 
 /**
- * Returns whether a quorum of members has responded since the last check, or within the timeout extension before that
- * check. It also starts the next check period.
+ * Returns whether a quorum of members has responded recently, and starts the next check period. "Recently" means since
+ * the last check, plus the timeout extension if there is one.
  */
 export function checkQuorum(state: RaftState): boolean {
   const own = state.config.id;

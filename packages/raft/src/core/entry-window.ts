@@ -3,7 +3,7 @@ import { entryBytes, type Entry } from "./entries.ts";
 import type { ReadRange } from "./output.ts";
 import type { LogIndex } from "./types.ts";
 
-/** The array is copied only when the unused slots exceed both this number and half of the array. */
+/** The array is compacted when the number of unused slots at its start exceeds both this number and half its length. */
 const unusedSlotsMax = 1024;
 
 /** The newest entries of the log in memory, without gaps. Older ones are only in the log store. */
@@ -52,8 +52,8 @@ export class EntryWindow {
   }
 
   /**
-   * Returns entries from `fromIndex` to `toIndex`, up to `bytesMax` in size but always at least one entry. Returns
-   * undefined if `fromIndex` is not in the window.
+   * Returns the entries from `fromIndex` to `toIndex`, up to `bytesMax` in size. The first entry is returned even if it
+   * is larger. Returns undefined if `fromIndex` is before the window, and an empty list if it is after the window.
    */
   read(range: ReadRange): Entry[] | undefined {
     if (range.fromIndex < this.firstIndex) return undefined;

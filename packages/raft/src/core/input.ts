@@ -16,7 +16,7 @@ export interface Tick {
   readonly kind: "tick";
   /** True while this node has promised a lease-holding leader that it will not start an election. */
   readonly isBound?: boolean;
-  /** The number of ticks by which the timeouts for silent members and a slow disk are extended. Default 0. */
+  /** The number of ticks to add to the timeouts that detect an unresponsive member or a slow disk. Defaults to 0. */
   readonly extensionTicks?: number;
 }
 
@@ -53,8 +53,8 @@ export type Input =
   /** A write has failed. The core stops permanently, because the content of the disk is now unknown. */
   | { readonly kind: "persistFailed"; readonly token: number }
   /**
-   * The state machine has applied all entries up to this index. Configuration entries up to it take effect now at the
-   * latest.
+   * The state machine has applied all entries up to this index. Any configuration changes among them take effect now,
+   * unless `configurationReached` has already activated them.
    */
   | { readonly kind: "applied"; readonly index: LogIndex }
   /**

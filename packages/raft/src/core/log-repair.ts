@@ -133,7 +133,7 @@ function endOfKnown(state: RaftState): EntryId {
   return { term: log.termAt(index) ?? unknownTerm, index };
 }
 
-/** Tells the leader about missing entries. Otherwise a leader without new entries to send would not notice. */
+/** Tells the leader that entries are missing. Without this report, an idle leader would never find out. */
 export function reportLoss(state: RaftState, leader: PeerId): void {
   if (state.log.missing.length === 0) return;
   const hint = endOfKnown(state);

@@ -8,8 +8,8 @@ export interface Header {
   readonly from: PeerId;
   readonly to: PeerId;
   /**
-   * The sender's term. Pre-vote requests, and responses that grant them, have the term of the planned election.
-   * Forwarded requests have 0.
+   * The sender's term, with two exceptions. A pre-vote request, or a response that grants one, carries the term of the
+   * planned election. A forwarded request carries 0.
    */
   readonly term: Term;
 }

@@ -22,7 +22,7 @@ export interface PersistRequest {
    * order.
    */
   readonly mustSync: boolean;
-  /** For replaying scripts: the entry whose durability this write acknowledges, and the term of the write. */
+  /** The last entry that this write makes durable, and the term of the write. Only the etcd test scripts use this. */
   readonly acknowledges?: { readonly term: Term; readonly last?: EntryId };
 }
 

@@ -1,8 +1,8 @@
 import type { RaftState } from "./state.ts";
 
 /**
- * Answers the proposals whose index has been committed. Each has either succeeded or been overwritten by another entry.
- * If a snapshot covers the index, the outcome is unknown.
+ * Answers the proposals whose log index has been committed. A proposal has succeeded unless another leader's entry has
+ * replaced it. If a snapshot covers the index, the outcome is unknown.
  */
 export function resolveProposals(state: RaftState): void {
   const { log, openProposals, outbox } = state;

@@ -64,7 +64,9 @@ export class FileLogStore implements LogStore {
   #writeCountAtMark = -1;
   /** Writes since the log was last idle. */
   #busyWriteCount = 0;
-  /** The offset at which the preallocated zeros end. Without zeros, it is at or before the end of the last record. */
+  /**
+   * The offset at which the preallocated zeros end. If there are no zeros, this offset does not exceed `#end.offset`.
+   */
   #zerosEndOffset = 0;
   #queue: QueuedChange[] = [];
   #running: Promise<void> | undefined;
@@ -153,7 +155,7 @@ export class FileLogStore implements LogStore {
     });
   }
 
-  /** Everything that arrives during a sync is written together and covered by the next sync. */
+  /** Writes the queued changes in groups. Changes that arrive during a sync are written together by the next sync. */
   async #drain(): Promise<void> {
     while (this.#queue.length > 0) {
       const group = this.#queue;

@@ -27,8 +27,8 @@ export interface LogStore {
   /** The content when it was opened. */
   readonly boot: LogBoot;
   /**
-   * The snapshot that was being installed before the log was opened, if the log does not yet start at that snapshot.
-   * Only the state machine knows whether the installation completed.
+   * The snapshot whose installation was interrupted by a crash, if the log does not start at that snapshot yet. Only
+   * the state machine knows whether it has installed the snapshot.
    */
   readonly intent: SnapshotMeta | undefined;
   /** The stored promises of the other members, as opaque bytes. */
@@ -54,7 +54,8 @@ export interface LogStore {
    */
   intend(snapshot: SnapshotMeta): Promise<void>;
   /**
-   * Deletes the entries up to `start` and makes this the start of the log. Resolves when durable. Errors: see `append`.
+   * Deletes the entries up to `start`, which becomes the new start of the log. Resolves when the change is durable.
+   * Throws the same errors as `append`.
    */
   compact(start: SnapshotMeta): Promise<void>;
   /**

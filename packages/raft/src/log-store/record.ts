@@ -57,7 +57,10 @@ export interface RecordHeader {
    * position. It is 0 in records that earlier versions of Holdfast wrote.
    */
   readonly place: number;
-  /** How much of the segment had been synced when this record was written. Damage in that part is not a torn write. */
+  /**
+   * The number of bytes of the segment that had been synced when this record was written. Damage within those bytes
+   * cannot be the result of a torn write.
+   */
   readonly syncedBytes: number;
   readonly chain: Uint8Array;
 }
@@ -75,7 +78,7 @@ export interface RecordSeal extends Omit<RecordHeader, "bodyBytes" | "bodyCrc32"
   readonly previousChain: Uint8Array;
 }
 
-/** The place number of a record at this position; never 0. */
+/** Returns the value of `RecordHeader.place` for a record at this position. The result is never 0. */
 export function placeOf(segment: number, offset: number): number {
   return (Math.imul(segment, placeFactor) + offset / recordAlignmentBytes) >>> 0 || 1;
 }

@@ -153,7 +153,10 @@ function replayRecord(
   return replay.take(change, { segment: sequence, offset: record.offset, bytes: recordBytes(record.header.bodyBytes) });
 }
 
-/** Checks a segment's header. Returns the chain value at its beginning, and a description of any damage before it. */
+/**
+ * Checks a segment's header. Returns the chain value at the start of the segment, and describes any gap between this
+ * segment and the previous one.
+ */
 function beginSegment(
   { options, sequence, before }: SegmentRecovery,
   path: string,
@@ -199,7 +202,7 @@ async function settleTail(options: RecoveryOptions, tail: SegmentTail): Promise<
   return { segment: sequence, offset: endOffset, chain, isSegmentEmpty: recordCount === 0 };
 }
 
-/** Lists the segments. If a crash interrupted the creation of the last one, it is deleted and left out. */
+/** Lists the segments. If a crash interrupted the creation of the last segment, that segment is deleted first. */
 async function listFinishedSegments(options: RecoveryOptions): Promise<readonly number[]> {
   const { disk, directory, logger } = options;
   const sequences = await listSegments(disk, directory);

@@ -76,8 +76,9 @@ export class Replay {
   }
 
   /**
-   * Applies the first intact record after damaged records. Every entry that the damaged records may have replaced is
-   * treated as missing. If those entries cannot be determined, the method returns the reason.
+   * Prepares the replay to continue with the first intact record after damaged records. Every entry that the damaged
+   * records may have replaced is treated as missing. If those entries cannot be determined, the method returns the
+   * reason.
    */
   resume(change: RecordedChange, outline: RecordOutline): string | undefined {
     if (change.hardState === undefined) return "the vote after the damage is unknown";
@@ -103,7 +104,10 @@ export class Replay {
     return this.#termAt(shared) === known.term;
   }
 
-  /** Returns the last entry up to `base` that the lost records cannot have replaced, because it was committed. */
+  /**
+   * Returns the index of the last committed entry up to `base`. The lost records cannot have replaced a committed
+   * entry.
+   */
   #certainThrough(base: number): number {
     return Math.max(this.#start.index, Math.min(this.#hardState.commit, this.#lastIndex, base));
   }

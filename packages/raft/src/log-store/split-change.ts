@@ -6,8 +6,8 @@ const recordEntriesBytesMax = 16 * 1024 * 1024;
 
 /**
  * Splits a change into records of limited size, each containing consecutive entries. The first record also holds all
- * the other fields of the change, including the term. After a crash, the log may therefore contain a new term without
- * its entries, which is safe, but never contains entries without their term.
+ * the other fields of the change, including the term. A crash can therefore leave a new term without its entries, which
+ * is safe, but it can never leave entries without their term.
  */
 export function splitChange(change: RecordedChange): readonly RecordedChange[] {
   const pieces: Entry[][] = [];

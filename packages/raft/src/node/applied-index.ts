@@ -7,7 +7,7 @@ interface Waiter {
   readonly settle: (error?: HoldfastError) => void;
 }
 
-/** The index of the last applied entry. Callers can wait for a later one. */
+/** Tracks the index of the last applied entry, and lets callers wait until a given entry has been applied. */
 export class AppliedIndex {
   #value: LogIndex;
   readonly #waiters = new Set<Waiter>();

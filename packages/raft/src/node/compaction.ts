@@ -3,8 +3,8 @@ import type { LogIndex } from "../core/types.ts";
 import type { RaftSettings } from "./settings.ts";
 
 /**
- * While a member is receiving a snapshot, the number of entries that the log keeps for lagging members is multiplied by
- * this factor, because the member will need the entries that follow the snapshot.
+ * While a member is receiving a snapshot, the log keeps this many times more entries than usual, because the member
+ * will need the entries that follow the snapshot.
  */
 const sendingFactor = 4;
 
@@ -14,7 +14,7 @@ export interface CompactionSituation {
   readonly settings: Pick<RaftSettings, "retainedEntriesMin" | "laggingEntriesMax">;
   /** All members have the log up to here. */
   readonly everyoneHasIndex: LogIndex;
-  /** The state machine supports snapshots. Without them, the log must be kept until the slowest member has it. */
+  /** Whether the state machine supports snapshots. If it does not, entries must be kept until every member has them. */
   readonly hasSnapshots: boolean;
   /** Index of the oldest snapshot that is being sent. Its receiver will need the log after it. */
   readonly sendingIndex: LogIndex | undefined;

@@ -5,11 +5,12 @@ import type { RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 
 /**
- * The leader relies on only this fraction of a promise's duration, to allow for clock drift. If every clock runs within
- * 10 % of real time, the slowest clock measures at least 0.9 / 1.1 = 0.82 of the time that the fastest clock measures.
+ * The leader relies on only this fraction of the time for which a member has promised not to vote, to allow for clock
+ * drift. If every clock runs within 10% of real time, the slowest clock measures at least 0.9 / 1.1 = 0.82 of the time
+ * that the fastest clock measures.
  */
 const reliedShare = 0.8;
-/** Answers to older rounds are ignored. */
+/** The number of heartbeat rounds that the leader remembers. It ignores answers to older rounds. */
 const roundsMax = 64;
 
 export interface LeaseOptions {
@@ -30,9 +31,10 @@ interface Moment {
 const never: Moment = { monotonicMs: -Infinity, wallMs: -Infinity };
 
 /**
- * Implements both sides of the leader lease (dissertation §6.4.1, ADR 53). A member that answers a heartbeat promises
- * not to vote for some time. While a majority is bound by that promise there can be no other leader, so the leader
- * serves reads alone. Time is measured by the clock and not in ticks, because a paused process does not tick.
+ * Implements the leader lease (dissertation §6.4.1, ADR 53). A member that answers a heartbeat promises not to vote for
+ * some time. While a majority is bound by that promise, no other leader can be elected, so the leader can serve reads
+ * without asking the other members. Time is measured by the clock instead of in ticks, because a paused process does
+ * not tick.
  */
 export class Lease {
   readonly #options: LeaseOptions;
@@ -104,7 +106,7 @@ export class Lease {
     return true;
   }
 
-  /** Call it with the core's state and messages after every turn, before anything is sent. */
+  /** Updates the lease from the core's state and outgoing messages. Call this after every turn, before sending them. */
   follow(view: RaftView, sending: readonly Message[]): void {
     const term = view.role === "leader" ? view.term : undefined;
     if (term !== this.#term) this.#begin(term);

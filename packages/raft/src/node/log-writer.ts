@@ -20,7 +20,7 @@ export class LogWriter {
   readonly #options: LogWriterOptions;
   /** Resolves when the current installation and all requests that wait for it are durable. */
   #installing: Promise<void> | undefined;
-  /** Requests that wait until the messages of the same turn were sent. */
+  /** Requests that are delayed until the messages from the same turn of the event loop have been sent. */
   #waiting: { readonly request: PersistRequest; readonly begin: (written: Promise<void>) => void }[] = [];
 
   constructor(options: LogWriterOptions) {

@@ -192,7 +192,10 @@ function helloOf(
   };
 }
 
-/** The position that a snapshot must exceed. A log with missing entries can only be replaced completely. */
+/**
+ * Returns the position beyond which a snapshot must reach to be useful. If the log has missing entries, the snapshot
+ * must cover the whole log.
+ */
 function snapshotPositionOf(view: RaftView): Pick<RaftView, "term" | "commitIndex"> {
   const { term, commitIndex, lastIndex, missingEntries } = view;
   return { term, commitIndex: missingEntries === 0 ? commitIndex : ((lastIndex - 1) as LogIndex) };

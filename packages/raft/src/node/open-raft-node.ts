@@ -25,9 +25,9 @@ import { resolveSettings, type RaftSettings } from "./settings.ts";
  * raft.start();
  * ```
  *
- * Unreadable log entries are received from the leader later. A log that has worse damage, or does not match the state,
- * is set aside if there are other members. In that case the call waits until they have a leader, and the node then
- * joins them again, without a vote until it has caught up.
+ * The leader later replaces any unreadable entries. If the log has worse damage or does not match the state, and the
+ * group has other members, this function waits until they have a leader and then sets the log aside. The node joins
+ * the group again, and has no vote until it has caught up.
  *
  * Errors: `wrongCluster` when the folder belongs to another cluster or peer; `precondition` when another process uses
  * it or `config` is invalid; `invalidArgument` when a newer version wrote to it; `dataLoss` when it is damaged and

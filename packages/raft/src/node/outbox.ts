@@ -12,7 +12,7 @@ export class Outbox {
     this.#send = send;
   }
 
-  /** Takes the messages of a turn. */
+  /** Sends the messages from one turn of the Raft loop, or holds them back until their write is durable. */
   add({ send, sendAfter }: Pick<Output, "send" | "sendAfter">): void {
     for (const message of send) this.#send(message);
     for (const held of sendAfter) this.#held.push(held);

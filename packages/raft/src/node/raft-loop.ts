@@ -33,7 +33,7 @@ export class RaftLoop {
   /** The id of the next request to the core, which the core's reply repeats. */
   #nextRef = 1;
   readonly #proposals = new Proposals();
-  /** All reads since the last turn share one request. */
+  /** The reply for the reads that have arrived since the last turn. They share a single request to the core. */
   #read: PromiseWithResolvers<Reply> | undefined;
   /** Callers that wait for the core's reply to other requests. */
   readonly #openRequests = new Map<number, (reply: Reply) => void>();
@@ -87,12 +87,12 @@ export class RaftLoop {
     // this node.
     this.#outbox.add(ready);
 
-    // 5. Apply, in the background, in batches that never overlap. `members` follows the membership changes among them.
+    // 5. Apply committed entries in the background. `members` keeps track of the membership changes among them.
     members.applying(ready.apply);
     if (view.role === "follower") applier.pushLater(ready.apply);
     else applier.push(ready.apply);
 
-    // 6. Read entries for lagging members from the log, and compact it.
+    // 6. Read the entries that lagging members need, and compact the log.
     for (const request of ready.fetch) this.#fetch(request);
     if (ready.compact !== undefined) this.#compact(ready.compact);
 

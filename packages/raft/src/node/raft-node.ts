@@ -234,8 +234,8 @@ export class LocalRaftNode implements RaftNode {
 }
 
 /**
- * The default target of a leadership transfer: the live voter with the longest log. Undefined when this node does not
- * lead or there is none.
+ * Chooses the default target of a leadership transfer, which is the active voter with the longest log. Returns
+ * undefined if this node is not the leader or no other voter is active.
  */
 export function transfereeOf(view: RaftView): PeerId | undefined {
   if (view.role !== "leader") return undefined;

@@ -4,7 +4,7 @@ import type { LogIndex, PeerId } from "../core/types.ts";
 
 type AddressOf = (peer: PeerId) => string | undefined;
 
-/** The index for a read. Errors: see `RaftNode.readIndex`. */
+/** Returns the index at which a read may be served, or throws one of the errors listed at `RaftNode.readIndex`. */
 export function readIndexOf(reply: Reply, addressOf: AddressOf): LogIndex {
   if (reply.kind === "readable") return reply.index;
   if (reply.kind === "notLeader") throw notLeader(reply.leader, addressOf);
@@ -42,7 +42,7 @@ export function mustBeTransferred(reply: Reply, target: PeerId, addressOf: Addre
   );
 }
 
-/** The error of a member that does not lead, with the leader's address if known. */
+/** Creates the error that a member returns if it is not the leader. It includes the leader's address, if known. */
 export function notLeader(leader: PeerId | undefined, addressOf: AddressOf): HoldfastError {
   const leaderAddress = leader === undefined ? undefined : addressOf(leader);
   if (leaderAddress === undefined)

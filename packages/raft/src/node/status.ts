@@ -8,7 +8,7 @@ type NodeStatus = Pick<
   "appliedIndex" | "logBytes" | "joinState" | "incarnation" | "transfers" | "incoming" | "election"
 >;
 
-/** Combines the core's view with what the node knows, as the status for callers. */
+/** Builds the status that callers see from the core's view and the node's own fields. */
 export function statusOf(view: RaftView, node: NodeStatus): RaftStatus {
   return {
     ...node,

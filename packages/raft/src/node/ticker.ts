@@ -19,7 +19,7 @@ const earlyShare = 0.1;
  */
 export class Ticker {
   readonly #options: TickerOptions;
-  /** The time up to which ticks were taken. */
+  /** The time up to which `take` has already returned ticks. */
   #countedMs = 0;
   #plannedTicks = 1;
   #timer: { readonly atMs: number; readonly handle: Timer } | undefined;
@@ -42,9 +42,9 @@ export class Ticker {
   }
 
   /**
-   * Returns the number of ticks that have passed since the last call, capped at the planned number. If `mayWait` is
-   * true and the process was stalled, the final tick is delayed by one tick interval, so that the process can first
-   * read the messages that arrived during the stall.
+   * Returns the number of ticks that have passed since the last call, capped at the number passed to `plan`. If
+   * `mayWait` is true and the process was stalled, the last tick is held back for one tick interval. This lets the
+   * process read the messages that arrived during the stall before a timeout expires.
    */
   take(mayWait: boolean): number {
     const { clock, tickMs, onLate } = this.#options;

@@ -8,8 +8,8 @@ const delayFactor = 3;
 /** How long a delay is remembered. */
 const delayRetentionMs = 120_000;
 /**
- * After startup, or after the connection to the leader has broken, timeouts are not extended for this many election
- * timeouts.
+ * Timeouts are not extended immediately after startup, or after the connection to the leader has broken. This is the
+ * length of that period, in election timeouts.
  */
 const quickElections = 4;
 

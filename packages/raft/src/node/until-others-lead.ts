@@ -21,10 +21,11 @@ export interface UntilOthersLeadOptions {
   readonly self: PeerId;
   readonly others: readonly RaftPeer[];
   /**
-   * How long a leader must stay in office. This must be longer than a leader can remain in office without a majority.
+   * How long another member must remain the leader to prove that it has a majority. This must exceed the time that a
+   * leader takes to notice that it has lost its majority.
    */
   readonly provenMs: number;
-  /** This member's state machine has applied nothing. */
+  /** Whether this member's state machine has not applied any entries yet. */
   readonly isEmpty: boolean;
 }
 

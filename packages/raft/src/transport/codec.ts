@@ -16,7 +16,7 @@ import {
 export const messageBytesMax = 64 * 1024 * 1024;
 
 const formatVersion = 1;
-/** These numbers are sent between versions. They must never change. */
+/** Masters that run different versions exchange these numbers, so the numbers must never change. */
 const kindNumbers: Readonly<Record<Message["kind"], number>> = {
   voteRequest: 1,
   voteResponse: 2,
@@ -36,7 +36,10 @@ const kindByNumber = new Map(Object.entries(kindNumbers).map(([kind, number]) =>
 /** Why bytes are not a valid message. */
 export type MessageProblem = "tooLarge" | "unknownVersion" | "unknownKind" | "malformed";
 
-/** Encodes a message: version, kind, from, to and term, then the fields of the kind; numbers as varints. */
+/**
+ * Encodes a message as its format version, kind, sender, receiver and term, followed by the fields that are specific to
+ * its kind. Numbers are written as varints.
+ */
 export function encodeMessage(message: Message): Uint8Array {
   const writer = new ByteWriter(estimateMessageBytes(message));
   writer.byte(formatVersion);
@@ -51,8 +54,8 @@ export function encodeMessage(message: Message): Uint8Array {
 }
 
 /**
- * Decodes untrusted bytes. Never throws, and allocates at most a small multiple of their length. Entries share memory
- * with `bytes`.
+ * Decodes untrusted bytes. The function never throws, and allocates at most a small multiple of the input's length. The
+ * decoded entries share memory with `bytes`.
  */
 export function decodeMessage(bytes: Uint8Array): Result<Message, MessageProblem> {
   if (bytes.length > messageBytesMax) return refused("tooLarge");

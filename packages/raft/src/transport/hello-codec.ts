@@ -34,7 +34,7 @@ export function cofoundersFromWire(wire: readonly Cofounder[]): ReadonlyMap<Peer
   return new Map(wire.map(({ member, incarnation }) => [member as PeerId, toHex(incarnation)]));
 }
 
-/** Decodes an id that this process has encoded as hex, the form in which folder ids are compared. */
+/** Converts an id back to bytes. Ids are held as hex strings so that they are easy to compare. */
 export function bytesOfHex(hex: string): Uint8Array {
   return must(fromHex(hex), "hex digits come in pairs");
 }

@@ -129,7 +129,8 @@ export class NetworkTransport {
       }
       if (frame.isHello) address = frame.address;
       if (!this.#isListed(from)) {
-        // An undecided sender cannot be a leader, and leaders are the only unlisted senders that are accepted.
+        // A sender that has not joined a group yet cannot be a leader, and an unlisted sender is accepted only if it is
+        // a leader.
         if (frame.isUndecided) throw this.#misaddressed(frame);
         for (const bytes of frame.messages)
           listener.onMessage(this.#acceptUnlistedLeader(bytes, { from, address }), incarnation, 0);

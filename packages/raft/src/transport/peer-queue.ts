@@ -13,7 +13,7 @@ interface QueuedMessage {
   readonly bytes: number;
 }
 
-/** The array is copied only when the unused slots exceed both this number and half of the array. */
+/** The array is compacted when the number of unused slots at its start exceeds both this number and half its length. */
 const unusedSlotsMax = 64;
 
 /**

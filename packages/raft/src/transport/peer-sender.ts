@@ -204,8 +204,8 @@ export class PeerSender {
   }
 
   /**
-   * Sends the queued messages after a delay. A client that has just received its answer often proposes again soon. The
-   * commit index is then sent together with the new entries, which halves the number of messages.
+   * Sends the queued messages after a delay. A client often makes another proposal soon after its previous one is
+   * committed. The delay lets the new commit index travel with those entries, which halves the number of messages.
    */
   #linger(delayMs: number): void {
     this.#lingering ??= this.#options.timers.after(delayMs, () => {

@@ -57,8 +57,8 @@ export interface TransportListener {
   onEveryoneHas(index: LogIndex): void;
   /**
    * Called when a member opens a stream. Return false if the member has lost votes or acknowledgements. The transport
-   * then informs the member and no longer trusts that stream. The result applies to the stream rather than the member,
-   * because messages may still arrive on an old stream after the process that sent them has exited.
+   * then informs the member and stops trusting the stream. The member's other streams are unaffected, because they may
+   * come from a different run of its process.
    */
   onHello(peer: PeerId, hello: PeerHello): boolean;
   /**

@@ -20,7 +20,8 @@ export async function readCertificateFiles(directories: readonly string[]): Prom
       .repair(file, (found, spare) => (credentialsIn(found) === undefined ? spare : found))
       .then(() => readFile(file, "utf8"))
       .catch((error: NodeJS.ErrnoException) => {
-        // If there are several directories, skip one on a failed disk, because the others contain the same file.
+        // If there are several directories, one that cannot be read is skipped, because the others contain the same
+        // file.
         if (error.code === "ENOENT" || directories.length > 1) return "";
         throw error;
       });

@@ -4,7 +4,7 @@ import type { PeerAnswer } from "../../transport/transport.ts";
 /** The decision for a node with a new folder. */
 export interface AdmissionDecision {
   readonly kind: "found" | "join" | "wait";
-  /** For `found`: the folder ids of the other members, which are known to have been new when the group was founded. */
+  /** For `found`, the ids of the other members' log folders, which were all new when the group was founded. */
   readonly cofounders: ReadonlyMap<PeerId, string>;
 }
 
@@ -84,7 +84,7 @@ export class Admission {
     return new Map([...others, [peer, answer.incarnation]]);
   }
 
-  /** Whether every member has answered a hello sent after this node learned all the members' folder ids. */
+  /** Whether every member has answered a hello that this node sent after it had learned all their folder ids. */
   get #haveAllAnswered(): boolean {
     const answers = [...this.#answers.values()];
     return answers.length === this.#others.length && answers.every(({ round }) => round === this.#round);

@@ -101,10 +101,7 @@ export class Bootstrap {
     this.#hasHeardLeader = true;
   }
 
-  /**
-   * Returns how the new log begins. It returns this only once, on the first call after the decision, and returns
-   * undefined on all other calls.
-   */
+  /** Decides how the new log begins. Returns the decision only once. Calls before and after that return undefined. */
   decide(): NewLog | undefined {
     if (this.#isDecided) return undefined;
     const { kind, cofounders } = this.#admission.decide(this.#hasHeardLeader && this.#ticks >= confirmationTicks);

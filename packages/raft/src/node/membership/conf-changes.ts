@@ -11,7 +11,7 @@ import type { Members } from "./members.ts";
  * change.
  */
 const patienceElections = 2;
-/** A folder id is forgotten after this many election timeouts without a message. */
+/** The leader forgets a member's folder id after this many election timeouts without a message from that member. */
 const seenElections = 10;
 
 /**
@@ -111,7 +111,7 @@ export class ConfChanges {
     return undefined;
   }
 
-  /** Registers all members whose folder id is not in the log yet, together. */
+  /** Returns one change that registers all members whose folder ids are not in the log yet. */
   #registration(
     view: RaftView,
     seen: ReadonlyMap<PeerId, string>,

@@ -9,9 +9,9 @@ export interface MemberInfo {
   readonly peer: PeerId;
   /** The host:port at which the other members can reach this member. If it is empty, the configured address is used. */
   readonly address: string;
-  /** Id of its log folder, 32 hex digits; empty = not registered yet. */
+  /** The id of the member's log folder as 32 hex digits, or "" if the leader has not registered the folder yet. */
   readonly incarnation: string;
-  /** For learners: whether it gets a vote when it has caught up. */
+  /** Whether this learner should become a voter once it has caught up with the leader. */
   readonly isVoterWanted: boolean;
   /** The member to remove when this member gets its vote, or 0 for none. */
   readonly replaces: PeerId;
@@ -44,7 +44,10 @@ export function isMemberInfoNewer(bytes: Uint8Array): boolean {
   return (bytes[0] ?? 0) > formatVersion;
 }
 
-/** Decodes the output of `encodeMemberInfo`. Returns nothing for other bytes. */
+/**
+ * Decodes the output of `encodeMemberInfo`. Returns an empty list for other bytes, because a configuration entry does
+ * not have to contain member info.
+ */
 export function decodeMemberInfo(bytes: Uint8Array): readonly MemberInfo[] {
   const reader = new ByteReader(bytes);
   if (bytes.length === 0 || reader.byte() !== formatVersion) return [];
@@ -63,8 +66,8 @@ export class MemberInfoHistory {
   /** In ascending order. The first element belongs to the start of the log. */
   #history: { readonly index: LogIndex; readonly memberInfo: MemberInfoMap }[] = [];
   /**
-   * The latest member info, from the last element of `#history`. It is cached because every read needs it, and V8 14
-   * kept deoptimising the lookup.
+   * The latest member info, copied from the last element of `#history`. Every read needs it, and looking it up each
+   * time made V8 14 deoptimise the code repeatedly.
    */
   #current: MemberInfoMap = new Map();
 
@@ -91,7 +94,7 @@ export class MemberInfoHistory {
     for (const { action, peer } of change.steps) {
       const info = memberInfo.get(peer);
       if (action === "remove") memberInfo.delete(peer);
-      // The member has its vote, so these requests are fulfilled.
+      // The learner is now a voter, so it no longer waits for a vote or for another member's removal.
       else if (action === "addVoter" && info !== undefined)
         memberInfo.set(peer, { ...info, isVoterWanted: false, replaces: nobody });
     }

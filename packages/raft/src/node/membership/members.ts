@@ -78,8 +78,8 @@ export class Members {
   }
 
   /**
-   * Records the promises in a message, unless the message comes from an unknown log folder. Only a leader's messages
-   * can arrive from such a folder.
+   * Records the votes and acknowledgements in a message, unless the sender's log folder is unknown to the group.
+   * Messages from such a sender are normally dropped earlier, but a leader's messages are let through.
    */
   note(message: Message, incarnation: string): void {
     if (this.peerStatusOf(message.from, incarnation) === "member") this.promises.note(message, incarnation);

@@ -8,10 +8,13 @@ import { isOfLeader, type PeerHello } from "../../transport/transport.ts";
 
 interface Promises {
   readonly incarnation: string;
-  /** The last entry that the member had on disk in `ackTerm`, the highest term in which it acknowledged or led. */
+  /**
+   * The highest term in which the member has acknowledged entries or been the leader. `ackIndex` is the last entry that
+   * the member had on disk in that term.
+   */
   ackTerm: number;
   ackIndex: number;
-  /** The highest term in which it voted for this node. */
+  /** The highest term in which the member voted for this node. */
   voteTerm: number;
   /** Whether the member's folder was new when this node founded the group. */
   isCofounder: boolean;
@@ -29,7 +32,10 @@ const processesMax = 16;
 /** Promises are written after this time at the latest, if no other write includes them. */
 export const promisesKeptMs = 250;
 
-/** The minimum time between two writes that include promises. A restored copy of a folder is always older than this. */
+/**
+ * The minimum time between two log writes that include promises. The delay does not hide a rollback, because any backup
+ * of a member's folder is older than this interval by the time it is restored.
+ */
 const writeIntervalMsMin = 50;
 
 /**
@@ -41,8 +47,7 @@ export class PromiseMemory {
   readonly #self: PeerId;
   readonly #promises = new Map<PeerId, Promises>();
   /**
-   * For each member, records whether each of its processes was found to have lost promises, so that a process is
-   * checked only once.
+   * The results of `hasLostPromises`, by member and process id. They are cached so that each process is checked once.
    */
   readonly #verdicts = new Map<PeerId, Map<string, boolean>>();
   #isChanged = false;

@@ -127,13 +127,13 @@ async function replaceLog(options: FileLogStoreOptions): Promise<LogStore> {
 }
 
 /**
- * The term jump that indicates a recovery. With pre-vote, a group never holds this many elections without appending an
- * entry, whereas a recovery skips far more terms.
+ * If the term jumps by at least this much, the group must have been recovered. A recovery skips far more terms than
+ * this, whereas a group that uses pre-vote never holds so many elections without appending an entry.
  */
 const skippedTermsMin = 10_000;
 
 /**
- * Whether the group was recovered without this voter, judging by a term that the voter has seen. Such a voter must not
+ * Whether this voter has seen a term so high that the group must have been recovered without it. Such a voter must not
  * campaign, because a majority of the old voters could elect it in a term that the recovered group also uses.
  */
 export function isSuperseded({ id, role, term, lastTerm, membership }: RaftView): boolean {

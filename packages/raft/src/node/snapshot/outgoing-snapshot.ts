@@ -104,7 +104,7 @@ export class OutgoingSnapshot {
     this.#abort?.abort();
   }
 
-  /** Releases the view of the state. */
+  /** Cancels the current stream and releases the snapshot. */
   async close(): Promise<void> {
     this.cancel();
     await this.#options.snapshot.close();

@@ -122,8 +122,7 @@ export class SnapshotReceiver {
     }
     if (this.#isRefusing || stateMachine.snapshots === undefined)
       throw new HoldfastError("unavailable", `member ${self} does not accept snapshots at the moment; try again`);
-    // Accept one snapshot at a time, because the state machine can store only one state in addition to its current
-    // state.
+    // Accept one snapshot at a time, because the state machine has room for only one besides its current state.
     if (this.#isInstalling)
       throw new HoldfastError(
         "unavailable",
@@ -155,7 +154,8 @@ export class SnapshotReceiver {
       logger.info("raft.snapshot_receiving", { from: offer.from, index: meta.index });
     }
     const incoming = this.#incoming;
-    // From now on, older streams can't add pieces. A piece that is being added still counts.
+    // From now on, older streams cannot add pieces. If a piece is being added, wait for it so that the answer includes
+    // it.
     incoming.stream = undefined;
     await incoming.adding;
     this.#expireLater();

@@ -19,7 +19,7 @@ export interface SnapshotSenderOptions extends SnapshotStreamOptions {
   readonly describe: (index: LogIndex) => Promise<SnapshotMeta | undefined>;
   /** Delay after a failed transfer to a member. */
   readonly retryMs: number;
-  /** Unused views of the state are released after this time. */
+  /** The snapshot of an interrupted transfer is released if the transfer has not resumed within this time. */
   readonly keptMs: number;
   /** Receives `snapshotSent` after each request, and events for subscribers. */
   readonly post: Post;
@@ -42,7 +42,7 @@ interface Transfer {
   idleSinceMs: number;
 }
 
-/** Sends snapshots to members whose missing entries were deleted from the log, each over its own stream. */
+/** Sends snapshots to members that need entries which the log no longer contains. Each transfer has its own stream. */
 export class SnapshotSender {
   readonly #options: SnapshotSenderOptions;
   readonly #transfers = new Map<PeerId, Transfer>();
@@ -80,7 +80,7 @@ export class SnapshotSender {
     return indexes.length === 0 ? undefined : (Math.min(...indexes) as LogIndex);
   }
 
-  /** Releases views that were not used for a while. */
+  /** Releases the snapshots of transfers that have been idle for longer than `keptMs`. */
   tidy(): void {
     const nowMs = this.#options.clock.monotonicMs();
     for (const [peer, transfer] of this.#transfers)
