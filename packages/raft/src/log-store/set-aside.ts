@@ -26,16 +26,21 @@ export async function isRenewalRequested(disk: Disk, directory: string): Promise
 export async function setLogAside(disk: Disk, directory: string, logger: Logger): Promise<void> {
   const names = await disk.list(directory);
   const current = names.filter((name) => logNames.test(name));
-  if (current.includes(identityName))
-    for (const name of names) if (name.endsWith(setAsideSuffix)) await disk.remove(`${directory}/${name}`);
-  // The identity file is renamed last. As long as it exists, any renamed files belong to an earlier renewal.
-  const ordered = [
-    ...current.filter((name) => name !== identityName),
-    ...current.filter((name) => name === identityName),
-  ];
-  for (const name of ordered) await disk.rename(`${directory}/${name}`, `${directory}/${name}${setAsideSuffix}`);
+  // Identity files are deleted and renamed last. If both exist, the renamed files therefore belong to an earlier log.
+  // If only the current one exists, they belong to the current log, and a crash interrupted the renaming.
+  if (names.includes(identityName) && names.includes(identityName + setAsideSuffix)) {
+    const earlier = names.filter((name) => name.endsWith(setAsideSuffix));
+    for (const name of identityLast(earlier)) await disk.remove(`${directory}/${name}`);
+  }
+  for (const name of identityLast(current))
+    await disk.rename(`${directory}/${name}`, `${directory}/${name}${setAsideSuffix}`);
   await disk.syncDirectory(directory);
-  logger.error("raft.log_set_aside", { directory, files: ordered.length });
+  logger.error("raft.log_set_aside", { directory, files: current.length });
+}
+
+function identityLast(names: readonly string[]): readonly string[] {
+  const isIdentity = (name: string): boolean => name === identityName || name === identityName + setAsideSuffix;
+  return [...names.filter((name) => !isIdentity(name)), ...names.filter(isIdentity)];
 }
 
 /** Marks the renewal as complete, after the new log was created. */
