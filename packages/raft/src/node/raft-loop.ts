@@ -83,8 +83,7 @@ export class RaftLoop {
     if (installer.isWaiting) this.#decideSnapshot(ready.persist?.snapshot);
     if (ready.persist !== undefined) this.#persist(ready.persist, ready.send);
 
-    // 4. Send. Messages that do not depend on a write are sent immediately, so that followers write in parallel with
-    // this node.
+    // 4. Send. Appends are sent immediately, so that followers write in parallel with this node.
     this.#outbox.add(ready);
 
     // 5. Apply committed entries in the background. `members` keeps track of the membership changes among them.
@@ -371,8 +370,11 @@ export class RaftLoop {
     await writer.settled();
     await applier.stop();
     try {
-      if (!hasFailed) await writer.writePromises();
-      await this.#opened.store.close();
+      try {
+        if (!hasFailed) await writer.writePromises();
+      } finally {
+        await this.#opened.store.close();
+      }
     } catch (error) {
       if (!hasFailed || !isHoldfastError(error)) throw error;
     }

@@ -155,6 +155,19 @@ describe("raft node in a simulated world", () => {
     await cluster.world.settle(old.stop(), 5000);
   });
 
+  it("releases its log folder if the last write before stopping fails", async () => {
+    const cluster = new SimCluster({ seed: 7 });
+    await cluster.startAll();
+    const leader = await cluster.elect();
+    await cluster.propose(leader, "x");
+    const [follower = leader] = [...cluster.members.values()].filter(({ id }) => id !== leader.id);
+    // The next heartbeat reports the leader's progress, which the follower writes when it stops.
+    await cluster.world.runFor(120);
+    cluster.world.machine(nameOf(follower.id)).disk.failingSyncCount = 1;
+    await expect(cluster.world.settle(follower.node.stop(), 5000)).rejects.toMatchObject({ kind: "diskFailed" });
+    await expect(cluster.world.settle(follower.process.disk.lockDirectory("/raft"), 1000)).resolves.toBeDefined();
+  });
+
   it("deletes only log entries that every member has", async () => {
     const settings = { retainedEntriesMin: 20, compactionCheckMs: 200, segmentBytesMax: 4096, recentBytesMax: 2048 };
     const cluster = new SimCluster({ seed: 8, settings });
