@@ -3,7 +3,7 @@ import type { PeerId } from "./types.ts";
 
 export type VoteOutcome = "pending" | "lost" | "won";
 
-/** In a joint configuration, majorities of both lists are needed. */
+/** The current voters and, in a joint configuration, the outgoing voters. A quorum needs a majority of each list. */
 export type Voters = Pick<Membership, "voters" | "votersOutgoing">;
 
 /**

@@ -43,8 +43,8 @@ export interface RaftView {
   /** The node leads and has applied the first entry of its term. */
   readonly isReadyLeader: boolean;
   /**
-   * True if a quorum had not responded by the leader's last check, so that the node is still the leader only because
-   * its timeouts are extended.
+   * True if the leader's last quorum check failed. The node is then still the leader only because its timeouts are
+   * extended.
    */
   readonly isQuorumOverdue: boolean;
   readonly hasFailed: boolean;

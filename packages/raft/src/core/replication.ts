@@ -100,7 +100,7 @@ function onLoss(state: RaftState, { from, progress, index, hint }: Refusal): voi
 
 function onRefusal(state: RaftState, refusal: Refusal): void {
   const { progress, hint } = refusal;
-  // A member that refuses even the start of the log has no configuration, which only a snapshot can provide.
+  // If a member rejects an append at the very start of the log, it has no configuration yet and needs a snapshot.
   if (refusal.index === 0) {
     if (progress.match === 0 && progress.state !== "snapshot") sendSnapshot(state, refusal.from, progress);
     return;

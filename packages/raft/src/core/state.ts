@@ -61,7 +61,7 @@ export interface ReadState {
   waiting: WaitingRead[];
   /** Reads that wait until the leader has committed an entry in its term. */
   postponed: ReadOrigin[];
-  /** `ref` is also the number of the request to the leader. */
+  /** The reads that this follower has forwarded to the leader. Each read's `ref` also serves as its request number. */
   forwarded: { readonly ref: number; readonly sentAtTick: number }[];
 }
 
@@ -259,7 +259,7 @@ export function send(state: RaftState, message: Message): void {
   state.outbox.messages.push(message);
 }
 
-/** Sends a message after everything written before is durable. */
+/** Sends a message once all changes made so far are durable. */
 export function sendAfterPersist(state: RaftState, message: Message): void {
   state.outbox.afterPersist.push(message);
 }

@@ -33,7 +33,7 @@ export function extendRuns(runs: TermRun[], entries: readonly Entry[]): void {
   }
 }
 
-/** Inserts the terms of restored entries into those of a log that ends at `lastIndex`. */
+/** Adds the terms of restored entries to the term runs of a log that ends at `lastIndex`, and returns the new runs. */
 export function fillRuns(runs: readonly TermRun[], entries: readonly Entry[], lastIndex: LogIndex): TermRun[] {
   const first = entries[0];
   if (first === undefined) return [...runs];

@@ -53,7 +53,7 @@ function beginTransfer(state: RaftState, to: PeerId): void {
   else sendAppend(state, to);
 }
 
-/** Tells the target to start an election immediately. Voters take part in it even though there is an active leader. */
+/** Tells the target to start an election immediately. The other members vote even though they have an active leader. */
 export function sendTimeoutNow(state: RaftState, to: PeerId): void {
   send(state, { ...header(state, to), kind: "timeoutNow" });
 }
