@@ -12,7 +12,7 @@ export interface KernelLimits {
   /** Limit of the address space; Node.js needs more than 1 GiB to start. */
   readonly addressBytesMax: number;
   /**
-   * The CPU time limit for the worker's whole lifetime, which ensures that the worker exits even if its gateway was
+   * The limit on the CPU time of a worker's whole life. It ensures that a busy worker exits even if its gateway was
    * killed.
    */
   readonly cpuSecondsMax: number;
@@ -34,8 +34,8 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
   const installed = createRequire(import.meta.url)
     .resolve("sharp")
     .replace(/(?<=[/\\]node_modules[/\\]).*$/, "");
-  // If this process runs from bundles, so does the worker (ADR 21). Checking that a bundle is current reads these
-  // files.
+  // If this process runs from bundles, so does the worker (ADR 21). The worker must then be allowed to read the
+  // loader's folder and the lockfile, because it checks them to see whether a bundle is up to date.
   const loader = path.resolve(packages, "../tools/bundles.mjs");
   const usesBundles = process.env["NODE_OPTIONS"]?.includes("tools/bundles.mjs") === true && existsSync(loader);
   const forBundles = usesBundles ? [path.dirname(loader), path.resolve(packages, "../pnpm-lock.yaml")] : [];
@@ -71,19 +71,29 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
   return child;
 }
 
-/** Gives other processes more CPU time, and makes the kernel kill this one first if memory runs out. */
+/**
+ * Lowers the CPU priority of a process, and makes the kernel kill the process first if memory runs out. Each setting is
+ * tried independently and may fail, because not every system supports it and the process may already have ended.
+ */
 export async function lowerPriority(pid: number, niceness: number): Promise<void> {
-  try {
-    setPriority(pid, niceness);
-    await writeFile(`/proc/${pid}/oom_score_adj`, "1000");
-    // With autogroups, `nice` only applies within a session, so the session's priority must be lowered too. Source:
-    // sched(7).
-    await writeFile(`/proc/${pid}/autogroup`, String(niceness)).catch(async () => {
-      // Users other than root may change this value only once every 100 ms.
-      await delay(200);
-      await writeFile(`/proc/${pid}/autogroup`, String(niceness));
-    });
-  } catch {
-    // This is optional: not every system supports it, and the process may already have ended.
-  }
+  await Promise.allSettled([
+    setProcessPriority(pid, niceness),
+    setSessionPriority(pid, niceness),
+    writeFile(`/proc/${pid}/oom_score_adj`, "1000"),
+  ]);
+}
+
+/** Works like `setPriority`, but reports a failure by rejecting. */
+async function setProcessPriority(pid: number, niceness: number): Promise<void> {
+  setPriority(pid, niceness);
+}
+
+/** Sets the priority of a process's session, because Linux may apply niceness only within a session. See sched(7). */
+async function setSessionPriority(pid: number, niceness: number): Promise<void> {
+  const write = (): Promise<void> => writeFile(`/proc/${pid}/autogroup`, String(niceness));
+  await write().catch(async () => {
+    // Users other than root may change this value only once every 100 ms.
+    await delay(200);
+    await write();
+  });
 }
