@@ -54,7 +54,9 @@ function* readDirectory(
   const count = Math.min(bytes.getUint16(0, isLittleEndian), fieldsMax, Math.floor((bytes.byteLength - 2) / 12));
   for (let at = 2; at < 2 + count * 12; at += 12) {
     const type = bytes.getUint16(at + 2, isLittleEndian);
-    const lengthBytes = (bytesByType[type] ?? Infinity) * bytes.getUint32(at + 4, isLittleEndian);
+    const widthBytes = bytesByType[type];
+    if (widthBytes === undefined) continue;
+    const lengthBytes = widthBytes * bytes.getUint32(at + 4, isLittleEndian);
     if (lengthBytes > valueBytesMax) continue;
     const isInside = lengthBytes <= 4;
     const value = isInside
