@@ -24,7 +24,7 @@ const ownSuffixes = /(\.spare)?(\.new|\.tmp)?$/;
 
 /** The advice for an administrator when both `node.json` and its spare copy are lost. */
 export const lostIdentityAdvice =
-  "Copy node.json from another disk of this node, or recreate it (see docs/reference/formats/node-files.md in the Holdfast source code). If other nodes have a replica of every chunk, you can replace this node instead.";
+  "Copy node.json from another disk of this node, or recreate it (see /help/reference/formats/node-files in the web app). If other nodes have a replica of every chunk, you can replace this node instead.";
 
 export interface FoundFile {
   readonly directory: string;
@@ -47,7 +47,9 @@ export class DataDirectories {
   }
 
   /**
-   * Returns every readable copy of a small file, in directory order. Throws a disk error if no directory can be read.
+   * Returns every readable copy of a small file, in directory order. An unreadable copy is skipped, because a node
+   * survives the loss of a disk. A disk error is thrown only if every directory fails, so call `findContaining` to
+   * distinguish a missing file from an unreadable one.
    */
   async read(name: string): Promise<readonly FoundFile[]> {
     const found: FoundFile[] = [];
@@ -145,6 +147,7 @@ export class DataDirectories {
     }
   }
 
+  /** Lists a directory. A failed disk appears empty here, and the chunk store reports the failure when it opens the disk. */
   async #list(path: string): Promise<readonly string[]> {
     return (await this.#disk.list(path).catch(ignoringKinds("notFound", "diskFailed"))) ?? [];
   }
