@@ -133,8 +133,8 @@ type Joining = Pick<ChunkserverConfig, "masterAddresses" | "expectedClusterId" |
 };
 
 /**
- * Works out which cluster to join, and with which credential. Errors: invalidArgument (malformed token), wrongCluster
- * (the token contradicts `--cluster-id`), precondition (the secret file cannot be read).
+ * Determines which cluster to join, and with which credential. Throws `invalidArgument` if the token is malformed,
+ * `wrongCluster` if it contradicts `--cluster-id`, or `precondition` if the secret file cannot be read.
  */
 async function readJoining(values: SettingsOf<typeof settings.table>): Promise<Joining> {
   if (values.join === "") {

@@ -5,7 +5,10 @@ export class MasterSelector {
   readonly #addresses: () => readonly string[];
   #next = 0;
   #namedLeader: string | undefined;
-  /** The number of redirects since the last welcome. It prevents a busy loop when masters redirect to each other. */
+  /**
+   * Counts the redirects since a leader last accepted this node, so that masters that redirect to each other cannot
+   * cause a busy loop.
+   */
   #redirectCount = 0;
 
   constructor(addresses: () => readonly string[]) {

@@ -22,8 +22,8 @@ export interface ChunkserverPorts {
   readonly metrics: Metrics;
   readonly hostIdentity: () => HostIdentity;
   /**
-   * Obtains a certificate before the node serves any request. Undefined in a cluster without TLS. Errors: `denied`,
-   * `precondition` (the node may not join, or was removed).
+   * Obtains a certificate before the node serves any request. It is undefined in a cluster without TLS. Throws `denied`
+   * or `precondition` if the node may not join or has been removed.
    */
   readonly enrol?: (self: {
     readonly nodeUuid: string;

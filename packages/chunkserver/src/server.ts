@@ -39,7 +39,10 @@ export interface Chunkserver {
   readonly address: string;
   /** The node's identity; it changes when the node joins. */
   node(): NodeInfo;
-  /** Ready means that a leader has accepted the node and its disk can store new chunks. */
+  /**
+   * The node is ready once a leader has accepted it, unless all its disks have failed. A full node is still ready,
+   * because it can serve reads.
+   */
   readiness(): { readonly isReady: boolean; readonly reason?: string };
   status(): StoreStatus;
   /** Refuses new calls, ends those in progress, and waits until their data is on disk. Idempotent. */
@@ -165,7 +168,7 @@ async function claimDirectories(
       const lock = await disk.lockDirectory(directory);
       cleanup.defer(() => lock.release());
     } catch (error) {
-      // If only one of several disks is dead, start without it.
+      // A node with several disks starts without a dead disk. The failure is logged later, when the store is opened.
       if (directories.paths.length === 1 || !isHoldfastError(error, "diskFailed", "notFound")) throw error;
     }
   }

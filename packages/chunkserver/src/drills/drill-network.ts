@@ -4,7 +4,7 @@ import type { CallContext, CallOptions, Listener, Network, ServedService, Servic
 import type { Timers } from "@holdfast/runtime";
 import type { CallLimits, DrillGate, GatedCall } from "./drill-gate.ts";
 
-/** The decorator does not look into messages, so their types do not matter. */
+/** Any RPC method. `DrillNetwork` passes messages on without reading them, so their types do not matter. */
 type Call = (input: unknown, options: unknown) => Promise<unknown> | AsyncIterable<unknown>;
 
 /** Wraps a network so that every call, incoming and outgoing, passes through the drills' gate. */
@@ -74,7 +74,8 @@ export class DrillNetwork implements Network {
     const isOpen = (): boolean => this.#gate.mode === "open";
     return async (input, options) => {
       if (isInputStream || !isOpen()) return callThroughGate(inner, input, options);
-      // Unary calls are short, so the gate does not track them. A drill that starts meanwhile holds back the response.
+      // The gate does not track unary calls, because they are short. If a drill starts during such a call, only the
+      // response passes through the gate.
       const output = await inner(input, options);
       return isOpen() ? output : callThroughGate(async () => output, undefined, options);
     };

@@ -163,8 +163,8 @@ export class Drills {
   }
 
   /**
-   * Asks the leader which drills are still running, bypassing the gate. Never rejects; without a response the drills
-   * continue.
+   * Asks the leader which drills are still running. The request bypasses the gate, which would block it. If the request
+   * fails, the drills continue.
    */
   async #pollLeader(): Promise<void> {
     if (this.#isPolling || this.#poll === undefined) return;

@@ -28,7 +28,10 @@ export interface LeaderCommandsOptions {
   readonly logger: Logger;
 }
 
-/** Carries out the leader's commands. Commands of a deposed leader or for another node are refused. */
+/**
+ * Carries out the leader's commands. A command is refused if it comes from a deposed leader or is meant for another
+ * node.
+ */
 export class LeaderCommands {
   readonly #options: LeaderCommandsOptions;
   readonly #trims = new Semaphore(trimsMax);
@@ -95,7 +98,9 @@ export class LeaderCommands {
     }
   }
 
-  /** Moves a replica to the trash. The store's listener reports it when done. Never rejects. */
+  /**
+   * Moves a replica to the trash. The result reaches the leader in a later heartbeat report. This method never rejects.
+   */
   async trim(command: TrimChunk): Promise<void> {
     const { store, identity, term, replicator, logger } = this.#options;
     try {
@@ -110,7 +115,8 @@ export class LeaderCommands {
       await replicator.cancel(key);
       await this.#trims.run(() => store.trim(key, commandTerm));
     } catch (error) {
-      // No retry here: the leader repeats the command as long as the replica is reported.
+      // The trim is not retried here, because the leader repeats the command for as long as this node reports the
+      // replica.
       logger.warn("chunkserver.trim_failed", { reason: errorMessageOf(error) });
     }
   }

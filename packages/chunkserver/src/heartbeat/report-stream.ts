@@ -45,7 +45,7 @@ export interface ReportStreamOptions {
   readonly intervals: ReportIntervals;
   /** Returns the next report's sequence number, which increases across all streams of this process. */
   readonly nextSequence: () => number;
-  /** Aborting this closes the stream. It is used when the master is too slow to respond or to read reports. */
+  /** The stream aborts this controller to close itself when the master is too slow to respond or to read reports. */
   readonly cancel: AbortController;
 }
 

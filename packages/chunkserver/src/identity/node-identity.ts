@@ -4,7 +4,7 @@ import { lostIdentityAdvice, type DataDirectories } from "./data-directories.ts"
 import { refuseNewer } from "./refuse-newer.ts";
 
 export interface NodeInfo {
-  /** 32 hex digits, random, created with the data directory. */
+  /** A random id of 32 hex digits, which is generated when the node first starts. */
   readonly nodeUuid: string;
   /** Empty until the node has joined. */
   readonly clusterId: string;
@@ -59,8 +59,8 @@ export class NodeIdentity {
   }
 
   /**
-   * Durably records the cluster and node id that a leader assigned. Idempotent. Throws `wrongCluster` (the directory or
-   * the configuration names another cluster), and passes on errors from the disk.
+   * Durably records the cluster id and node id that a leader assigned. Calling it again is safe. Throws `wrongCluster`
+   * if the data directory or the configuration names a different cluster. Disk errors are passed on.
    */
   async join(welcome: {
     readonly clusterId: string;

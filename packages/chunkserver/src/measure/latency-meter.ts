@@ -4,7 +4,10 @@ import type { Clock } from "@holdfast/runtime";
 const windowMs = 1000;
 const windowCount = 10;
 const recentWindows = 2;
-/** A histogram: bucket n counts durations up to `durationMsMin * growth ** n`, from 0.05 ms to about ten minutes. */
+/**
+ * The number of buckets in a latency histogram. Bucket n counts durations up to `durationMsMin * growth ** n`, so the
+ * buckets cover 0.05 ms to more than ten minutes.
+ */
 const bucketCount = 120;
 const durationMsMin = 0.05;
 const growth = 1.15;
@@ -157,7 +160,7 @@ function mergeHistograms(parts: readonly Uint32Array[]): Uint32Array {
   return sum;
 }
 
-/** Returns the upper bound of the bucket with that quantile; 0 if nothing was counted. */
+/** Returns the upper bound of the bucket that contains the given quantile, or 0 if the histogram is empty. */
 function quantile(buckets: Uint32Array, share: number): number {
   const total = buckets.reduce((sum, each) => sum + each, 0);
   if (total === 0) return 0;

@@ -15,7 +15,10 @@ import type { LatencyMeter } from "./latency-meter.ts";
 interface MeasuredStoreOptions {
   readonly meter: LatencyMeter;
   readonly clock: Clock;
-  /** False for copies between nodes, whose bytes are counted but whose latency is not. The default is true. */
+  /**
+   * Whether latency is measured as well as the number of bytes. The default is true. It is false for replication
+   * between nodes.
+   */
   readonly isTimed?: boolean;
 }
 

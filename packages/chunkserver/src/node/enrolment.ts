@@ -23,7 +23,7 @@ export interface EnrolmentSources {
   readonly authorityFile: string;
   /** Whether the node may run without certificates. */
   readonly isTrustedNetwork: boolean;
-  /** Secret of a join token, or the cluster's join secret. */
+  /** The secret of a join token, or the cluster's join secret. */
   readonly credential: string;
 }
 

@@ -10,7 +10,10 @@ export interface BackgroundReadsOptions {
   readonly throttle: CopyThrottle;
   /** The number of concurrent reads; additional ones wait. */
   readonly readsMax: number;
-  /** The base rate that `CopyThrottle.share` scales down. Reads are unlimited while that share is 1. */
+  /**
+   * While reads are throttled, their rate is limited to this value multiplied by `CopyThrottle.share`. There is no
+   * limit while the share is 1.
+   */
   readonly bytesPerSecondMax: number;
 }
 

@@ -2,7 +2,7 @@
 export interface ForegroundView {
   /** Whether any client read or wrote in the last two seconds. */
   readonly isActive: boolean;
-  /** Open streams of clients. */
+  /** The number of streams that clients have open. */
   readonly streamCount: number;
   /** The 95th percentile of the time to first byte in the last two seconds, or 0 if there were no reads. */
   readonly readP95Ms: number;
@@ -16,7 +16,7 @@ export interface ThrottlePolicy {
    * risk while they wait for repair.
    */
   readonly shareMin: number;
-  /** With this many client streams, copying gets at most `crowdedShareMax` of its rate. */
+  /** If clients have at least this many streams open, copying may use only `crowdedShareMax` of its rate limit. */
   readonly crowdedStreamCount: number;
   readonly crowdedShareMax: number;
   /** Copying slows down when reads take this many times longer than without copying. */
@@ -38,7 +38,10 @@ export function nextShare(share: number, view: ForegroundView, policy: ThrottleP
   return Math.min(shareMax, Math.max(policy.shareMin, wanted));
 }
 
-/** Updates the moving average of the read latency without copying. The new measurement has a weight of 20 %. */
+/**
+ * Updates the moving average of the read latency that clients see while no chunks are being copied. The new measurement
+ * has a weight of 20 %.
+ */
 export function nextQuietMs(quietMs: number | undefined, readP95Ms: number): number | undefined {
   if (readP95Ms === 0) return quietMs;
   return quietMs === undefined ? readP95Ms : quietMs * 0.8 + readP95Ms * 0.2;

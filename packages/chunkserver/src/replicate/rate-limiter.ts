@@ -1,7 +1,7 @@
 import { secondMs } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 
-/** The size of the burst that is allowed after an idle period, expressed as sending time at the permitted rate. */
+/** After an idle period, the caller may send this many milliseconds' worth of data without waiting. */
 const burstMs = 250;
 
 /** Limits a transfer rate by making the caller wait. */

@@ -1,8 +1,8 @@
 import { safeInteger } from "@holdfast/base";
 import type { ReplicateChunk } from "@holdfast/proto/master/v1/nodes";
 import { sha256Bytes } from "../store/chunk-store.ts";
-import { chunkKeyFromWire, invalid } from "../wire/chunk-requests-from-wire.ts";
-import { checkNewChunk } from "../store/chunk-requests.ts";
+import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
+import { checkNewChunk, invalid } from "../store/chunk-requests.ts";
 import type { ChunkInfo } from "../store/chunk-store.ts";
 
 /** A chunk never has more replicas than this. */

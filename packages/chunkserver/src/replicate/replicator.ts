@@ -24,7 +24,7 @@ export interface ReplicateLimits {
   readonly stallMs: number;
   /** The maximum number of replicas that other nodes may fetch from this node concurrently. */
   readonly sourceReadsMax: number;
-  /** Rate limit for copying while clients use this node, if no command sets a lower one. */
+  /** The rate limit that the throttle scales down while clients are using this node, if the leader has set no limit. */
   readonly bytesPerSecondMax: number;
   readonly throttle: ThrottlePolicy;
 }
@@ -162,8 +162,8 @@ export class Replicator {
   }
 
   /**
-   * If an intact copy of the replica already exists, reports it and returns true. Errors: precondition (the copy has
-   * different content).
+   * If this node already has an intact replica, reports the replica and returns true. Throws `precondition` if the
+   * stored replica has different content.
    */
   async #reportIfPresent(chunk: ChunkInfo): Promise<boolean> {
     const { store, listener } = this.#options;
@@ -204,8 +204,8 @@ export class Replicator {
   }
 
   /**
-   * Reads the replica from a source. Throws `unavailable` if the source sends nothing for `stallMs`, and passes on
-   * errors from the call.
+   * Reads the replica from a source. The call is aborted, and therefore throws, if the source sends nothing for
+   * `stallMs`. Other errors from the call are passed on.
    */
   async *#read(source: ReplicaSource, chunk: ChunkKey, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const { network, timers, clusterId, limits } = this.#options;

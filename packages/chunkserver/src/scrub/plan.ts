@@ -26,7 +26,7 @@ export interface ScrubProgress {
   readonly requestedPerMille: number;
 }
 
-/** The minimum speed of a pass that an administrator has requested. */
+/** When an administrator requests a pass, the scrubber reads at least this fast. */
 export const requestedBytesPerSecondMin = 32 * 1024 * 1024;
 
 export interface ScrubPolicy {

@@ -6,8 +6,8 @@ const rememberedMin = 16_384;
 
 /**
  * Remembers when the most recent replicas were written. Every write verifies the SHA-256, so a replica's write time
- * also counts as its last verification time. Older replicas use the time at which the scrubber last verified their
- * bucket. All inventory changes are forwarded to the next listener.
+ * also counts as its last verification time. This class listens for inventory changes, and passes each change on to the
+ * next listener.
  */
 export class RecentWrites implements InventoryListener {
   readonly #clock: Clock;

@@ -133,7 +133,8 @@ export class Scrubber {
       this.#verifiedBytes.add(chunk.lengthBytes);
       const pace = (this.#verifiedAtMs[bucket] ?? 0) < requestedAtMs ? requestedPolicy : policy;
       await timers.sleep(scrubRestMs(chunk.lengthBytes, store.status().usedBytes, pace), this.#stopping.signal);
-      // A pass was requested meanwhile, and replicas read before the request do not count towards it.
+      // Stop if an administrator has requested a pass in the meantime, because that pass must read this bucket from the
+      // start.
       if (this.#requestedAtMs > requestedAtMs) return;
     }
     this.#verifiedAtMs[bucket] = startedAtMs;

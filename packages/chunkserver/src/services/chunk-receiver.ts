@@ -9,13 +9,8 @@ import type { NodeInfo } from "../identity/node-identity.ts";
 import { sha256Bytes, type ChunkStore, type ChunkWrite, type NewChunk } from "../store/chunk-store.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
 import { ChunkForwarder, type ForwardLimits } from "./chunk-forwarder.ts";
-import {
-  checkCluster,
-  frameBytesMax,
-  headerFromWire,
-  newChunkFromWire,
-  invalid,
-} from "../wire/chunk-requests-from-wire.ts";
+import { checkCluster, frameBytesMax, headerFromWire, newChunkFromWire } from "../wire/chunk-requests-from-wire.ts";
+import { invalid } from "../store/chunk-requests.ts";
 
 export interface ChunkReceiverOptions {
   readonly store: ChunkStore;

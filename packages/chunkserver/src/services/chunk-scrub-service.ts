@@ -17,7 +17,8 @@ interface ChunkScrubServiceOptions {
 }
 
 /**
- * Creates the handlers of `ChunkScrubService`. They return an age instead of a time, because machines' clocks differ.
+ * Creates the handlers of `ChunkScrubService`. They report how long ago replicas were verified instead of when, because
+ * the caller's clock may differ from this node's clock.
  */
 export function createChunkScrubService(options: ChunkScrubServiceOptions): ServiceHandlers<typeof ChunkScrubService> {
   const { clock, node, scrubber, writes } = options;

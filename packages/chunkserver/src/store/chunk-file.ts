@@ -38,7 +38,7 @@ export function chunkFileSizeBytes(lengthBytes: number): number {
   return lengthBytes + tailSizeBytes(lengthBytes);
 }
 
-/** Inverse of `chunkFileSizeBytes`; undefined if no chunk gives this size. */
+/** Reverses `chunkFileSizeBytes`. Returns undefined if no chunk file can have this size. */
 export function chunkLengthFromFileSize(fileSizeBytes: number): number | undefined {
   const bodyBytes = fileSizeBytes - footerSizeBytes;
   if (bodyBytes <= checksumBytes) return undefined;

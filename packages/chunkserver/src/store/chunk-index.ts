@@ -9,7 +9,7 @@ const slotsMin = 1024;
 const loadFactorMax = 0.7;
 const scratch = Buffer.alloc(16);
 
-/** Digest of one replica, 48 bits (docs/reference/formats/chunk-file.md, "Digest of the inventory"). */
+/** Computes the 48-bit digest of a replica. See "Digest of the inventory" in docs/reference/formats/chunk-file.md. */
 export function replicaDigest(chunk: HeldChunk): number {
   scratch.writeUInt32BE(Math.floor(chunk.chunkId / 2 ** 32), 0);
   scratch.writeUInt32BE(chunk.chunkId >>> 0, 4);
@@ -148,7 +148,10 @@ export class ChunkIndex {
     });
   }
 
-  /** Knuth 6.4, algorithm R: moves later entries into the hole so that searches do not stop there. */
+  /**
+   * Moves later entries into the slot of a removed entry, because a search would otherwise stop at the empty slot
+   * (Knuth, section 6.4, algorithm R).
+   */
   #shiftBack(removedSlot: number): void {
     const mask = this.#ids.length - 1;
     let hole = removedSlot;

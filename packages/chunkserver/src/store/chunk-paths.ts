@@ -35,7 +35,7 @@ export class ChunkPaths {
   }
 }
 
-/** File name of a replica: chunk id in hex, a dot, the generation. */
+/** Returns the file name of a replica, which consists of the hexadecimal chunk id, a dot and the generation. */
 export function chunkFileName(key: ChunkKey): string {
   return `${key.chunkId.toString(16).padStart(16, "0")}.${key.generation}`;
 }
@@ -51,8 +51,8 @@ export function chunkKeyFromFileName(name: string): ChunkKey | undefined {
 }
 
 /**
- * Returns a replica's file name in the trash, which records the time of the trim and the term of the leader that
- * ordered it.
+ * Returns the name of a replica's file in the trash. The name records when the replica was trimmed, and in which Raft
+ * term.
  */
 export function trashName(key: ChunkKey, trim: { readonly term: number; readonly trashedAtMs: number }): string {
   return `${trim.trashedAtMs}-${trim.term}-${chunkFileName(key)}`;

@@ -26,6 +26,7 @@ export function checkRange(
   return { startBytes, endBytes };
 }
 
-function invalid(what: string): HoldfastError {
+/** Returns the `invalidArgument` error for a malformed request. */
+export function invalid(what: string): HoldfastError {
   return new HoldfastError("invalidArgument", `The request is invalid: ${what}. Nothing was changed.`);
 }

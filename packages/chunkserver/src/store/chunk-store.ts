@@ -33,7 +33,7 @@ export interface NewChunk extends HeldChunk {
   readonly isHashed?: boolean;
 }
 
-/** Info from the footer of a replica's file. */
+/** The information in the footer of a replica's file. */
 export interface ChunkInfo extends HeldChunk {
   readonly sha256: Uint8Array;
 }
@@ -52,7 +52,7 @@ export type DiskState = "ok" | "full" | "failed";
 export interface DiskStatus {
   /** The data directory on this disk. */
   readonly path: string;
-  /** See `DiskSpace`; empty if the disk could not be opened. */
+  /** Identifies the file system, as in `DiskSpace`. It is empty if the disk could not be opened. */
   readonly fileSystemId: string;
   readonly state: DiskState;
   /**
@@ -72,7 +72,7 @@ export interface DiskStatus {
 export interface StoreStatus {
   readonly chunkCount: number;
   readonly usedBytes: number;
-  /** See `DiskStatus`. */
+  /** The size of the deleted replicas that are still in the trash. */
   readonly waitingBytes: number;
   readonly capacityBytes: number;
   readonly freeBytes: number;

@@ -73,7 +73,7 @@ export class ChunkTrash {
   add(name: string, sizeBytes: number): void {
     const { clock } = this.#options;
     const { trashedAtMs, key } = parseTrashName(name) ?? {};
-    // The clock may have been changed since; the age is never negative.
+    // The wall clock may have been set back since the trim, so a negative age counts as 0.
     const ageMs = trashedAtMs === undefined ? 0 : Math.max(0, clock.wallMs() - trashedAtMs);
     const lengthBytes = chunkLengthFromFileSize(sizeBytes);
     const chunk = key === undefined || lengthBytes === undefined ? undefined : { ...key, lengthBytes };
@@ -116,7 +116,10 @@ export class ChunkTrash {
     await this.#unlinkWhile((oldest) => oldest.trashedAtMs + retentionMs() <= clock.monotonicMs());
   }
 
-  /** Deletes the oldest replicas until `bytes` are free. Returns the size of the deleted files. Never rejects. */
+  /**
+   * Deletes the oldest replicas until their sizes add up to `bytes`, and returns their total size. It never rejects: a
+   * file that cannot be deleted is logged, and is still included in the total.
+   */
   async freeSpace(bytes: number): Promise<number> {
     let freedBytes = 0;
     await this.#unlinkWhile(({ sizeBytes }) => {

@@ -8,8 +8,8 @@ import { isLowOnSpace, reserveBytesOf, trashExcessBytes } from "./disk-room.ts";
 /** New chunks are refused above this share of the configured capacity. */
 const fullShare = 0.95;
 /**
- * The fraction of the reserve that admitted writes may still use, because other nodes on the same disk may have
- * admitted writes at the same moment.
+ * Writes that are already in progress may use this fraction of the disk's reserve, because several nodes on the same
+ * disk may have accepted writes at the same moment.
  */
 const reserveShareForWrites = 0.25;
 /**
@@ -144,8 +144,8 @@ export class DiskHealth {
   }
 
   /**
-   * Runs a part of an admitted write, unless other processes used up the space meanwhile. Throws `noSpace`, and passes
-   * on errors from the write.
+   * Writes one part of a chunk that `reserve` has accepted. Throws `noSpace` if other processes have filled the disk in
+   * the meantime. Errors from `write` are passed on.
    */
   async runWrite(
     { reserveReplicaCount = 0 }: NewChunk,
@@ -167,12 +167,12 @@ export class DiskHealth {
     }
   }
 
-  /** Must be called after a replica was moved to the trash, so that it is deleted immediately if space is low. */
+  /** Call this after moving a replica to the trash. If space is low, it starts emptying the trash immediately. */
   noteTrashed(): void {
     if (isLowOnSpace({ ...this.#space, freeBytes: this.#freeOnDiskBytes() })) void this.#checkSpaceInBackground();
   }
 
-  /** Throws diskFailed after a failed sync. */
+  /** Throws `diskFailed` if the disk has had an I/O error or a failed sync. */
   assertWorking(): void {
     if (!this.#hasFailed) return;
     throw new HoldfastError("diskFailed", "This node's disk has failed and accepts no new chunks. Use another node.");

@@ -13,7 +13,9 @@ export interface FileChunkStoreOptions {
   readonly clusterId: () => string;
   readonly listener: InventoryListener;
   readonly limits: ChunkStoreLimits;
-  /** Replaces `limits.trashRetentionMs` while it returns a number. */
+  /**
+   * Returns the trash retention period that the leader announced. If there is none, `limits.trashRetentionMs` applies.
+   */
   readonly leaderTrashRetentionMs?: () => number | undefined;
   /** Called once, when the disk fails. */
   readonly onFailed?: () => void;

@@ -25,7 +25,7 @@ export interface ChunkWriteHost {
   readonly disk: Disk;
   readonly health: DiskHealth;
   readonly syncs: Semaphore;
-  /** Shared by all writes of the store. */
+  /** The amount of data that is queued for the disk. All writes of the store share this counter. */
   readonly buffered: { bytes: number; readonly bytesMax: number };
   readonly clusterId: string;
   readonly temporaryPath: string;
@@ -155,7 +155,8 @@ export class FileChunkWrite implements ChunkWrite {
       await this.#file?.close();
       await this.#host.disk.remove(this.#host.temporaryPath);
     } catch (error) {
-      // The failure of the write has been reported, and the next start deletes the temporary file.
+      // The error can be ignored, because the caller already knows that the write failed, and the node deletes
+      // temporary files when it next starts.
       if (!isHoldfastError(error)) throw error;
     }
   }
@@ -196,7 +197,8 @@ export class FileChunkWrite implements ChunkWrite {
       this.#failure = { error: this.#host.health.noteFailure(error, "write") };
       this.#dropQueued();
     } finally {
-      // No `await` between the last check of the queue and this line; otherwise queued data could be left unwritten.
+      // There must be no `await` between the last check of the queue and this line, because data queued in between
+      // would not be written.
       this.#flushing = undefined;
     }
   }

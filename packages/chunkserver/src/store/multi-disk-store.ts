@@ -263,8 +263,8 @@ export class MultiDiskStore implements ChunkStore {
   }
 
   /**
-   * Returns the disks to try for a new replica: only the one that already has or is receiving the chunk, or otherwise
-   * all working disks, ordered by free space per write in progress.
+   * Returns the disks to try for a new replica. If a disk already has the chunk or is receiving it, only that disk is
+   * returned. Otherwise, all working disks are returned, starting with the one that has the most free space per write.
    */
   #storesFor(chunk: HeldChunk): readonly FileChunkStore[] {
     const working = this.#working();

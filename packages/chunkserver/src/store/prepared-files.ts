@@ -34,9 +34,12 @@ export interface PreparedFilesOptions {
 export class PreparedFiles {
   readonly #options: PreparedFilesOptions;
   #emptyPaths: string[] = [];
-  /** Maps each path that was written to the replica's file name, until the removal of that path is durable. */
+  /**
+   * Maps each used file in `prepared/` to the file name of the replica that it contains. An entry remains until the
+   * used file has been durably removed.
+   */
   readonly #taken = new Map<string, string>();
-  /** Files whose write has ended since the last refill, with the folder of their final name. */
+  /** The files that were used since the last refill, each with the folder in which its replica belongs. */
   #filled: { readonly path: string; readonly folder: string }[] = [];
   /** The number of writes since the last refill, including those that got no file. */
   #recentWriteCount = 0;
@@ -177,8 +180,8 @@ export class PreparedFiles {
   }
 
   /**
-   * Syncs the final names of the filled files, then removes their paths in `prepared/` and returns them. If a sync
-   * fails, the paths stay until the next start.
+   * Syncs the folders of the newly stored replicas, and then removes their links in `prepared/`. Returns the removed
+   * paths. If a sync fails, the links remain until the node restarts.
    */
   async #removeFilled(): Promise<readonly string[]> {
     const filled = this.#filled;

@@ -43,7 +43,8 @@ export class Publisher {
     const { disk, folders } = this.#options;
     await folders.ensure(info.chunkId);
     for (;;) {
-      // A damaged replica is moved to quarantine by this call, so it counts as missing.
+      // If the stored replica is damaged, `info` moves it to quarantine and throws `dataLoss`. The replica then counts
+      // as missing.
       const stored = await this.#options.info(info).catch(ignoringKinds("dataLoss"));
       if (stored !== undefined) {
         await disk.remove(temporaryPath);

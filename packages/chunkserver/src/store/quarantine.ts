@@ -65,8 +65,8 @@ export class Quarantine {
   }
 
   /**
-   * Deletes the damaged replicas of a trimmed chunk. Never rejects; files that cannot be deleted stay until the next
-   * start.
+   * Deletes the damaged replicas of a trimmed chunk. It never rejects: a file that cannot be deleted is logged and left
+   * in place.
    */
   async remove(key: ChunkKey): Promise<void> {
     const { disk, logger, folder } = this.#options;

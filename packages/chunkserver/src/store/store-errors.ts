@@ -16,9 +16,9 @@ export function removalUncertain(key: ChunkKey): HoldfastError {
 }
 
 /**
- * Returns the error for a damaged replica. Later readers also get this error. If they got `notFound` instead, they
- * would report the replica as missing, and an older report that is still on its way from this node could override their
- * report.
+ * Returns the error for a replica that is damaged or already in quarantine. The error must not be `notFound`, because
+ * the reader would then report the replica as missing, and a delayed report from this node could mark it as present
+ * again.
  */
 export function replicaSetAside({ chunkId }: ChunkKey): HoldfastError {
   const message = `This node's replica of chunk ${chunkId} is damaged and has been quarantined. Read another replica.`;

@@ -19,7 +19,10 @@ export interface TrimmerOptions extends Omit<PublisherOptions, "folders" | "info
   readonly replicas: StoredReplicas;
 }
 
-/** Moves replicas to the trash, and reports each removal only once no power cut or restart can undo it. */
+/**
+ * Moves replicas to the trash. A removal is reported only after it has become durable, so that a power cut or restart
+ * cannot undo it.
+ */
 export class Trimmer {
   readonly #options: TrimmerOptions;
 

@@ -6,6 +6,7 @@ import type {
   WriteHeader,
 } from "@holdfast/proto/chunk/v1/chunk";
 import type { ChunkKey, ChunkRange, NewChunk } from "../store/chunk-store.ts";
+import { invalid } from "../store/chunk-requests.ts";
 
 /** Maximum data in one frame. */
 export const frameBytesMax = 1024 * 1024;
@@ -57,9 +58,4 @@ export function checkCluster(ours: string, theirs: string): void {
     "wrongCluster",
     "This node belongs to another cluster or has not joined one yet. Nothing was done. Ask the masters for the node's address again.",
   );
-}
-
-/** An invalidArgument error for a malformed request. */
-export function invalid(what: string): HoldfastError {
-  return new HoldfastError("invalidArgument", `The request is invalid: ${what}. Nothing was stored.`);
 }
