@@ -29,5 +29,5 @@ export function parseDocumentText(bytes: Uint8Array): DocumentText {
   return JSON.parse(new TextDecoder().decode(bytes)) as DocumentText;
 }
 
-/** The jobs that this machine can run. Any other job has the outcome "none". */
+/** States which document jobs this machine can run. An unsupported job has the outcome "none". */
 export type Capabilities = Readonly<Record<DocumentJob, boolean>>;

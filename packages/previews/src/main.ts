@@ -13,11 +13,9 @@ import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/fram
 const channel = new Socket({ fd: 3 });
 const headBytes = 64 * 1024;
 const frameBytesMax = 64 * 1024 * 1024;
-/**
- * The CPU time after which the worker asks to be replaced. It is half of the limit that the kernel enforces (`ulimit
- * -t`).
- */
+/** The CPU time after which the worker asks to be replaced. The kernel kills the worker at twice this value. */
 const cpuSecondsMax = 300;
+/** The worker asks to be replaced if it still uses more memory than this after a job. */
 const reusedBytesMax = 320 * 1024 * 1024;
 
 const frames = receiveFrames<ToWorker>(channel, frameBytesMax);

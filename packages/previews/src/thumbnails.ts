@@ -6,7 +6,7 @@ import type { Capabilities, Wanted } from "./jobs.ts";
 
 /** One version of a file. */
 export interface ThumbnailSource {
-  /** Hex digits that identify content and owner, used as the cache key. */
+  /** The cache key, in hexadecimal digits. It identifies both the content and its owner. */
   readonly contentKey: string;
   /** The version that the results belong to. If it is undefined, only failures are cached. */
   readonly origin: Origin | undefined;
@@ -51,7 +51,7 @@ interface BriefPriority {
 
 /**
  * Creates everything that is derived from a file's content: thumbnails, metadata, text, zip listings and PDF previews.
- * The work runs in sandboxed worker processes.
+ * The work runs in separate worker processes with restricted permissions and resources.
  */
 export interface Thumbnails {
   /** Absent if nothing is kept on disk. */

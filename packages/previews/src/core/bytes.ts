@@ -13,7 +13,9 @@ export function textAt(view: DataView, at: number): string {
   return String.fromCharCode(...[0, 1, 2, 3].map((index) => view.getUint8(at + index)));
 }
 
-/** Returns the first position from `from` on at which `wanted` occurs, or -1 if it does not occur. */
+/**
+ * Returns the first position of `wanted` in `bytes`, starting the search at `from`. Returns -1 if there is no match.
+ */
 export function indexOfBytes(bytes: Uint8Array, wanted: readonly number[], from = 0): number {
   return bytes.findIndex((_, at) => at >= from && wanted.every((byte, index) => bytes[at + index] === byte));
 }

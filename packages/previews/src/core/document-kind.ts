@@ -5,8 +5,8 @@ import { isNamedText, recognise } from "./file-kind.ts";
 export type Container = "zip" | "compound" | "pdf" | "rtf" | "picture";
 
 /**
- * Recognises a binary document. Returns undefined for text files and for files without text. The name matters only
- * where the bytes could also be text.
+ * Recognises a binary document. Returns undefined for text files and for files without text. The file name is used only
+ * if the content could also be plain text.
  */
 export function recogniseContainer(head: Uint8Array, name: string): Container | undefined {
   const hex = toHex(head.subarray(0, 8));

@@ -30,7 +30,7 @@ export type Separator = "space" | "cell" | "line" | "paragraph";
 
 /** Collects the text of one document within the limits. Separators are written only once text follows them. */
 export class TextCollector {
-  /** Readers set these two flags of the resulting `DocumentText`. */
+  /** Readers set the following two flags, and `finish` copies them to the result. */
   isTruncated = false;
   needsOcr = false;
   readonly #isTimeUp: () => boolean;

@@ -39,7 +39,8 @@ export function recognise(head: Uint8Array, name: string): FileKind | undefined 
   if (isPdf(head, text, name)) return "pdf";
   if (isSvg(text)) return "svg";
   if (magickFormatOf(head, name) !== undefined) return "rarePicture";
-  // ffmpeg recognises many more formats. The test for zero bytes excludes playlists and TypeScript modules (.mts).
+  // Any other file that is named like a video is passed to ffmpeg, which knows many more formats. The file must contain
+  // a zero byte, which excludes text files such as playlists and TypeScript modules (.mts).
   const isVideo =
     kindOf({ kind: "file", name }) === "video" ||
     /\.(m?ts|swf|flc|fli|bik|smk|mjpe?g|h?26[1-6]|hevc|vc1|obu)$/i.test(name);
@@ -94,7 +95,8 @@ const magickFormats: readonly (readonly [format: string, signature: RegExp, exte
   ["HDR", /^233f(52414449414e4345|52474245)/],
   ["QOI", /^716f6966/],
   ["XCF", /^67696d7020786366/],
-  // These formats have their own decoders, which do not support all of their variants.
+  // The following formats have their own decoders. ImageMagick is the fallback for variants that those decoders cannot
+  // read.
   ["PSD", /^384250530001/],
   ["TIFF", /^(49492a00|4d4d002a)/, /^(tiff?|fax|)$/],
   ["JPEG", /^ffd8ff/],
@@ -115,7 +117,7 @@ const signatures: readonly (readonly [FileKind, RegExp])[] = [
   ["zip", /^504b0304/],
   // Matroska and WebM, AVI, MPEG program streams, Flash, Ogg with Theora.
   ["video", /^(1a45dfa3|52494646.{8}41564920|000001b[a3]|464c5601|4f676753(..){24,190}7468656f7261)/],
-  // Transport streams with packets of 188 bytes, and of 192 as cameras write them.
+  // MPEG transport streams, with either standard 188-byte packets or the 192-byte packets that cameras write.
   ["video", /^(47.{374}47.{374}47|.{8}47.{382}47.{382}47)/],
   // RealMedia, MXF, DV, NUT, IVF, Y4M, Windows TV, Motion JPEG 2000.
   [

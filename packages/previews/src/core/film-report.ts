@@ -32,7 +32,8 @@ export function tagsOfReport({ format, streams = [] }: FilmReport): Tags {
   const audio = streams.find((stream) => stream.codec_type === "audio");
   const texts = new Map(Object.entries(format?.tags ?? {}).map(([name, text]) => [name.toLowerCase(), text]));
   const [title, durationS] = [texts.get("title"), Number(format?.duration)];
-  // Apple's date is that of the recording; `creation_time` changes when a video is exported.
+  // Prefer Apple's tag, because it holds the time of the recording, whereas `creation_time` changes when a video is
+  // exported.
   const dates = ["com.apple.quicktime.creationdate", "creation_time", "date"].map((name) => dateOf(texts.get(name)));
   return {
     ...(title === undefined ? {} : { title }),

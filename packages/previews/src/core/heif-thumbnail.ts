@@ -14,7 +14,8 @@ export function* findHeifThumbnail(): BytePlan<readonly ByteRange[] | undefined>
     const head = viewOf(yield { offsetBytes, lengthBytes: 16 });
     if (head.byteLength < 8) return undefined;
     const lengthBytes = head.getUint32(0);
-    // The item tables are near the start, so boxes before them have ordinary lengths.
+    // Give up on a box that is very large or has a special length code, because the item tables should come before any
+    // such box.
     if (lengthBytes < 8 || lengthBytes > metaBytesMax) return undefined;
     const endBytes = offsetBytes + lengthBytes;
     if (textAt(head, 4) === "meta") {

@@ -123,8 +123,8 @@ export class JobQueue<T> {
   }
 
   /**
-   * When two clients request the same job, the job is queued under the client with fewer jobs, so that the busier
-   * client cannot delay it.
+   * Returns whether `one` is the better place for a job that was requested twice. The lane with the higher priority
+   * wins. Within a lane, the client with fewer waiting jobs wins, so that the busier client cannot delay the job.
    */
   #isBetter(one: { lane: Lane; client: ClientId }, other: { lane: Lane; client: ClientId }): boolean {
     if (one.lane !== other.lane) return lanes.indexOf(one.lane) < lanes.indexOf(other.lane);
@@ -141,7 +141,7 @@ export class JobQueue<T> {
   }
 }
 
-/** Counts the jobs of a client's top level in the client tree, such as its account. */
+/** Counts the jobs of the top-level client to which `client` belongs, such as its account. */
 function shareOf<T>(jobs: ClientTree<T>, client: ClientId): number {
   return jobs.weightsOf(client)[0] ?? 0;
 }

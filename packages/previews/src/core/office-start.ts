@@ -20,7 +20,7 @@ export function startOfPart(xml: string): string {
       open.push(name);
       continue;
     }
-    // Paragraphs in a table count with their row.
+    // A table row counts as one block, so the paragraphs inside it are not counted.
     if (!/(^|:)(p|tr|row)$/.test(name) || open.some((outer) => /(^|:)(p|tr)$/.test(outer))) continue;
     blockCount++;
     if (blockCount < blocksMax && textLength < textLengthMax) continue;

@@ -8,7 +8,7 @@ const channelsOf = { grey: 1, rgb: 3, cmyk: 4 } as const;
 const headerBytes = 26;
 const colourProfileId = 1039;
 const thumbnailId = 1036;
-/** The resource starts with this header; the JPEG follows. */
+/** The size of the header that precedes the JPEG in the thumbnail resource. */
 const thumbnailHeadBytes = 28;
 const resourcesBytesMax = 16 * 1024 * 1024;
 

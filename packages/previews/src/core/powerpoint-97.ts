@@ -24,9 +24,9 @@ const listInstances = { slides: 0, notes: 2 };
 const depthMax = 32;
 
 /**
- * Returns the paragraphs of each slide and its notes, in slide show order, or undefined for files older than PowerPoint
- * 97. `stream` is "PowerPoint Document", which also holds the records of earlier saves. Throws a RangeError if a record
- * is too short.
+ * Returns the paragraphs of each slide and its notes, in slide show order. Returns undefined for files older than
+ * PowerPoint 97, and throws a RangeError if a record is too short. The arguments are the file's "PowerPoint Document"
+ * and "Current User" streams.
  */
 export function readSlides(stream: Uint8Array, currentUser: Uint8Array): readonly (readonly string[])[] | undefined {
   const view = viewOf(stream);

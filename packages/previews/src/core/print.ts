@@ -1,4 +1,4 @@
-/** Distinguishes most photos without text from photos with text, in a small fraction of the time that OCR takes. */
+/** Estimates whether a photo contains text, so that the much slower OCR can skip most photos that do not. */
 
 /** One byte for each pixel, row by row. */
 export interface GreyPicture {
@@ -16,11 +16,11 @@ const tilePx = 24;
 /** The minimum contrast of printed text, out of 255. Lower contrast is treated as noise or a shadow. */
 const contrastMin = 40;
 /**
- * The minimum number of edges in each direction. A straight border through a tile has almost no edges in one of the two
- * directions.
+ * A tile needs at least this many horizontal and vertical edges to count as text. This excludes a straight border,
+ * which has edges in only one direction.
  */
 const edgesMin = 18;
-/** This many tiles with strokes in a row or column may be a line of text. */
+/** A row or column of this many consecutive tiles with strokes may be a line of text. */
 const lineTilesMin = 4;
 
 /**
@@ -56,7 +56,8 @@ function tileOf({ pixels, widthPx }: GreyPicture, left: number, top: number): Ui
 }
 
 /**
- * Whether half of the tile is close to its lightest or darkest tone, and the tones alternate often in both directions.
+ * Returns whether a tile looks like strokes on a plain background. At least half of its pixels must be close to its
+ * lightest or its darkest tone, and light and dark must alternate often in both directions.
  */
 function hasStrokes(tile: Uint8Array): boolean {
   let [darkest, lightest] = [255, 0];

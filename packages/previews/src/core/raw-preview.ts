@@ -102,8 +102,8 @@ function* scanForJpeg(): BytePlan<ByteRange | undefined> {
 }
 
 /**
- * Finds the end of a JPEG. Within its data FF is always followed by 00 or a restart marker, so the first FF D9 after
- * the header ends it.
+ * Finds the end of a JPEG by searching for its end marker, FF D9. These bytes cannot occur in the image data. The
+ * header is skipped, because it may contain a thumbnail with its own end marker.
  */
 function* upToEnd(offsetBytes: number): BytePlan<ByteRange> {
   let lengthBytes = 0;

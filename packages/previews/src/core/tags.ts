@@ -13,7 +13,10 @@ export interface Tags extends Partial<TakenAt> {
   readonly heightPx?: number;
   readonly camera?: string;
   readonly pageCount?: number;
-  /** For example "avc", "hevc", "vp9" or "av1". Browsers play some codecs without an image and without an error. */
+  /**
+   * For example "avc", "hevc", "vp9" or "av1". The web app needs this, because a browser that does not support the
+   * codec may play only the sound and report no error.
+   */
   readonly videoCodec?: string;
   /** For example "aac", "opus", "ac3" or "dts". */
   readonly audioCodec?: string;

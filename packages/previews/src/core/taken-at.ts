@@ -1,6 +1,9 @@
 /** When a photo or video was taken. */
 export interface TakenAt {
-  /** Ms since 1970. Without `takenAtOffsetMinutes` it is the camera's local time, treated as UTC. */
+  /**
+   * The time in milliseconds since 1970. If `takenAtOffsetMinutes` is missing, this is the camera's local time, treated
+   * as UTC.
+   */
   readonly takenAtMs: number;
   /** Offset of the camera's time zone from UTC. */
   readonly takenAtOffsetMinutes?: number;

@@ -49,7 +49,8 @@ export function* readZipDirectory(fileBytes: number, recordsMax: number): BytePl
       const end = viewOf(yield { offsetBytes: uint64(tail, at - 12), lengthBytes: 56 });
       if (end.byteLength === 56) [lengthBytes, offsetBytes] = [uint64(end, 40), uint64(end, 48)];
     }
-    // The signature can also be a part of the comment.
+    // Keep searching if the values are implausible, because the signature may also occur by chance in the zip's
+    // comment.
     if (offsetBytes + lengthBytes > endOffsetBytes || (lengthBytes === 0 && endOffsetBytes > zip64EndBytes)) continue;
     // If other bytes precede the zip, all its offsets are too small by the number of those bytes.
     for (const startBytes of new Set([offsetBytes, endOffsetBytes - lengthBytes])) {

@@ -11,8 +11,8 @@ export async function decodeAvif(file: SourceFile, sidePx: number): Promise<Uint
 }
 
 /**
- * Changes the brand of an animation to the brand of a still image, because Sharp refuses the animation brand even
- * though it can read the file.
+ * Relabels an animated AVIF as a still image by changing the brand in its header. Sharp can read such a file, but
+ * refuses it if it has the animation brand.
  */
 export function asStillAvif(bytes: Uint8Array): Uint8Array {
   if (Buffer.from(bytes.subarray(8, 12)).toString("latin1") !== "avis") return bytes;

@@ -28,8 +28,8 @@ export async function decodeHeif(file: SourceFile, sidePx: number): Promise<Uint
 }
 
 /**
- * Decodes the embedded thumbnail. Returns undefined if the thumbnail is missing or broken, as it is in files from Canon
- * cameras.
+ * Decodes the embedded thumbnail. Returns undefined if the thumbnail is missing or cannot be decoded, which happens
+ * with files from Canon cameras.
  */
 async function decodeThumbnail(file: SourceFile): Promise<PixelData | undefined> {
   const ranges = await runPlan(file, findHeifThumbnail());

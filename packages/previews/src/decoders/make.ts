@@ -28,7 +28,8 @@ const decoders: Readonly<Record<FileKind, () => Promise<Decoder>>> = {
 };
 
 /**
- * The decoder to try if a file's first decoder fails. It covers rare variants, and animations without a still image.
+ * The decoder to try if a file's first decoder fails. The second decoder handles rare variants of the format, such as
+ * animations that contain no still image.
  */
 const secondDecoders: Readonly<Partial<Record<FileKind, FileKind>>> = {
   jpeg: "rarePicture",

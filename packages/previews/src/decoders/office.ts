@@ -21,8 +21,8 @@ const factory = {
 } as unknown as NodeCanvasFactory;
 
 /**
- * Draws the first page, sheet or slide of an Office file, or returns undefined if it is blank. `folder` holds the main
- * part.
+ * Draws the first page, sheet or slide of an Office file, or returns undefined if it is blank. `folder` is the folder
+ * of the zip archive that contains the main document, so it identifies the type of file.
  */
 export async function decodeOffice(
   zip: ZipArchive,
@@ -65,13 +65,13 @@ async function drawSlide(bytes: Uint8Array, sidePx: number): Promise<Canvas | un
 
 /**
  * Returns a copy of the document that contains only the first part of its text and sheets, and no video or audio. A
- * long document then renders almost as quickly as a short one. The copy is also a clean zip, which matters because the
- * renderer refuses trailing bytes.
+ * long document then renders almost as quickly as a short one. Copying also removes any bytes after the end of the zip
+ * archive, which the renderer would refuse.
  */
 async function shortCopyOf(zip: ZipArchive): Promise<Uint8Array> {
   const isMedium = ({ path }: ZipEntry): boolean => /\/(media|embeddings|fonts)\//i.test(path);
   const parts = zip.entries.filter(({ path }) => !/(\/|\.(mp[34]|m4[av]|mov|avi|wm[av]|wav|mpe?g))$/i.test(path));
-  // Office numbers images in the order in which they are used.
+  // Office numbers images in order of use, so sorting them by name puts the first page's images first.
   const media = parts
     .filter(isMedium)
     .sort((left, right) => left.path.localeCompare(right.path, "en", { numeric: true }));

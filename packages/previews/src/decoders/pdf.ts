@@ -32,7 +32,8 @@ export async function decodePdf(file: SourceFile, sidePx: number): Promise<Uint8
     const scale = sidePx / Math.max(originalWidth, originalHeight);
     const { data, width, height } = await page.render({ scale, render: "bitmap", renderFormFields: true });
     const picture = openRgba(data, width, height);
-    // PDFium silently omits text in Asian fonts that are not embedded. A blank page is not a useful thumbnail.
+    // The page may be blank, for example because PDFium omits text in Asian fonts that are not embedded. No thumbnail
+    // is returned for a blank page.
     return await toWebpUnlessBlank(picture, sidePx);
   } finally {
     document.destroy();

@@ -34,8 +34,8 @@ export async function decodeRarePicture(file: SourceFile, sidePx: number): Promi
   const tiff = ImageMagick.readCollection(bytes, settings, (images) => {
     const image = images.reduce((best, next) => (next.width >= best.width ? next : best));
     image.autoOrient();
-    // In a one-bit PCX, ImageMagick reads set bits as black and unset bits as white. Bytes 3 and 65 hold the bit depth
-    // and the number of planes.
+    // ImageMagick swaps black and white in a one-bit PCX image, so swap them back. Bytes 3 and 65 of the file contain
+    // the bit depth and the number of planes.
     if (settings.format === MagickFormat.Pcx && bytes[3] === 1 && bytes[65] === 1) image.negate(Channels.RGB);
     if (Math.max(image.width, image.height) > sidePx) image.resize(sidePx, sidePx);
     // An embedded colour profile is kept, and Sharp applies it later.

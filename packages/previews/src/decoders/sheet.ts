@@ -10,7 +10,7 @@ type Workbook = Awaited<ReturnType<typeof materializeXlsxWorkbookIndex>>;
 type Sheet = Awaited<ReturnType<typeof materializeXlsxWorksheet>>;
 type Cell = Sheet["rows"][number]["cells"][number];
 
-/** The part that is shown, in pixels at a zoom of 100 %. */
+/** The size of the part of the sheet that is shown, in pixels at 100 % zoom. */
 const shown = { widthPx: 560, heightPx: 720 };
 /**
  * The maximum number of rows or columns to examine. This limit is needed because hidden rows and columns take up no
@@ -63,7 +63,7 @@ function drawCells({ workbook, sheet, filled }: Drawn, scale: number): Canvas {
     pen.fillRect(...box);
   }
   for (const [index, cell] of filled.entries()) {
-    // A text overflows into the empty cells to its right.
+    // Long text overflows into the empty cells to its right.
     const next = filled[index + 1];
     const [box, room] = [boxOf(cell), boxOf(cell, next?.row === cell.row ? next.col : Infinity)];
     if (box !== undefined && room !== undefined && hasWidth(box)) drawValue(pen, { workbook, cell, box, room });

@@ -91,7 +91,7 @@ async function pictureTags(file: SourceFile, kind: FileKind): Promise<Tags> {
   const { autoOrient, exif } = atStart ?? (await metadataOf(asStillAvif(await readWhole(file))));
   const size = { widthPx: autoOrient.width, heightPx: autoOrient.height };
   if (exif === undefined) return size;
-  // Some EXIF blocks start with a name, which must be skipped.
+  // Some EXIF blocks start with a six-byte "Exif" marker, which must be skipped.
   const start = exif.toString("latin1", 0, 4) === "Exif" ? 6 : 0;
   return { ...size, ...exifTags(await runPlan(fileInMemory("exif", exif), readTiffDirectories(start))) };
 }

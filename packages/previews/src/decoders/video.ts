@@ -17,13 +17,13 @@ import { DecodeFailure, runPlan, type SourceFile } from "./source-file.ts";
 import { openRgba, toWebp } from "./webp.ts";
 
 /**
- * Many videos start with black frames, so the poster is taken a tenth of the way in, but no later than this many
- * seconds.
+ * The poster frame is taken after a tenth of the video, because many videos start with black frames. In a long video,
+ * it is taken after this many seconds instead.
  */
 const posterAtSMax = 10;
 /** A frame with less contrast than this is almost blank, as before a video fades in from black or white. */
 const contrastMin = 12;
-/** A video counts as still fading in while each frame's contrast exceeds the best contrast so far by this factor. */
+/** A video is still fading in if a frame's contrast exceeds that of all earlier frames by this factor. */
 const fadeInFactor = 1.15;
 
 /** A frame in sRGB, with the transformations that still have to be applied: a clockwise rotation, then mirroring. */
@@ -54,7 +54,10 @@ export async function decodeVideo(file: SourceFile, sidePx: number): Promise<Uin
   return toWebp(picture.flop(isMirrored).rotate(isMirrored ? 360 - degrees : degrees), sidePx);
 }
 
-/** Whether the header describes an encrypted track. Source: ISO/IEC 14496-12, 8.12; RFC 9559, "ContentEncryption". */
+/**
+ * Returns whether the file's header describes an encrypted track. MP4 files are checked for an encrypted sample entry
+ * (ISO/IEC 14496-12, 8.12), and Matroska files for a ContentEncryption element (RFC 9559).
+ */
 async function isEncrypted(file: SourceFile): Promise<boolean> {
   const index = (await runPlan(file, findMovieIndex()))?.index;
   if (index === undefined)

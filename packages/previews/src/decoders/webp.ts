@@ -2,7 +2,7 @@ import sharp, { type Sharp, type SharpOptions } from "sharp";
 
 /** Larger images need more memory than a worker may use. */
 const pixelsMax = 268_402_689;
-/** Tones that differ by at most this much, out of 255, count as one colour. */
+/** Channel values (0 to 255) that differ by no more than this count as the same colour. */
 const noiseMax = 8;
 
 // Several worker processes run in parallel, so extra threads within a worker would not help.
@@ -48,7 +48,10 @@ export function encodeWebp(picture: Sharp): Promise<Uint8Array> {
   return picture.webp({ quality: 78, effort: 2 }).toBuffer();
 }
 
-/** By EXIF orientation: mirror horizontally first, then rotate clockwise. */
+/**
+ * Maps each EXIF orientation to the steps that turn the image upright: first a horizontal flip, then a clockwise
+ * rotation.
+ */
 const turnByOrientation: Readonly<Record<number, readonly [isMirrored: boolean, degrees: number]>> = {
   2: [true, 0],
   3: [false, 180],

@@ -51,7 +51,10 @@ export class ZipArchive {
     return this.#byPath.get(path.toLowerCase());
   }
 
-  /** Unpacks an entry piece by piece, as far as the caller reads. Errors: `DecodeFailure`. */
+  /**
+   * Unpacks an entry piece by piece, and stops when the caller stops reading. Throws `DecodeFailure` if the entry is
+   * encrypted or damaged, or uses an unsupported compression method.
+   */
   async *unpack(entry: ZipEntry): AsyncGenerator<Uint8Array> {
     if (entry.isEncrypted) throw new DecodeFailure("locked", "the zip is encrypted");
     const isDeflated = entry.method === methods.deflated;
@@ -75,7 +78,7 @@ export class ZipArchive {
     } catch {
       throw new DecodeFailure("damaged", "an entry of the zip cannot be unpacked");
     } finally {
-      // No read may outlast its job.
+      // Wait for any read in progress, because the worker must not still be reading this file when its next job starts.
       input.destroy();
       await reading;
     }
@@ -98,8 +101,8 @@ export class ZipArchive {
 }
 
 /**
- * The upper half of code page 850, which Western European versions of Windows use for names. Its common letters are the
- * same as in code page 437.
+ * The upper half of code page 850, which Western European versions of Windows use for file names. The common accented
+ * letters have the same codes in the US code page 437.
  */
 const codePage850 =
   "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0";

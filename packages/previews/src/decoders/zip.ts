@@ -3,9 +3,9 @@ import { DecodeFailure, readWhole, type SourceFile } from "./source-file.ts";
 import { openPicture, toWebpUnlessBlank } from "./webp.ts";
 import { ZipArchive } from "./zip-archive.ts";
 
-/** Names under which programs store a preview in their zip files, best first. */
+/** The paths at which apps store a preview image inside their zip-based documents, in order of preference. */
 const pictureNames: readonly RegExp[] = [
-  // Krita and OpenRaster; in full size.
+  // Krita and OpenRaster store the image here at full size.
   /^mergedimage\.png$/,
   // OpenDocument and OpenRaster.
   /^Thumbnails\/thumbnail\.png$/,

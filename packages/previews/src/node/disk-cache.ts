@@ -10,7 +10,7 @@ import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } fro
  * discarded.
  */
 const recipe = "thumbnails-7";
-/** Share of the free space (including the cache) that the cache may use. */
+/** The cache may use this fraction of the disk's free space. The space that the cache already uses counts as free. */
 const shareOfFreeMax = 0.1;
 const touchIntervalMs = hourMs;
 
@@ -18,7 +18,7 @@ interface Kept {
   readonly sizeBytes: number;
   /** The file's modification time, which a read updates at most once an hour. */
   readonly usedAtMs: number;
-  /** Undefined for a failure. */
+  /** The file version that the thumbnail shows. It is undefined for a cached failure. */
   readonly origin: Origin | undefined;
 }
 
@@ -34,7 +34,7 @@ export class DiskCache implements CachedOrigins {
   readonly #directory: string;
   readonly #bytesMax: number;
   readonly #kept = new Map<string, Kept>();
-  /** The keys, weighted by their bytes; least recently used first. */
+  /** Groups the keys by owner, with the least recently used key first. Each key is weighted by the size of its file. */
   readonly #byOwner = new ClientTree<string>();
   /** The keys of files that could not be deleted. */
   readonly #undeleted = new Set<string>();
@@ -85,7 +85,8 @@ export class DiskCache implements CachedOrigins {
     const encoded = await readFile(file).catch(ignoreSystemError);
     const record = encoded === undefined ? undefined : decodeRecord(encoded);
     if (record === undefined) {
-      // A damaged file may still show part of an image, and `erase` could no longer find it by its origin.
+      // Delete a damaged file immediately, because it may still contain part of an image and `erase` would not find it
+      // later.
       if (encoded !== undefined || this.#kept.has(key)) await this.#delete(key);
       return undefined;
     }

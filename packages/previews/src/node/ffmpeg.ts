@@ -92,7 +92,8 @@ async function* framesIn(output: AsyncIterable<Buffer>): AsyncGenerator<VideoFra
 }
 
 /**
- * Returns ffprobe's JSON for these `-show_entries`, or undefined if ffprobe is not installed or cannot read the video.
+ * Runs ffprobe with `entries` as its `-show_entries` option, and returns the parsed JSON output. Returns undefined if
+ * ffprobe is not installed or cannot read the video.
  */
 export async function probe(film: AsyncIterable<Uint8Array>, entries: string): Promise<unknown> {
   const parts: Buffer[] = [];
@@ -135,7 +136,7 @@ async function run(
     await readOutput(child.stdout);
   } finally {
     child.kill("SIGKILL");
-    // No read of the file may be under way when the worker answers.
+    // Also wait until the input has stopped, because the worker must not be reading the file when it sends its result.
     await Promise.all([closed, fed]);
   }
   return log;

@@ -5,7 +5,7 @@ import type { Wanted } from "../jobs.ts";
 /** Messages from the gateway to a worker. */
 export type ToWorker =
   | { readonly kind: "make"; readonly wanted: Wanted; readonly name: string; readonly sizeBytes: number }
-  /** A piece of the requested range, in the bytes of the frame. */
+  /** The frame's binary data contains the next piece of the requested range. */
   | { readonly kind: "piece" }
   | { readonly kind: "endOfRange" };
 

@@ -28,7 +28,8 @@ export async function runProgram(
     child.once("close", (status) => resolve(status ?? undefined));
   });
   child.stderr.on("data", (text: Buffer) => (errors = (errors + text.toString()).slice(-errorsLengthMax)));
-  // A program that fails does not read all of its input.
+  // Write errors are ignored, because a failing program may exit before it has read all its input. Its exit status
+  // reports the failure.
   child.stdin.on("error", () => undefined).end(input);
   const [status, output] = await Promise.all([ended, buffer(child.stdout)]);
   return { status, output, errors: errors.trim() };

@@ -24,7 +24,7 @@ export interface MakerLimits extends WorkerLimits {
    * requests is dropped.
    */
   readonly waitingMax: number;
-  /** Maximum time in the queue. It must be shorter than the timeouts of connections. */
+  /** The longest time that a request may wait. It must be shorter than the HTTP connection timeouts. */
   readonly waitMsMax: number;
   /** Idle workers end after this time. */
   readonly idleMsMax: number;
@@ -39,13 +39,17 @@ export interface MakerDeps {
   readonly limits: MakerLimits;
   /** Whether uploads are in progress, which have priority. */
   readonly isYielding: () => boolean;
-  /** tesseract is not used, even if it is installed. */
+  /** Turns off text recognition, even if tesseract is installed. */
   readonly isOcrOff?: boolean;
 }
 
 const upkeepIntervalMs = 10_000;
-/** Pause after workers could not be started, for example because a native package does not support this machine. */
+/**
+ * How long to wait before trying again if workers cannot start, for example because a native package does not support
+ * this machine.
+ */
 const unavailableMs = 300_000;
+/** How long the result of checking for LibreOffice and tesseract is reused. */
 const capabilitiesMs = 300_000;
 /**
  * How long a converted PDF stays in memory. This is long enough to reuse the PDF for a caller who has to retry, and for

@@ -37,8 +37,8 @@ export class ThumbnailRequest {
   }
 
   /**
-   * Waits for the outcome. `limit` starts this caller's timeout, if it has one. Errors: cancelled, tooBusy, or the
-   * error that is passed to `reject`.
+   * Waits for the outcome. `limit` may start a timer that ends the wait. Throws `cancelled` if the signal is aborted,
+   * `tooBusy` if the timer expires, or the error that is passed to `reject`.
    */
   join(signal: AbortSignal, limit: (onExpired: () => void) => Timer | undefined): Promise<Outcome> {
     return new Promise((resolve, reject) => {

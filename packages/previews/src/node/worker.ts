@@ -12,9 +12,9 @@ import { lowerPriority, spawnWorker, type KernelLimits } from "./spawn-worker.ts
 
 /** A worker that exceeds a limit is killed. */
 export interface WorkerLimits extends KernelLimits {
-  /** Resident memory. */
+  /** The limit on the worker's resident memory. */
   readonly residentBytesMax: number;
-  /** CPU time for one file. */
+  /** The limit on the CPU time for one file. */
   readonly cpuMsMax: number;
   /** The wall-clock time limit for one file, excluding the time spent reading it. */
   readonly workMsMax: number;
@@ -189,7 +189,8 @@ export class Worker {
 async function usageOf(pid: number | undefined): Promise<{ readonly cpuMs: number; readonly residentBytes: number }> {
   const read = (name: string) => readFile(`/proc/${pid}/${name}`, "utf8").catch(ignoreSystemError);
   const [status = "", stat = ""] = await Promise.all([read("status"), read("stat")]);
-  // These are the fields after the name in brackets. 11 and 12 are user and system time in 1/100 s. Source: proc(5).
+  // Take the fields that follow the process name. Those at index 11 and 12 are the user time and the system time, in
+  // hundredths of a second. See proc(5).
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return {
     cpuMs: (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) * 10,

@@ -27,7 +27,8 @@ export function openCompoundFile(
     streams.set(belowRoot, Buffer.from(FileIndex[index]?.content ?? []));
   }
   const word = streams.get("worddocument");
-  // The flag `fEncrypted` of MS-DOC 2.5.2, and the `headerToken` of MS-PPT 2.3.2.
+  // Word marks encryption with the `fEncrypted` flag (MS-DOC 2.5.2), and PowerPoint with a special `headerToken`
+  // (MS-PPT 2.3.2).
   const isWordLocked = ((word?.[11] ?? 0) & 1) !== 0;
   const isShowLocked = Buffer.from(streams.get("current user")?.subarray(12, 16) ?? []).toString("hex") === "dfc4d1f3";
   if (streams.has("encryptedpackage") || isWordLocked || isShowLocked)

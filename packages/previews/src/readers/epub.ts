@@ -2,7 +2,10 @@ import { DecodeFailure } from "../decoders/source-file.ts";
 import { html, textHandler } from "./markup.ts";
 import { resolvePart, type ZippedParts } from "./zipped-parts.ts";
 
-/** Writes the text of an e-book in the order of its spine. Errors: `DecodeFailure`. Source: W3C EPUB 3.3. */
+/**
+ * Writes the text of an e-book in reading order, as specified by W3C EPUB 3.3. Throws `DecodeFailure` if the book is
+ * encrypted or damaged.
+ */
 export async function readEpub(parts: ZippedParts): Promise<void> {
   const root = (await parts.elements("META-INF/container.xml", "rootfile"))[0]?.["full-path"] ?? "";
   const items = await parts.elements(root, "item");

@@ -21,7 +21,7 @@ export function createParser(handler: MarkupHandler, syntax: "xml" | "html"): Pa
       ontext: (text) => handler.text?.(text),
       onclosetag: (name) => handler.close?.(localName(name)),
     },
-    // E-books are XHTML, with the entities of HTML.
+    // E-books use XHTML, which has HTML's entities but also allows self-closing tags.
     syntax === "xml" ? { xmlMode: true } : { recognizeSelfClosing: true },
   );
 }

@@ -11,7 +11,7 @@ import { fitInto, openPicture, openRgba } from "../decoders/webp.ts";
 import { recogniseWords, type RecognisedWord } from "../node/tesseract.ts";
 import { closePage, mayBeScan } from "./pdf-text.ts";
 
-/** A4 at about 250 dpi. */
+/** The limit on the longer side of an image. It corresponds to an A4 page at about 250 dpi. */
 const sidePxMax = 3000;
 const pdfDpi = 200;
 /**
@@ -96,7 +96,8 @@ async function readUpright(picture: Sharp, collector: TextCollector): Promise<re
     const turned = degrees === 0 ? grey : await sharp(grey).rotate(degrees).png({ compressionLevel: 1 }).toBuffer();
     const words = await recogniseWords(turned);
     if (words === undefined) throw new DecodeFailure("crashed", "tesseract has failed");
-    // Rotated text still yields some words. Most photos yield none, so they need only one attempt.
+    // Text yields some words even if it is rotated. An image without any words is probably a photo, so the other
+    // rotations are not tried.
     if (words.length === 0 && degrees === 0) break;
     const length = sumOf(words, ({ text }) => text.length);
     const confidence = sumOf(words, (word) => word.confidence * word.text.length) / length;

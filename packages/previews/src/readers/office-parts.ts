@@ -5,7 +5,7 @@ import { resolvePart, type ZippedParts } from "./zipped-parts.ts";
 
 export interface Relationship {
   readonly id: string;
-  /** The last word of its URI, such as "header". */
+  /** The last segment of the relationship's type URI, such as "header". */
   readonly type: string;
   readonly path: string;
 }
@@ -35,7 +35,7 @@ const office: Vocabulary = {
   collapsesSpace: false,
 };
 
-/** Office writes characters that XML does not allow as `_x000D_`. */
+/** Decodes escapes such as `_x000D_`, which Office uses for characters that XML does not allow. */
 export function unescapeOffice(text: string): string {
   return text.replaceAll(/_x([0-9a-f]{4})_/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 }

@@ -28,7 +28,10 @@ export async function readDoc(bytes: Uint8Array, streams: Streams, collector: Te
   }
 }
 
-/** Word 6 and 95 keep the text in one piece, from `fcMin` to `fcMac`, unless it was saved with "fast save". */
+/**
+ * Reads the text of a Word 6 or Word 95 file, which is stored contiguously between the offsets `fcMin` and `fcMac`.
+ * Files that were saved with "fast save" have a different layout and are not supported.
+ */
 async function textOfWord6(stream: Buffer): Promise<string> {
   const isFastSaved = (stream.readUInt16LE(10) & 4) !== 0;
   const raw = stream.toString("latin1", stream.readUInt32LE(24), stream.readUInt32LE(28));
@@ -70,11 +73,10 @@ export async function readRtf(bytes: Uint8Array, collector: TextCollector): Prom
 }
 
 /**
- * Rewrites RTF to work around two bugs in the anydoc library. First, anydoc skips headers and footers, and also skips
- * the rest of a group after the `\*` that OpenOffice wrote before character styles. The control words that cause this
- * skipping are replaced with unknown ones. Second, anydoc keeps text that was deleted with tracked changes, so a `\*`
- * is inserted wherever the rest of a group is marked as deleted. Every replacement has the same length as the original,
- * because binary data in RTF states its own length.
+ * Rewrites RTF to work around two bugs in the anydoc library. anydoc omits headers, footers and some styled text from
+ * OpenOffice, so the control words that introduce them are replaced with unknown ones. anydoc also keeps text that was
+ * deleted with tracked changes, so that text is marked with `\*`, which makes anydoc skip it. Every replacement has the
+ * same length as the original, because binary data in RTF states its own length.
  */
 function withRightSkips(rtf: Uint8Array): Uint8Array {
   const skipping = /\\\\|\\(?:header|footer)[lrf]?(?![a-z])|(?<!\{\s{0,8})\\\*(?=\\cs\d)/g;

@@ -21,7 +21,7 @@ const openDocument: Vocabulary = {
 export async function readOpenDocument(parts: ZippedParts): Promise<void> {
   await parts.parse("content.xml", openDocumentHandler(parts.collector));
   parts.collector.beginSection("notes");
-  // Charts and other objects are documents in folders.
+  // Each chart or other embedded object is stored as a separate document in its own folder.
   for (const { path } of parts.zip.entries.filter(({ path }) => path.endsWith("/content.xml")))
     await parts.parse(path, textHandler(openDocument, parts.collector));
   // `styles.xml` has the headers and footers. In sheets and slides they are mostly placeholders, so they are skipped.
@@ -60,8 +60,8 @@ export function openDocumentHandler(collector: TextCollector): MarkupHandler {
         cell.value = prefixed(attributes, "value") ?? "";
         cell.repeats = Math.min(Number(prefixed(attributes, "number-columns-repeated") ?? 1), repeatsMax);
       }
-      // A `date` without attributes is the time of a comment, which is skipped like its author. A date field has
-      // attributes.
+      // A `date` element without attributes is the time of a comment, and should not be part of the text. It is passed
+      // on as `creator`, which the handler skips.
       handler.open(name === "date" && Object.keys(attributes).length === 0 ? "creator" : name, attributes);
     },
     close(name) {

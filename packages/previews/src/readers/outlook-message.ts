@@ -1,4 +1,4 @@
-/** Outlook's MSG files. Source: MS-OXMSG; the ids of the properties are those of MS-OXPROPS. */
+/** Reads Outlook's MSG files. MS-OXMSG specifies the format, and MS-OXPROPS lists the property ids. */
 import { createDecoder, decodeText, detectEncoding, encodings, type Encoding } from "@holdfast/text";
 import type { TextCollector } from "../core/document-text.ts";
 import { writeMailHeaders } from "../core/mail-headers.ts";
@@ -38,7 +38,7 @@ const windowsEpochMs = 11_644_473_600_000;
 /** Attached messages are read up to two levels deep. */
 const depthMax = 2;
 
-/** Writes headers, body and attachments of a message. `readEmbedded` gets the attached files. */
+/** Writes the headers, body and attachments of a message. `readEmbedded` is called for each attached file. */
 export async function readOutlookMessage(
   streams: Streams,
   collector: TextCollector,

@@ -6,8 +6,8 @@ import type { SourceFile } from "../decoders/source-file.ts";
 /** Matches a word that is hyphenated across lines. PDFium replaces some hyphens and their line break with U+FFFE. */
 const dividedWord = /(?<![\p{L}\p{M}])([\p{L}\p{M}]+)(?:\ufffe|[-\u00ad\u2010]\r?\n)(?=([\p{L}\p{M}]+))/gu;
 /**
- * TeX's usual fonts have no "ü", and draw "¨" and "u" in the same place. These are the accents and their combining
- * forms.
+ * The spacing accents, and the corresponding combining marks in the same order. TeX's usual fonts have no accented
+ * letters, so a PDF from TeX contains "¨" followed by "u" instead of "ü".
  */
 const [accents, marks] = ["`´ˆ˜¯˘˙¨˚˝ˇ¸", "\u0300\u0301\u0302\u0303\u0304\u0306\u0307\u0308\u030a\u030b\u030c\u0327"];
 const wordWithAccents = new RegExp(String.raw`[\p{L}\p{M}${accents}]+`, "gu");
@@ -16,8 +16,8 @@ const annotationsMax = 1000;
 const annotationBytesMax = 64 * 1024;
 
 /**
- * Private parts of the PDFium wrapper, which reads no annotations and closes a page only after rendering it. Source:
- * fpdf_annot.h.
+ * The private members of the PDFium wrapper that this module uses. They are needed because the wrapper's public
+ * interface cannot read annotations or close a page without rendering it. See fpdf_annot.h.
  */
 interface PageInternals {
   readonly pageIdx: number;
@@ -96,7 +96,8 @@ function annotationsOf({ module, pageIdx }: PageInternals): ReadonlySet<string> 
     for (const key of ["Contents", "V"]) {
       module.HEAPU8.set(Buffer.from(`${key}\0`), keyAt);
       if (module._FPDFAnnot_GetValueType(annotation, keyAt) !== stringType) continue;
-      // The length includes a final zero. A longer value is not written.
+      // The returned length includes a two-byte terminator. If the value does not fit in the buffer, PDFium writes
+      // nothing.
       const lengthBytes = module._FPDFAnnot_GetStringValue(annotation, keyAt, valueAt, annotationBytesMax);
       if (lengthBytes > 2 && lengthBytes <= annotationBytesMax)
         texts.add(Buffer.from(module.HEAPU8.subarray(valueAt, valueAt + lengthBytes - 2)).toString("utf16le"));

@@ -6,7 +6,8 @@ import type { DocumentJob } from "../jobs.ts";
  * time.
  */
 const cpuMsMax = 10_000;
-const workMsMax = 60_000;
+/** Text recognition also stops after this much elapsed time. */
+const ocrMsMax = 60_000;
 
 /**
  * Runs a job on a file. Returns undefined if the job does not apply to this kind of file. Throws `DecodeFailure` or an
@@ -18,7 +19,7 @@ export async function readDocument(file: SourceFile, job: DocumentJob): Promise<
   const isTimeUp = (): boolean => {
     const { user, system } = process.cpuUsage(usage);
     // tesseract is another process, whose CPU time is not counted here, so OCR is also limited by the clock.
-    return (user + system) / 1000 > cpuMsMax || (job === "ocr" && performance.now() - startedMs > workMsMax);
+    return (user + system) / 1000 > cpuMsMax || (job === "ocr" && performance.now() - startedMs > ocrMsMax);
   };
   const jobs = {
     text: async () => (await import("./read-text.ts")).readText(file, isTimeUp),

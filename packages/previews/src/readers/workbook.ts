@@ -51,7 +51,10 @@ export async function readWorkbook(parts: ZippedParts, main: string): Promise<vo
   }
 }
 
-/** Joins the runs of a string or a cell, without furigana and formulas. `onEnd` gets the text of each `wanted` element. */
+/**
+ * Returns a handler that collects the text inside each element whose name matches `wanted`, and passes it to `onEnd`.
+ * Formulas and furigana (Japanese reading aids) are skipped.
+ */
 function valueHandler(wanted: RegExp, onEnd: (name: string, text: string) => void): Required<MarkupHandler> {
   let [value, isInText, isInFurigana] = ["", false, false];
   const isText = (name: string): boolean => name === "t" || name === "v" || /^\w+(Header|Footer)$/.test(name);

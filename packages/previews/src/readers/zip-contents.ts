@@ -23,7 +23,9 @@ interface ZipContents {
 const entriesMax = 10_000;
 const pathLengthMax = 1024;
 
-/** Lists a zip by its directory; undefined for other files. Errors: `DecodeFailure`. */
+/**
+ * Lists the contents of a zip. Returns undefined for other files, and throws `DecodeFailure` if the zip is unreadable.
+ */
 export async function listZip(file: SourceFile): Promise<ZipContents | undefined> {
   const hasSignature = recogniseContainer(file.head, file.name) === "zip";
   // A self-extracting zip begins with a program, and the last part of a split zip can begin with anything.
