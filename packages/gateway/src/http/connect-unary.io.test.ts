@@ -51,7 +51,7 @@ test("a long response is compressed if the client accepts gzip", async () => {
   }
 });
 
-test("a call is cancelled when its timeout expires", async () => {
+test("a call fails with deadline_exceeded when its timeout expires", async () => {
   const { queries } = edge.masters;
   const { listStarred } = queries;
   const hang: typeof listStarred = async (request, options) => {
@@ -60,5 +60,5 @@ test("a call is cancelled when its timeout expires", async () => {
   };
   Object.assign(queries, { listStarred: hang });
   const response = await call("ListStarred", "{}", { "Connect-Timeout-Ms": "20" });
-  expect(await response.json()).toMatchObject({ code: "canceled" });
+  expect(await response.json()).toMatchObject({ code: "deadline_exceeded" });
 });

@@ -1,6 +1,6 @@
 /**
  * A fast path for ordinary unary Connect calls. The Connect library's general handler uses `Headers` objects, signals
- * and generators, which makes it twice as expensive as a query to the masters. Source:
+ * and generators, so handling a call with it costs twice as much as a query to the masters. Source:
  * https://connectrpc.com/docs/protocol.
  */
 import type { ServerResponse } from "node:http";
@@ -74,10 +74,17 @@ function handleInTime({ request, scope }: Exchange, message: Message, handle: Un
   if (timeoutMs === undefined) return handle(message, scope.signal);
   const deadline = linkAbort(scope.signal);
   const limit = setTimeout(() => deadline.abort(), Number(timeoutMs));
-  return handle(message, deadline.signal).finally(() => {
-    clearTimeout(limit);
-    deadline.release();
-  });
+  return handle(message, deadline.signal)
+    .catch((thrown: unknown) => {
+      // The handler sees only an aborted signal, so it reports an expired timeout as a cancellation.
+      const isCancelled = thrown instanceof ConnectError && thrown.code === Code.Canceled;
+      if (!isCancelled || !deadline.signal.aborted || scope.signal.aborted) throw thrown;
+      throw new ConnectError(`The call did not finish within ${timeoutMs} ms.`, Code.DeadlineExceeded);
+    })
+    .finally(() => {
+      clearTimeout(limit);
+      deadline.release();
+    });
 }
 
 function send(response: ServerResponse, status: number, contentType: string, bytes: Uint8Array): void {
