@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError, isHoldfastError, phrase, toHex } from "@holdfast/base";
+import { formatBytes, HoldfastError, isHoldfastError, must, phrase, toHex } from "@holdfast/base";
 import type { CommitFile } from "@holdfast/proto/master/v1/content";
 import type { FileSystemDeps } from "../deps.ts";
 import { requireConnected, requireSha256 } from "../incoming-bytes.ts";
@@ -18,12 +18,12 @@ export const earlyCheckBytesMin = 1024 * 1024;
 
 /**
  * Writes a file as chunks and commits it. A file that is longer than one segment is stored as an upload in parts.
- * Shorter files are committed with a single command. This function fills in the content fields of `commit`.
+ * Shorter files are committed with a single command. `plannedFile` has all fields of the commit except the content.
  */
 export async function writeChunked(
   deps: FileSystemDeps,
   requester: Requester,
-  commit: CommitFile,
+  plannedFile: CommitFile,
   body: FileBody,
 ): Promise<StoredFile> {
   const { lengthBytes } = body;
@@ -31,29 +31,34 @@ export async function writeChunked(
   const isMaybeLong = (lengthBytes ?? Infinity) > deps.segmentBytes;
   const memory = new UploadMemory(deps, requester, body);
   const source = new SegmentedSource(memory.source, { segmentBytes: deps.segmentBytes, isHashed: isMaybeLong });
-  const long = new LongUpload(deps, requester, commit, statedBytes);
+  const long = new LongUpload(deps, requester, plannedFile, statedBytes);
+  let onlySegment: WrittenBytes | undefined;
   const onSegment: OnSegment = async ({ number, isOnly, written }) => {
-    if (!isOnly) return long.store(number, written);
-    commit.chunks = [...written.chunks];
-    commit.sha256 = written.sha256;
+    if (isOnly) onlySegment = written;
+    else await long.store(number, written);
   };
   // `writeFile` has already checked a large S3 object of known length.
-  const isWorthACheck = lengthBytes === undefined || (lengthBytes >= earlyCheckBytesMin && commit.object === undefined);
+  const isWorthACheck =
+    lengthBytes === undefined || (lengthBytes >= earlyCheckBytesMin && plannedFile.object === undefined);
   const check = (inner: RequestScope) =>
-    requireAcceptable(requester.with(inner), { ...commit, sizeBytes: statedBytes });
+    requireAcceptable(requester.with(inner), { ...plannedFile, sizeBytes: statedBytes });
   const write = (inner: RequestScope): Promise<void> =>
     writeSegments({ bytes: deps.bytes, source, memory, onSegment }, inner);
   try {
     await writeGuarded({ write, memory, ...(isWorthACheck ? { check } : {}) }, requester.scope);
-    commit.sizeBytes = BigInt(source.sizeBytes);
-    commit.sha256 = source.sha256() ?? commit.sha256;
+    const commit: CommitFile = {
+      ...plannedFile,
+      chunks: [...(onlySegment?.chunks ?? [])],
+      sizeBytes: BigInt(source.sizeBytes),
+      sha256: source.sha256() ?? must(onlySegment, "a source that is not hashed has a single segment").sha256,
+    };
     requireSha256(body.sha256, commit.sha256);
     body.complete?.(commit);
     requireConnected(requester.scope.signal);
-    if (long.isBegun) return await long.commit();
+    if (long.isBegun) return await long.commit(commit);
     return storedFileOf(commit, await registerChunks(saveContent(deps, requester, "commitFile", commit)));
   } finally {
-    deps.bytes.release(commit.chunks);
+    deps.bytes.release(onlySegment?.chunks ?? []);
     // Delete any leftover parts. A successful commit leaves no parts behind, unless an earlier attempt at the same
     // request had already committed the file.
     long.discardParts();
@@ -81,13 +86,13 @@ export async function requireAcceptable({ query, caller, scope }: Requester, pla
 }
 
 /**
- * Stores a long file as an upload in parts. Each attempt has a new upload id, but the commit always uses the file's
- * request id.
+ * Stores a long file as an upload in parts. Each attempt has a new upload id, but the commit always uses the request id
+ * of the client's request, so that the masters recognise a retry.
  */
 class LongUpload {
   readonly #deps: FileSystemDeps;
   readonly #requester: Requester;
-  readonly #file: CommitFile;
+  readonly #plannedFile: CommitFile;
   /** The length that the client has stated; 0 if it is unknown. */
   readonly #statedBytes: bigint;
   readonly #uploadId: string;
@@ -95,10 +100,10 @@ class LongUpload {
   /** Whether an earlier attempt of this request has committed the file. */
   #isRepeated = false;
 
-  constructor(deps: FileSystemDeps, requester: Requester, file: CommitFile, statedBytes: bigint) {
+  constructor(deps: FileSystemDeps, requester: Requester, plannedFile: CommitFile, statedBytes: bigint) {
     this.#deps = deps;
     this.#requester = requester;
-    this.#file = file;
+    this.#plannedFile = plannedFile;
     this.#statedBytes = statedBytes;
     this.#uploadId = toHex(deps.random.bytes(16));
   }
@@ -119,8 +124,7 @@ class LongUpload {
   }
 
   /** Makes the file visible. */
-  async commit(): Promise<StoredFile> {
-    const wholeFile = this.#file;
+  async commit(wholeFile: CommitFile): Promise<StoredFile> {
     const { sizeBytes, sha256, clientChecksums, birthAtMs, clientId } = wholeFile;
     const stated = { sizeBytes, sha256, clientChecksums, birthAtMs, clientId };
     const whole = { uploadId: this.#uploadId, ...stated, wholeFile, isSha256Verified: true };
@@ -141,14 +145,14 @@ class LongUpload {
   async #begin(): Promise<void> {
     const upload = { uploadId: this.#uploadId, partSizeBytes: this.#deps.segmentBytes, sizeBytes: this.#statedBytes };
     try {
-      await this.#forThisAttempt().execute("startUpload", { ...this.#file, ...upload });
+      await this.#forThisAttempt().execute("startUpload", { ...this.#plannedFile, ...upload });
     } catch (refusal) {
       if (!isHoldfastError(refusal, "nameTaken", "versionConflict", "quotaExceeded", "notFound", "locked"))
         throw refusal;
       // An earlier attempt may already have stored this file, which would explain the conflict. To find out, send the
       // commit without an upload. Such a commit succeeds only if the masters have recorded an outcome for the same
       // request id.
-      await this.commit().catch((thrown: unknown) => {
+      await this.commit(this.#plannedFile).catch((thrown: unknown) => {
         throw isHoldfastError(thrown, "notFound") ? refusal : thrown;
       });
       this.#isRepeated = true;
