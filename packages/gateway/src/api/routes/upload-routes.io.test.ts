@@ -1,7 +1,8 @@
 import { createHash, randomBytes } from "node:crypto";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { request as httpRequest } from "node:http";
-import { connect } from "node:net";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { connect, type Socket } from "node:net";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 import { sendRaw } from "../../http/testing/raw-http.ts";
 
@@ -191,10 +192,16 @@ describe("whole files", () => {
     let letGo = (): void => undefined;
     const held = new Promise<void>((resolve) => (letGo = resolve));
     const { write } = edge.bytes;
+    let isWriting = false;
     edge.bytes.write = async (source, scope) => {
+      isWriting = true;
       await held;
       return write(source, scope);
     };
+    let accepted: Socket | undefined;
+    const onRequest = (message: unknown): void => void (accepted = (message as { socket: Socket }).socket);
+    subscribe("http.server.request.start", onRequest);
+    onTestFinished(() => void unsubscribe("http.server.request.start", onRequest));
     const socket = httpRequest(`${edge.origin}/api/v1/files?parent=0&name=slow.bin`, {
       method: "PUT",
       headers: edge.bearer,
@@ -202,18 +209,10 @@ describe("whole files", () => {
     const answered = new Promise<number | undefined>((resolve) =>
       socket.once("response", (response) => (response.resume(), resolve(response.statusCode))),
     );
-    let isDrained = true;
-    let sentBytes = 0;
-    const piece = randomBytes(256 * 1024);
-    while (isDrained && sentBytes < 256 * 1024 * 1024) {
-      isDrained = await new Promise<boolean>((resolve) => {
-        if (socket.write(piece)) return resolve(true);
-        const stuck = setTimeout(() => resolve(false), 300);
-        socket.once("drain", () => (clearTimeout(stuck), resolve(true)));
-      });
-      sentBytes += piece.length;
-    }
-    expect(sentBytes).toBeLessThan(64 * 1024 * 1024);
+    // The gateway applies backpressure by pausing the connection, which happens long before all of this has arrived.
+    socket.write(Buffer.alloc(8 * 1024 * 1024));
+    await expect.poll(() => isWriting && accepted?.isPaused(), { timeout: 10_000 }).toBe(true);
+    expect(accepted?.bytesRead).toBeLessThan(4 * 1024 * 1024);
     edge.bytes.write = write;
     letGo();
     socket.end();
