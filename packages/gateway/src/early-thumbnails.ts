@@ -75,8 +75,8 @@ export class EarlyThumbnails {
         await this.#make(caller, entryId);
       } catch (thrown) {
         if (signal.aborted) return;
-        // The file may have been deleted or be temporarily unavailable. A later request for its thumbnail will report
-        // that.
+        // A `HoldfastError` is not logged, because it usually means that the file was deleted or is temporarily
+        // unavailable. A client that requests the thumbnail later gets the error itself.
         if (!isHoldfastError(thrown)) logger.warn("thumbnails.early_failed", { reason: String(thrown) });
       }
     }

@@ -11,7 +11,7 @@ interface FailureReporterDeps {
   readonly random: Random;
 }
 
-/** The failures within this time are reported together. */
+/** Failures are collected for this long and then sent in one report. */
 const delayMs = 1000;
 
 /**

@@ -19,7 +19,7 @@ export interface GatewayConfig {
   readonly pageUrl: string;
   /** The domain that passkeys are bound to. If it is empty, the host at which the web app was opened is used. */
   readonly passkeyDomain: string;
-  /** Smaller files are stored in their event instead of in chunks. */
+  /** Files up to this size are stored in their event instead of in chunks. */
   readonly inlineBytesMax: number;
   /** Size of the parts of an upload; a multiple of the chunk size. */
   readonly partSizeBytes: number;
@@ -36,7 +36,9 @@ export interface GatewayConfig {
    * The maximum number of uploads that may wait for memory. The same limit applies to downloads that wait for a slot.
    */
   readonly transfersWaitingMax: number;
-  /** How long an upload or a download may wait. This is shorter than the idle timeout of connections. */
+  /**
+   * How long an upload may wait for memory, or a download for a slot. It is shorter than a connection's idle timeout.
+   */
   readonly transferWaitMsMax: number;
   /** The maximum number of downloads that read at the same time. */
   readonly downloadSlotsMax: number;

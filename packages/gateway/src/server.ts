@@ -95,7 +95,7 @@ export interface GatewayPorts extends Omit<GatewayDeps, "masters" | "bytes" | "a
   readonly network: Network;
   /** Undefined if the gateway was not started by `npm start`. */
   readonly supervisor?: Supervisor | undefined;
-  /** If it is undefined, the masters are always those of the configuration, and no other gateways are known. */
+  /** If this is omitted, the gateway uses the master addresses from its configuration and knows no other gateways. */
   readonly addresses?: GatewayDeps["addresses"];
   /** If it is undefined, even the replicas on this machine are read over the network. */
   readonly machine?: OwnMachine;
@@ -293,7 +293,8 @@ async function runFirstAccounts(
     const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
     if (isSetUpNeeded) return await followSetUp(deps, run.signal);
-    // Seeds are re-encrypted last, because their log line tells operators that all re-encryption is complete.
+    // The secrets of authenticator apps are re-encrypted last, because that step logs the message which tells operators
+    // that all re-encryption is complete.
     for (const secrets of deps.secrets) await withRetries(deps, run.signal, () => secrets.reencrypt(run.signal));
     await withRetries(deps, run.signal, () => reencryptSeeds(deps, run.signal));
   } catch (thrown) {

@@ -14,8 +14,8 @@ const pageFiles = 1000;
 /** If more individual files than this are waiting to be checked, the whole cache is checked instead. */
 const entryIdsMax = 20_000;
 /**
- * The pause after a run is proportional to the run's duration, within these limits, so that one run covers many
- * deletions.
+ * The pause after a run is the run's duration multiplied by `factor`, within these limits. The pause lets the next run
+ * handle many deletions at once.
  */
 const rest = { factor: 19, minMs: 1000, maxMs: 60_000 };
 

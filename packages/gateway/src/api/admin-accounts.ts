@@ -26,7 +26,7 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
       "The channel for sign-in codes must be 'email' or 'sms'. Nothing was changed.",
     );
   const email = normalisedEmail(request.email);
-  // An administrator must not lose the role by resetting their own password.
+  // An administrator who resets their own password must not lose the administrator role by accident.
   if (isForced && !isAdmin && email === caller.email) {
     throw new HoldfastError(
       "precondition",

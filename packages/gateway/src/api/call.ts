@@ -36,7 +36,7 @@ type ResponseFields<M extends DescMethod> = Omit<MessageInitShape<M["output"]>, 
 /** The context of one call. Its parts are created lazily, when a handler reads them. */
 export class Call {
   readonly gateway: Gateway;
-  /** The scope's request id is the message's `request_id`, if the client has sent one. */
+  /** If the client has set `request_id` in its message, the scope uses that request id. */
   readonly scope: RequestScope;
   readonly #caller: Caller | undefined;
   readonly #exchange: Exchange | undefined;

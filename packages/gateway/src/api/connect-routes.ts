@@ -72,7 +72,10 @@ export const methodByPath: ReadonlyMap<string, ServedMethod> = new Map(servedMet
 /** The URL prefixes of all served methods, such as "/holdfast.drive.v1.". */
 export const connectPrefixes = [...new Set(servedMethods.map(({ path }) => path.slice(0, path.lastIndexOf(".") + 1)))];
 
-/** Returns the permission that a method requires, or undefined if nobody may call it. Streams pass no `request`. */
+/**
+ * Returns the permission that a method requires, or undefined if clients cannot call the method. For a streaming
+ * method, `request` is undefined.
+ */
 export function permissionOfMethod(path: string, request: Message | undefined): Permission | undefined {
   const requires = methodByPath.get(path)?.requires;
   if (typeof requires !== "function") return requires;

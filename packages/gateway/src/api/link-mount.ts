@@ -27,7 +27,7 @@ import { apiRoutes } from "./routes/mount.ts";
 type Use = "look" | "transfer";
 type Allowed = Readonly<Record<"viewer" | "uploader", Readonly<Record<string, Use | undefined>>>>;
 
-/** The only `DriveService` methods and HTTP routes that visitors may use, by the kind of link. */
+/** The `DriveService` methods and HTTP routes that visitors may use with each kind of link. All others are refused. */
 const allowed: Allowed = {
   viewer: {
     GetEntry: "look",

@@ -5,8 +5,8 @@ import { isLinkTokenShaped, tokenSha256 } from "../auth/token.ts";
 import type { Call, Handlers } from "./call.ts";
 
 /**
- * Handles public links for the users who manage them. Even listing links requires write permission, because a link's
- * URL would keep working after a read-only app password is revoked.
+ * Handles public links for the users who manage them. Even listing links requires write permission. Otherwise, the
+ * holder of a read-only app password could collect link URLs, which keep working after the password is revoked.
  */
 export const linkHandlers: Handlers<typeof LinkService> = {
   createLink: {

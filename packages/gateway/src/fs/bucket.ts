@@ -103,7 +103,7 @@ export interface CopiedObject extends Pick<ListedObject, "etag" | "storedAtMs"> 
 export interface ObjectToDelete {
   readonly key: string;
   readonly conditions?: ObjectConditions | undefined;
-  /** The version or delete marker to delete permanently. Without it, a versioned bucket gets a delete marker. */
+  /** The version or delete marker to delete permanently. If omitted, a versioned bucket gets a delete marker. */
   readonly versionId?: string | undefined;
 }
 
@@ -141,9 +141,9 @@ export async function listBuckets({ query }: Requester): Promise<readonly Bucket
 }
 
 /**
- * A folder as an S3 bucket (ADR 63). The rules of `FileSystem` about requests, changes and errors also apply here. An
- * error's `reason`, shown in brackets below, is its S3 error code. Every method except `create` can fail with notFound
- * (NoSuchBucket).
+ * Presents a folder as an S3 bucket (ADR 63). The general rules that are documented on `FileSystem` also apply here. In
+ * the lists of errors below, the name in brackets is the error's `reason`, which is also its S3 error code. Every
+ * method except `create` can fail with notFound (NoSuchBucket).
  */
 export class Bucket {
   readonly #deps: FileSystemDeps;
@@ -217,7 +217,7 @@ export class Bucket {
     await step.execute("indexKeys", { entryId }).catch(ignoringKinds("notFound"));
   }
 
-  /** Sets Object Lock if `hasObjectLock`, otherwise versioning. Errors: denied, precondition (InvalidBucketState). */
+  /** Changes the versioning or Object Lock settings. Errors: denied, precondition (InvalidBucketState). */
   async setVersioning(versioning: Versioning): Promise<void> {
     await this.#requester.execute("setVersioning", {
       bucket: this.#name,
@@ -303,7 +303,7 @@ export class Bucket {
     return { versionId, isVersioned, sourceVersionId, etag, storedAtMs: Number(storedAtMs), checksum };
   }
 
-  /** Begins a multipart upload, and returns its id. Errors: those of `put`; quotaExceeded also for too many uploads. */
+  /** Begins a multipart upload, and returns its id. Errors: those of `put`, quotaExceeded (too many uploads). */
   async createUpload(key: string, planned: PlannedObject): Promise<string> {
     const { clock, random } = this.#deps;
     // The upload id begins with the current time, so that ids sort by age.

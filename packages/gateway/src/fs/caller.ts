@@ -5,7 +5,9 @@ export interface Access {
   /** True for an app password, which can use files but cannot manage the account. */
   readonly isApp: boolean;
   readonly isReadOnly: boolean;
-  /** Includes emptying the trash, and deleting or unpinning versions. */
+  /**
+   * Whether the caller may delete permanently, which includes emptying the trash and deleting or unpinning versions.
+   */
   readonly mayDeletePermanently: boolean;
   /** Deletions skip the trash wherever the caller may delete permanently. Defaults to false. */
   readonly bypassesTrash?: boolean;

@@ -14,8 +14,8 @@ export interface ChangeFeedLimits {
   /** A watcher that falls more than this many messages behind is told to reload everything. */
   readonly behindMessagesMax: number;
   /**
-   * The maximum number of watchers. When the limit is exceeded, the client with the most watchers has its newest
-   * watcher disconnected.
+   * The maximum number of watchers. If it is exceeded, the feed finds the client with the most watchers and disconnects
+   * that client's newest watcher.
    */
   readonly watchersMax: number;
   /** After this time without a message, the connection is assumed to be dead and the feed subscribes again. */

@@ -9,8 +9,8 @@ import type { FileSystemDeps } from "./deps.ts";
 const lowOnSpacePauseMs = 1000;
 
 /**
- * Periodically rewrites packs that are damaged or contain deleted data. The signal cancels a run, and `stop` waits
- * until it has ended.
+ * Periodically rewrites packs that are damaged or contain deleted data. Aborting `signal` cancels the current run, and
+ * `stop` waits until that run has ended.
  */
 export function startCompaction(
   { bytes, timers, clock, logger }: Pick<FileSystemDeps, "bytes" | "timers" | "clock" | "logger">,

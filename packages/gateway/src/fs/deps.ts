@@ -27,11 +27,11 @@ export interface FileSystemDeps {
   /** The memory of all uploads, in bytes. */
   readonly uploadMemory: FairBudget;
   /**
-   * The download slots. Every read, unless it is short, must hold a slot. A slot allows the read to fetch one small
-   * piece at a time.
+   * Limits the number of concurrent downloads. All but short reads must hold a slot, which allows a read to fetch one
+   * small piece at a time.
    */
   readonly downloadSlots: FairBudget;
-  /** Paces the clients that have very many downloads. */
+  /** Slows down clients that have a very large number of concurrent downloads. */
   readonly crowdedReads: CrowdedReads;
   /**
    * The memory budget for reading ahead, in bytes. If no memory is available, a download continues without reading
@@ -46,8 +46,8 @@ export interface FileSystemDeps {
   /** Largest size of a part of an upload; a multiple of the chunk size. */
   readonly partSizeBytes: number;
   /**
-   * Files larger than this size are stored in parts of this size, because chunk grants expire within minutes, whereas a
-   * large upload can take hours. The value is a multiple of the chunk size.
+   * A file that is larger than this is stored in parts of this size, because a chunk grant expires within minutes,
+   * whereas a large upload can take hours. The value is a multiple of the chunk size.
    */
   readonly segmentBytes: number;
 }

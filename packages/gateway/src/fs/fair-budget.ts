@@ -53,15 +53,16 @@ interface Waiting extends Holding {
  */
 const graceMs = 5000;
 const reclaimIntervalMs = 1000;
-/** Bounds the work of one round of reclaiming. */
+/** The maximum number of leases that one round may reclaim, and of waiting clients that it considers. */
 const roundMax = { reclaims: 64, clients: 16 } as const;
 
 /**
  * Divides a fixed amount of memory or slots between clients (ADR 76).
  *
- * A client must always hold less than the amount that remains free, so it gets at most half of the budget and a new
- * client always finds room. A `ClientId` has up to three levels, such as an account, its link and a visitor. The second
- * level gets at most a third of the budget, and the third level a quarter.
+ * A client's first lease is granted if the budget has room for it. Further leases are granted only if the client would
+ * still hold less than the amount that remains free. This limits a client to half of the budget and leaves room for new
+ * clients. A `ClientId` has up to three levels, such as an account, one of its links and a visitor to that link. The
+ * second level is limited to a third of the budget, and the third level to a quarter.
  *
  * Requests beyond these limits wait in round-robin order. While they wait, leases are reclaimed from stalled transfers,
  * and from clients that hold much more than the waiting client.
@@ -85,12 +86,12 @@ export class FairBudget {
     return this.#held.weight;
   }
 
-  /** Returns the total amount leased by the top level of a client id. */
+  /** Returns the total amount that is leased under the first level of a client id, which is usually an account. */
   heldBy(client: ClientId): number {
     return this.#held.weightsOf(client)[0] ?? 0;
   }
 
-  /** Returns the number of waiting requests for the top level of a client id. */
+  /** Returns the number of requests that are waiting under the first level of a client id. */
   waitingCountOf(client: ClientId): number {
     return this.#waiting.countOf(client);
   }

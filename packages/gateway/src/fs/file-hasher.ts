@@ -50,8 +50,8 @@ export function hasChecksum({ sha256, clientChecksums = "" }: Checksums, algorit
  * SHA-256, because their parts can arrive in any order and through different gateways. A file has a SHA-1 only if its
  * uploader stated one.
  *
- * Each account has one file in progress, the smallest first, and the accounts take turns slice by slice. A file is read
- * with the permissions of the caller who asked for it.
+ * The hasher works on one file at a time for each account, starting with the smallest file. Accounts take turns after
+ * each slice of a file. A file is read with the permissions of the caller who asked for its checksum.
  */
 export class FileHasher {
   readonly #deps: FileHasherDeps;

@@ -46,7 +46,7 @@ import { writeFile } from "./write/write-file.ts";
 export interface EntryInPlace {
   readonly entry: Entry;
   readonly ancestors: Entry[];
-  /** Log index of the answer. */
+  /** The log index at which the masters answered the query. */
   readonly index: bigint;
 }
 
@@ -54,7 +54,7 @@ export interface MkdirOptions extends SavingRules {
   readonly createParents?: boolean;
   /** Returns an existing folder with this name instead of throwing nameTaken. */
   readonly keepExisting?: boolean;
-  /** Modification time of the original folder; 0 = unknown. */
+  /** The modification time of the original folder, or 0 if it is unknown. */
   readonly modifiedAtMs?: bigint;
 }
 
@@ -89,21 +89,24 @@ export interface Transferred {
   /** Whether it replaced an entry at the destination. */
   readonly isReplaced: boolean;
   /**
-   * Whether the leader is still filling the new folder; see `untilCopied`. A move to another owner can also be a copy.
+   * Whether the leader is still copying items into the new folder; see `untilCopied`. This can also be true after a
+   * move, because a move to another owner may be carried out as a copy.
    */
   readonly isCopying: boolean;
 }
 
 /** The pauses between polls of a running copy, which can take milliseconds or many minutes. */
 const copyPauses = { minMs: 20, maxMs: 500 };
+/** The maximum number of entries that one call to `removeProperties` changes. */
+const clearedEntriesMax = 200;
 
 /**
  * Gives one caller access to files for the duration of one request. All protocols use this class.
  *
- * Each call is one atomic request to the leader, except for large writes and copies. An entry that the caller may not
- * access is `notFound`, but the mount must check whether the caller may write at all. A change resolves when it is
- * committed. It is idempotent by the scope's request id, so each instance can make only one change; call `next` to make
- * another.
+ * Each call is one atomic request to the leader, except for large writes and copies. If the caller may not access an
+ * entry, the call throws `notFound`. This class does not check whether the caller's credential allows writing, so the
+ * mount must check that first. A change resolves when it is committed. The masters recognise a repeated change by the
+ * scope's request id, so each instance can make only one change. Call `next` to make another.
  *
  * Every call can fail with notFound, invalidArgument (a name or path), unavailable or cancelled. Every change can also
  * fail with locked, unless the scope has the lock's token.
@@ -150,10 +153,10 @@ export class FileSystem {
   }
 
   /**
-   * Lists a consistent snapshot of a folder in one or more pages. The listing of a root folder includes "Shared with
-   * me" unless "Shared with me" is empty. Throws `unavailable` or `notFound`; by default, a reference to a file also
-   * gives `notFound`. Errors are thrown before the first page, unless the folder has more than 100,000 entries or the
-   * gateway is short of memory.
+   * Lists a consistent snapshot of a folder in one or more pages. If any items are shared with the caller, their root
+   * folder also lists "Shared with me". Throws `unavailable` or `notFound`. By default, `notFound` is also thrown if
+   * `folder` refers to a file. Errors are thrown before the first page, unless the folder has more than 100,000 entries
+   * or the gateway is short of memory.
    */
   list(folder: Ref, options: ListOptions = {}): AsyncGenerator<ListingPage> {
     return listFolder(this.#deps, this.#requester, folder, options);
@@ -177,11 +180,16 @@ export class FileSystem {
   }
 
   /**
-   * Removes the dead properties from up to 200 entries at or below the given entry (0 means the root folder), and
-   * returns the number of entries affected. Throws `denied` if the caller neither owns nor manages the entry.
+   * Removes the dead properties from up to `clearedEntriesMax` entries at or below the given entry (0 means the root
+   * folder), and returns the number of entries affected. Throws `denied` if the caller neither owns nor manages the
+   * entry.
    */
   async removeProperties(entryId: bigint): Promise<number> {
-    const { entries } = await this.#requester.query("listMetadata", { entryId, limit: 200, onlyWithProperties: true });
+    const { entries } = await this.#requester.query("listMetadata", {
+      entryId,
+      limit: clearedEntriesMax,
+      onlyWithProperties: true,
+    });
     for (const use of entries) {
       const entry = must(use.entry, "a listed entry is in the answer");
       const properties = (await this.properties(entry)).map(({ namespace, name }) => ({ namespace, name }));
@@ -341,8 +349,8 @@ export class FileSystem {
   }
 
   /**
-   * Returns a handle for an upload that the client names itself. It need not exist yet. Errors: invalidArgument (the
-   * name).
+   * Returns a handle for an upload whose name the client has chosen. The upload need not exist yet. Throws
+   * `invalidArgument` if the name is invalid.
    */
   namedUpload(name: string): NamedUpload {
     return new NamedUpload(this.#deps, this.#requester, name);

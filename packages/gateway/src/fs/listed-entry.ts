@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 
-/** An entry with the path of the folder that it is in, or was in. */
+/** An entry and the path of its folder. For an entry in the trash, this is the folder from which it was deleted. */
 export interface ListedEntry {
   readonly entry: Entry;
   readonly folderPath: string;

@@ -11,13 +11,16 @@ export interface ListOptions {
   readonly withProperties?: boolean;
   /** If the entry is a file, the listing has one page with the file as its `folder` and no entries. */
   readonly acceptsFile?: boolean;
-  /** The root folder lists "Shared with me" even when it is empty, provided that the account has had a share. */
+  /**
+   * If true, the root folder lists "Shared with me" even when that folder is empty, provided that something has been
+   * shared with the account before.
+   */
   readonly keepsSharedFolder?: boolean;
   /** Fills in `absentFolderNames` when "Shared with me" is listed. */
   readonly withAbsentFolders?: boolean;
   /** Allows `ancestors` to be empty, which saves most of the work for a folder deep in a tree. */
   readonly omitsAncestors?: boolean;
-  /** The maximum number of entries to fetch from the masters at once. The default is the most that they send. */
+  /** The maximum number of entries to fetch from the masters at once. The default is their largest page size. */
   readonly pageEntries?: number;
 }
 
@@ -37,7 +40,10 @@ export interface ListingPage {
   readonly absentFolderNames: readonly string[];
 }
 
-/** Up to this many bytes are fetched before the first page is yielded. That is more than 100,000 packed entries. */
+/**
+ * The gateway fetches up to this many bytes before it yields the first page. This is enough for more than 100,000
+ * packed entries.
+ */
 const aheadBytesMax = 16 * 2 ** 20;
 /** The typical size of a packed entry with a checksum. */
 const entryBytes = 160;

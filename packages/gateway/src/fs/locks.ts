@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { activeLocks, HoldfastError, ignoringKinds, must } from "@holdfast/base";
+import { activeLocks, HoldfastError, ignoringKinds, must, secondMs } from "@holdfast/base";
 import type { ListLockedResponse } from "@holdfast/proto/master/v1/locks";
 import { LockSchema, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
 import { readOnlyMessage } from "./caller.ts";
@@ -122,7 +122,7 @@ export class Locks {
   #granted(stored: Lock | undefined, isCreated: boolean): GrantedLock {
     const lock = must(stored, "a granted lock is in the outcome");
     const leftMs = Number(lock.expiresAtMs) - this.#deps.clock.wallMs();
-    return { lock, isCreated, timeoutSeconds: Math.max(1, Math.round(leftMs / 1000)) };
+    return { lock, isCreated, timeoutSeconds: Math.max(1, Math.round(leftMs / secondMs)) };
   }
 
   async #nominal(
@@ -134,7 +134,7 @@ export class Locks {
       throw new HoldfastError("denied", "You do not have permission to create a file here. Nothing was changed.");
     const { userId: holderId, email } = this.#requester.caller;
     const createdAtMs = BigInt(Math.floor(this.#deps.clock.wallMs()));
-    const times = { createdAtMs, expiresAtMs: createdAtMs + BigInt(1000 * nominalSeconds) };
+    const times = { createdAtMs, expiresAtMs: createdAtMs + BigInt(nominalSeconds * secondMs) };
     const holder = { holderId, holderName: email, holderEmail: email };
     const lock = create(LockSchema, { ...fields, ...times, ...holder, entryId: found.entry.entryId });
     return { lock, isCreated: false, timeoutSeconds: nominalSeconds };
@@ -146,7 +146,8 @@ export class Locks {
 }
 
 /**
- * Whether a token belongs to a nominal lock. No entry has such a token, but a condition that names it counts as true.
+ * Whether a token belongs to a nominal lock, which read-only callers get instead of a real lock. Such a token is not
+ * stored with any entry, but a request condition that refers to it is treated as true.
  */
 export function isNominalToken(token: string): boolean {
   return token.startsWith(nominalPrefix);

@@ -19,8 +19,8 @@ export interface Target {
 
 export interface SavingRules {
   /**
-   * Mounts set this flag because a change may be just one of several steps that an application takes to save a file
-   * (ADR 57). If a file is deleted, or renamed as a backup, and is then stored again moments later, it keeps its
+   * Mounted drives set this flag, because an application may save a file in several steps, of which this change is only
+   * one (ADR 57). If a file is deleted or renamed as a backup, and is then stored again moments later, it keeps its
    * identity. Temporary files leave no trace.
    */
   readonly isSaving?: boolean;
@@ -45,8 +45,8 @@ export interface TransferRules extends WriteRules {
   /** The ETag that the source must have. A mismatch fails with versionConflict. */
   readonly ifEtag?: string | undefined;
   /**
-   * Acts as REPLACE, whatever `onConflict` says. If the source or the target is a folder, the target goes to the trash
-   * in the same step.
+   * Replaces an existing target, regardless of `onConflict`. If the source or the target is a folder, the target is
+   * moved to the trash in the same step.
    */
   readonly overwrites?: boolean;
   /** The new modification time and creation time, in milliseconds since 1970. */
@@ -71,8 +71,8 @@ export function folderFields(caller: Caller, at: Ref): { readonly folderId: bigi
 }
 
 /**
- * Returns the `CommitFile.client_id` of a save, which is the first six bytes of the hash of the session or app
- * password.
+ * Returns the `CommitFile.client_id` for a change that is part of saving a file. The id is the first six bytes of the
+ * caller's token hash, so it identifies the session or app password.
  */
 export function clientIdOf({ tokenSha256 }: Caller, { isSaving }: SavingRules): bigint | undefined {
   return isSaving === true ? BigInt(new ByteReader(tokenSha256).bigEndian(6)) : undefined;

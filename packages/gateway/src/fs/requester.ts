@@ -9,7 +9,7 @@ import type { Caller } from "./caller.ts";
 import type { CommandCase, CommandOptions, LocatedFile, Masters, RequestScope } from "./ports.ts";
 import { derivedRequestId, newRequestId } from "./request-id.ts";
 
-/** The fields of a message. Any object with fields of the same names fits, such as a request of the public API. */
+/** The fields of a message. Any object with matching field names is accepted, including a public API request. */
 type Fields<M> = Partial<Omit<M, "$typeName" | "$unknown">>;
 
 export type CommandKind = CommandCase["case"];
@@ -96,8 +96,8 @@ export function actorOf({ userId, visitor }: Caller): string {
 }
 
 /**
- * Scopes a request id to a caller. The masters answer a repeated id with the stored outcome, and ids are not secret.
- * Without the scope, a user could learn the outcome of another user's request.
+ * Derives a request id that is specific to the caller. The masters answer a repeated id with the stored outcome, and
+ * ids are not secret. If the client's id were used directly, a user could learn the outcome of another user's request.
  */
 export function ownRequestId({ userId, access, visitor }: Caller, requestId: string): string {
   return derivedRequestId(`${userId}:${visitor?.visitorId ?? access.folderId}:${requestId}`);

@@ -14,8 +14,8 @@ import { endBody, sendBody } from "./send-body.ts";
 export type Content = Pick<OpenFile, "sizeBytes" | "read"> & Partial<Pick<OpenFile, "readAtOnce" | "recycle">>;
 
 /**
- * Answers `GET` and `HEAD` with conditions and ranges (RFC 9110). `tag` is a strong `ETag`. The caller must have set
- * the content type.
+ * Answers a `GET` or `HEAD` request, including conditional and range requests (RFC 9110). `tag` is a strong `ETag`. The
+ * caller must have set the content type.
  */
 export async function answerContent(exchange: Exchange, content: Content, tag: string): Promise<void> {
   const { request, response, info } = exchange;

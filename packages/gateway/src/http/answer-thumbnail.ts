@@ -5,7 +5,10 @@ import { clusterPartOf, isNotModified } from "./conditional.ts";
 import { inlinePolicyOf } from "./content-type.ts";
 import { header, type Exchange } from "./exchange.ts";
 
-/** A request for a preview. It takes an opened file, so that permissions are checked even if the preview is cached. */
+/**
+ * A request for a preview. The file must already be open, which ensures that the caller's permissions have been checked
+ * even if the preview is cached.
+ */
 interface ThumbnailAnswer {
   readonly file: OpenFile;
   readonly wanted: Wanted;
@@ -24,8 +27,8 @@ const contentTypes: Readonly<Record<Wanted, string>> = {
 };
 
 /**
- * Sends a file's preview, or 304. If the file has no such preview, it sends nothing and returns the reason. Errors:
- * those of `Thumbnails.get`.
+ * Sends a file's preview, or the status 304 if the client already has it. If the file has no such preview, this
+ * function sends nothing and returns the reason. Throws the same errors as `Thumbnails.get`.
  */
 export async function answerThumbnail(
   thumbnails: Thumbnails,

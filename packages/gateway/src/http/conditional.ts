@@ -11,6 +11,7 @@ export interface ReadConditions {
 
 /** As a condition of a write, this version id matches any existing version. */
 export const anyVersionId = 0n;
+
 /**
  * Returns the part of an ETag that identifies the cluster. The result is empty for clusters that predate feature level
  * 10.
@@ -46,8 +47,9 @@ export function isRangeWanted(conditions: ReadConditions, tag: string): boolean 
 }
 
 /**
- * Converts the conditional headers of a PUT to rules for `FileSystem.write`. The caller must check the ETag's
- * `clusterPartOf`. Errors: invalidArgument, precondition (the ETag cannot belong to any version).
+ * Converts the conditional headers of a PUT to rules for `FileSystem.write`. This function does not check that the ETag
+ * comes from this cluster, so the caller must do that with `clusterPartOf`. Errors: invalidArgument, precondition (the
+ * ETag cannot belong to any version).
  */
 export function writeConditionOf(
   ifMatch: string | undefined,

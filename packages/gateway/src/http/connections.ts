@@ -7,8 +7,8 @@ import { plainAddress } from "./trusted-proxies.ts";
 /** The connection of a request. */
 export interface Connection {
   /**
-   * Marks this connection as the client's most recently used. The connection continues to count towards that client's
-   * total while it is idle.
+   * Assigns this connection to a client, and marks it as that client's most recently used connection. The connection
+   * still counts towards the client's total after it becomes idle.
    */
   chargeTo(client: ClientId): void;
 }

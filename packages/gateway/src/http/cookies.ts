@@ -29,9 +29,9 @@ export interface SessionCookies {
    * cookie.
    */
   storeJourney(journey: ReceivedToken): string;
-  /** Reads the pass of a link's visitor; see `LinkVisits`. */
+  /** Reads the token that identifies a visitor to a public link; see `LinkVisits`. */
   readVisit(header: string | undefined): string | undefined;
-  /** Returns the `Set-Cookie` value that stores the pass of a link's visitor. */
+  /** Returns the `Set-Cookie` value that stores a visitor's token. */
   storeVisit(visit: ReceivedToken): string;
 }
 
@@ -84,7 +84,8 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
     storeJourney: ({ token, isSecure }) =>
       `${isSecure ? secureJourneyName : plainJourneyName}=${token}; ${attributes(token === "" ? 0 : journeyCookieMs, isSecure, "Lax")}`,
     readVisit: (header) => valueOf(header, visitName),
-    // Without `Path`, the cookie applies to the request's folder. That is the link's URL, even behind a proxy.
+    // The cookie has no `Path`, so the browser limits it to the directory of the request's URL. That directory is the
+    // link's URL, even behind a proxy.
     storeVisit: ({ token, isSecure }) =>
       `${visitName}=${token}; Max-Age=${visitCookieMs / secondMs}; HttpOnly; SameSite=Lax${isSecure ? "; Secure" : ""}`,
     storeDevice: ({ token, isSecure }) => `${deviceName}=${token}; ${attributes(deviceCookieMs, isSecure)}`,

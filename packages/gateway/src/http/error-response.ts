@@ -47,6 +47,7 @@ export function outsideError(thrown: unknown): HoldfastError {
 export function unknownUrl(cause?: unknown): HoldfastError {
   return new HoldfastError("notFound", phrase("There is nothing at this address."), { cause });
 }
+
 /** Logs an error unless it is an expected refusal. */
 export function logUnexpected(logger: Logger, thrown: unknown, requestId: string): void {
   if (thrown instanceof HoldfastError && thrown.kind !== "internal") return;
@@ -72,8 +73,8 @@ const headersOfFiles = [
 ];
 
 /**
- * Removes the headers that describe a file, because another response is sent instead. After a failed condition or an
- * invalid range, the file's ETag and size are kept.
+ * Removes the headers that describe a file, so that a different response can be sent in its place. The ETag and
+ * `Content-Range` are kept if the status is 412, 416 or below 400.
  */
 export function removeContentHeaders(response: ServerResponse, status: number): void {
   for (const name of headersOfFiles) response.removeHeader(name);

@@ -13,7 +13,7 @@ export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly url: URL;
-  /** The path below the base path, as the client sent it. In contrast, `url` resolves ".." and turns "\" into "/". */
+  /** The path below the base path, exactly as the client sent it. In `url`, ".." is resolved and "\" becomes "/". */
   readonly sentPath: string;
   /** The path under which Holdfast is served, with slashes at both ends. */
   readonly basePath: string;
@@ -89,7 +89,10 @@ export function readBody(exchange: BareExchange, bytesMax: number): Promise<Uint
 /** The memory overhead of each piece of a body, which matters if a client sends one byte at a time. */
 export const pieceOverheadBytes = 200;
 
-/** Charges the client for a body that is being collected in memory, until it is complete or the response begins. */
+/**
+ * Counts a request body against the client's memory limit while the body is being collected. Counting stops when the
+ * body is complete or the response begins.
+ */
 export function chargeForBody({ request, response, usage }: BareExchange): void {
   let heldBytes = 0;
   const charge = (bytes: number): void => {
@@ -159,7 +162,7 @@ export function queryText(url: URL, name: string): string | undefined {
   return undefined;
 }
 
-/** Answers 405. */
+/** Responds with "405 Method Not Allowed" and lists the allowed methods. */
 export function refuseMethod({ response, info }: Exchange, methods: readonly string[]): void {
   response.setHeader("Allow", methods.join(", "));
   response.statusCode = 405;

@@ -15,8 +15,8 @@ export interface HttpConfig {
   /** Addresses and networks of proxies whose `Forwarded` headers are trusted. */
   readonly trustedProxies: readonly string[];
   /**
-   * The certificate and key, if the gateway itself serves TLS. `authority` is the certificate, in PEM, that users must
-   * trust before their devices accept the server's certificate.
+   * The certificate and key, if the gateway itself serves TLS. `authority` is the PEM certificate of a private
+   * certificate authority. Users must install it so that their devices accept the server's certificate.
    */
   readonly tls: (ServerCertificate & { readonly authority?: string | undefined }) | undefined;
   /** The folder that contains the built web app. */

@@ -43,7 +43,10 @@ export interface Mount {
    */
   authenticate(exchange: Exchange): Promise<Caller | undefined>;
   serve(exchange: Exchange): Promise<void>;
-  /** Sends an error of `authenticate` or `serve` in the protocol's own format. No header has been sent yet. */
+  /**
+   * Sends an error that `authenticate` or `serve` has thrown, in the protocol's own format. It is called only if no
+   * headers have been sent yet.
+   */
   readonly sendError: (response: ServerResponse, thrown: unknown, requestId: string) => void;
 }
 
@@ -166,7 +169,7 @@ function answerFailure(
   if (response.destroyed) return;
   logUnexpected(logger, thrown, requestId);
   if (!response.headersSent) return send(response, thrown, requestId);
-  // The status line has already been sent, so this code is only for the request log.
+  // The status line has already been sent, so the new status code appears only in the request log.
   response.statusCode = statusByKind[outsideError(thrown).kind];
   response.destroy();
 }

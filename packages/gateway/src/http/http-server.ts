@@ -56,7 +56,7 @@ export async function startHttpServer(
   server.timeout = config.idleTimeoutMs;
   const inTurn = oneAtATime((request, response) => handler(request, response, connections.of(request.socket)));
   server.on("request", inTurn);
-  // Without this listener, Node would request the body before the handler has checked the headers.
+  // Without this listener, Node would send "100 Continue" before the handler has checked the headers.
   server.on("checkContinue", inTurn);
   // Other `Expect` values are ignored, as RFC 9110 allows. By default, Node would refuse even an empty value.
   server.on("checkExpectation", inTurn);

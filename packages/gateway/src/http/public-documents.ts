@@ -11,7 +11,7 @@ export interface PublicDocument {
   readonly text: string | ((language: Language) => string);
 }
 
-/** Answers a GET or HEAD. */
+/** Sends a document in response to a `GET` or `HEAD` request. */
 export function sendDocument(request: IncomingMessage, response: ServerResponse, { type, text }: PublicDocument): void {
   const body = typeof text === "string" ? text : text(languageOf(request));
   setPageHeaders(request, response);
@@ -24,8 +24,8 @@ export function sendDocument(request: IncomingMessage, response: ServerResponse,
 }
 
 /**
- * Returns a map from URL path to the document that lets the current origin use passkeys created for an earlier domain
- * (WebAuthn Level 3, 5.11).
+ * Returns the WebAuthn "related origins" document, keyed by its URL path. The document lets the current origin use
+ * passkeys that were created for an earlier domain (WebAuthn Level 3, 5.11).
  */
 export function passkeyDocuments(address: PublicAddress | undefined): ReadonlyMap<string, PublicDocument> {
   if (address === undefined) return new Map();

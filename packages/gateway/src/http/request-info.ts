@@ -23,7 +23,7 @@ export interface RequestInfo {
   readonly singleSignOnState: string | undefined;
   /** Returns the `Set-Cookie` value that stores `singleSignOnState`. An empty string deletes the cookie. */
   readonly singleSignOnCookie: (state: string) => string;
-  /** The pass of a link's visitor, from its cookie; see `LinkVisits`. */
+  /** The token from the cookie that identifies a visitor to a public link; see `LinkVisits`. */
   readonly visit: string | undefined;
   /** Returns the `Set-Cookie` value that stores `visit`. Use it only for paths directly below the link's URL. */
   readonly visitCookie: (visit: string) => string;

@@ -20,7 +20,7 @@ export interface HttpMemoryLimits {
   readonly answerBytesMax: number;
 }
 
-/** Zips can be very large, so they have a budget of their own and never hold up the listings of sync clients. */
+/** Zips and listings have separate memory budgets, so that large zips never delay the listings of sync clients. */
 type AnswerMemory = "zip_memory" | "listing_memory";
 
 /** The memory that a generated response needs. */
@@ -97,7 +97,7 @@ export class RequestUsage {
   #hasBuffered = false;
   #pausedAtMs: number | undefined;
 
-  /** `client` is the anonymous client of the request's address. */
+  /** `client` identifies the request by its IP address. It is charged until the caller has been authenticated. */
   constructor(memory: HttpMemory, response: ServerResponse, connection: Connection, client: ClientId) {
     this.#memory = memory;
     this.#response = response;
@@ -139,10 +139,13 @@ export class RequestUsage {
     this.#pausedAtMs = this.#memory.clock.monotonicMs() - this.pauseMsMin;
     this.#memory.countPaused(1);
     this.setBuffered(this.#response.writableLength);
-    await wait();
-    this.setBuffered(0);
-    this.#memory.countPaused(-1);
-    this.#pausedAtMs = undefined;
+    try {
+      await wait();
+    } finally {
+      this.setBuffered(0);
+      this.#memory.countPaused(-1);
+      this.#pausedAtMs = undefined;
+    }
   }
 
   /**

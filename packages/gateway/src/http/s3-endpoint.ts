@@ -8,11 +8,11 @@ export interface S3Listener {
   readonly publicUrl: string;
 }
 
-/** Returns the endpoint URL for S3 clients, or "" if S3 is off. `driveAddress` is the user's URL of the web app. */
-export function s3EndpointOf(listener: S3Listener | undefined, driveAddress: string): string {
+/** Returns the endpoint URL for S3 clients, or "" if S3 is off. `webAppUrl` provides the default host name. */
+export function s3EndpointOf(listener: S3Listener | undefined, webAppUrl: string): string {
   if (listener === undefined) return "";
   const { port, isSecure, publicUrl } = listener;
-  return publicUrl || `${isSecure ? "https" : "http"}://${URL.parse(driveAddress)?.hostname ?? "127.0.0.1"}:${port}`;
+  return publicUrl || `${isSecure ? "https" : "http"}://${URL.parse(webAppUrl)?.hostname ?? "127.0.0.1"}:${port}`;
 }
 
 /** Checks `--s3-public-url`, and returns it as `S3Listener.publicUrl`. Errors: invalidArgument. */

@@ -54,19 +54,20 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
     if (response.writableNeedDrain && !body.signal.aborted) await untilResumed(response, "drain", body);
     throw error;
   }
-  // Drain before ending: a stopping server treats the connection of an ended response as idle and closes it.
+  // Wait for the buffer to drain before ending the response. Otherwise, a server that is shutting down would treat the
+  // connection as idle and close it with data still unsent.
   if (response.writableNeedDrain) await untilDrained(response, body);
   await endBody(response, body);
 }
 
-/** The socket reads from the piece until the write has completed, so its memory is recycled only then. */
+/** Writes a piece, and recycles its memory only after the write has completed, because the socket still needs it. */
 function writePiece(response: ServerResponse, piece: Uint8Array, { recycle }: RereadableBody): void {
   response.write(piece, (error) => {
     if (!error) recycle?.(piece);
   });
 }
 
-/** Sends a piece of a generated body, and waits while the client is behind. Errors: cancelled. */
+/** Sends a piece of a generated body, and waits if the client is reading too slowly. Errors: cancelled. */
 export async function writeText(response: ServerResponse, download: Download, text: string): Promise<void> {
   const isBehind = !response.write(text) && response.writableLength > unsentBytesMax;
   if (isBehind) await untilDrained(response, download);

@@ -39,7 +39,7 @@ export class Site {
     return this.#address?.basePath ?? "/";
   }
 
-  /** Reads session, client address and origin from a request's headers. */
+  /** Reads the credentials, the client's IP address and the web app's URL from a request's headers. */
   infoOf(request: IncomingMessage, response: ServerResponse, requestId: string): RequestInfo {
     const credential = credentialOf(header(request, "authorization"));
     const cookie = header(request, "cookie");

@@ -48,7 +48,7 @@ export class StaticRoute {
     else await sendFile(exchange, file);
   }
 
-  /** Serves another page of the build, with more HTML at the end of its head. Errors: unavailable. */
+  /** Serves an HTML page of the web app, and inserts `head` at the end of its `<head>` element. Errors: unavailable. */
   async serveWithHead(
     exchange: Exchange,
     { path, head, status }: { readonly path: string; readonly head: string; readonly status: 200 | 404 },

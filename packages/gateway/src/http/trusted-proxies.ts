@@ -1,7 +1,7 @@
 import { BlockList, isIP } from "node:net";
 import { HoldfastError } from "@holdfast/base";
 
-/** A forwarding header can contain any text, so the address that is taken from it is truncated. */
+/** An address from a forwarding header is truncated to this length, because the header can contain any text. */
 const addressLengthMax = 64;
 
 /** Where a request comes from, according to the connection and the trusted proxies. */
@@ -14,7 +14,7 @@ export interface RequestOrigin {
   readonly isFromUntrustedProxy: boolean;
 }
 
-/** A request's unverified statements about the proxies that it has passed through. */
+/** The information in a request about the proxies that it has passed through. The headers have not been verified. */
 export interface ForwardingClaims {
   /** Address of the other end of the connection. */
   readonly peerAddress: string;

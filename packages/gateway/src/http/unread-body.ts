@@ -4,9 +4,9 @@ const drainBytesMax = 64 * 1024 * 1024;
 const drainMsMax = 10_000;
 
 /**
- * Handles a response that was sent before the whole request body arrived. The rest of the body is read and discarded,
- * up to a limit, before the connection is closed. Otherwise the client might see a broken connection instead of the
- * response.
+ * Reads and discards the rest of a request body after an early response. Without this, the client might see a broken
+ * connection instead of the response. The connection is closed if the remaining body is too large or arrives too
+ * slowly.
  */
 export function endUnreadBody(request: IncomingMessage, response: ServerResponse): void {
   if (request.complete || request.destroyed) return;

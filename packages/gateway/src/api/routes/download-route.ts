@@ -26,7 +26,7 @@ export async function getContentByPath(gateway: Gateway, exchange: Exchange): Pr
   return download(gateway, exchange, { path });
 }
 
-/** Returns the version that a URL's query names, which is the current version by default. Errors: invalidArgument. */
+/** Returns the version id in the URL's query, or `currentVersionId` if there is none. Errors: invalidArgument. */
 export function requestedVersionId(url: URL): bigint {
   const text = queryText(url, "version");
   return text === undefined ? currentVersionId : idOf(text);

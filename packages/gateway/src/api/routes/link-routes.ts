@@ -21,7 +21,7 @@ import { getThumbnail } from "./thumbnail-route.ts";
 const visitBytesMax = 8192;
 const senderNameLengthMax = 100;
 
-/** Reads the visitor's cookie, password and origin from the headers of a request. */
+/** Reads the visitor's cookie, password, IP address and user agent from a request. */
 export function visitorRequestOf({ request, info }: Exchange, token: string): VisitorRequest {
   const authorization = header(request, "authorization") ?? "";
   const password = /^basic /i.test(authorization) ? (credentialOf(authorization) ?? "") : "";

@@ -43,7 +43,10 @@ export async function finishSingleSignOn(gateway: Gateway, exchange: Exchange): 
   }
 }
 
-/** `POST /api/v1/sign-in/ended`: the provider has signed a person out (OpenID Connect Back-Channel Logout 1.0). */
+/**
+ * `POST /api/v1/sign-in/ended`: ends the sessions of a user who has signed out at the identity provider (OpenID Connect
+ * Back-Channel Logout 1.0).
+ */
 export async function endProviderSessions(gateway: Gateway, exchange: Exchange): Promise<void> {
   const text = await readBodyText(exchange, logoutTokenBytesMax, "The request is too large to be a logout token.");
   const form = new URLSearchParams(text);

@@ -23,7 +23,10 @@ const messageByReason: Readonly<Record<FailureReason, Phrase>> = {
   crashed: phrase("An error occurred while the preview was being created."),
 };
 
-/** `GET|HEAD /api/v1/files/<entryId>/thumbnail?version=<id>&size=small|large`: a WebP of at most 512 or 2048 px. */
+/**
+ * `GET|HEAD /api/v1/files/<entryId>/thumbnail?version=<id>&size=small|large`: returns a WebP image of at most 512
+ * pixels (small) or 2048 pixels (large).
+ */
 export async function getThumbnail(
   gateway: Gateway,
   exchange: Exchange,
@@ -41,7 +44,7 @@ export function documentRoute(wanted: "tags" | "text" | "pages" | "contents") {
     answer(gateway, exchange, { entryId, wanted });
 }
 
-/** `GET /api/v1/capabilities`: which optional document converters this gateway has. */
+/** `GET /api/v1/capabilities`: lists the optional document converters that are installed on this gateway. */
 export async function getCapabilities(gateway: Gateway, { response }: Exchange): Promise<void> {
   sendJson(response, 200, await gateway.thumbnails.capabilities());
 }
@@ -55,8 +58,8 @@ async function answer(
   const versionId = requestedVersionId(url);
   const isVersionNamed = versionId !== currentVersionId;
   const file = await gateway.files(await caller(), scope).open({ id: idOf(entryId) }, versionId);
-  // The content at a URL that names a version never changes. It is still marked as immutable only for the owner,
-  // because anyone else's access can be revoked.
+  // If the URL includes a version id, its content never changes. However, only the owner's browser may cache the
+  // response permanently, because other users can lose access to the file.
   const isImmutable = isVersionNamed && file.isOwn;
   const caching = isImmutable ? `private, max-age=${yearS}, immutable` : "private, no-cache";
   const missing = await answerThumbnail(gateway.thumbnails, exchange, { file, wanted, caching });

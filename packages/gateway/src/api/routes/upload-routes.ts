@@ -89,7 +89,7 @@ export async function putPart(
   });
 }
 
-/** Refuses a partial PUT, as RFC 9110, section 14.5, requires of servers that do not support them. */
+/** Refuses a partial PUT request. RFC 9110, section 14.5, requires this if a server does not support such requests. */
 function requireWholeBody({ request }: Exchange): void {
   if (header(request, "content-range") === undefined) return;
   throw new HoldfastError(

@@ -66,7 +66,8 @@ class FolderNames {
    */
   readonly #lastNumbers = new Map<string, number>();
   /**
-   * The first character of each name so far. A short alias always begins with the same character as its file's name.
+   * The first characters of the names that have been assigned so far. A name can collide with another file's short
+   * alias only if both names begin with the same character.
    */
   readonly #initials = new Set<string>();
 

@@ -74,8 +74,8 @@ export interface OpenArchive extends Omit<Archive, "archiveId"> {
 }
 
 /**
- * Downloads of folders and selections as one zip. The list of files is fixed when the zip is created and kept for a
- * day, so that every gateway returns the same bytes.
+ * Provides folders and selections as a single zip for download. The list of files is fixed when the zip is created and
+ * is kept for a day, so that every gateway returns the same bytes.
  */
 export interface Archives {
   /**

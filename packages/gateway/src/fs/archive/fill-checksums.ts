@@ -20,6 +20,7 @@ export async function fillChecksums(
 ): Promise<readonly TreeEntry[]> {
   const { query, scope } = requester;
   const missing = tree.filter(({ kind, crc32 }) => kind === EntryKind.FILE && crc32 === undefined);
+  const computed = new Map<bigint, number>();
   for (let first = 0; first < missing.length; first += keptAtOnce) {
     const batch = missing.slice(first, first + keptAtOnce);
     const versions: VersionChecksum[] = [];
@@ -27,12 +28,16 @@ export async function fillChecksums(
       for (let entry = batch.pop(); entry !== undefined; entry = batch.pop()) {
         const { entryId, versionId } = entry;
         const layout = await query("getFileLayout", { readsExtents: true, entryId, versionId, isContinuing: true });
-        entry.crc32 = await bytes.checksum(requester.located(layout), scope);
-        versions.push({ $typeName: "holdfast.master.v1.VersionChecksum", versionId, crc32: entry.crc32 });
+        const crc32 = await bytes.checksum(requester.located(layout), scope);
+        computed.set(entryId, crc32);
+        versions.push({ $typeName: "holdfast.master.v1.VersionChecksum", versionId, crc32 });
       }
     };
     await Promise.all(Array.from({ length: filesAtOnce }, work));
     await requester.withNewId(random).execute("keepChecksums", { versions });
   }
-  return tree;
+  return tree.map((entry) => {
+    const crc32 = computed.get(entry.entryId);
+    return crc32 === undefined ? entry : { ...entry, crc32 };
+  });
 }

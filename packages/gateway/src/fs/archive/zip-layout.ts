@@ -16,8 +16,8 @@ export type ZipPiece =
   | { readonly kind: "content"; readonly entryIndex: number; readonly range: ByteRange };
 
 /**
- * Sizes, offsets and counts that reach these limits are stored in a Zip64 field, and the normal field is set to all
- * ones.
+ * A size, offset or count that reaches its limit is stored in a Zip64 field. All bits of the normal field are then set
+ * to 1.
  */
 const zip64BytesMin = 0xffffffff;
 const zip64CountMin = 0xffff;
@@ -163,14 +163,14 @@ interface Span {
   readonly to: number;
 }
 
-/** Yields the part of `bytes` within a range; `start` is their offset in the zip. */
+/** Yields the part of `bytes` that lies within `range`. `start` is the offset of `bytes` in the zip. */
 function* cut(bytes: Uint8Array, start: number, range: Span): Generator<ZipPiece, void, undefined> {
   const from = Math.max(range.from - start, 0);
   const to = Math.min(range.to - start, bytes.length);
   if (from < to) yield { kind: "bytes", bytes: bytes.subarray(from, to) };
 }
 
-/** Returns the index of the last start that is at or before `position`. */
+/** Returns the index of the last offset in `starts` that is less than or equal to `position`. */
 function lastNotAfter(starts: Float64Array, position: number): number {
   let low = 0;
   let high = starts.length - 1;
@@ -202,7 +202,7 @@ function localHeader(entry: ZipEntry): Uint8Array {
 function writeCommon(header: Buffer, at: number, entry: ZipEntry, version: number): void {
   const { date, time } = dosTime(entry.modifiedAtS);
   header.writeUInt16LE(version, at);
-  // Flags: UTF-8 names, no data descriptor.
+  // The flags say that names are in UTF-8 and that no data descriptor follows the content.
   header.writeUInt16LE(0x0800, at + 2);
   header.writeUInt16LE(time, at + 6);
   header.writeUInt16LE(date, at + 8);
@@ -250,7 +250,7 @@ function versionNeeded(entry: ZipEntry, hasZip64Offset: boolean): number {
   return entry.path.endsWith("/") ? folderVersion : fileVersion;
 }
 
-/** Formats a time in the DOS format: years 1980 to 2107, even seconds. */
+/** Converts a time to the DOS format, which covers the years 1980 to 2107 in steps of two seconds. */
 function dosTime(seconds: number): { readonly date: number; readonly time: number } {
   const at = new Date(seconds * 1000);
   const year = at.getUTCFullYear() - 1980;

@@ -51,7 +51,7 @@ export interface PartBody extends Pick<FileBody, "source" | "lengthBytes" | "sha
 }
 
 export interface UploadedParts {
-  /** The metadata from the creation of the upload. Its checksum has no value yet. */
+  /** The metadata that the client stated when it created the upload. Its checksum has no value yet. */
   readonly metadata: ObjectMetadata;
   /** The parts in ascending order of their numbers. */
   readonly parts: readonly UploadedPart[];
@@ -71,7 +71,7 @@ export interface Completion {
    */
   readonly identity: string;
   readonly conditions: Partial<PlainOf<ObjectConditions>> | undefined;
-  /** Chooses among the stored parts. If it throws, the upload stays as it is. */
+  /** Selects the stored parts that make up the object. If it throws, the upload is left unchanged. */
   readonly join: (uploaded: UploadedParts) => Promise<JoinedParts>;
 }
 
@@ -192,7 +192,8 @@ export class MultipartUpload {
         const { etag = "", checksum } = must(objectResults[0], "a completion has a result");
         return { versionId, isVersioned, etag, checksum };
       } catch (thrown) {
-        // A delayed attempt to store a part has replaced that part in the meantime, probably with the same bytes.
+        // `PieceReplaced` means that a delayed request has overwritten a part since the parts were listed. The new part
+        // probably has the same bytes, so list the parts and try again.
         if (!isFailedPrecondition(thrown, "PieceReplaced") || attempt === completionAttemptsMax) throw thrown;
       }
     }

@@ -38,9 +38,9 @@ export interface UploadStart {
   readonly uploadId: string;
   /** The size of the file; 0 if it is unknown. */
   readonly sizeBytes: bigint;
-  /** The largest request body that proxies accept; 0 = unlimited. */
+  /** The largest request body that the client's proxies accept, or 0 if there is no limit. */
   readonly bodyBytesMax?: number;
-  /** Modification time on the client; 0 = unknown. */
+  /** The modification time on the client, or 0 if it is unknown. */
   readonly modifiedAtMs?: bigint;
 }
 

@@ -7,7 +7,8 @@ import { boundedRead } from "../read-file.ts";
 import type { Requester } from "../requester.ts";
 
 /**
- * Larger uploads are not verified, because reading them would take longer than clients and proxies wait for a commit.
+ * The size limit for verifying an upload's checksum. Reading a larger upload back would take longer than clients and
+ * proxies wait for a commit.
  */
 export const verifiedBytesMax = 2n ** 30n;
 

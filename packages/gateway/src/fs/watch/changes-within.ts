@@ -66,8 +66,8 @@ export class ChangesWithin {
   }
 
   /**
-   * Returns a log index from which a folder is known to have been inside the caller's folder, or undefined if it is
-   * outside.
+   * Returns a log index such that the given folder has been inside the caller's folder ever since that index. Returns
+   * undefined if the given folder is outside the caller's folder.
    */
   async #insideSince(folderId: bigint, atLeastIndex: bigint): Promise<bigint | undefined> {
     if (folderId === 0n) return undefined;

@@ -35,8 +35,8 @@ export async function* watchChanges(
 type Start = Pick<WatchResponse, "index" | "isReset">;
 
 /**
- * Runs a watch for as long as the caller's shares stay the same. Returns where to continue, or undefined when the watch
- * has ended.
+ * Runs a watch for as long as the caller's shares stay the same. Returns the first message of the next watch if the
+ * shares have changed, or undefined if the watch has ended.
  */
 async function* watchFrom(
   { feed, timers }: FileSystemDeps,
@@ -54,7 +54,8 @@ async function* watchFrom(
       (received.isOutdatedBy(message) || changesFor(caller, received, message).length > 0),
   );
   const leave = (): void => feed.leave(mailbox);
-  // With an empty mailbox the client has all changes up to the feed's index, so it can resume from there.
+  // If the mailbox is empty, the client has received all changes up to the feed's index. The heartbeat carries that
+  // index so that the client can resume from it.
   const beat = timers.every(heartbeatIntervalMs, () => {
     const feedIndex = feed.lastIndex ?? 0n;
     if (mailbox.isEmpty)

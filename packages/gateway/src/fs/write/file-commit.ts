@@ -9,7 +9,7 @@ export interface FileBody {
   readonly source: AsyncIterable<Uint8Array>;
   /** Length stated by the client, if any. */
   readonly lengthBytes?: number | undefined;
-  /** If given, it is verified before the file becomes visible. */
+  /** The SHA-256 that the client has stated, if any. It is verified before the file becomes visible. */
   readonly sha256?: Uint8Array | undefined;
   /** Modification time on the client, if known. */
   readonly modifiedAtMs?: bigint | undefined;
@@ -28,13 +28,13 @@ export interface StoredFile {
   readonly versionId: bigint;
   /** The ETag of the new version, without quotes. */
   readonly tag: string;
-  /** The actual name, which can differ with the policy "keep both". */
+  /** The name under which the file was stored. With the policy "keep both", it can differ from the requested name. */
   readonly name: string;
   readonly sizeBytes: number;
   readonly sha256: Uint8Array;
   /** Whether the file replaced an existing one. */
   readonly isReplaced: boolean;
-  /** Whether it was stored as an S3 object while versioning was enabled, so that S3 shows `versionId`. */
+  /** Whether the file was stored as an S3 object while versioning was enabled. If so, S3 responses show `versionId`. */
   readonly isVersioned?: boolean | undefined;
   /** Log index of the commit. */
   readonly index: bigint;

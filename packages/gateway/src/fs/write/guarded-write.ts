@@ -3,7 +3,7 @@ import type { RequestScope } from "../ports.ts";
 import type { UploadMemory } from "./upload-memory.ts";
 
 export interface GuardedWrite<T> {
-  /** The memory of the source that `write` reads. */
+  /** The memory that is reserved for the upload. It is released when the write ends. */
   readonly memory: UploadMemory;
   /** Runs in parallel with the write. If it rejects, the write is aborted and the check's error is thrown. */
   readonly check?: (scope: RequestScope) => Promise<void>;

@@ -18,6 +18,7 @@ import { onBehalfOf, type CommandFields, type CommandKind, type Requester } from
  * a new version. The limit is shorter than the 15 seconds that the web app waits for a copy or a restore.
  */
 const comparisonMsMax = 12_000;
+/** How often the gateway compares content for one command before it gives up because the file keeps changing. */
 const questionsMax = 3;
 
 /**

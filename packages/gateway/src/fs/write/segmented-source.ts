@@ -3,7 +3,7 @@ import { assert } from "@holdfast/base";
 
 export interface Segment {
   readonly source: AsyncIterable<Uint8Array>;
-  /** Settles when the segment was read completely or its reader has stopped. */
+  /** Resolves when the segment has been read completely, or when its reader has stopped. */
   readonly ended: Promise<void>;
 }
 
@@ -19,7 +19,7 @@ export class SegmentedSource {
   #isExhausted = false;
   #sizeBytes = 0;
 
-  /** With `isHashed`, it computes the SHA-256 of the whole stream. */
+  /** If `isHashed` is true, the SHA-256 of the whole stream is computed as the stream is read. */
   constructor(
     source: AsyncIterable<Uint8Array>,
     options: { readonly segmentBytes: number; readonly isHashed: boolean },

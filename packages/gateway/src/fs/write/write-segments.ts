@@ -30,8 +30,8 @@ export async function writeSegments(
   const inner: RequestScope = { ...scope, signal: stop.signal };
   let failure: { readonly thrown: unknown } | undefined;
   const run = async (number: number, segment: Segment): Promise<void> => {
-    // Check for the end of the source as soon as this segment has been read. By the time that the segment is durable,
-    // the next one may have exhausted the source.
+    // Check for the end of the source as soon as this segment has been read. A later check could be wrong, because the
+    // next segment may exhaust the source before this one is durable.
     const isLast = segment.ended.then(() => source.isExhausted);
     try {
       const options = { isHashedByCaller: skipsHash || source.isHashed, tryReserve: memory.tryReserve };

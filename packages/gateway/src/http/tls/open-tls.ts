@@ -19,8 +19,8 @@ export interface Tls {
 }
 
 /**
- * Listens on the port for plain HTTP, if there is one, and gets the first certificate. Returns undefined without HTTPS.
- * Errors: invalidArgument, precondition (the port can't be used).
+ * Listens on the port for plain HTTP, if there is one, and gets the first certificate. Returns undefined if HTTPS is
+ * off. Errors: invalidArgument, precondition (the port cannot be used).
  */
 export async function openTls(
   settings: TlsSettings,

@@ -7,8 +7,8 @@ import { saveFile, spareCopies } from "@holdfast/runtime/node";
 import { isRenewalDue, type CertificateSource, type ServerCertificate } from "./served-certificate.ts";
 
 /**
- * Issues certificates from a site authority that is stored in `directory`. The returned `authority` is the authority's
- * own certificate in PEM format. Throws `invalidArgument` if the authority's file is damaged.
+ * Issues certificates from a private certificate authority that is stored in `directory`. The result's `authority` is
+ * that authority's certificate in PEM format. Throws `invalidArgument` if the authority's file is damaged.
  */
 export async function openPrivateSource(
   { directory, hosts }: { readonly directory: string; readonly hosts: readonly string[] },

@@ -43,9 +43,9 @@ const style = `
   a { display: inline-block; padding: 0.55rem 1.1rem; border-radius: 8px; background: #1f5fd0; color: #fff; text-decoration: none; }`;
 
 /**
- * Returns two documents by URL path: the site authority's certificate, and a page that explains how to trust the
- * certificate. The page is self-contained, because it is also served over plain HTTP. If there is no site authority,
- * the map is empty.
+ * Returns two documents, keyed by URL path: the certificate of the private certificate authority, and a page that
+ * explains how to trust it. The page is self-contained, because it is also served over plain HTTP. If there is no
+ * private authority, the map is empty.
  */
 export function trustDocuments(
   authority: string | undefined,
