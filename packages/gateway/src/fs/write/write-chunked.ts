@@ -1,8 +1,9 @@
-import { formatBytes, HoldfastError, isHoldfastError, must, phrase, toHex } from "@holdfast/base";
+import { formatBytes, HoldfastError, ignoringKinds, isHoldfastError, must, phrase, toHex } from "@holdfast/base";
 import type { CommitFile } from "@holdfast/proto/master/v1/content";
 import type { FileSystemDeps } from "../deps.ts";
 import { requireConnected, requireSha256 } from "../incoming-bytes.ts";
 import type { RequestScope, WrittenBytes } from "../ports.ts";
+import { derivedRequestId } from "../request-id.ts";
 import { ownRequestId, type Requester } from "../requester.ts";
 import { commitPart, registerChunks, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
 import { writeGuarded } from "./guarded-write.ts";
@@ -69,11 +70,14 @@ export async function writeChunked(
  * Refuses a file before it is uploaded if the masters would refuse it afterwards. Throws `notFound` if the parent
  * folder is missing. Can also throw `quotaExceeded`, `locked` and the errors of `ObjectWrite`.
  */
-export async function requireAcceptable({ query, caller, scope }: Requester, plannedFile: CommitFile): Promise<void> {
+export async function requireAcceptable(requester: Requester, plannedFile: CommitFile): Promise<void> {
+  const { query, caller, scope } = requester;
   const { parentId, parentPath, createParents } = plannedFile;
   // A link visitor may not query the folder or its owner's quota, so only the link's own limit is checked.
   if (caller.visitor !== undefined) {
     if (plannedFile.sizeBytes <= caller.visitor.uploadBytesLeft) return;
+    // If this request is a retry, its own first attempt may have used up the limit.
+    if (await isAlreadyCommitted(requester, plannedFile)) return;
     const left = formatBytes(Number(caller.visitor.uploadBytesLeft));
     throw new HoldfastError(
       "quotaExceeded",
@@ -83,6 +87,15 @@ export async function requireAcceptable({ query, caller, scope }: Requester, pla
   if (parentPath !== undefined && createParents !== true) await query("resolvePath", { path: parentPath });
   if (parentPath === undefined && plannedFile.object === undefined) await query("getEntry", { entryId: parentId });
   await query("getUsage", { plannedFile, plannedRequestId: ownRequestId(caller, scope.requestId) });
+}
+
+/**
+ * Whether an earlier attempt at this request has committed the file. To find out, this function commits an upload that
+ * does not exist, which succeeds only if the masters have recorded an outcome for the request id.
+ */
+async function isAlreadyCommitted({ execute, scope }: Requester, wholeFile: CommitFile): Promise<boolean> {
+  const uploadId = derivedRequestId(`absent:${scope.requestId}`);
+  return (await execute("commitUpload", { uploadId, wholeFile }).catch(ignoringKinds("notFound"))) !== undefined;
 }
 
 /**
