@@ -95,8 +95,8 @@ export type WriteHeader = Message<"holdfast.chunk.v1.WriteHeader"> & {
   reserveReplicaCount: number;
 
   /**
-   * Whether the sender computed the trailer's SHA-256 from the same memory that it puts into the data frames. If so, a
-   * node in the sender's process does not compute the hash again. All other nodes ignore this field and do not forward
+   * Whether the sender computed the trailer's SHA-256 directly from the buffers that it sends. If so, a node that runs
+   * in the same process as the sender does not compute the hash again. Other nodes ignore this field and do not forward
    * it.
    *
    * @generated from field: bool is_hashed_by_sender = 261;
@@ -475,7 +475,8 @@ export type GetVerificationRequest = Message<"holdfast.chunk.v1.GetVerificationR
   clusterId: string;
 
   /**
-   * The chunks to check, which the node must have confirmed. If empty, all chunks on the node are checked.
+   * The chunks to check. The node must have confirmed that it stores each of them. If the list is empty, all chunks on
+   * the node are checked.
    *
    * @generated from field: repeated uint64 chunk_ids = 2;
    */

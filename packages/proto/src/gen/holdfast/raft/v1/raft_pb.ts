@@ -22,7 +22,7 @@ export const file_holdfast_raft_v1_raft: GenFile = /*@__PURE__*/
  */
 export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
   /**
-   * The sender's cluster. A frame of another cluster ends the stream.
+   * The id of the sender's cluster. If it differs from the receiver's cluster id, the receiver ends the stream.
    *
    * @generated from field: string cluster_id = 1;
    */
@@ -34,14 +34,14 @@ export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
   from: number;
 
   /**
-   * A frame for another receiver ends the stream.
+   * The intended receiver. Any other master that receives the frame ends the stream.
    *
    * @generated from field: uint32 to = 3;
    */
   to: number;
 
   /**
-   * In order.
+   * The encoded messages, in the order in which they were sent.
    *
    * @generated from field: repeated bytes messages = 4;
    */
@@ -55,7 +55,7 @@ export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
   everyoneHasIndex: bigint;
 
   /**
-   * Random id of the sender's log folder, 16 bytes. A folder that was deleted and created again has another one.
+   * The random 16-byte id of the sender's log folder. If the folder is deleted and created again, it gets a new id.
    *
    * @generated from field: bytes incarnation = 6;
    */
@@ -98,16 +98,17 @@ export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
   isHello: boolean;
 
   /**
-   * A random id of the sender's process; empty in earlier versions. A running process cannot lose its votes and
-   * acknowledgements, so each process is checked only once. Sent with is_hello.
+   * A random id that identifies the sender's process. The receiver checks each process only once for lost votes and
+   * acknowledgements, because a process cannot lose them while it is running. Sent with is_hello, except by earlier
+   * versions.
    *
    * @generated from field: bytes life = 12;
    */
   life: Uint8Array;
 
   /**
-   * The number of log folder ids that the sender has learned. The response echoes it. Sent with is_hello and
-   * is_undecided.
+   * The number of other members' log folder ids that the sender has learned. The response repeats this number. Sent
+   * with is_hello and is_undecided.
    *
    * @generated from field: uint32 round = 13;
    */
@@ -121,9 +122,9 @@ export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
   address: string;
 
   /**
-   * The sender promises not to vote for anybody for this long after it received the heartbeats that this frame answers,
-   * even if it restarts. The leader's lease depends on this promise. 0 means no promise, because the sender is an
-   * earlier version or has leases turned off.
+   * The number of milliseconds for which the sender promises not to vote, even if it restarts. The time is counted from
+   * the arrival of the heartbeats that this frame answers. The leader's lease depends on this promise. The value is 0
+   * if the sender is an earlier version or has leases turned off.
    *
    * @generated from field: uint32 promise_ms = 15;
    */
@@ -138,7 +139,7 @@ export const ExchangeRequestSchema: GenMessage<ExchangeRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_raft_v1_raft, 0);
 
 /**
- * Sent when the stream is accepted, and again when the content changes.
+ * The receiver sends this message when it accepts the stream, and again whenever one of the fields changes.
  *
  * @generated from message holdfast.raft.v1.ExchangeResponse
  */
@@ -179,9 +180,8 @@ export type ExchangeResponse = Message<"holdfast.raft.v1.ExchangeResponse"> & {
   isUndecided: boolean;
 
   /**
-   * Whether the receiver has taken part in a term. If so, a group already exists, and the sender may have voted and
-   * acknowledged entries in it with an earlier log folder. A sender with a new folder must then join that group instead
-   * of founding another.
+   * Whether the receiver has taken part in a term, which means that a group already exists. In that case, a sender with
+   * a new log folder must join the group instead of founding another one.
    *
    * @generated from field: bool has_history = 6;
    */
@@ -195,7 +195,8 @@ export type ExchangeResponse = Message<"holdfast.raft.v1.ExchangeResponse"> & {
   round: number;
 
   /**
-   * The founders of the group whose log folders were new when it was founded. Sent to undecided senders only.
+   * The members that founded the group, with the ids of their log folders at that time. Sent only if the request has
+   * is_undecided set.
    *
    * @generated from field: repeated holdfast.raft.v1.Cofounder cofounders = 8;
    */

@@ -84,8 +84,8 @@ export type Frame = Message<"holdfast.rpc.v1.Frame"> & {
   timeoutMs: number;
 
   /**
-   * An encoded request or response. For flow control, it counts as its length plus 64 bytes. It may only be sent while
-   * no more than 1 MiB of the call's earlier messages have not been acknowledged with `credit_bytes`.
+   * An encoded request or response. For flow control, each message counts as its length plus 64 bytes. The sender must
+   * wait while more than 1 MiB of the call's messages are unacknowledged (see `credit_bytes`).
    *
    * @generated from field: optional bytes message = 5;
    */
@@ -106,7 +106,7 @@ export type Frame = Message<"holdfast.rpc.v1.Frame"> & {
   isLast: boolean;
 
   /**
-   * With the server's `is_last`: an encoded `holdfast.errors.v1.ErrorDetail`; empty = success.
+   * If the call failed, the server sends an encoded `holdfast.errors.v1.ErrorDetail` together with `is_last`.
    *
    * @generated from field: bytes error = 8;
    */
