@@ -60,8 +60,8 @@ function isInstalled(fingerprint) {
 }
 
 /**
- * Returns either the environment variables that are Holdfast's settings, which can include passwords, or all the
- * others.
+ * Selects environment variables. If `areSettings` is true, it returns Holdfast's settings, which can include passwords.
+ * Otherwise it returns all other variables.
  */
 function variables({ areSettings }) {
   return Object.fromEntries(
@@ -180,7 +180,7 @@ function restartLater(reason, livedMs) {
   setTimeout(() => run(reason), delaySeconds * 1000);
 }
 
-/** Forwards a signal to the command, which ignores a signal that it receives twice. */
+/** Forwards a signal to the command. If the command has already received the same signal, it ignores the duplicate. */
 function stop(signal) {
   isStopping = true;
   if (child === undefined) process.exit(0);

@@ -44,7 +44,8 @@ export function measureProcessorTime({ isSampled }: { readonly isSampled: boolea
   const awaitedAtStartMs = awaitedMs();
   const sampledMsByPid = new Map<number, number>();
   /**
-   * These processes are read only once, because reading all of them for every sample would cost as much as a test file.
+   * The processes that are not descendants of this one. Each is read only once, because reading them all for every
+   * sample would use as much processor time as a test file.
    */
   const unrelatedPids = new Set<number>();
   const sample = (): void => {

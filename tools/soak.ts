@@ -34,7 +34,7 @@ function chaos(name: string, driver: string): Step {
   return script(name, "tests/chaos/src/main.ts", ...words);
 }
 
-/** Test files that do more in a soak. */
+/** Returns the test files that have additional or longer tests in a soak run. */
 function filesWithLongForms(): readonly string[] {
   const search = ["grep", "--files-with-matches", "--fixed-strings", 'inject("isSoak")', "--", "*.test.ts"];
   return execFileSync("git", search, { cwd: root, encoding: "utf8" }).trim().split("\n");

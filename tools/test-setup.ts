@@ -9,7 +9,7 @@ declare module "vitest" {
   interface ProvidedContext {
     /** True in `npm run soak`, where a test runs its long form. */
     isSoak: boolean;
-    /** The same in every `npm test`, and new in every `npm run soak`. */
+    /** The random seed. It is fixed in `npm test`, and different in each run of `npm run soak`. */
     seed: number;
     /** True in the projects whose tests start whole trees of processes. */
     startsProcesses?: boolean;

@@ -39,8 +39,8 @@ interface Job {
 const halvedProjects = ["process", "browser"];
 
 /**
- * Splits the longest projects in two when they run together with other projects. If those projects are not selected,
- * `io` is the longest and leaves a core idle.
+ * Returns the jobs for the chosen projects. If several projects are chosen, the longest ones are split in two so that
+ * no core is left idle. The longest are those in `halvedProjects`, or `io` if neither of them is chosen.
  */
 function jobsOf(chosen: readonly string[]): Job[] {
   const halved = halvedProjects.some((project) => chosen.includes(project)) ? halvedProjects : ["io"];
@@ -120,7 +120,7 @@ interface TestRun {
 
 async function readTally(name: string, report: string, code: number): Promise<TestTally> {
   if (existsSync(report)) return tallyReport(JSON.parse(await readFile(report, "utf8")) as TestReport, code);
-  // No report and exit code 0: no test matched the filters.
+  // If vitest exits with code 0 and writes no report, no test matched the filters.
   const failures = code === 0 ? [] : [`FAILED ${name}: vitest ended with exit code ${code} and no report, see above`];
   return { passed: 0, failed: failures.length, skipped: 0, failures };
 }

@@ -212,8 +212,8 @@ function layerOf([first = ".", ...rest]: readonly string[], order: readonly stri
 }
 
 /**
- * Reports exported functions, classes and constants without a docstring. Types need none, as their fields often
- * suffice.
+ * Reports exported functions, classes and constants that have no docstring. Types are exempt, because their fields
+ * often explain them.
  */
 function checkDocstrings(file: string, lines: readonly string[]): readonly Finding[] {
   if (!file.startsWith("packages/") || isTest(file) || file.startsWith("packages/web/") || file.endsWith("index.ts"))
@@ -232,7 +232,8 @@ function checkDocstrings(file: string, lines: readonly string[]): readonly Findi
 }
 
 /**
- * Reports `catch` blocks that ignore their error without throwing another or naming the expected error in a comment.
+ * Reports `catch` blocks that ignore their error. A block may do so only if it throws another error or has a comment
+ * that names the expected error.
  */
 function checkCatchBlocks(file: string, lines: readonly string[]): readonly Finding[] {
   if (!isProduct(file)) return [];

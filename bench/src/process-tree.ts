@@ -35,7 +35,8 @@ export function cpuMsOfEach(pids: readonly number[]): number {
 }
 
 /**
- * Returns the memory of a process tree. Unlike PSS, it does not shrink when another process runs the same executable.
+ * Returns the memory that a process tree uses. Unlike the proportional set size (PSS), this figure does not shrink when
+ * an unrelated process runs the same executable.
  */
 export function memoryOf(rootPids: readonly number[]): Memory {
   let [ownKibibytes, rssKibibytes] = [0, 0];

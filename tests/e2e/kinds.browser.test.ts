@@ -102,7 +102,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
       const bytes = Uint8Array.from(await bytesOf(name)).fill(0x55, 40);
       const dialog = await open(`damaged ${name}`, bytes);
       await dialog.getByRole("heading", { name: "No preview available" }).waitFor(limits);
-      // Only the gateway can tell damage from an unknown format.
+      // Only the gateway can distinguish a damaged file from a file in an unknown format.
       if (name === "photo.jpg") await dialog.getByText("it is damaged or incomplete").waitFor(limits);
     },
   );

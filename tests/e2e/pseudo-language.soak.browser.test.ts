@@ -32,8 +32,9 @@ function label(english: string): RegExp {
 }
 
 /**
- * The gateway translates activity itself and has no pseudo-language. This handler converts each text that differs in
- * the German response, so a text that the gateway fails to translate stays English and is reported.
+ * Serves the activity feed in the pseudo-language, which the gateway does not support. The handler requests the feed in
+ * German as well, and converts only the texts that differ. A text that the gateway fails to translate therefore stays
+ * in English and is reported.
  */
 async function serveActivityInPseudoLanguage(route: Route): Promise<void> {
   const { output } = ActivityService.method.listActivity;

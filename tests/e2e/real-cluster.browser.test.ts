@@ -133,7 +133,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
         await edge.admin.changeFleet({ requestId: randomBytes(16).toString("hex"), command });
 
         await cluster.kill(name);
-        // Otherwise the supervisor would start it again.
+        // Stop the node through the API, because the supervisor would otherwise restart it.
         await edge.admin.stopLocalNode({ name });
         await headline(`${name} is not responding.`);
         await headline(
@@ -209,7 +209,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
     const { page } = visitor;
     await page.goto("/admin/timeline?q=master");
     const events = page.getByRole("region", { name: /^Events/ });
-    // `npm test` covers the event of a crash in npm-start.process.test.ts, and of elections in fleet-answers.sim.test.ts.
+    // `npm test` covers crash events in npm-start.process.test.ts, and election events in fleet-answers.sim.test.ts.
     const expected = inject("isSoak")
       ? [/master-\d crashed and was restarted/, /master-\d stopped responding/]
       : [/master-\d/];

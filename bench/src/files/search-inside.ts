@@ -150,7 +150,10 @@ async function measureNewDocuments(people: readonly EdgeClient[], when: string):
   };
 }
 
-/** 16 clients upload further documents, which are deleted afterwards. The first third of the time is a warm-up. */
+/**
+ * Measures the upload rate of 16 clients, and then deletes the uploaded documents. The first third of the time is a
+ * warm-up.
+ */
 async function uploadsPerSecond(origin: string): Promise<number> {
   const client = await signIn(origin);
   const parentId = (await client.drive.createFolder({ name: "Uploads" })).entry?.entryId ?? 0n;

@@ -7,7 +7,7 @@ import type { Measurement } from "../measurement.ts";
 const entriesPerShare = 100;
 const filesPerRequest = 250;
 const granteesPerRequest = 100;
-/** Requests in flight while the cluster is filled. */
+/** The number of concurrent requests that are used to fill the cluster with test data. */
 const fillerCount = 8;
 
 /** Runs one trial. Only the request that it passes to `timed` is measured. */

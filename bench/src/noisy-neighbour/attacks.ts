@@ -96,7 +96,7 @@ export const attacks: Readonly<Record<AttackName, (plan: AttackPlan, count: Coun
       const [top, ownDepth] = [randomUUID(), depth];
       const bottom = top + "/d".repeat(ownDepth - 1);
       await s3.send(connection, { method: "PUT", key: `${bottom}/file`, body: [Buffer.from("x")] }).catch((error) => {
-        // The key may create more folders than the cluster accepts.
+        // The cluster limits how deeply folders can be nested, so use a shallower key after a refusal.
         if (/HTTP 400/.test(String(error))) depth = Math.min(depth, Math.ceil(ownDepth / 2));
         throw error;
       });
@@ -115,7 +115,8 @@ export const attacks: Readonly<Record<AttackName, (plan: AttackPlan, count: Coun
   "heavy-documents"(plan, count) {
     if (plan.attacker !== "account") return;
     const drive = new DriveRequests(plan.token);
-    // The last two bytes of a zip file are the length of its comment. Different comments defeat the caches.
+    // The last two bytes of a zip file give the length of its comment. Each upload gets a different comment, so that
+    // the cluster cannot use a cached result.
     const withoutComment = readFileSync(plan.documentFile).subarray(0, -2);
     repeatRequests(plan.origin, 6, count, async (connection) => {
       const body = [withoutComment, Buffer.from([16, 0]), Buffer.from(randomBytes(8).toString("hex"))];

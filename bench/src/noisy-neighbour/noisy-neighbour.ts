@@ -161,7 +161,10 @@ async function measureGrowth(scene: Scene, durationMs: number): Promise<number> 
   return peak - atRest;
 }
 
-/** Waits until the cluster uses less than a fifth of a core. Leftover work would make the quiet values look worse. */
+/**
+ * Waits until the cluster uses less than a fifth of a core, because leftover work would slow down the phase without
+ * attacks.
+ */
 async function untilAtRest(pids: readonly number[], waitMsMax: number): Promise<void> {
   for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs += 1000) {
     const cpuMs = cpuMsOf(pids);

@@ -13,15 +13,21 @@ const recordExtraBytes = 80;
 const warmUpCount = 200;
 const measuredCount = 1_000;
 
-/** Lower bounds for committing an entry, measured without our code. Medians in ms, one operation after another. */
+/**
+ * The lower bounds on the time to commit an entry, measured without Holdfast's code. Each value is the median, in ms,
+ * of operations that ran one after another.
+ */
 export interface RawLimits {
-  /** Appends a record durably with a single system call, as our log does. */
+  /** The time to append a record durably with a single system call, as Holdfast's log does. */
   readonly syncMs: number;
   /** The time to append a record with a write followed by an fdatasync. */
   readonly twoCallSyncMs: number;
   /** The time for a TCP round trip to another process, with a message the size of an entry. */
   readonly roundTripMs: number;
-  /** Replication without Raft: writes the record here and in two other processes until two of the three have it. */
+  /**
+   * The time to replicate a record without Raft. This process and two others write the record, and the time ends when
+   * two of the three have finished.
+   */
   readonly replicationMs: number;
 }
 

@@ -1,4 +1,4 @@
-// Three real Raft members on loopback, each with its log fsynced: committed entries per second and latencies.
+// Measures the throughput and latency of three real Raft members on loopback, each of which syncs its log to disk.
 // node bench/src/raft/throughput.ts [--callers 1000] [--seconds 8] [--warm 3] [--bytes 256] [--cpu-prof DIR]
 import { parseArgs } from "node:util";
 import { ProcessCluster } from "../../../packages/raft/test/process-cluster.ts";

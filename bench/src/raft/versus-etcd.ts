@@ -1,6 +1,7 @@
-// Our Raft beside etcd on this machine, in one run: three members on loopback, each with its default fsync.
-// etcd's own load tool drives etcd (`etcdctl check perf`: keys of 256 B, values of 1 KiB); our load has as many callers.
-// Needs Debian's etcd-server and etcd-client. node bench/src/raft/versus-etcd.ts [--load xl] [--seconds 20] [--bytes 256]
+// Compares Holdfast's Raft with etcd. Each runs three members on loopback, with its default fsync behaviour.
+// The load on etcd comes from `etcdctl check perf` (256 B keys, 1 KiB values), and Holdfast gets the same number of
+// callers. The benchmark requires Debian's etcd-server and etcd-client packages.
+// node bench/src/raft/versus-etcd.ts [--load xl] [--seconds 20] [--bytes 256]
 import { execFile, spawn, type ChildProcess } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -10,7 +11,7 @@ import { parseArgs } from "node:util";
 import { freePorts } from "@holdfast/tests-conformance";
 import { ProcessCluster } from "../../../packages/raft/test/process-cluster.ts";
 
-/** Number of clients for each load of `check perf`, as its help says. */
+/** The number of clients that `etcdctl check perf` uses for each load, according to its help text. */
 const clientsOf: Readonly<Record<string, number>> = { s: 50, m: 200, l: 500, xl: 1000 };
 
 const { values } = parseArgs({

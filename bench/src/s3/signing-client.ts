@@ -12,7 +12,10 @@ export interface S3Call extends Omit<Request, "target"> {
 type Credentials = Pick<S3Service, "origin" | "accessKeyId" | "secretAccessKey">;
 
 const signedHeaders = "host;x-amz-content-sha256;x-amz-date";
-/** Holdfast hashes every body anyway. Signing the body would force the other stores to do so too. */
+/**
+ * Bodies are not signed, because the other stores would then have to hash them. Holdfast hashes every body in either
+ * case.
+ */
 const payload = "UNSIGNED-PAYLOAD";
 
 /** Sends requests to one bucket and signs each with Signature V4. Signing costs one hash and one HMAC per request. */

@@ -69,7 +69,9 @@ export interface NodeCounts {
 export class ScaleNode {
   readonly #nodeId: number;
   readonly #shared: ScaleNodeShared;
-  /** Differences from the initial replicas: chunk id to whether the node has it. */
+  /**
+   * The changes since the start. The map is keyed by chunk id, and each value says whether the node now has a replica.
+   */
   readonly #changed = new Map<number, boolean>();
   #requests = new AsyncQueue<HeartbeatRequest>();
   #added: Replica[] = [];
@@ -192,7 +194,8 @@ export class ScaleNode {
   #note(chunkId: number, isThere: boolean): boolean {
     const { digests, replicaCounts } = this.#shared;
     const was = this.#changed.get(chunkId);
-    // A chunk without a record has its initial state: only initial replicas are removed, and only others are added.
+    // A chunk that is not in the map is still in its initial state. That state is the opposite of `isThere`, because
+    // the benchmark removes only initial replicas and adds only new ones.
     if ((was ?? !isThere) === isThere) return false;
     this.#changed.set(chunkId, isThere);
     const at = (this.#nodeId - 1) * bucketCount + bucketOf(chunkId);

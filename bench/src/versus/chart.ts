@@ -17,7 +17,7 @@ svg { font: 13px system-ui, sans-serif; fill: #1c1d1f }
   .store-0 { fill: #7fb3ee } .store-1 { fill: #c2773f } .store-2 { fill: #747a83 }
 }`;
 
-/** An SVG with a group of bars for each row, each group scaled to its longest bar. For up to three stores. */
+/** Draws an SVG chart for up to three stores. Each row becomes a group of bars, which is scaled to its longest bar. */
 export function drawChart(names: readonly string[], rows: readonly Row[]): string {
   const shapes = names.flatMap((name, position) => [
     `<rect class="store-${position}" x="${barLeft + 120 * position}" y="${margin}" width="12" height="12" rx="2"/>`,

@@ -3,7 +3,7 @@ import { type Measure, rowsOf, type Runs } from "./results.ts";
 import { summaryTable, whereBehind } from "./tables.ts";
 import type { StoreRun } from "./turns.ts";
 
-/** Three runs. Any figure of a store will do as the measured one. */
+/** Three sample runs. For these tests, it does not matter which of a store's figures is compared. */
 const runs: Runs = [
   [120, 100, 150],
   [900, 90, 160],

@@ -1,7 +1,7 @@
 import type { Figures, StoreRun } from "./turns.ts";
 import type { Workload } from "./workloads.ts";
 
-/** Runs of the same stores, each in the same order: this build first. */
+/** The results of several runs. Every run lists the same stores in the same order, starting with this build. */
 export type Runs = readonly (readonly StoreRun[])[];
 
 /** Describes a measure and how to compare it between stores. */

@@ -1,7 +1,7 @@
 import { figureOf, formatNumber, mediansOf, namesOf, type Row, type Runs } from "./results.ts";
 import type { Figures } from "./turns.ts";
 
-/** Markdown: a column for each store, the ratio and the goal. */
+/** Returns a Markdown table with a column for each store, followed by the ratio and the goal. */
 export function summaryTable(runs: Runs, rows: readonly Row[]): string {
   const names = namesOf(runs);
   const heading = names.length === 2 ? `ratio to ${names[1]}` : "ratio to the better peer";
@@ -29,7 +29,7 @@ export function whereBehind(runs: Runs, rows: readonly Row[]): string {
   return lines.length === 0 ? `${names[0]} is behind in no row.` : `${names[0]} is behind in:\n${lines.join("\n")}`;
 }
 
-/** Markdown: small downloads, small uploads and memory, in a line each. */
+/** Returns one line of Markdown each for small downloads, small uploads and memory. */
 export function headlines(runs: Runs, rows: readonly Row[]): string {
   const names = namesOf(runs);
   const titles: Readonly<Record<string, string>> = {
@@ -45,7 +45,7 @@ export function headlines(runs: Runs, rows: readonly Row[]): string {
   return lines.join("\n");
 }
 
-/** Markdown: latencies and processor time of each workload. */
+/** Returns a Markdown table of each workload's latencies and processor time. */
 export function detailTable(runs: Runs, rows: readonly Row[]): string {
   const lines = rows
     .filter(({ isCost }) => isCost !== true)

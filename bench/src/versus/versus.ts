@@ -40,9 +40,8 @@ const storeBytesMax = 8e9;
 /**
  * Runs the same workloads on this build and on other stores in turn, and prints the results as Markdown. This build is
  * compared first with the peers and then with each of the other builds, on new clusters each time. The stores do not
- * all run at once, because the load from an idle store could skew the results in Holdfast's favour. For example, commit
- * 4a71fd04 uses a sixth of a core when idle, which would slow down a peer that uses all cores more than a Holdfast
- * build that uses only one core.
+ * all run at once, because even an idle store uses processor time (a sixth of a core at commit 4a71fd04). That load
+ * would favour Holdfast, because it slows down a peer that uses every core more than a build that uses only one.
  */
 export async function measureVersus(options: VersusOptions): Promise<void> {
   await using cleanup = new AsyncDisposableStack();

@@ -179,7 +179,7 @@ async function storeFiles(
   return (await Promise.all(Array.from({ length: sizeBytes > mebibyte ? 4 : 16 }, runClient))).flat();
 }
 
-/** Bytes that can't be compressed and differ from file to file, at no cost for the client. */
+/** Returns unique, incompressible content for a file, using almost none of the client's processor time. */
 export function newContent(sizeBytes: number): readonly Uint8Array[] {
   return Array.from({ length: Math.ceil(sizeBytes / mebibyte) }, (_, position) => {
     const start = randomInt(noise.length - mebibyte);

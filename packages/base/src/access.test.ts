@@ -40,7 +40,8 @@ it.each<[string, string, Principal]>([
   expect(cells.join(" ")).toBe(expected);
 });
 
-// The columns are the shared folder and an entry inside it. Each column shows read, add, edit, change, share and purge.
+// The two columns stand for the shared folder and an entry inside it. The characters in each column are the verdicts
+// for read, add, edit, change, share and purge.
 it.each([
   ["ynnnnn ynnnnn", "viewer"],
   ["yyynnn yyyynn", "editor"],

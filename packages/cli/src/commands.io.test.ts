@@ -24,14 +24,14 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 
-/** Without a token, commands use the profile of this name. */
+/** Sets the token that commands use. If the token is undefined, they use the named profile instead. */
 function useToken(token: string | undefined, profile = "none"): void {
   vi.stubEnv("HOLDFAST_SERVER", token === undefined ? undefined : cluster.origin);
   vi.stubEnv("HOLDFAST_TOKEN", token);
   vi.stubEnv("XDG_CONFIG_HOME", path.join(directory, profile));
 }
 
-/** Runs a command line that must succeed. There is a terminal only if `answer` is given. */
+/** Runs a command line that must succeed. The command sees a terminal only if `answer` is given. */
 async function run(words: readonly string[], options: { readonly answer?: string } = {}) {
   const context = recordedContext(options);
   const { command, rest } = requireCommand(words);

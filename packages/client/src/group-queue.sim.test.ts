@@ -2,7 +2,10 @@ import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, it } from "vitest";
 import { GroupQueue } from "./group-queue.ts";
 
-/** Runs senders that each send their number of items, pausing after every answer. Each group takes 20 ms to run. */
+/**
+ * Runs one sender for each number in `itemCounts`. Each sender sends that many items, and pauses after every answer. A
+ * group of items takes 20 ms to run.
+ */
 async function groupsOf(itemCounts: readonly number[], pauseMs = 1): Promise<{ sizes: number[]; tookMs: number }> {
   const world = createSimWorld(1);
   const ports = world.machine("gateway").startProcess();

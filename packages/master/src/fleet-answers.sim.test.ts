@@ -128,7 +128,7 @@ test("the history continues after a change of leader, in order and without dupli
   expect(before.samples.length).toBeGreaterThanOrEqual(5);
   const { id } = await fleet.cluster.leader();
   fleet.cluster.crash(id, "powerCut");
-  // If it were restarted immediately, it might be elected again.
+  // Wait for a new leader first, because the old leader might be re-elected if it restarted immediately.
   await fleet.cluster.leader(20_000);
   await fleet.cluster.start(id);
   await fleet.cluster.world.runFor(20_000);

@@ -44,7 +44,10 @@ async function fileCount(cluster: ProcessMasters): Promise<number> {
   return Number(status.files?.total ?? 0n);
 }
 
-/** From a master's metrics: the number of batches, and of those that changed at most `rowsMax` rows. */
+/**
+ * Reads two numbers from a master's metrics: the total number of batches, and the number of batches that changed at
+ * most `rowsMax` rows.
+ */
 async function batchesOf(cluster: ProcessMasters, id: number, rowsMax: number): Promise<readonly number[]> {
   const address = must(/"health":"([^"]+)"/.exec(cluster.output(id))?.[1], "a master tells where its metrics are");
   const text = await (await fetch(`http://${address}/metrics`)).text();

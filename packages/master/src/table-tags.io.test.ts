@@ -5,7 +5,7 @@ import { recordedPrefixes } from "./domain/recorded-rows.ts";
 import { orderedFamily } from "./domain/store/ordered-index.ts";
 import { isProjectionTag } from "./domain/store/tables.ts";
 
-/** Read from the sources, because many tables are private to their file. */
+/** The list of tables is read from the source files, because many tables are not exported. */
 const tables = globSync("**/*.ts", { cwd: import.meta.dirname })
   .filter((file) => !file.endsWith(".test.ts"))
   .flatMap((file) =>
@@ -41,7 +41,7 @@ test("recovery records hold every table about accounts, shares and links, except
       /^domain\/(accounts\/|files\/.*(link|share|sharing|versioning|protection))/.test(file) &&
       !recordedTags.has(Number(tag)),
   );
-  // A new table belongs in `domain/recorded-rows.ts` if a restore could give access back without it.
+  // Add a new table to `domain/recorded-rows.ts` if a restore could otherwise bring back access that has been revoked.
   expect(unrecorded.map(({ name }) => name).toSorted((one = "", other = "") => one.localeCompare(other))).toEqual([
     "attempts",
     "hiddenShares",

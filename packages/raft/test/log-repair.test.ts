@@ -8,7 +8,7 @@ import { entry, giveLog, heal, isolate, termsOf, texts, withoutPreVote } from ".
 
 const at = (index: number): LogIndex => index as LogIndex;
 
-/** Small appends, so that a gap is filled by several. */
+/** Limits the size of appends, so that several appends are needed to fill a gap. */
 const smallAppends = (base: Config): Config => ({ ...withoutPreVote(base), appendBytesMax: 40 });
 
 /** Writes a log to a node's disk and damages some of its entries. */

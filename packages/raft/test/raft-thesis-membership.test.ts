@@ -137,7 +137,7 @@ describe("§4 membership", () => {
     cluster.settle();
     const { term } = cluster.node(1).view();
     heal(cluster);
-    // It never learns that it was removed, and keeps campaigning.
+    // The removed member never learns of its removal, so it keeps campaigning.
     cluster.tick(200);
     expect(cluster.leader()?.id).toBe(1);
     expect(cluster.node(1).view().term).toBe(term);

@@ -113,7 +113,8 @@ describe("§3.8 persistence", () => {
     const one = cluster.node(1);
     one.isDiskStalled = true;
     cluster.elect(1);
-    // Both others voted. If it led now, it could lead the same term again after a crash, with other entries.
+    // Both other members have voted for this candidate. If it became leader now and then crashed, it could lead the
+    // same term again with different entries.
     expect(one.view()).toMatchObject({ role: "candidate", term: 1 });
     expect(one.disk.hardState.term).toBe(0);
     one.isDiskStalled = false;

@@ -15,7 +15,10 @@ function inMemory(contents: Map<string, string>, crashAt = Infinity): SpareCopie
   });
 }
 
-/** The text with each bit flipped, cut at each length, and missing. */
+/**
+ * Returns every damaged form of the text: with each bit flipped in turn, truncated at each length, and missing
+ * altogether.
+ */
 function damagedForms(text: string): readonly (string | undefined)[] {
   const forms = text
     .split("")

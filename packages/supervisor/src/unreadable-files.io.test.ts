@@ -13,10 +13,10 @@ afterEach(() => rm(dataPath, { recursive: true }));
 
 const report = (): void => undefined;
 
-/** Creates a link to itself, which not even root can read. */
+/** Creates a symbolic link that points to itself, so that not even root can read it. */
 const createUnreadable = (name: string): Promise<void> => symlink(name, path.join(dataPath, name));
 
-/** The backup is not a real one, because the restore has to stop before it is read. */
+/** Runs a restore. The backup file is a dummy, because the restore is expected to stop before reading it. */
 async function restore(): Promise<void> {
   const backupPath = path.join(dataPath, "metadata.age");
   await writeFile(backupPath, "");

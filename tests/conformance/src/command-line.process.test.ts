@@ -123,7 +123,7 @@ describe("holdfast on the command line", () => {
     const sizeBytes = 8 * 1024 * 1024 + 34_567;
     await holdfast.ok(["put", "-", "/slow.bin"], { input: randomBytes(sizeBytes) });
     const command = `"${process.execPath}" packages/cli/src/main.ts cat /slow.bin`;
-    // Slow enough that data is still unwritten when the command has received all of it.
+    // Read the output slowly, so that the command has received all the data before it has finished writing it.
     const slowly =
       "let n = 0; const { stdin } = process; stdin.on('end', () => console.log(n));" +
       "stdin.on('data', (part) => { n += part.length; stdin.pause(); setTimeout(() => stdin.resume(), 5); });";

@@ -20,7 +20,7 @@ export interface RunOptions {
   readonly folder?: string;
   /** When this promise settles, the command receives SIGINT, as with Ctrl+C. */
   readonly interrupt?: Promise<void>;
-  /** Nobody reads standard output, as after `| head`. */
+  /** Closes the command's standard output early, as `| head` would. */
   readonly isOutputClosed?: boolean;
 }
 

@@ -129,7 +129,8 @@ if (inject("isSoak"))
       let cluster = await startLocalCluster({ dataPath, flags });
       cleanups.push(() => cluster.stop());
       await uploadUntilFull(await signIn(cluster.origin), "first");
-      // Chunkservers must stop earlier than masters on the same disk, which refuse changes below 5 %.
+      // Chunkservers must stop writing before the masters on the same disk do. Masters refuse changes when less than 5%
+      // is free.
       const { bavail, blocks } = await statfs(folder);
       expect(bavail / blocks).toBeGreaterThan(0.05);
       await makeRoomAndUseIt(cluster.origin);
@@ -164,7 +165,7 @@ it.skipIf(!isRoot)(
     client = await signIn(cluster.origin);
     expect((await client.put("refused", bytes)).status).toBe(507);
     const { entries } = await client.drive.listFolder({ folderId: client.rootId, limit: 200 });
-    // Less than half of each pack.
+    // Delete less than half of the files in each pack.
     const deleted = entries.filter(({ name }) => /-[567]$/.test(name));
     expect(deleted).toHaveLength(75);
     await Promise.all(deleted.map(({ entryId }) => client.drive.purgeEntry({ entryId, requestId: randomUUID() })));

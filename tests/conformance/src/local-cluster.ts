@@ -15,8 +15,8 @@ export const testUser = { email: "ada@example.org", password: "correct horse bat
 export const smallestCluster = ["--masters", "1", "--chunkservers", "1", "--replication", "1"] as const;
 
 /**
- * Flags that give each role its own process and pid file, for tests that kill or pause a role. Separate processes
- * double the cost of running the cluster.
+ * Flags that give each role its own process and pid file, for tests that kill or pause a role. Separate processes make
+ * the cluster twice as expensive to run.
  */
 export const separateProcesses = ["--processes"] as const;
 
@@ -144,7 +144,7 @@ export interface StartedSupervisor {
   output(): string;
 }
 
-/** Starts the supervisor as the launcher does. Without `s3Port` it serves no S3. */
+/** Starts the supervisor in the same way as the launcher does. The S3 API is off unless `s3Port` is given. */
 export function runSupervisor(
   options: LocalClusterOptions & { readonly dataPath: string; readonly port: number },
 ): StartedSupervisor {

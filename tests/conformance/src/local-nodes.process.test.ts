@@ -80,7 +80,7 @@ describe("the chunkservers of npm start", () => {
     expect(again.cluster.output()).not.toContain("node-2 exited");
   });
 
-  // other-users.process.test.ts looks at the flags of their processes.
+  // other-users.process.test.ts checks that the command lines of the processes contain no secrets either.
   it("have no secrets in logs", async () => {
     const { cluster } = shared;
     const secrets = await Promise.all(
@@ -150,7 +150,7 @@ describe("holdfast node start", () => {
     await waitForLiveness(client, "far", Liveness.LIVE);
   });
 
-  // `npm test` shows this refusal in joining.sim.test.ts, and others with real processes above.
+  // `npm test` covers this refusal in joining.sim.test.ts. The tests above cover other refusals with real processes.
   if (inject("isSoak"))
     it("is refused with another cluster's token, and in another cluster's data folder", async () => {
       const [one, other] = [shared, await started()];

@@ -157,7 +157,8 @@ describe.skipIf(!hasProc)("npm start", () => {
     const client = await signIn(start.origins[0] ?? "");
     const files = [randomBytes(100), randomBytes(20_000), randomBytes(5_000_000)];
     for (const [position, bytes] of files.entries()) expect((await client.put(`${position}`, bytes)).status).toBe(201);
-    // A restart takes longer than noticing the end of npm, so this also shows that the cluster continues.
+    // The launcher would notice that npm has exited before the restart completes, so a successful restart also shows
+    // that the cluster outlives npm.
     process.kill(await start.pid("supervisor"), "SIGKILL");
     await waitFor("another ready line", () => start.origins.length === 2, 60_000);
     expect(start.output).toContain("Holdfast exited (signal SIGKILL); restarting it in 1 s");

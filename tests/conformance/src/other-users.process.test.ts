@@ -135,7 +135,7 @@ describe.skipIf(!canBeNobody)("another user of the machine", () => {
     const bytes = Buffer.alloc(5_000_000, "dear diary ");
     expect((await (await signIn(before.origin)).put("diary.txt", bytes)).status).toBe(201);
     expect(await before.stop()).toBe(0);
-    // The state of the first releases: no certificates, and all files readable.
+    // Recreate the data folder of an early release, which had no certificates and let every user read its files.
     const names = await readdir(dataPath, { recursive: true });
     for (const name of names) {
       const file = path.join(dataPath, name);

@@ -1,4 +1,6 @@
-/** Reads a metric without labels from `/metrics`; 0 if the process does not answer or has no such metric. */
+/**
+ * Reads a metric that has no labels from `/metrics`. Returns 0 if the process does not answer or has no such metric.
+ */
 export async function readMetric(url: string, name: string): Promise<number> {
   const text = await fetch(url, { signal: AbortSignal.timeout(2_000) }).then(
     (response) => response.text(),

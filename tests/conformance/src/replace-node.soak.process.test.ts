@@ -91,7 +91,8 @@ class World {
 }
 
 async function started(): Promise<World> {
-  // With a short delay, or a single replica left, repair would not wait for the successor of a dead node.
+  // Use the production preset, because repair would not wait for a dead node's replacement if the repair delay were
+  // short or only one replica remained.
   const cluster = await startLocalCluster({ flags: [...small, "--preset", "production"] });
   cleanups.push(() => cluster.destroy());
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-replace-"));

@@ -23,7 +23,7 @@ interface Stored {
   readonly versionId: string;
 }
 
-/** Data after the end of a picture makes it a different file. */
+/** Stores the image with extra bytes appended, so that each file has unique content. */
 const store = async (name: string): Promise<Stored> =>
   (await (await ada.put(name, Buffer.concat([picture, Buffer.from(name)]))).json()) as Stored;
 

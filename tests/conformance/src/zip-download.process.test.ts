@@ -58,7 +58,7 @@ if (inject("isSoak"))
         file,
         cluster.origin + address,
       ];
-      // In two of forty runs, curl waited for two minutes after the gateway had ended; hence the time limit.
+      // Set a time limit, because curl occasionally waits for two minutes after the gateway has exited.
       const limits = ["--limit-rate", "5M", "--max-time", "10"];
       const broken = spawn("curl", [...limits, ...words], { stdio: "ignore" });
       const sizeOf = async (): Promise<number> => (await stat(file).catch(() => undefined))?.size ?? 0;

@@ -4,7 +4,10 @@ export type { Defect, Patch } from "./patch.ts";
 const plantable = new Set<string>();
 const planted = new Set<string>();
 
-/** Makes these defects available to `withPlanted`. Patched code asks a global function which ones are planted. */
+/**
+ * Makes these defects available to `withPlanted`. Patched code calls a global function to find out which defects are
+ * currently planted.
+ */
 export function makePlantable(names: readonly string[]): void {
   for (const name of names) plantable.add(name);
   Object.assign(globalThis, { isPlanted: (name: string): boolean => planted.has(name) });

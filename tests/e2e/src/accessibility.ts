@@ -16,7 +16,7 @@ export async function axeFindings(
   part = "html",
   rules: typeof allRules | typeof colourRules = allRules,
 ): Promise<string[]> {
-  // Text that is still fading in has too little contrast.
+  // Wait for animations to finish, because axe would report low contrast for text that is still fading in.
   await page.evaluate(async () => {
     await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
     const ending = document.getAnimations().filter(({ effect }) => Number(effect?.getComputedTiming().endTime) < 1000);
@@ -26,7 +26,8 @@ export async function axeFindings(
   const isOneFrame = page.frames().length === 1;
   if (isOneFrame && !(await page.evaluate(() => "axe" in window))) await page.evaluate(readFileSync(axePath, "utf8"));
   const { violations } = await new AxeBuilder(isOneFrame ? { page, axeSource: "undefined" } : { page })
-    // The page has no frames of other origins, for which axe would open a second tab.
+    // Legacy mode stops axe from opening a second tab. That tab is needed only for cross-origin frames, and the page
+    // has none.
     .setLegacyMode()
     // Report only violations, so that axe does not describe the thousands of elements that pass.
     .options({ resultTypes: ["violations"], runOnly: { type: rules.type, values: [...rules.values] } })

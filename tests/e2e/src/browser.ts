@@ -10,7 +10,10 @@ const candidates = [
   "/usr/bin/chromium-browser",
   "/usr/bin/google-chrome",
 ];
-/** Chromium without tabs and toolbars. The full browser renders those for every visitor, even in headless mode. */
+/**
+ * The path of a Chromium build that has no tabs or toolbars. It is faster than the full browser, which renders them
+ * even in headless mode.
+ */
 const headlessShell = "/usr/bin/chromium-headless-shell";
 const flags = [
   "--no-sandbox",
@@ -23,8 +26,8 @@ const flags = [
 ];
 
 /**
- * Whether the browser's script optimiser can be turned off. In `npm test`, pages close too soon to benefit from
- * optimisation, whereas soak runs and benchmarks use the normal optimiser.
+ * Whether the browser's JavaScript optimiser is turned off. It is off in `npm test`, where pages close too soon to
+ * benefit from it, and on in soak runs and benchmarks.
  */
 const isShortLived = process.env["VITEST"] !== undefined && process.env["SOAK_SEED"] === undefined;
 
@@ -192,7 +195,8 @@ async function freeTab(page: Page, settings: Settings): Promise<void> {
     context.removeAllListeners(event);
   }
   await context.setOffline(false);
-  // Load a document without scripts. On about:blank, Chromium would end the process that holds the compiled scripts.
+  // Load a document that has no scripts. about:blank is not suitable, because Chromium would then end the process that
+  // holds the compiled scripts.
   await page.goto(`${settings.baseURL.replace(/\/$/, "")}/healthz`);
   const session = await context.newCDPSession(page);
   const { origin } = new URL(settings.baseURL);

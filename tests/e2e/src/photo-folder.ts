@@ -14,7 +14,7 @@ try {
   const parentId = entry?.entryId ?? 0n;
   const putPhotos = async (lane: number) => {
     for (let number = lane; number < photoCount; number += 8) {
-      // Data after the end of a JPEG makes each photo a different file.
+      // Append different bytes to each JPEG, so that every file has unique content.
       const photo = Buffer.concat([
         samples[number % samples.length]?.bytes ?? Buffer.alloc(0),
         Buffer.from(`${number}`),

@@ -40,8 +40,8 @@ function officeFile(main: string, type: string, parts: Readonly<Record<string, s
 }
 
 /**
- * A Word document with "10-20" (with a non-breaking hyphen), the moved word "Moved" and the link "Shop". A line feed
- * follows the zip data.
+ * A Word document that contains "10-20" with a non-breaking hyphen, the word "Moved" as a tracked move, and a link
+ * labelled "Shop". The file has an extra line feed after the zip data.
  */
 export const letterDocx = Buffer.concat([
   officeFile("word/document.xml", "wordprocessingml.document", {
@@ -68,7 +68,7 @@ export const pricesXlsx = officeFile("xl/workbook.xml", "spreadsheetml.sheet", {
 
 const slideNames = `xmlns:p="${schemas}/presentationml/2006/main" xmlns:a="${schemas}/drawingml/2006/main" xmlns:r="${relation}"`;
 
-/** One slide with the word "Welcome". A line feed follows the zip. */
+/** A presentation with one slide, which says "Welcome". The file has an extra line feed after the zip data. */
 export const talkPptx = Buffer.concat([
   officeFile("ppt/presentation.xml", "presentationml.presentation", {
     "ppt/_rels/presentation.xml.rels": relationships(["slide", "slides/slide1.xml"]),

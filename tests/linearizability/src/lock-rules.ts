@@ -30,8 +30,8 @@ export function isInConflict(tree: Tree, key: string, lock: ModelLock): boolean 
 }
 
 /**
- * Returns whether the locks allow a change by a client that presents this holder's tokens. It also updates `after` by
- * removing the locks on entries that were moved or deleted.
+ * Returns whether the locks allow a change by a client that presents the lock tokens of `holder`. The function also
+ * modifies `after`: entries that were moved or deleted lose their locks.
  */
 export function judgeChange(before: Tree, after: Tree, holder: string | undefined): boolean {
   const touched: (string | undefined)[] = [];

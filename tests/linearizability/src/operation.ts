@@ -8,7 +8,10 @@ export interface Operation<Input, Output> {
   /** Operations with different keys do not affect each other. */
   readonly key: string;
   readonly invokeAt: number;
-  /** `Infinity`: the outcome is unknown; the operation may have happened at any time after `invokeAt`, or never. */
+  /**
+   * The time at which the operation returned, or `Infinity` if its outcome is unknown. An operation with an unknown
+   * outcome may take effect at any time after `invokeAt`, or never.
+   */
   readonly returnAt: number;
   readonly input: Input;
   /** Undefined if and only if the outcome is unknown. */
@@ -27,8 +30,8 @@ export interface OpenOperation<Input> {
 }
 
 /**
- * Records a history. Operations without an `end` have an unknown outcome. Use `cancel` for those that certainly did not
- * happen.
+ * Records a history. An operation's outcome is unknown until `end` is called for it. Call `cancel` instead if the
+ * operation certainly did not take effect.
  */
 export class HistoryRecorder<Input, Output> {
   readonly #open = new Set<OpenOperation<Input>>();

@@ -24,8 +24,8 @@ export type PathOutput =
 export type PathState = ReadonlyMap<string, string>;
 
 /**
- * A model of files by path, initially empty. Operations on paths that a rename connects need the same key: see
- * `connectPaths`.
+ * A model of a set of files, which is initially empty. If a rename connects two paths, the operations on both paths
+ * must have the same key (see `connectPaths`).
  */
 export const pathsModel: Model<PathState, PathInput, PathOutput> = {
   initial: new Map(),

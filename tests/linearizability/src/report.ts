@@ -14,7 +14,10 @@ export function reportFailure<State, Input, Output>(
   return { history: shortest, report: describe(model, shortest, stepsMax) };
 }
 
-/** Prefixes of a linearizable history are linearizable, so a binary search finds the first broken one. */
+/**
+ * Finds the shortest prefix that is not linearizable. A binary search works because every prefix of a linearizable
+ * history is itself linearizable.
+ */
 function shortestBeginning<Input, Output>(
   history: History<Input, Output>,
   isBroken: (part: History<Input, Output>) => boolean,

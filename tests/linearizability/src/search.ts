@@ -25,11 +25,14 @@ export function searchOrder<State, Input, Output>(
 /** The start of a possible order. Numbers are indexes of the sorted operations. */
 interface Beginning<State> {
   readonly state: State;
-  /** All operations with a known outcome and a lower index are already in the order. */
+  /** Every operation below this index that has a known outcome is already in the order. */
   readonly doneBelow: number;
-  /** The other operations with a known outcome that are in the order, in ascending order. */
+  /**
+   * The indexes above `doneBelow` whose operations have a known outcome and are already in the order. The list is
+   * sorted.
+   */
   readonly doneBeyond: readonly number[];
-  /** Operations with an unknown outcome that have happened, ascending. */
+  /** The sorted indexes of the operations that have an unknown outcome and are assumed to have happened. */
   readonly happened: readonly number[];
   readonly length: number;
   readonly before: Beginning<State> | undefined;
@@ -42,11 +45,20 @@ class OrderSearch<State, Input, Output> {
   readonly #stepsMax: number;
   /** Operations with an outcome, sorted by call. */
   readonly #known: History<Input, Output>;
-  /** Operations without an outcome, sorted by call. Reads among them are irrelevant. */
+  /**
+   * The operations with an unknown outcome, sorted by the time of their call. Reads with an unknown outcome do not
+   * affect the search.
+   */
   readonly #unknown: History<Input, Output>;
-  /** Partial orders to continue, grouped by their number of unknown operations; newest last. */
+  /**
+   * The partial orders that remain to be extended. They are grouped by the number of unknown operations that they
+   * contain, and the newest is last in each group.
+   */
   readonly #open: Beginning<State>[][] = [];
-  /** For each pair of (known operations done, state): the sets of unknown operations with which it was reached. */
+  /**
+   * Maps each visited combination of completed known operations and model state to the sets of unknown operations that
+   * led to it.
+   */
   readonly #seen = new Map<string, (readonly number[])[]>();
   #steps = 0;
   #longest: Beginning<State>;

@@ -47,7 +47,7 @@ export interface ModelEntry extends LockableEntry {
   content?: string;
   trashedBy?: string;
   readonly shares: Record<string, { role: number; isHidden: boolean; sharer: string }>;
-  /** A link is stopped for good when its creator may no longer share the entry. */
+  /** A link stops working permanently once its creator is no longer allowed to share the entry. */
   readonly links: Record<string, { kind: "view" | "upload" | "stopped"; readonly creator: string }>;
 }
 
@@ -58,10 +58,10 @@ export type SharingState = readonly ModelEntry[];
 export const emptyAccounts: SharingState = people.map((key) => ({ key, owner: key, shares: {}, links: {} }));
 
 /**
- * Applies an operation. The answer is "done", the data that was read, or a refusal: "notFound", "denied", "locked", or
- * "refused" for all other refusals and for every refusal of a visitor. The answer is undefined in three cases that the
- * model does not cover: a restore that recreates folders, a write to the name of a deleted file, and an editor's move
- * that transfers shares or links to another owner.
+ * Applies an operation and returns the answer, which is "done", the data that was read, or a refusal. A refusal is
+ * "notFound", "denied", "locked" or the generic "refused", and a link's visitor always gets "refused". The answer is
+ * undefined in three cases that the model does not cover: a restore that recreates folders, a write to the name of a
+ * deleted file, and a move by an editor that transfers shares or links to another owner.
  */
 export function applySharing(
   state: SharingState,
@@ -367,12 +367,12 @@ class Drive {
     return role >= editor ? role : 0;
   }
 
-  /** The role without the entry's own shares. */
+  /** Returns the role that the requester would have if the entry itself were not shared. */
   #roleAbove(entry: ModelEntry): number {
     return this.#role({ ...entry, shares: {}, links: {} });
   }
 
-  /** Returns the topmost shared entry on the path to this one. Hidden shares count only if all are hidden. */
+  /** Returns the topmost shared entry on the path to `entry`. Hidden shares count only if all shares are hidden. */
   #topOf(entry: ModelEntry): ModelEntry | undefined {
     const by = this.#by;
     const shared = this.#lineage(entry).filter(({ shares, links }) => by in shares || by in links);

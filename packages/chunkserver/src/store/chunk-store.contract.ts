@@ -31,7 +31,7 @@ export function sampleBytes(lengthBytes: number, seed = 1): Uint8Array {
   const bytes = new Uint8Array(lengthBytes);
   const periodBytes = Math.min(lengthBytes, 65_536);
   for (let index = 0; index < periodBytes; index++) bytes[index] = (index * 31 + (index >> 8) * 7 + seed) & 255;
-  // From here on the formula repeats itself.
+  // The formula is periodic, so the remaining bytes can be copied instead of computed.
   for (let index = periodBytes; index < lengthBytes; index *= 2) bytes.copyWithin(index, 0, index);
   return bytes;
 }

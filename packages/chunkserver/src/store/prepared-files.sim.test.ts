@@ -15,7 +15,7 @@ const withoutLinks: Wrap = (disk) => ({
   link: () => Promise.reject(new HoldfastError("diskFailed", "EPERM")),
 });
 
-/** A node prepares files after its first small write. */
+/** Makes one small write, because a node starts to prepare files only after its first small write. */
 async function warmUp({ store, process }: StoreInWorld): Promise<void> {
   await writeChunk(store, 1, bytesOf(1));
   await process.timers.sleep(150);

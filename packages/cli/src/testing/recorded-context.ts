@@ -8,7 +8,7 @@ export interface RecordedContext extends CommandContext {
   readonly questions: string[];
 }
 
-/** There is a terminal only if `answer` is given. */
+/** Creates a context that records a command's output. The context simulates a terminal only if `answer` is given. */
 export function recordedContext(options: { readonly answer?: string } = {}): RecordedContext {
   const lines: string[] = [];
   const notes: string[] = [];

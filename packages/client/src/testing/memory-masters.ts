@@ -19,7 +19,7 @@ import type {
 import type { CommandCase, MasterClient } from "../master-client.ts";
 import type { MemoryNodes } from "./memory-nodes.ts";
 
-/** Masters in memory that answer what the client needs: grants, cluster info, layouts and reports. */
+/** In-memory masters that handle the client's requests for grants, cluster info and layouts, and accept its reports. */
 export class MemoryMasters implements Pick<MasterClient, "execute" | "queries"> {
   readonly grants: GrantChunks[] = [];
   readonly reports: ReportBadReplica[] = [];

@@ -59,7 +59,7 @@ const newAppPassword = (request: Partial<AppPasswordRequest>): Promise<string> =
 
 beforeAll(async () => {
   const elsewhere = await startSimulatedGateway();
-  // Otherwise both clusters would generate the same tokens.
+  // Draw a random byte, because the two clusters would otherwise generate the same tokens.
   elsewhere.process.random.bytes(1);
   ended.foreign = (await elsewhere.signIn()).token;
   await elsewhere.gateway.stop();
@@ -112,8 +112,8 @@ async function endEverywhere(): Promise<void> {
 let addressCount = 0;
 
 /**
- * The requests for a method alternate between the gateways. If there is only one request, or in a soak run, both
- * gateways get every request.
+ * Chooses the gateways that receive a request. Normally, a method's requests alternate between the two gateways. Both
+ * gateways receive every request in a soak run, or if the method has only one request.
  */
 const originsFor = (position: number, requestCount: number): readonly string[] =>
   requestCount === 1 || inject("isSoak") ? origins : origins.slice(position % 2).slice(0, 1);

@@ -167,8 +167,8 @@ const lists = [
 ] as const;
 
 /**
- * These events record a use, affect only the user's own "Shared with me", or belong to the lock that the test tries to
- * break.
+ * The events that do not count as changes. They only record a use, affect the user's own "Shared with me", or belong to
+ * the lock that the test tries to break.
  */
 const harmlessEvents = new Set(["appPasswordUsed", "linkVisited", "shareHidden", "lockSet", "unlocked"]);
 
@@ -198,8 +198,8 @@ function wordsOf({ body }: RawAnswer): string {
 }
 
 /**
- * Lets the owner change every entry outside the trash, and checks that the watch reports exactly the entries with a
- * "v".
+ * Changes every entry outside the trash as the owner, and checks that the watch reports only the entries whose cell in
+ * the table contains "v".
  */
 async function checkLiveChanges(scene: Scene, asker: Asker, cells: readonly Cell[]): Promise<readonly string[]> {
   const { index } = await scene.files().stat({ path: "/" });

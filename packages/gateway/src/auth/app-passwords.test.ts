@@ -85,7 +85,7 @@ test("repeated use of an app password needs no queries, and is recorded once an 
   expect(commands.filter((name) => name === "recordUse")).toHaveLength(1);
   const [own] = await settle(gateway.appPasswords.list(caller, scope()));
   expect(own?.appPassword.lastAddress).toBe("192.0.2.1");
-  // The minimum interval between two records uses the monotonic clock, so advancing the date is not enough.
+  // The gateway uses the monotonic clock to limit how often it records a use, so advancing the date is not enough.
   await world.runFor(60_000);
   await advanceDate(hourMs - 60_000);
   await ask("192.0.2.3");

@@ -24,8 +24,8 @@ import { requestsNaming } from "../testing/abuse/requests-naming.ts";
 import { parseSeed } from "./authenticator-code.ts";
 
 /**
- * These files may contain a secret in plain text, because a person needs to read the secret. Only the owner of the
- * files can read them.
+ * The files that may contain a secret in plain text, because a person needs to read that secret. Only their owner can
+ * read these files.
  */
 const shownOnPurpose = [
   // The first administrator opens this link. It is deleted when there is an account.
@@ -53,7 +53,7 @@ beforeAll(async () => {
     cert,
     disabledCommands: [],
     authOptional: false,
-    // Refusing the login sends all messages to the outbox.
+    // The mail server refuses the login, so all messages end up in the outbox.
     onAuth: (_login, _session, done) => done(new Error("Wrong password")),
   });
   const mailPassword = "canary of the mailbox";

@@ -18,8 +18,8 @@ beforeEach(async () => {
 });
 
 /**
- * Runs work with a normal scope and with a scope that has long retries, during an outage of 20 s. Returns which of them
- * succeeded.
+ * Runs the work twice during a 20-second outage, once with a normal scope and once with a scope that retries for
+ * longer. Returns the outcome of each run.
  */
 async function during(
   setAway: (isAway: boolean) => void,
@@ -51,7 +51,7 @@ test("a scope with long retries waits for the nodes, to write and to read", asyn
     const results = await Promise.allSettled([read(), write(scope.retryForMs === undefined ? 100_000 : 100_001)]);
     outcomes.push(results.map(({ status }) => status).join());
   });
-  // Every write waits while the leader has no nodes for which to grant chunks.
+  // All writes wait until the leader has nodes on which it can place chunks.
   expect(outcomes).toEqual(["rejected,fulfilled", "fulfilled,fulfilled"]);
 });
 

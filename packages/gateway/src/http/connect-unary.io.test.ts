@@ -33,7 +33,7 @@ test.each([
   };
   const own = await outcomeOf(await call("GetEntry", body));
   expect(own.status).toBe(status);
-  // Compressed requests go to the library.
+  // Compressed requests bypass our own handler and are served by the Connect library.
   expect(own).toEqual(await outcomeOf(await call("GetEntry", gzipSync(body), { "Content-Encoding": "gzip" })));
 });
 

@@ -127,7 +127,7 @@ function postForm(s3: S3Client, { bucket, key }: Aim): Promise<S3Answer> {
   return s3.sendUnsigned("POST", `/${bucket}`, { headers, body: `${parts.join("")}--edge--\r\n` });
 }
 
-/** A preflight has no key. */
+/** Preflight requests are excluded, because they are not signed with a key. */
 const signed = operations.filter(({ method }) => method !== "OPTIONS");
 /** ListBuckets and CreateBucket are excluded, because they act on the key's own top folder. */
 const onExisting = signed.filter(({ name }) => name !== "ListBuckets" && name !== "CreateBucket");
@@ -140,7 +140,7 @@ async function expectRefused(
   statuses: readonly number[],
 ): Promise<void> {
   const { versionId: _, ...ofNewest } = aim;
-  // The first use of a key is recorded.
+  // Use the key once beforehand, because its first use commits an event.
   await s3.send("GET", "/");
   actors.splice(0);
   for (const operation of tried)

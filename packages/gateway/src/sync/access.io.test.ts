@@ -1,4 +1,7 @@
-/** Tests the permission letters. A wrong letter makes a sync client delete or overwrite its user's files. */
+/**
+ * Tests the letters that tell a sync client what it may do with an item. A wrong letter makes the client delete or
+ * overwrite its user's files.
+ */
 import { Role } from "@holdfast/proto/model/v1/model";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, expect, test } from "vitest";

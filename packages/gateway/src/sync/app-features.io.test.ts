@@ -161,7 +161,7 @@ describe("sharing", () => {
     expect(link).toMatchObject({ id, url, path: "/Trip/a.txt", permissions: 1, expiration: "2099-01-17 00:00:00" });
     const visit = async (password: string) =>
       (await fetch(`${url}/visit`, { method: "POST", body: JSON.stringify({ password }) })).status;
-    // iOS sends all settings back.
+    // The iOS app sends every setting, including those that have not changed.
     await change(link as Share, { permissions: "17", password: link?.password ?? "", expireDate: "" });
     expect([await visit("secret"), await listed()]).toMatchObject([200, [{ expiration: null }]]);
     for (const form of [

@@ -37,9 +37,12 @@ export interface SimulatedGatewayDeps {
   readonly messageTransports?: NonNullable<GatewayDeps["messageTransports"]>;
   readonly createMailTransport?: GatewayDeps["createMailTransport"];
   readonly outboxFile?: OutboxFile;
-  /** Without this, the gateway behaves as if the cluster was not started by `npm start`. */
+  /**
+   * Creates the controls for local nodes. If it is omitted, the gateway behaves as if the cluster had not been started
+   * by `npm start`.
+   */
   readonly createLocalNodes?: (world: SimWorld, cluster: SimulatedCluster) => LocalNodes;
-  /** Without this, no node is on the gateway's machine. */
+  /** The gateway's own machine. If it is omitted, no node runs on the same machine as the gateway. */
   readonly machine?: OwnMachine;
   /** The initial time of all machines, in milliseconds since 1970. Defaults to the simulator's start time. */
   readonly wallMs?: number;

@@ -46,7 +46,7 @@ describe("command handler", () => {
     const clash = master.execute(createFolder(userId, rootId, "a"));
     master.raft.loseLeadership();
     await expect(first).rejects.toMatchObject({ kind: "unavailable" });
-    // Not nameTaken: the folder with this name was never committed.
+    // The error is not `nameTaken`, because the folder with this name was never committed.
     await expect(clash).rejects.toMatchObject({ kind: "unavailable" });
   });
 
@@ -182,7 +182,7 @@ describe("a failed batch", () => {
   it("voids the batches that depend on it; later commands work", async () => {
     master.raft.failNext("overloaded");
     const lost = master.execute(createFolder(userId, rootId, "a"));
-    // Decided while the creation of "a" is in flight, so its ids assume that "a" succeeds.
+    // This command is decided while the creation of "a" is still in flight, so its ids assume that "a" will be created.
     const built = master.execute(createFolder(userId, rootId, "b"));
     await expect(lost).rejects.toMatchObject({ kind: "tooBusy" });
     await expect(built).rejects.toMatchObject({ kind: "unavailable" });

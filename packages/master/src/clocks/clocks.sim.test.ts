@@ -87,7 +87,8 @@ test("after all clocks were a day ahead and were corrected, dates are correct an
   expect((await datesOff(cluster)).every(isRight)).toBe(true);
   await signIn(cluster);
   await session(cluster);
-  // Leader time is ahead and runs at half speed until the clocks have caught up, so one hour takes at most two.
+  // The leader's time is ahead, and runs at half speed until the real clocks catch up. An hour of the leader's time
+  // therefore takes at most two real hours.
   await cluster.world.runFor(100);
   for (const id of cluster.ids) cluster.crash(id, "powerCut");
   await cluster.startAll();

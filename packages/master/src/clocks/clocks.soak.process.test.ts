@@ -18,7 +18,7 @@ import { ProcessMasters } from "../../test/process-masters.ts";
 import { principalOfUser } from "../testing/wire-principal.ts";
 
 const dayMs = 86_400_000;
-/** The Debian package faketime: lets a file set the time that a process sees. */
+/** The library from Debian's faketime package. It reads the time that a process sees from a file. */
 const [library = ""] = globSync("/usr/lib/*/faketime/libfaketime.so.1");
 const canSetClocks = existsSync(library);
 if (!canSetClocks) console.log("faketime is not installed: the masters' clocks are not set, this test is skipped");

@@ -10,7 +10,9 @@ import { entryTable, versionTable } from "../domain/files/tree/entries.ts";
 import { recentVersionsMax } from "../domain/files/tree/version-retention.ts";
 import { parseTableKey } from "../domain/store/tables.ts";
 
-/** The number of rows that one batch may change, which takes a few tens of milliseconds on every master. */
+/**
+ * The maximum number of rows that one batch may change. A master applies that many rows in a few tens of milliseconds.
+ */
 const rowsMax = 1200;
 const costMax = 200;
 

@@ -35,7 +35,7 @@ async function setUp() {
     setDays: (days: number) =>
       master.execute({ kind: "fleet", request: { case: "setTrashRetention", value: { days } }, candidateChunkIds: [] }),
     step: () => controller.step(() => true),
-    /** The controller runs now, and after each step. */
+    /** Advances the time in steps of `stepDays`, and runs the controller at the start and after each step. */
     async pass(days: number, stepDays = 1) {
       await controller.step(() => true);
       for (let day = 0; day < days; day += stepDays) {

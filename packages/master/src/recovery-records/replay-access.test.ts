@@ -27,7 +27,10 @@ import { positionOf } from "./recorded-state.ts";
 
 const passwordHash = "$argon2id$v=19$m=1,t=1,p=1$c2FsdA$bmV3";
 
-/** Ann shares a folder with Bob, a group and two links, and has one credential of each kind. Then there is a backup. */
+/**
+ * Creates a backup of a cluster in which Ann has one credential of each kind, and has shared a folder with Bob, with a
+ * group and through two links.
+ */
 async function backedUp() {
   const history = new History();
   const { world } = history;
@@ -267,7 +270,7 @@ function clusterOf(machineCount: number) {
   const token = { joinTokenId: 1, tokenSha256: world.token(), expiresAtMs: 9e12, label: "", replacesNodeId: 0 };
   world.fold([{ kind: "joinTokenIssued", ...token, givesKeys: false }]);
   const position = positionOf(world.tables);
-  /** Returns whether a credential from before is suspended after a machine's report. */
+  /** Applies a machine's report, and returns whether an existing credential is suspended as a result. */
   const report = (machineId: number, aheadCount: number): boolean => {
     const recorded = { ...position, changeNumber: position.changeNumber + aheadCount };
     world.fold(compareRecords(world.tables, Uint8Array.of(machineId), recorded));

@@ -72,7 +72,7 @@ it("after any history, a restore has every file where it was last, with or witho
   );
 });
 
-/** A backup with /folder/file, which is then deleted with its folder. */
+/** Creates a backup that contains /folder/file, and then deletes the folder and the file. */
 async function deletedAfterBackup() {
   const history = new History();
   const { userId, rootId } = history.account;

@@ -6,8 +6,8 @@ type Handler = (
 ) => Promise<unknown>;
 
 /**
- * Calls a unary method of a service without a network. `request` must be a complete message. Errors: those of the
- * method.
+ * Calls a unary method of a service without a network. `request` must be a complete message. Any error from the method
+ * is passed on.
  */
 export async function callService<T>(service: ServedService, method: string, request: object): Promise<T> {
   const handler = service.handlers[method] as Handler;

@@ -73,7 +73,9 @@ export class DomainWorld {
     return result.value.outcome as Required<CommandOutcome>;
   }
 
-  /** Answers a query that a feature declares, as a principal. Errors: those of the query. */
+  /**
+   * Runs one of the queries that the features declare, on behalf of a principal. Any error from the query is passed on.
+   */
   ask<K extends DeclaredQuery>(
     principal: Principal,
     method: K,
@@ -136,7 +138,10 @@ export class DomainWorld {
   }
 }
 
-/** Chunks with `lengthBytes` in total that were granted through `run` and are durable on two of three nodes. */
+/**
+ * Returns chunks that total `lengthBytes`. The chunks are granted through `run`, and are durable on two of the three
+ * nodes.
+ */
 export function writtenChunks(
   run: (command: DomainCommand) => CommandOutcome | undefined,
   lengthBytes: number,

@@ -8,11 +8,14 @@ import { commitFile, moveEntry, type DomainWorld } from "./domain-world.ts";
 
 type Fields<K extends DomainCommand["kind"]> = Partial<Omit<CommandOf<K>, "kind">>;
 
-/** The commands that a mount sends for one client, by path. Each returns the outcome, or the kind of the refusal. */
+/**
+ * Sends the commands that one client's mounted drive would send. Each method takes paths, and returns the command's
+ * outcome or the kind of the refusal.
+ */
 export class MountedDrive {
   readonly world: DomainWorld;
   readonly userId: number;
-  /** If this is undefined, commands are sent as the web app and the command line send them. */
+  /** The client's id. If it is undefined, commands are sent in the same way as from the web app or the command line. */
   readonly clientId: number | undefined;
 
   constructor(world: DomainWorld, userId: number, clientId?: number) {

@@ -60,7 +60,10 @@ export const operation: fc.Arbitrary<Operation> = fc.noBias(
   }),
 );
 
-/** The `pick`th of the user's entries, counted from the latest and wrapping around; only folders if `isFolder`. */
+/**
+ * Chooses one of the user's entries by counting `pick` entries back from the newest, wrapping around at the end. If
+ * `isFolder` is set, only folders are counted.
+ */
 function choose(
   tables: TableReader,
   wanted: { readonly userId: number; readonly pick: number; readonly isFolder: boolean },
@@ -80,7 +83,10 @@ interface Stage {
   readonly written: (lengthBytes: number) => readonly WrittenChunk[];
 }
 
-/** The command for an operation as the tables stand; undefined for a step of a controller. */
+/**
+ * Turns an operation into a command for the current state of the tables. Returns undefined if the operation is a
+ * controller's step.
+ */
 export function commandOf(
   { tables, written }: Stage,
   { what, user: userId, pick, other, name, conflict }: Operation,
@@ -105,7 +111,7 @@ export function commandOf(
     case "file":
       return commitFile({ ...place, inlineContent: new Uint8Array(other), sizeBytes: other });
     case "chunks": {
-      // Some files have so many chunks that these are freed in steps.
+      // Some files get so many chunks that freeing them takes several steps.
       const sizeBytes = other % 10 === 0 ? 20 * testChunkSizeBytes : (other % 6) * 500 + 1;
       return commitFile({ ...place, sizeBytes, chunks: written(sizeBytes) });
     }

@@ -3,7 +3,7 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 const link = { linkId: 90, entryId: 410, userId: 1 } as const;
 const visitor = { linkId: 90, visitorId: 2 ** 47, senderName: "Jonna" } as const;
 
-/** Part of `sampleEvents`: an upload-only link from its beginning to its end. */
+/** The events in `sampleEvents` that cover the life cycle of an upload-only link. */
 export const linkSampleEvents: readonly DomainEvent[] = [
   { kind: "folderCreated", entryId: 410, parentId: 1, name: "Inbox", ownerId: 1, modifiedAtMs: 0 },
   {

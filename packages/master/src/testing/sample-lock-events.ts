@@ -2,7 +2,7 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 
 const token = "opaquelocktoken:6f1c2d0e-53b7-8a41-9c05-7d2e8b1f4a36";
 
-/** Part of `sampleEvents`: a lock from its beginning to its end. */
+/** The events in `sampleEvents` that cover the life cycle of a lock. */
 export const lockSampleEvents: readonly DomainEvent[] = [
   {
     kind: "lockSet",

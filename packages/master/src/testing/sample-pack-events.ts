@@ -3,7 +3,9 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 const sha256 = new Uint8Array(32).fill(4);
 const pack = { kind: "chunkPlaced", generation: 1, sha256, nodeIds: [1], confirmedNodeIds: [1], crc32: 5 } as const;
 
-/** A file in a pack, and its move to another one. See the rules at `sampleEvents`. */
+/**
+ * Sample events in which a file is stored in a pack and then moved to another pack. See the rules at `sampleEvents`.
+ */
 export const packSampleEvents: readonly DomainEvent[] = [
   { kind: "fileCreated", entryId: 2000, parentId: 1, name: "packed.txt", ownerId: 1 },
   { ...pack, chunkId: 2000, lengthBytes: 70 },

@@ -61,7 +61,10 @@ export function docxOf(body: string, more: Readonly<Record<string, string>> = {}
 /** A run of text in Word. */
 export const run = (text: string): string => `<w:r><w:t>${text}</w:t></w:r>`;
 
-/** A PDF with a page for each list of lines. The codes 1 to 4 are the letters of سلام. Its object table is missing. */
+/**
+ * Builds a PDF with one page for each list of lines. The character codes 1 to 4 stand for the letters of سلام. The PDF
+ * has no object table.
+ */
 export function pdfOf(...pages: (readonly string[])[]): Buffer {
   const font =
     "<</Font<</F<</Type/Font/Subtype/Type1/BaseFont/Helvetica/Encoding<</Differences[1/uni0633/uni0644/uni0627/uni0645]>>>>>>>>";

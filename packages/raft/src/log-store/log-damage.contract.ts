@@ -41,8 +41,8 @@ export async function openDamaged(ports: DamagePorts, over: Partial<FileLogStore
 }
 
 /**
- * Writes a log with several segments, three terms and replaced entries. At the end it is closed, or only marked as
- * durable.
+ * Writes a log with several segments, three terms and some replaced entries. `end` determines whether the log is then
+ * closed or only marked as durable.
  */
 export async function writeLog(ports: DamagePorts, end: "close" | "mark" = "close"): Promise<TrueLog> {
   const store = await openDamaged(ports);

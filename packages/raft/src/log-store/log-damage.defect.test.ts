@@ -74,7 +74,7 @@ describe("a damaged log", () => {
         if (outcome === "unusable") unusable++;
         else if (outcome > 0) {
           repaired++;
-          // At most one record, and the entries that it may have replaced.
+          // At most one record is lost, together with any entries that the record replaced.
           expect(outcome).toBeLessThanOrEqual(14);
         }
       }
@@ -144,7 +144,7 @@ describe("a damaged log", () => {
       const again = await world.settle(openDamaged(portsOf(machine.startProcess())), 1e6);
       const { missing, lastIndex } = again.boot;
       if (isDone) expect({ missing, lastIndex }).toEqual({ missing: undefined, lastIndex: 26 });
-      // The new entries are written after the repair. If they are there, nothing may be missing.
+      // The new entries are written after the repair, so if they are present, no earlier entry may be missing.
       else expect(missing === undefined || lastIndex === 24).toBe(true);
       if (missing === undefined) {
         const range = { fromIndex: truth.entries[0]?.index ?? lastIndex, toIndex: lastIndex, bytesMax: 1e9 };

@@ -54,7 +54,7 @@ describe("disk trouble", () => {
     expect(await cluster.settleApplied()).toBe(true);
     expect(cluster.stateMachine(follower).texts()).toEqual(texts(220));
     expect(back.events).toContainEqual({ kind: "logRepaired", entries: expect.any(Number) });
-    // It kept its vote, and no log was set aside.
+    // The member has kept its vote, and its log was not set aside.
     expect(leader.events.filter(({ kind }) => kind === "membershipChanged")).toHaveLength(changes);
     expect([...disk.data.files()].filter(([path]) => path.endsWith(".set-aside"))).toEqual([]);
     // The next start finds the same damage, but the repaired entries are in later records.
@@ -145,7 +145,7 @@ describe("disk trouble", () => {
     expect(cluster.stateMachine(follower).texts()).toEqual(texts(220));
     const kept = [...disk.data.files()].map(([path]) => path).filter((path) => path.endsWith(".set-aside"));
     expect(kept).toContain(`${segment(2)}.set-aside`);
-    // The second time, the first log that was set aside is deleted.
+    // When a log is set aside for the second time, the log from the first time is deleted.
     cluster.crash(follower);
     disk.corrupt("/raft/identity", 100);
     await cluster.start(follower);

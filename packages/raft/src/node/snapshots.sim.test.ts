@@ -145,7 +145,7 @@ describe("lost folders", () => {
     expect(back.node.status()).toMatchObject({ joinState: "member", role: "follower" });
     expect(back.node.status().incarnation).not.toBe(before);
     expect(cluster.stateMachine(lost).installCount).toBe(1);
-    // It has its vote again: the group continues when another member is lost.
+    // The member can vote again, so the group keeps working when another member is lost.
     const third = cluster.ids.find((id) => id !== lost && id !== leader.id) ?? (0 as PeerId);
     cluster.crash(third);
     await proposeAll(cluster, leader, texts(5, 250));

@@ -2,7 +2,7 @@ import type { Timers } from "@holdfast/runtime";
 import { expect, it } from "vitest";
 import { Ticker } from "./ticker.ts";
 
-/** Ticks of 10 ms, with the timer set to the fourth. */
+/** Sets up a ticker with 10 ms ticks, whose timer is set to fire at the fourth tick. */
 function begin() {
   const seen = { nowMs: 0, timersAtMs: [] as number[], lateMs: [] as number[] };
   const after: Timers["after"] = (delayMs) => {

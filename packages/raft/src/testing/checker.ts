@@ -48,7 +48,7 @@ export class ClusterChecker implements ClusterWatch {
     this.#open.set(ref, at);
   }
 
-  /** Call it for a proposal. Texts must be unique. */
+  /** Records a proposal. Each proposal's text must be unique. */
   proposed(ref: number, text: string): void {
     this.#proposals.set(ref, text);
   }
@@ -150,7 +150,7 @@ export class ClusterChecker implements ClusterWatch {
   }
 
   /**
-   * Call it at the end: acknowledged entries exist, refused proposals were never applied, and every request has a
+   * Runs the final checks: every acknowledged entry exists, no refused proposal was applied, and every request has a
    * reply.
    */
   checkEnd(): void {

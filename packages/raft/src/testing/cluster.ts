@@ -20,7 +20,7 @@ export interface TestClusterOptions {
 
 /** Observer of a test cluster. */
 export interface ClusterWatch {
-  /** A core got an input, and its output was taken. */
+  /** Called after a core has processed an input and its output has been collected. */
   stepped(node: TestNode): void;
   /** A message was sent. It may be lost. */
   left(message: Message): void;
@@ -28,7 +28,7 @@ export interface ClusterWatch {
   arrived(message: Message): void;
   /** A member's clock ticked. */
   ticked(node: TestNode): void;
-  /** A member was told to write this. */
+  /** Called when a member is asked to write `request` to its disk. */
   writing(node: TestNode, request: PersistRequest): void;
 }
 

@@ -41,7 +41,9 @@ export class LeadershipChecker {
     if (node !== undefined && reign?.term === message.term) reign.heardTick.set(message.from, node.ticks);
   }
 
-  /** Call it when a transfer was requested. The leader gets a full election timeout for it. */
+  /**
+   * Records that a leadership transfer was requested. The leader has a full election timeout to complete the transfer.
+   */
   transferRequested(node: TestNode): void {
     const reign = this.#reigns.get(node.id);
     if (reign !== undefined) reign.sinceTick = node.ticks;

@@ -63,8 +63,8 @@ export class PromiseChecker {
   #checkMembership(node: TestNode, view: RaftView): void {
     // The membership of a snapshot takes effect at once, but its index counts as applied only after the installation.
     const index = Math.max(view.appliedIndex, view.firstIndex - 1);
-    // Membership changes in damaged entries take effect again when these entries are back on disk. Until then there is
-    // nothing to compare.
+    // A membership change in a damaged entry takes effect again only after the entry has been restored to disk. Until
+    // then, the memberships cannot be compared.
     if (index === 0 || view.missingEntries > 0 || node.disk.lost.length > 0) return;
     const text = JSON.stringify(view.membership);
     const known = this.#memberships.get(index) ?? text;

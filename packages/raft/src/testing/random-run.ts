@@ -16,7 +16,8 @@ export interface RandomRunOptions {
   readonly rounds: number;
   readonly hasMembershipChanges: boolean;
   /**
-   * Rounds without new faults and requests. Used to shrink a failing run; random choices in other rounds stay the same.
+   * The rounds in which no new faults or requests occur. They are used to shrink a failing run, and do not affect the
+   * random choices in other rounds.
    */
   readonly quietRounds?: ReadonlySet<number>;
   /** Called after every step. */
@@ -186,7 +187,7 @@ class RandomRun {
     this.#do("tick", () => this.#cluster.step(node.id, { kind: "tick" }), { member: node.id });
   }
 
-  /** A paused host first gives its core all missed ticks. */
+  /** Delivers the ticks that members missed while they were paused, as a real host would on resuming. */
   #catchUp(): void {
     if (!this.#world.hasSteadyClocks) return;
     for (const node of this.#awake()) {

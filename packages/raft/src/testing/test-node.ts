@@ -14,7 +14,10 @@ export interface TestDisk {
   hardState: HardState;
   logStart: SnapshotMeta;
   entries: Entry[];
-  /** Damaged entries. They stay in `entries`, to check that the same ones come back. */
+  /**
+   * The indexes of the damaged entries. The entries remain in `entries`, so that the test can check that identical
+   * entries are restored.
+   */
   lost: IndexRanges;
 }
 

@@ -35,7 +35,7 @@ export function networkCallsContract(start: () => Promise<NetworkHarness>): void
     const address = await listen(served());
     const frames = await harness().settle(collect(data(address).readChunk(read(100))));
     expect(frames.map((frame) => frame.data[0])).toEqual(Array.from({ length: 100 }, (_, index) => index));
-    // They must not be Buffers, because `Buffer.slice` returns a view.
+    // The frames must not be Buffers, because `Buffer.slice` returns a view instead of a copy.
     expect(frames.every((frame) => Object.getPrototypeOf(frame.data) === Uint8Array.prototype)).toBe(true);
     expect(await harness().settle(collect(data(address).readChunk(read(0))))).toEqual([]);
   });
@@ -124,7 +124,7 @@ export function networkCallsContract(start: () => Promise<NetworkHarness>): void
     const error = await failure(harness().settle(control(address).statChunk(stat)));
     expect(error.kind).toBe("internal");
     expect(error.message).toMatch(/incident [0-9a-f]{12}/);
-    // The word cannot be part of the random hexadecimal incident id.
+    // This word is not valid hexadecimal, so it cannot appear by chance in the incident id.
     expect(error.message).not.toContain("swordfish");
   });
 

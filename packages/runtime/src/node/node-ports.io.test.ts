@@ -38,7 +38,7 @@ test.runIf(hasReadsWithoutWait)("`readCached` takes what is in the page cache wi
   await file.close();
 });
 
-// The contract also holds if every direct write falls back to the page cache.
+// This test is needed because the contract tests would still pass if every direct write fell back to the page cache.
 test.runIf(process.platform === "linux")("direct writes take whole blocks at aligned positions", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-runtime-"));
   await using file = await open(join(folder.path, "a"), "wx");

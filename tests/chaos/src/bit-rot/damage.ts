@@ -19,7 +19,7 @@ export async function chooseFiles(kind: FileKind, fixture: Fixture): Promise<rea
   );
 }
 
-/** Chooses a matching file of master-1, node-1 or the machine. If several files match, it chooses the largest. */
+/** Chooses the largest matching file that belongs to master-1, to node-1 or to the machine as a whole. */
 async function chooseFile(fixture: Fixture, pattern: RegExp, isWanted = (_bytes: Buffer) => true): Promise<string> {
   // A master has two table folders, but only one is in use.
   const unused = fixture.tablesFolder.endsWith("-b") ? "/projections/" : "/projections-b/";

@@ -13,8 +13,8 @@ export interface FileKind {
   /** Matches paths in the data folder. If several files match, one that belongs to master-1 or node-1 is damaged. */
   readonly pattern: RegExp;
   /**
-   * Where to flip the bit: in the first group of a pattern, or in a stored file's content or name. By default, any byte
-   * except padding may be chosen.
+   * Where to flip the bit: in the text that a pattern's first group captures, or in a stored file's content or name. By
+   * default, any byte except padding may be chosen.
    */
   readonly aim?: RegExp | "content" | "name";
   /** The kinds of damage to apply. The default is all three. */

@@ -130,7 +130,7 @@ export async function storeFile(
  */
 async function storeFiles(cluster: RunningCluster, folder: string, seed: number): Promise<readonly StoredFile[]> {
   const parentId = (await cluster.drive.createFolder({ requestId: "", name: folder })).entry?.entryId ?? 0n;
-  // Random names and contents are not compressed, so they can be found in a table.
+  // Random names and contents cannot be compressed, so the test can find them in a LevelDB table file.
   const make = (label: string, sizeBytes: number) => {
     const { bytes, sha256 } = makeContent(`${seed}/${folder}/${label}`, sizeBytes);
     return { name: sha256.slice(0, 20), content: bytes };

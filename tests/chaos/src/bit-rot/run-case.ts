@@ -127,7 +127,8 @@ async function startAndExamine(
 }
 
 /**
- * Follows the instructions in a message. Returns the flags for the next start, or undefined if it has no instructions.
+ * Follows the recovery instructions in a message. Returns the flags for the next start, or undefined if the message
+ * contains no instructions.
  */
 async function followWayOut(
   message: string,

@@ -12,12 +12,15 @@ import {
 } from "@holdfast/tests-conformance";
 import type { Shape } from "./cases.ts";
 
-/** Flags for a start that uses the site authority. */
+/** The flags that make Holdfast serve HTTPS with a certificate from its own certificate authority. */
 export const httpsFlags = ["--https", "private", "--public-url", "https://files.lan"];
 
 const requestTimeoutMs = 20_000;
 
-/** A cluster that was started like `npm start`. It may be ready, or still starting, or have refused to start. */
+/**
+ * A cluster that was started in the same way as `npm start` does it. The cluster may be ready, may still be starting,
+ * or may have refused to start.
+ */
 export class RunningCluster {
   readonly dataPath: string;
   readonly shape: Shape;
@@ -98,7 +101,7 @@ export class RunningCluster {
     return unready;
   }
 
-  /** A gauge of a master's Raft node, such as "is_leader"; 0 if the master does not answer. */
+  /** Reads a Raft gauge, such as "is_leader", from a master. Returns 0 if the master does not answer. */
   async raftGauge(master: string, gauge: string): Promise<number> {
     return readMetric(`${await readHealthOrigin(this.dataPath, master)}/metrics`, `holdfast_raft_${gauge}`);
   }

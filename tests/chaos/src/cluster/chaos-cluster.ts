@@ -26,7 +26,7 @@ const restartDelayMs = 1_000;
 /** The test stops waiting for a process after it has exited this many times. */
 const hopelessExits = 8;
 
-/** A cluster of real processes with methods for all kinds of faults. */
+/** A cluster of real processes into which a test can inject faults. */
 export class ChaosCluster implements CheckedCluster {
   readonly shape: ClusterShape;
   readonly names: readonly string[];
@@ -110,7 +110,7 @@ export class ChaosCluster implements CheckedCluster {
     return `http://${host}:${port}`;
   }
 
-  /** Local path of a process's data, also for containers. */
+  /** Returns the local path of a process's data, even if the process runs in a container. */
   dataPath(name: string): string {
     return path.join(this.shape.basePath, name);
   }

@@ -1,6 +1,9 @@
 import type { ClusterShape } from "./cluster-plan.ts";
 
-/** How a chaos run starts its cluster: every role in a process or a container, or all in the one process of `npm start`. */
+/**
+ * The ways in which a chaos run can start its cluster. Each role runs in its own process or container, or ("machine")
+ * all roles share one process, as they do under `npm start`.
+ */
 export const driverNames = ["process", "container", "machine"] as const;
 export type DriverName = (typeof driverNames)[number];
 
@@ -28,7 +31,7 @@ export interface CheckedCluster {
   ofRole(role: "master" | "node"): readonly string[];
   /** Local path of a role's data. */
   dataPath(name: string): string;
-  /** Reads a metric without labels; 0 if the role does not answer or has no such metric. */
+  /** Reads a metric that has no labels. Returns 0 if the role does not answer or has no such metric. */
   metricOf(name: string, metric: string): Promise<number>;
   logEnd(name: string, lines: number): Promise<readonly string[]>;
   /** Describes the internal errors that the processes have logged so far. */

@@ -9,7 +9,7 @@ export interface Endpoint {
 export interface ProcessPlan {
   /** For example "master-1", "node-3" or "gateway-2". */
   readonly name: string;
-  /** Flags of Node, script (relative to the repository) and parameters. */
+  /** The command line: Node's flags, the script's path relative to the repository, and the script's arguments. */
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   /** Local folders that the process needs at the same absolute path. */
@@ -38,7 +38,7 @@ export interface ClusterDriver {
   signal(name: string, signal: ProcessSignal): Promise<void>;
   /** Runs a local program in the network of a process's host. */
   inNetworkOf(name: string, command: readonly string[]): Promise<void>;
-  /** The log of a process over all its restarts. */
+  /** Returns everything that a process has logged, including before its restarts. */
   logOf(name: string): Promise<string>;
   /** Ends all processes and removes networks and containers. */
   close(): Promise<void>;

@@ -13,11 +13,13 @@ export interface ClusterShape {
   readonly replication: number;
   readonly chunkSizeBytes: number;
   readonly clusterId: string;
-  /** Contains a folder for each process, and `run` with logs and clocks. */
+  /** The folder that holds a subfolder for each process, and a `run` subfolder for logs and clock offsets. */
   readonly basePath: string;
   /** Names of planted defects; usually empty. */
   readonly planted: readonly string[];
-  /** Returns the `ProcessPlan.buildPath` of a process, at each of its starts. */
+  /**
+   * Chooses the checkout that a process runs (see `ProcessPlan.buildPath`). It is called each time the process starts.
+   */
   readonly buildPathOf?: (name: string) => string | undefined;
 }
 
@@ -50,7 +52,8 @@ export function joinSecretFileOf(shape: ClusterShape): string {
 export function planProcess(shape: ClusterShape, name: string, endpointOf: (name: string) => Endpoint): ProcessPlan {
   const role = roleOf(name);
   const script = { master: "master", node: "chunkserver", gateway: "gateway" }[role];
-  // Without `--import`, a program starts from its bundle, as it does for users. Other builds may have only preload.ts.
+  // Without `--import`, a program starts from its bundle, as it does for users. A checkout of another version may have
+  // no preload module other than preload.ts.
   const preload =
     shape.planted.length === 0 && shape.buildPathOf === undefined
       ? ["--require", "./tests/chaos/src/cluster/wrong-clock.ts"]

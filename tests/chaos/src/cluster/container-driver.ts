@@ -151,7 +151,10 @@ export class ContainerDriver implements ClusterDriver {
   }
 }
 
-/** Docker sends output in frames with a header of 8 bytes: the stream, and the length. */
+/**
+ * Removes the 8-byte header that Docker puts before each frame of output. The header gives the stream and the frame's
+ * length.
+ */
 function withoutFrames(framed: Buffer): string {
   const parts: Buffer[] = [];
   for (let at = 0; at + 8 <= framed.length;) {

@@ -6,7 +6,10 @@ import { hasCommand, runCommand } from "./run-command.ts";
 
 const folderPrefix = "holdfast-chaos-";
 
-/** The folder for a cluster's data contains our process id, so that later runs can recognise leftovers. */
+/**
+ * Returns the prefix for the name of a cluster's data folder. The prefix contains the test's process id, so that later
+ * runs can recognise leftover folders.
+ */
 export function clusterFolderPrefix(): string {
   return path.join(tmpdir(), `${folderPrefix}${process.pid}-`);
 }

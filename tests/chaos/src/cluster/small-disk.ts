@@ -38,7 +38,7 @@ export class SmallDisk {
     await rm(path.join(this.path, fillerName), { force: true });
   }
 
-  /** Copies the content for analysis, because it is lost with the mount. */
+  /** Copies the disk's contents for later analysis, because they are lost when the disk is unmounted. */
   async keepCopy(): Promise<void> {
     await this.free();
     await runCommand(["cp", "-a", this.path, `${this.path}.kept`]);

@@ -51,7 +51,8 @@ export async function measureLeaderKills(options: LeaderKillOptions): Promise<Fi
       await delay(1_000);
       const leader = await leaderOf(observer);
       if (leader === undefined) throw new Error("no leader among three running masters");
-      // Take the time before the signal: requests that start later can only be acknowledged by the next leader.
+      // Record the time before the signal is sent. Only the next leader can acknowledge a request that starts after
+      // this time.
       killedAtMs.push(performance.now());
       if (options.isSilent) await cluster.pause(leader).then(() => delay(2_000));
       await cluster.kill(leader);

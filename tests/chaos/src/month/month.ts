@@ -10,7 +10,7 @@ interface Day {
   /** Runs the day's events. Returns undefined if no users work during them. */
   readonly run: (site: Site) => Promise<Experience | undefined>;
   readonly isInShortForm?: boolean;
-  /** No request may fail, not even one that succeeds when it is repeated. */
+  /** If true, no request may fail during the day, even if a retry succeeds. */
   readonly isSeamless?: boolean;
 }
 

@@ -24,7 +24,10 @@ export const faultKinds = [
 
 export type FaultKind = (typeof faultKinds)[number];
 
-/** A fault that is planned in advance. "leader" is replaced by the current leader. */
+/**
+ * A fault that is planned in advance. The target "leader" stands for whichever master is the leader when the fault is
+ * injected.
+ */
 export interface PlannedFault {
   readonly kind: FaultKind;
   readonly targets: readonly string[];
@@ -111,7 +114,7 @@ function planFault(kind: FaultKind, chance: SeededChance, world: FaultWorld): Pl
     case "isolateLeader":
       return planned(["leader"]);
     case "partition":
-      // The leader ends up in a minority, but with a gateway and nodes.
+      // The partition leaves the leader without the other masters, but a gateway and two nodes can still reach it.
       return planned(["leader", chance.pick(gateways), ...chance.shuffle(nodes).slice(0, 2)]);
     case "killMaster":
     case "pauseMaster":

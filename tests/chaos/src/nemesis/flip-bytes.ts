@@ -7,8 +7,8 @@ import type { SeededChance } from "../workload/seeded-chance.ts";
 const replicasMax = 6;
 
 /**
- * Flips a bit in several of a node's chunk files. At most one replica of each chunk is damaged, because three replicas
- * do not protect against more damage than that. Returns a description, or undefined if there was nothing to damage.
+ * Flips a bit in several of a node's chunk files. At most one replica of each chunk is damaged, so that the cluster can
+ * always repair the chunk. Returns a description of the damage, or undefined if there was nothing to damage.
  */
 export async function flipBytes(
   cluster: CheckedCluster,

@@ -1,5 +1,6 @@
 /**
- * The `npm start` cluster, which the test can return to an earlier state in every way available to an administrator.
+ * A cluster like that of `npm start`, which a test can return to an earlier state. It supports every method that an
+ * administrator could use to do so.
  */
 import { cp, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -42,7 +43,10 @@ export class RewindingCluster {
     return this.#cluster.origin;
   }
 
-  /** Saves the present state. Returns a function that goes back to it, and resolves when the cluster is ready again. */
+  /**
+   * Saves the cluster's current state, and returns a function that restores that state. The function resolves when the
+   * cluster is ready again.
+   */
   async prepare(rewind: Rewind): Promise<() => Promise<void>> {
     const saved = this.#at("saved");
     await rm(saved, { recursive: true, force: true });

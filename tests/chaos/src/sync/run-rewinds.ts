@@ -1,7 +1,8 @@
 /**
- * Two people sync all their files, each with nextcloudcmd and owncloudcmd, while shares change and the server is restored,
- * recovered and rolled back. No content may be lost unless a person overwrote or deleted it, and no file may
- * reach a stranger. Two more computers never complete a sync without errors.
+ * In this scenario, two people sync all their files with both nextcloudcmd and owncloudcmd. Meanwhile, shares change
+ * and the server is restored, recovered and rolled back. No content may be lost unless a person overwrote or deleted
+ * it, and no file may reach someone it was not shared with. The scenario also includes two computers on which every
+ * sync fails.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
@@ -18,10 +19,16 @@ import type { SyncOptions } from "./run-sync.ts";
 import { readRecoverable, readTree } from "./server-contents.ts";
 
 const programs = ["nextcloudcmd", "owncloudcmd"] as const;
-/** The time limit for settling. After a file fails to sync, the clients skip it for 25 s. */
+/**
+ * How long the folders may take to match the server. The limit is generous because the clients skip a file for 25 s
+ * after it fails to sync.
+ */
 const settleMsMax = 90_000;
 
-/** Runs rewinds until the time is up, and always runs at least one. The seed determines the first rewind. */
+/**
+ * Repeatedly returns the server to an earlier state until the time is up, and does so at least once. The seed
+ * determines which method is used first.
+ */
 export async function runRewinds(options: SyncOptions): Promise<FigureReport> {
   const cluster = await RewindingCluster.start();
   const workplaces: Workplace[] = [];
@@ -72,7 +79,10 @@ class Scenario {
   readonly #options: SyncOptions;
   readonly #chance: SeededChance;
   readonly #ledger: Ledger = { saved: new Map(), discarded: new Set(), generations: new Map() };
-  /** Contents that no computer had when the server was rewound, and contents that were already reported as lost. */
+  /**
+   * The contents whose loss is not reported, either because no computer had them when the server was rewound or because
+   * their loss has already been reported.
+   */
   readonly #excused = new Set<Sha1>();
   readonly #sessions: Record<Name, EdgeClient>;
   readonly #computers = { ann: [] as Person[], bob: [] as Person[] };
@@ -139,8 +149,8 @@ class Scenario {
       this.violations.push(...(await computer.checkAfterRewind(await this.#confirmAs(computer.email))));
     await this.#shareWithBob("carl", lostName);
     await this.#syncEverywhere();
-    // A client lists a folder again only when something in it changes. That is the point at which clients used to
-    // delete files.
+    // Change something in the folder, because a client lists a folder again only after a change. A client that wrongly
+    // deletes files does so after that listing.
     const { drive } = this.#sessions.ann;
     const parentId = (await drive.getEntry({ path: `/${quietFolder}` })).entry?.entryId ?? 0n;
     await drive.createFolder({ requestId: randomUUID(), parentId, name: "added" });
@@ -185,8 +195,9 @@ class Scenario {
   }
 
   /**
-   * Each computer syncs first, because owncloudcmd loses unsent files below an ordinary folder that another computer has
-   * deleted (docs/how-to/connect-devices.md). Shares end without such a sync; see `#changeShare`.
+   * Lets everyone change files. Each computer syncs first, because owncloudcmd loses files that it has not uploaded yet
+   * if another computer deletes their folder (docs/how-to/connect-devices.md). `#changeShare` deliberately ends a share
+   * without such a sync.
    */
   async #workEverywhere(): Promise<void> {
     for (const computer of this.#chance.shuffle(this.#everyone)) {
@@ -207,7 +218,10 @@ class Scenario {
     await Promise.all(this.#computers.ann.map((computer) => computer.sync()));
   }
 
-  /** Bob's share ends while he has unsent files in it, and the other owner shares a folder of the same name with him. */
+  /**
+   * Ends Bob's share while it contains files that he has not uploaded yet. The other owner then shares a folder of the
+   * same name with him.
+   */
   async #changeShare(): Promise<void> {
     const granteeName = this.#sessions.bob.email;
     for (const computer of this.#computers.bob)
@@ -225,7 +239,10 @@ class Scenario {
     await this.#syncEverywhere();
   }
 
-  /** Ann shares a new folder, which most rewinds lose, and Bob saves files in it. Returns its name. */
+  /**
+   * Makes Ann share a new folder and Bob save files in it, and returns the folder's name. Most rewinds remove this
+   * folder from the server.
+   */
   async #shareFolderToLose(): Promise<string> {
     const name = `Private ${this.#ledger.saved.size}`;
     await this.#shareWithBob("ann", name);

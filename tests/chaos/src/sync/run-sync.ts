@@ -19,7 +19,10 @@ export interface SyncOptions {
   readonly report: (line: string) => void;
 }
 
-/** The time limit for settling. After a file fails to sync, the clients skip it for 25 s. */
+/**
+ * How long the folders may take to match the server. The limit is generous because the clients skip a file for 25 s
+ * after it fails to sync.
+ */
 const settleMsMax = 180_000;
 
 /** Runs the scenario, and checks that both folders match the server and that nothing is lost. */

@@ -25,7 +25,7 @@ interface Run {
   readonly earlierLevel: number;
   readonly cluster: ChaosCluster;
   readonly session: EdgeSession;
-  /** Restarts processes with this build, and lets the clients work after each. */
+  /** Restarts the named processes with this build, and lets the clients work after each restart. */
   readonly upgrade: (names: readonly string[]) => Promise<void>;
   readonly work: (operationCount: number) => Promise<unknown>;
 }

@@ -11,7 +11,10 @@ export function internalErrorsInLog(name: string, log: string): readonly string[
     .map((line) => `${name} logged an internal error: ${line}`);
 }
 
-/** Describes the internal errors in the logs of a data folder. A folder that was never started has none. */
+/**
+ * Describes the internal errors in the logs of a data folder. Returns an empty list if Holdfast has never run in the
+ * folder.
+ */
 export async function internalErrorsInDataFolder(dataPath: string): Promise<readonly string[]> {
   const runPath = path.join(dataPath, "run");
   const names = (await readdir(runPath).catch(ignoringCodes("ENOENT"))) ?? [];
@@ -22,8 +25,9 @@ export async function internalErrorsInDataFolder(dataPath: string): Promise<read
 }
 
 /**
- * Returns the errors that the current build caused during an upgrade run. Errors that the earlier build logged are
- * omitted. So are errors that merely forward such an error, which are recognised by its incident id or request id.
+ * Returns the errors that the current build caused during an upgrade run. The result omits errors that the earlier
+ * build logged. It also omits errors with the same incident id or request id as one of those, because they only pass
+ * the original error on.
  */
 export function withoutErrorsOfEarlierBuild(all: readonly string[], earlier: readonly string[]): readonly string[] {
   const ids = earlier.flatMap(

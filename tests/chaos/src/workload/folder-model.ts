@@ -13,9 +13,9 @@ export interface FileRow {
 export type FolderInput =
   | { readonly kind: "put"; readonly name: string; readonly sha256: string }
   | { readonly kind: "rename"; readonly entryId: string; readonly name: string }
-  /** Moves to the trash; refused for entries in the trash. */
+  /** Moves an entry to the trash. The operation is refused if the entry is already there. */
   | { readonly kind: "trash"; readonly entryId: string }
-  /** Deletes permanently, also from the trash. */
+  /** Deletes an entry permanently, whether or not it is in the trash. */
   | { readonly kind: "purge"; readonly entryId: string }
   | { readonly kind: "list" };
 
@@ -26,8 +26,8 @@ export type FolderOutput =
   | { readonly kind: "rows"; readonly rows: readonly FileRow[] };
 
 /**
- * Files by name; those in the trash have a key that cannot be a file name. The entry id is empty if the upload was
- * never answered.
+ * A folder's files, keyed by name. A file in the trash has a key that cannot be a file name. A file's entry id is empty
+ * if its upload was never answered.
  */
 export type FolderState = ReadonlyMap<string, { readonly entryId: string; readonly sha256: string }>;
 

@@ -3,13 +3,13 @@ export class SeededChance {
   #state: number;
 
   constructor(seed: number, label: string) {
-    // FNV-1a over both, so that similar seeds give unrelated numbers.
+    // Hash the seed and the label with FNV-1a, so that similar seeds produce unrelated numbers.
     let hash = 2_166_136_261;
     for (const character of `${seed}/${label}`) hash = Math.imul(hash ^ character.charCodeAt(0), 16_777_619);
     this.#state = hash >>> 0;
   }
 
-  /** In [0, 1). Source: Mulberry32. */
+  /** Returns a number in [0, 1), using the Mulberry32 algorithm. */
   draw(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let mixed = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);

@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { EdgeSession } from "./edge-session.ts";
 
 const pauseMs = 40;
-/** Small pages, so that many of them start in the middle of the folder. */
+/** The page size is small so that many pages start in the middle of the folder. */
 const pageEntries = 50;
 
 /** A folder to which subfolders are added all the time, so that it has hundreds of entries during the faults. */

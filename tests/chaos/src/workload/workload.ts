@@ -73,7 +73,8 @@ export class Workload {
     this.#wide = new WideFolder(this.#newSession(this.#options.clients));
     const filling = this.#wide.fill(() => this.#isEnding);
     this.#running = Promise.all([this.#keepFolders(folderSession), filling, ...clients]).then(() => undefined);
-    // Errors are reported by `finish`. Without this handler they would end the process earlier.
+    // `finish` reports any error. Without this handler, an unhandled rejection would end the process before `finish` is
+    // called.
     this.#running.catch(() => undefined);
   }
 

@@ -73,7 +73,7 @@ describe.skipIf(mustSkipProxy("nginx"))("behind nginx", () => {
   let drive: Drive;
   beforeAll(async () => {
     const [port, s3Port] = [await freePort(), await freePort()];
-    // Without TLS, because each client has its own way to trust a certificate.
+    // Turn TLS off, because each client has a different way of trusting a certificate.
     const site = (await documentedConfiguration("nginx")).replace(" ssl http2;", ";");
     proxy = await startProxy("nginx", site.replace("location / {", "location /drive/ {"), port);
     s3Proxy = await startProxy("nginx", site, s3Port);

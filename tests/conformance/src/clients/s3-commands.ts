@@ -59,7 +59,10 @@ const syncTwice = (command: string) => async (workplace: Workplace) => {
   await expectStored(workplace, "/data/photos", tree);
 };
 
-/** The commands upload "large" in parts to "data/large", and then move it to "data/moved/large". */
+/**
+ * Creates a check from commands that upload "large" to "data/large" in several parts, and then move it to
+ * "data/moved/large".
+ */
 const uploadAndMove =
   (...commands: readonly string[]) =>
   async (workplace: Workplace) => {

@@ -17,7 +17,7 @@ import { mustSkip } from "./try-clients.ts";
 
 /** A client repeats its checks until this many kills have happened. */
 const killsPerClientMin = 2;
-/** Inline, in a pack, in a chunk of its own. */
+/** These sizes produce an inline file, a file in a pack, and a file with its own chunk. */
 const sizesBytes = [100, 20_000, 300_000];
 
 let cluster: LocalCluster;
@@ -52,7 +52,10 @@ async function killLeaderAndNode(): Promise<void> {
 
 const contentOf = (key: string): Buffer => Buffer.alloc(sizesBytes[Number(key) % sizesBytes.length] ?? 0, `${key};`);
 
-/** Stores each key once, in a bucket with versions: a write that is applied twice gets 412, or leaves two versions. */
+/**
+ * Writes each key once to a versioned bucket. If the cluster applies a write twice, the write either fails with 412 or
+ * leaves two versions.
+ */
 async function writeUntil(s3: S3, acknowledged: string[], signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const Key = String(acknowledged.length).padStart(6, "0");

@@ -43,7 +43,7 @@ function pythonLibrary(name: string, checks: Client["checks"]): Client {
 
 export const boto3 = pythonLibrary("boto3", {
   async "upload, list, download, metadata, tags, conditions, presigned addresses and forms"(workplace) {
-    // The library uses a multipart upload from this size on.
+    // The file is just large enough to make the library use a multipart upload.
     const tree = { ...smallFiles, large: largeContent(8) };
     await writeTree(workplace, "photos", tree);
     await runPython(workplace, await guideSnippet("boto3"), "try_boto3");

@@ -12,7 +12,7 @@ import {
 import type { Workplace } from "./client.ts";
 import { awkwardName } from "./webdav-commands.ts";
 
-/** Where `.ci/install-s3-clients` puts programs: from PyPI, and from conda-forge. */
+/** The folders into which `.ci/install-s3-clients` installs programs from PyPI and from conda-forge. */
 export const pythonBin = path.join(homedir(), ".cache/holdfast-s3-clients/python/bin");
 export const condaBin = path.join(homedir(), ".cache/holdfast-s3-clients/conda/bin");
 

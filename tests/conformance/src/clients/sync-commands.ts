@@ -63,7 +63,7 @@ function desktopClient(program: SyncProgram): Client {
         expect(entry?.modifiedAtMs).toBe(BigInt(1000 * atSeconds));
       },
       async "a second sync takes one request"() {
-        // The run after an upload reads the new ETags of its folders.
+        // After an upload, the next sync only reads the new ETags of the changed folders.
         expect(new Set(methodsOf(await folder.sync()))).toEqual(new Set(["PROPFIND"]));
         expect(methodsOf(await folder.sync())).toEqual(["PROPFIND"]);
       },
@@ -187,7 +187,10 @@ function desktopClient(program: SyncProgram): Client {
 export const nextcloudcmd = desktopClient("nextcloudcmd");
 export const owncloudcmd: Client = { ...desktopClient("owncloudcmd"), isCostly: true };
 
-/** Copies, compares checksums and times, and copies on the server. */
+/**
+ * Creates a check in which rclone, set to this vendor, copies files, compares their checksums and times, and makes a
+ * server-side copy.
+ */
 function asVendor(vendor: "nextcloud" | "owncloud") {
   return async (workplace: Workplace): Promise<void> => {
     await configureRclone(workplace);

@@ -14,7 +14,7 @@ export interface SyncFolderOptions {
   readonly program: SyncProgram;
   /** The name of the local folder, for a workplace with more than one. The default is "synced". */
   readonly name?: string;
-  /** The folder of the Drive that is synced; only for nextcloudcmd. Default: all files. */
+  /** The remote folder to sync. Only nextcloudcmd supports this option. By default, all files are synced. */
   readonly drivePath?: string;
   /** Allows the program to run for up to an hour, and turns off its log. */
   readonly isLarge?: boolean;
@@ -55,7 +55,7 @@ export class SyncFolder {
     workplace.atEnd(() => proxy.stop());
     const folder = new SyncFolder(workplace, proxy, options);
     await mkdir(folder.pathOf(""));
-    // Debian's owncloudcmd comes without this list, and needs one.
+    // owncloudcmd needs an exclude list, but Debian's package does not include one.
     await workplace.write("exclude.lst", "*~\n");
     return folder;
   }
@@ -97,7 +97,10 @@ export class SyncFolder {
     database.exec("DELETE FROM blacklist");
   }
 
-  /** Deletes the program's journal and gives it a new app password, which is what adding the account again does. */
+  /**
+   * Simulates removing the account and adding it again, by deleting the program's journal and giving the program a new
+   * app password.
+   */
   async reconnect(session: EdgeClient): Promise<void> {
     for (const file of globSync(this.pathOf(".{_,}sync_*.db*"))) await rm(file);
     const name = `a device ${randomUUID()}`;

@@ -29,7 +29,7 @@ export async function captureAdminTasks(browser: Browser, cluster: Cluster): Pro
   await capture(page, "add-machine");
 }
 
-/** Separate processes without restarts, so that a killed node stays offline. */
+/** These flags run each role in its own process and turn off restarts, so that a killed node stays offline. */
 export const clusterFlags = ["--name", "office", "--processes", "--no-restart", "--chunk-size-bytes", "1048576"];
 
 /** Captures the overview of a healthy cluster, the prediction for a drain, and a repair in progress. */

@@ -20,8 +20,8 @@ const blockBytes = 64 * 1024;
 const footerBytes = 128;
 
 /**
- * Reads chunk files from a simulated disk. It only follows docs/reference/formats/chunk-file.md and shares no code with
- * the product. Results are cached until a file changes.
+ * Reads chunk files from a simulated disk. The class is based only on docs/reference/formats/chunk-file.md, and shares
+ * no code with the product. Results are cached until a file changes.
  */
 export class ChunkFiles {
   readonly #known = new WeakMap<Inode, { readonly changeCount: number; readonly sha256: string | undefined }>();

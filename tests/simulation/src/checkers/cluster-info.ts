@@ -9,7 +9,7 @@ export interface ChunkInfo extends ExpectedReplica {
   readonly confirmed: Set<number>;
   /** Nodes that were told to delete their replica, with the term of the command. */
   readonly trims: Map<number, number>;
-  /** The users of the chunk, each given as "entry/version" or as an upload id. */
+  /** The file versions and uploads that refer to the chunk, each given as "entry/version" or as an upload id. */
   readonly holders: Set<string>;
 }
 
@@ -22,8 +22,8 @@ export interface NodeInfo {
 }
 
 /**
- * Derives the cluster's state from the committed events, independently of the product's code, to check the product
- * against it.
+ * Derives the cluster's state from the committed events without using the product's code, so that the checkers have an
+ * independent reference.
  */
 export class ClusterInfo {
   readonly chunks = new Map<number, ChunkInfo>();
@@ -179,7 +179,7 @@ export class ClusterInfo {
   }
 }
 
-/** Key of `ClusterInfo.ordered`. */
+/** Returns the key of a replica in `ClusterInfo.trimTerms`. */
 export function trimKey(nodeId: number, chunkId: number): string {
   return `${nodeId}/${chunkId}`;
 }

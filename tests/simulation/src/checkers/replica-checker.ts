@@ -32,7 +32,8 @@ export class ReplicaChecker implements ReplicaHarm {
   readonly #wiped = new Set<number>();
   readonly #wipedMachines = new Set<string>();
   /**
-   * Virtual ms at which a replica was last created (by "machine/chunk") and last marked for removal (by `trimKey`).
+   * The virtual times, in ms, at which each replica was last created and last marked for removal. The first map is
+   * keyed by "machine/chunk", and the second by `trimKey`.
    */
   readonly #cameAtMs = new Map<string, number>();
   readonly #orderedAtMs = new Map<string, number>();
@@ -196,7 +197,8 @@ export class ReplicaChecker implements ReplicaHarm {
     if (machine === undefined) return;
     const chunk = this.clusterInfo.chunks.get(event.chunkId);
     if (chunk === undefined || !this.files.isThere(machine, chunk)) return;
-    // Delayed data can arrive after the trim. The leader learns of the replica and requests another trim.
+    // A delayed write can recreate a replica after it has been trimmed. The leader then learns of the replica and
+    // requests another trim.
     const cameAtMs = this.#cameAtMs.get(`${machine.name}/${event.chunkId}`) ?? 0;
     if (cameAtMs < (this.#orderedAtMs.get(trimKey(event.nodeId, event.chunkId)) ?? Infinity))
       this.#report(`node ${event.nodeId} said that chunk ${event.chunkId} is trimmed, and its file is there`);

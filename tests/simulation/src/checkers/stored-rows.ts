@@ -4,7 +4,10 @@ import type { SimulatedCluster } from "../world/simulated-cluster.ts";
 
 const pollMs = 250;
 
-/** The store that a master's `projections.current` names (docs/reference/formats/projections.md). */
+/**
+ * Returns the store that a master is using, as named in its `projections.current` file
+ * (docs/reference/formats/projections.md).
+ */
 export function activeTables(machine: SimMachine): MemoryStoreData {
   const pointer = new Map(machine.disk.data.files()).get("/data/projections.current");
   const [folder] = new TextDecoder().decode(pointer?.read(0, pointer.sizeBytes)).split(" ");
@@ -59,8 +62,8 @@ export async function damageUncachedRows(
 
 function hashSharedRows(machine: SimMachine): string {
   const hash = createHash("sha1");
-  // Damage the rows in the key range that starts at the counters, which follow the progress rows, and ends at the
-  // projections.
+  // Damage the rows from the counters (0x03) up to the projections (0x60). The progress rows come before this range, so
+  // they stay intact.
   for (const { key, value } of activeTables(machine).map.snapshot().upwards(Uint8Array.of(0x03), Uint8Array.of(0x60)))
     hash.update(key).update(value);
   return hash.digest("hex");

@@ -21,7 +21,10 @@ const eventsOfEmptyFile = `decideContent(tables, {
   sizeBytes: 0, sha256: noBytes, chunkIds: [], inlineContent: noBytes,
 }, context).value?.events.filter(({ kind }) => kind === "fileCreated") ?? []`;
 
-/** All defects outside Raft's own list, and a few from that list that are dangerous only in a whole cluster. */
+/**
+ * The defects that the simulation should find. They include a few of Raft's own defects, which cause harm only in a
+ * complete cluster.
+ */
 export const defectBank: readonly PlantedDefect[] = [
   {
     name: "ackBeforeFsync",

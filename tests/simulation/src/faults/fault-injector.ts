@@ -7,7 +7,7 @@ import { describeFault, type Fault, type FaultKind, type PlannedFault } from "./
 
 /** Faults that damage data. Each returns false if it would destroy the last replica of something. */
 export interface ReplicaHarm {
-  /** Flips a bit in a replica whose chunk has another valid one. */
+  /** Flips a bit in a replica, provided that the chunk has another valid replica. */
   rot(machine: string, position: number): boolean;
   /** Whether everything on this machine has valid replicas elsewhere. */
   mayWipe(machine: string): boolean;
@@ -37,7 +37,7 @@ export interface FaultInjectorOptions {
   readonly onFault?: (what: string, phase: "begins" | "ends", fault: Fault) => void;
 }
 
-/** Time after which a connection without answers to pings is closed. */
+/** A connection is closed if its pings go unanswered for this long. */
 const pingTimeoutMs = 5_000;
 
 /** Applies the planned faults to the simulated world and ends them in time. */

@@ -14,7 +14,10 @@ export type Fault =
   | { readonly kind: "deaf"; readonly source: string; readonly target: string }
   /** Delays all messages of a machine. */
   | { readonly kind: "slowNetwork"; readonly machine: string; readonly delayMs: number }
-  /** Delays only what a master sends, for longer than an election takes, so that messages of past terms arrive. */
+  /**
+   * Delays a master's outgoing messages for longer than an election takes, so that other masters receive messages from
+   * past terms.
+   */
   | { readonly kind: "slowUplink"; readonly machine: string; readonly delayMs: number }
   /** Breaks all connections between two machines. */
   | { readonly kind: "breakConnections"; readonly left: string; readonly right: string }
@@ -184,8 +187,8 @@ function drawFault(random: SeededRandom, targets: FaultTargets, kind: FaultKind)
 }
 
 function drawRotTables(random: SeededRandom, machine: string): Fault {
-  // Damage a row, a block or a whole LevelDB file. Only file-sized damage is likely to be read before the scrub finds
-  // it.
+  // Damage a row, a block or a whole LevelDB file. Unless a whole file is damaged, the scrub usually finds the damage
+  // before any request reads it.
   const rowCount = [1, 1 + random.integer(40), 10_000][random.integer(3)] ?? 1;
   return {
     kind: "rotTables",

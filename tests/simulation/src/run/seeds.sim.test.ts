@@ -12,7 +12,8 @@ describe("the whole cluster, simulated", () => {
     const broken: string[] = [];
     let next = 1;
     await runSeedPool({
-      // Each process has to run a few seeds before its code is compiled.
+      // Use a single worker, because every new process runs its first few seeds slowly until its code has been
+      // compiled.
       workers: 1,
       next: () => (next <= seedCount ? { seed: next++ } : undefined),
       onAnswer: ({ seed, report }) => {
@@ -21,7 +22,7 @@ describe("the whole cluster, simulated", () => {
       },
     });
     expect(broken).toEqual([]);
-    // Without any work done, all guarantees would hold trivially.
+    // Check that the clients did some work, because otherwise all guarantees would hold trivially.
     const totals = counter.totals();
     expect(totals.operations).toBeGreaterThan(seedCount * 12);
     expect(totals.faultCount).toBeGreaterThan(seedCount * 3);

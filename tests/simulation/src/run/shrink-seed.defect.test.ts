@@ -4,7 +4,7 @@ import { optionsOf } from "./narrowing.ts";
 import { runSeed } from "./run-seed.ts";
 import { shrinkSeed } from "./shrink-seed.ts";
 
-/** The defect shows in the first upload, so few steps are enough. */
+/** The defect already affects the first upload, so a few steps are enough. */
 const planted: typeof runSeed = (seed, options) =>
   withPlanted("ackBeforeFsync", () => runSeed(seed, { stepsMax: 2, ...options }));
 

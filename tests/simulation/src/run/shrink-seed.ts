@@ -116,7 +116,10 @@ class Shrinking {
   }
 }
 
-/** The first violation without numbers and names, because these differ between runs with the same bug. */
+/**
+ * Returns the first violation with its numbers and names removed, because they differ between runs that hit the same
+ * bug.
+ */
 function signatureOf(report: SimulationReport): string {
   const [first = ""] = report.violations;
   return first

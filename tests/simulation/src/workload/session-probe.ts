@@ -27,8 +27,8 @@ export async function signInAtLast(
 }
 
 /**
- * A client that signs in, uses its session at every gateway and signs out, repeatedly. After a sign-out, gateways may
- * accept the token only for `sessionStaleMsMax`.
+ * A client that repeatedly signs in, uses its session at every gateway and signs out. After a sign-out, gateways may
+ * keep accepting the token for at most `sessionStaleMsMax`.
  */
 export class SessionProbe {
   readonly #world: SimWorld;

@@ -105,7 +105,7 @@ export class SharingPeople {
     await Promise.all([...people, "visitor" as const].map(runOne));
   }
 
-  /** Locks never expire in the model, so nobody takes a lock in a run where a clock may jump past its expiry. */
+  /** Disables locking if a clock jump in this run could make a lock expire, because locks never expire in the model. */
   expectClockJumps(jumpsMs: readonly number[]): void {
     this.#mayLock = jumpsMs.reduce((sumMs, byMs) => sumMs + Math.max(0, byMs), 0) < lockedMsMin;
   }

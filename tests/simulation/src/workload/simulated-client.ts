@@ -107,7 +107,10 @@ export class SimulatedClient {
     );
   }
 
-  /** Renames the file to a backup, writes it anew, deletes the backup, and sets a time and a property, as editors do. */
+  /**
+   * Saves a file as a text editor would. It renames the file to a backup, writes a new file, deletes the backup, and
+   * sets a modification time and a property.
+   */
   async #saveAsProgram(name: string): Promise<void> {
     const { caller, random, report } = this.#deps;
     const before = await this.#find(name);
@@ -265,8 +268,8 @@ export class SimulatedClient {
       gateway.files(caller, scope).remove({ id: entry.entryId }),
     );
     done(outcome.kind);
-    // The entry that was found does not exist any more. There can be a new one with the same name, which was not
-    // affected.
+    // A refusal means that the entry no longer exists. Another file may have taken its name, but the operation did not
+    // affect that file.
     if (outcome.kind === "refused") shared.cancel(open);
     else shared.end(open, { kind: "done" });
   }

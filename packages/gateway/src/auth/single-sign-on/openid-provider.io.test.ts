@@ -138,7 +138,7 @@ test("a logout token is not reported as forged if the provider's keys cannot be 
   const fetchKeys = vi.spyOn(globalThis, "fetch").mockRejectedValueOnce(timeout);
   onTestFinished(() => fetchKeys.mockRestore());
   await expect(provider.readLogoutToken(token)).rejects.toMatchObject({ kind: "unavailable" });
-  // With the keys, the token is refused because it has no logout event.
+  // Once the provider's keys are available, the token is refused for a different reason: it has no logout event.
   await expect(provider.readLogoutToken(token)).rejects.toMatchObject({ kind: "denied" });
 });
 

@@ -77,7 +77,7 @@ test("an interrupted piece is not listed, and does not replace an earlier piece 
     await expect(upload.store(number, breakingAfter(filled(2.5 * segmentBytes, 9)))).rejects.toThrow();
   expect(await upload.list()).toEqual(["n1:5"]);
   const { uploads } = await simulated.settle(api().listUploads({}));
-  // Each number has two segments, because the second attempt has freed the segments of the first.
+  // Parts 1 and 2 keep two segments each, because the second attempt at part 1 freed those of the first attempt.
   expect(uploads).toMatchObject([{ name: "broken", folderPath: "", storedBytes: BigInt(5 + 4 * segmentBytes) }]);
   await upload.store(3, filled(7, 3));
   await upload.store(3, filled(6, 4));

@@ -88,7 +88,7 @@ test.each([100, 10_000, 150_000])(
 
 test("different content with the same size and CRC-32 creates a new version, even if it is split into other parts", async () => {
   const { settle, scope, gateway } = simulated;
-  // All data that ends with its own CRC-32 has the same CRC-32.
+  // Appending a message's CRC-32 to the message always gives the same overall CRC-32, so these two contents collide.
   const [one, other] = [1, 2].map((seed) => {
     const bytes = contentOf(100_000, seed);
     new DataView(bytes.buffer).setUint32(bytes.length - 4, crc32(bytes.subarray(0, -4)), true);

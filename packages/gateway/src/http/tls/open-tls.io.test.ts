@@ -25,7 +25,7 @@ let folder = "";
 beforeEach(async () => {
   setDefaultCACertificates([authority]);
   folder = await mkdtemp(join(tmpdir(), "holdfast-tls-"));
-  // These hooks run in reverse order, so the servers have stopped by then.
+  // Cleanup hooks run in reverse order, so the servers stop before the folder is deleted.
   onTestFinished(() => rm(folder, { recursive: true }));
 });
 

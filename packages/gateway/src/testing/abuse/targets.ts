@@ -34,7 +34,7 @@ const ownValues: FieldValues = [
   [/^request_id$/, [""]],
   [/^upload_id$/, ["ef".repeat(16)]],
   [/^email$/, ["mallory@example.org"]],
-  // The third account, so that a request to share would succeed if it were allowed.
+  // Use the third account's id, so that a sharing request can fail only because it is not allowed.
   [/^grantee_ids?$/, ["3"]],
   [/^grantee_names?$/, ["eve@example.org"]],
   [/password$/, ["battery staple"]],

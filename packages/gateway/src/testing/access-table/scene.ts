@@ -12,7 +12,7 @@ import { clientOf } from "../connect-clients.ts";
 import type { HttpGateway } from "../http-gateway.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 
-/** The columns of the access table, whose test describes them. */
+/** The columns of the access table. `access-table.io.test.ts` describes each of them. */
 export const placeNames = ["folder", "subfolder", "file", "alone", "above", "beside", "trashed", "deleted"] as const;
 type PlaceName = (typeof placeNames)[number];
 

@@ -50,7 +50,7 @@ test("sleeps while the membership is correct, and otherwise checks which members
   for (const id of [1, 2, 3]) await addMachine(id);
   expect(await stepAfter(0)).toEqual([Infinity, 0]);
   await addMachine(4);
-  // Raft has just forgotten who answered.
+  // Simulate the moment just after Raft has reset its record of which peers are active.
   for (const peer of peers) peer.isActive = false;
   expect([await stepAfter(60_000), await stepAfter(250)]).toEqual([
     [0, 0],

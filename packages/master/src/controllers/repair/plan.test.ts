@@ -92,7 +92,7 @@ describe("planRepair", () => {
     for (const old of [gone, live]) {
       const nodes = [node(1), node(2), node(3), node(4), old, node(6, { freeBytes: 200 })];
       const { copies } = planRepair(view({ nodes, chunks }));
-      // The third waits for the newcomer, although others are idle.
+      // The third chunk waits for the new node, even though other nodes are idle.
       expect(copies.map(({ chunkId, targetId }) => [chunkId, targetId])).toEqual([
         [7, 6],
         [8, 6],
@@ -219,7 +219,7 @@ describe("planRepair", () => {
     fc.assert(
       fc.property(fc.array(someNode, { minLength: 8, maxLength: 8 }), fc.array(someChunk), (kinds, situations) => {
         const nodes = kinds.map((fields, index) =>
-          // The nodes fail far apart, so that repair does not stop for a mass loss.
+          // The nodes fail at widely spaced times, because repair would pause if many nodes failed at once.
           node(index + 1, {
             ...fields,
             ...(fields.liveness === "dead" ? { ...dead, downAtMs: index * 1_000_000 } : {}),

@@ -2,7 +2,10 @@ import { expect, it } from "vitest";
 import type { CopyPurpose } from "./copy-command.ts";
 import { CopyMemory, remainingMsAt, type CopyEnd } from "./memory.ts";
 
-/** Copies of 4,000 bytes, sent at time 0. `pass` advances time, and the node fetches 100 bytes of each per second. */
+/**
+ * Sets up copies of 4,000 bytes that are ordered at time 0. `pass` advances the time, during which the node fetches
+ * each copy at 100 bytes per second.
+ */
 function copying(purposes: readonly CopyPurpose[] = ["repair"], fetchedBefore = 0) {
   const state = { nowMs: 0, fetchedBytes: fetchedBefore };
   const memory = new CopyMemory(() => state.fetchedBytes);

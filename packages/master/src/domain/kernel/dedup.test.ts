@@ -51,7 +51,7 @@ describe("stored outcomes", () => {
   it("are deleted by age, a few with each batch, when there are enough newer ones", () => {
     const { keep, knows, view } = world();
     for (let number = 0; number < 10; number++) keep(`r${number}`, 1000);
-    // Advance the counter, so that these outcomes are no longer among the newest, which are always kept.
+    // The newest outcomes are always kept, so advance the counter until these outcomes are no longer among them.
     tablesOf(view).set(counterTable, ["dedup:next"], { value: dedupOutcomesMin + 10 });
     keep("edge", 1000 + dedupAgeMsMax);
     expect(knows("r0")).toBe(true);

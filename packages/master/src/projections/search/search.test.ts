@@ -263,8 +263,8 @@ test("after any renames, the pages hold exactly the names that contain all words
 });
 
 test("pages of the newest files list each file once, even with equal dates, and only from within the folder", async () => {
-  // Dates run opposite to the ids and repeat, and the entries fill several blocks. Every seventh has only its event's
-  // date.
+  // The dates decrease as the ids increase, and some dates repeat. The entries fill several blocks. Every seventh entry
+  // has no date of its own, so it uses the date of its event.
   const files = Array.from({ length: 300 }, (_, at) => ({
     id: at + 10,
     name: `${at}.${at % 5 === 0 ? "txt" : "jpg"}`,

@@ -8,7 +8,10 @@ import { tablesOf } from "../../domain/store/tables.ts";
 const firstId = 1_000_000;
 const folderEntries = 20;
 
-/** Writes entries in a tree of folders into stopped masters. Only search can use them: no other table is filled. */
+/**
+ * Writes a tree of folders and entries into the tables of stopped masters. The entries are useful only for search,
+ * because no other table is filled.
+ */
 export async function fillNames(
   stores: readonly KeyValueStore[],
   { ownerId, rootId }: { readonly ownerId: number; readonly rootId: number },

@@ -12,7 +12,10 @@ export interface ScaleInventories {
   readonly counts: Uint32Array;
 }
 
-/** Places the replicas of a large cluster: three per chunk, on a node and two of its partners, as placement does. */
+/**
+ * Places the replicas of a large cluster. As in real placement, each chunk is stored on one node and on two of that
+ * node's partners.
+ */
 export class ScaleReplicas {
   readonly size: ScaleSize;
   readonly #partners: readonly (readonly number[])[];

@@ -87,7 +87,9 @@ async function forgetTerm(seed: number): Promise<readonly (readonly string[])[]>
   return settle(cluster);
 }
 
-/** A node that lost promises exits and is restarted, as by a supervisor. Then all members must agree. */
+/**
+ * Restarts any node that exits because it has lost promises, as a supervisor would, and waits until all members agree.
+ */
 async function settle(cluster: SimCluster): Promise<readonly (readonly string[])[]> {
   await cluster.world.runFor(3000);
   for (const id of cluster.ids) {

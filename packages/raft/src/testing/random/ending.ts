@@ -14,7 +14,7 @@ export interface EndingDeps {
   readonly checker: ClusterChecker;
   readonly commands: RandomCommands;
   readonly hasMembershipChanges: boolean;
-  /** Whether members may stay broken. False if one has already failed. */
+  /** Whether members may be left broken in the final phase. It is false if a member has already failed. */
   readonly mayBreak: boolean;
   /** Whether disks may stall permanently. */
   readonly hasStalls: boolean;
@@ -176,7 +176,10 @@ export class Ending {
     return leader.replies.some((reply) => reply.ref === ref && reply.kind === "committed");
   }
 
-  /** A group without faults must accept many proposals in a row, so its limits must be released again. */
+  /**
+   * Checks that a group without faults accepts many proposals in a row. This fails if the capacity for data in flight
+   * is not released.
+   */
   #proposeMuch(): void {
     const { cluster } = this.#deps;
     const leader = cluster.leader();

@@ -2,8 +2,8 @@ import type { PeerId } from "../../core/types.ts";
 import type { TestNode } from "../test-node.ts";
 
 /**
- * Members' clocks with slightly different speeds. They tell how many ticks each member must get. A paused member gets
- * its missed ticks later.
+ * Simulates members' clocks that run at slightly different speeds, and tracks how many ticks each member is due. A
+ * paused member receives its missed ticks later.
  */
 export class MemberClocks {
   readonly #rates: readonly number[];

@@ -126,7 +126,7 @@ describe("an HTTP/2 client", () => {
     });
     server.on("sessionError", () => undefined);
     await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
-    // True for every TCP server that listens.
+    // The cast is safe, because a listening TCP server always returns an `AddressInfo`.
     const { port } = server.address() as AddressInfo;
     const client = network.client(ChunkControlService, `127.0.0.1:${port}`);
     const outcome: unknown = await client.statChunk(create(StatChunkRequestSchema), { timeoutMs: 2000 }).then(
@@ -135,7 +135,7 @@ describe("an HTTP/2 client", () => {
     );
     await network.close();
     await new Promise<void>((resolve) => void server.close(() => resolve()));
-    // By contract nothing else is thrown.
+    // The cast is safe, because the client throws only `HoldfastError`.
     return outcome as HoldfastError | undefined;
   };
   const headers = { ":status": 200, "content-type": "application/grpc" };

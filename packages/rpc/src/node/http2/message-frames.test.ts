@@ -39,7 +39,7 @@ test("oversized and compressed messages are refused before they are buffered", (
     (...prefix: number[]) =>
     () =>
       new MessageParser().push(Buffer.from(prefix), () => undefined);
-  // The limit is 16 MiB, and 64 KiB for what the shared stream wraps around a message.
+  // The limit is 16 MiB for the message, plus 64 KiB for the envelope that the shared stream adds.
   expect(push(0, 1, 1, 0, 0)).not.toThrow();
   expect(push(0, 1, 1, 0, 1)).toThrow(HoldfastError);
   expect(push(0, 255, 255, 255, 255)).toThrow(/exceeds the limit/);

@@ -173,7 +173,7 @@ test("the former owner's full quota never deletes a version that belongs to the 
   save(ann, innerId, "plan.txt", 2);
   giveTrips(roles.editor);
   world.file(ann, ann, "full");
-  // This file's older version makes the eviction search for more versions.
+  // Give this file an older version, so that the eviction looks for more versions to delete.
   save(ann, ann, "full", 2);
   world.must({ kind: "changeUser", userId: ann, quotaBytes: 2 });
   save(ann, ann, "more", 3);
