@@ -5,8 +5,8 @@ import {
   NewFolderDialog,
   RefusalsDialog,
   RenameDialog,
-  ShortcutsDialog,
 } from "../features/files/dialogs/drive-overlays.tsx";
+import { ShortcutsDialog } from "../features/files/dialogs/shortcuts-dialog.tsx";
 import { draftOf } from "../features/files/editor/draft.ts";
 import { NewFileDialog } from "../features/files/editor/new-file-dialog.tsx";
 import { MoveDialog } from "../features/files/dialogs/move-dialog.tsx";

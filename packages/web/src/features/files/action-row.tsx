@@ -9,7 +9,7 @@ import styles from "./action-row.module.css";
 import { clearClipboard, paste, useClipboard } from "./clipboard.ts";
 import { useDrive } from "./drive-store.ts";
 import { orderTitle } from "./grid/column-headers.tsx";
-import { orderAfterClick } from "./model/entry-order.ts";
+import { orderAfterClick, sortProperties } from "./model/entry-order.ts";
 import { loadedIds } from "./model/rows.ts";
 import { clear, isSelected, selectedCount } from "./model/selection.ts";
 import { useMay } from "./permissions.ts";
@@ -59,8 +59,6 @@ function PasteButtons({ folderId }: { readonly folderId: number }): ReactNode {
   );
 }
 
-const orders = ["name", "modified", "size", "kind"] as const;
-
 /**
  * The sort menu. It is shown in the grid view, which has no column headers, and for sort orders that have no column.
  */
@@ -75,7 +73,7 @@ function OrderButton({ source }: { readonly source: RowSource }): ReactNode {
       align: "end",
       items: [
         ...(ownOrder === undefined ? [] : [{ label: ownOrder.title, onSelect: ownOrder.restore }]),
-        ...orders.map((by) => ({
+        ...sortProperties.map((by) => ({
           label: orderTitle(source, by),
           ...(by === order?.by ? { shortcut: order.isDescending ? "↓" : "↑" } : {}),
           onSelect: () => sortBy(orderAfterClick(order, by)),

@@ -2,8 +2,7 @@ import { gatewayUrl } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
 import { postJson } from "../../lib/post-json.ts";
 import { showToast } from "../../ui/toast-store.ts";
-import { folderName } from "./drag.ts";
-import { entriesOf } from "./drive-store.ts";
+import { entriesOf, folderName } from "./drive-store.ts";
 import { noParentId } from "./model/entry.ts";
 import { formatShortList } from "./model/item-text.ts";
 

@@ -33,6 +33,7 @@ export function putOnClipboard(ids: readonly number[], mode: Clipboard["mode"]):
 function closeHint(): void {
   if (hintToastId !== undefined) closeToast(hintToastId);
 }
+
 export function clearClipboard(): void {
   useClipboard.setState({ ids: new Set() });
 }

@@ -1,8 +1,7 @@
-import { sharedWithMeId } from "@holdfast/base";
 import type { DragEvent } from "react";
 import { create } from "zustand";
 import { t } from "../../lib/i18n.ts";
-import { entriesOf, useDrive } from "./drive-store.ts";
+import { entriesOf } from "./drive-store.ts";
 import { subjectOf } from "./model/item-text.ts";
 
 /** The `DataTransfer` type that marks a drag of entries within the web app. */
@@ -22,6 +21,20 @@ export const noDrag: Drag = { ids: [], targetId: undefined, isAimed: false };
 /** The state of the current drag. `WindowDrop` updates it and handles the drop. */
 export const useDrag = create<Drag>(() => noDrag);
 
+/** The drag image is placed off screen, because the browser can capture only an element that is in the document. */
+const dragImageStyle = `
+  position: fixed;
+  top: -100px;
+  max-width: 280px;
+  overflow: hidden;
+  text-overflow: ellipsis;
+  white-space: nowrap;
+  padding: 6px 12px;
+  border-radius: 6px;
+  font: 500 13px/18px var(--sans);
+  background: var(--accent);
+  color: var(--on-accent);
+`;
 /** Starts dragging entries. The drag image shows the name of a single entry, or the number of entries. */
 export function startDrag(event: DragEvent, ids: readonly number[]): void {
   useDrag.setState({ ids });
@@ -32,17 +45,10 @@ export function startDrag(event: DragEvent, ids: readonly number[]): void {
     ...subjectOf(entriesOf(ids)),
     count: ids.length,
   });
-  pill.style.cssText =
-    "position:fixed;top:-100px;max-width:280px;overflow:hidden;text-overflow:ellipsis;white-space:nowrap;padding:6px 12px;border-radius:6px;font:500 13px/18px var(--sans);background:var(--accent);color:var(--on-accent)";
+  pill.style.cssText = dragImageStyle;
   document.body.append(pill);
   event.dataTransfer.setDragImage(pill, -8, 16);
   requestAnimationFrame(() => pill.remove());
-}
-
-/** Returns the display name of a folder. The root and folders that are not loaded are called "My files". */
-export function folderName(folderId: number): string {
-  if (folderId === sharedWithMeId) return t("Shared with me");
-  return useDrive.getState().entries.get(folderId)?.name || t("My files");
 }
 
 interface DropTarget {

@@ -1,4 +1,6 @@
+import { sharedWithMeId } from "@holdfast/base";
 import { create } from "zustand";
+import { t } from "../../lib/i18n.ts";
 import { withNewerTotals, type DriveEntry } from "./model/entry.ts";
 import { emptyFolderPages, type FolderPages } from "./model/folder-pages.ts";
 import type { Failure } from "../../lib/failure.ts";
@@ -68,6 +70,11 @@ export function entriesOf(ids: readonly number[]): DriveEntry[] {
   return ids.flatMap((id) => entries.get(id) ?? []);
 }
 
+/** Returns the display name of a folder. The root and folders that are not loaded are called "My files". */
+export function folderName(folderId: number): string {
+  if (folderId === sharedWithMeId) return t("Shared with me");
+  return useDrive.getState().entries.get(folderId)?.name || t("My files");
+}
 /** Whether all the entries are starred. Returns false for an empty list. */
 export function areStarred(ids: readonly number[]): boolean {
   const { starredIds } = useDrive.getState();

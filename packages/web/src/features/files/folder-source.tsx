@@ -5,8 +5,7 @@ import { t } from "../../lib/i18n.ts";
 import { nowMs } from "../../lib/time.ts";
 import { useThrottled } from "../../ui/use-throttled.ts";
 import { entryActions } from "./actions.ts";
-import { folderName } from "./drag.ts";
-import { entriesOf, useDrive } from "./drive-store.ts";
+import { entriesOf, folderName, useDrive } from "./drive-store.ts";
 import { FilterChips } from "./filter-chips.tsx";
 import { ensureRows, loadAllRows, loadIds, retryFolder } from "./load-folder.ts";
 import { comparisonOf, isServerOrder, type EntryOrder } from "./model/entry-order.ts";
@@ -84,6 +83,7 @@ function summaryOf(total: number, matchCount: number | undefined, isFiltering: b
     ? t("{matchCount, number} of {total, plural, one {# item} other {# items}} so far", { matchCount, total })
     : t("{matchCount, number} of {total, plural, one {# item} other {# items}}", { matchCount, total });
 }
+
 /**
  * Sorts and filters a folder in the browser, because the server only sorts by name. Returns undefined if the server's
  * rows can be shown unchanged. Until the whole folder has loaded, a filter shows the matches found so far, and the sort

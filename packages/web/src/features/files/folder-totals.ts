@@ -2,7 +2,7 @@ import { isHoldfastError } from "@holdfast/base";
 import type { Change } from "@holdfast/proto/master/v1/watch";
 import { drive } from "../../lib/rpc.ts";
 import { delay } from "../../lib/time.ts";
-import { storeTotals, useDrive } from "./drive-store.ts";
+import { entriesOf, storeTotals, useDrive } from "./drive-store.ts";
 import { entryFromWire, noParentId } from "./model/entry.ts";
 
 const everyMs = 1000;
@@ -51,13 +51,14 @@ async function loadTotals(folderId: number): Promise<void> {
  * first row is a folder. It also applies to the first page, which carries the listed folder's own totals.
  */
 function outdateFolderRows(): void {
-  useDrive.setState(({ entries, folders }) => {
+  useDrive.setState(({ folders }) => {
     const outdated = new Map(folders);
     for (const [id, folder] of folders) {
       const pages = new Map(folder.pages);
-      for (const [number, page] of pages)
-        if (number === 0 || entries.get(page.ids[0] ?? 0)?.kind === "folder")
-          pages.set(number, { ...page, isStale: true });
+      for (const [number, page] of pages) {
+        const startsWithFolder = entriesOf(page.ids.slice(0, 1))[0]?.kind === "folder";
+        if (number === 0 || startsWithFolder) pages.set(number, { ...page, isStale: true });
+      }
       outdated.set(id, { ...folder, pages });
     }
     return { folders: outdated };

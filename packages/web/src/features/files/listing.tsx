@@ -57,6 +57,7 @@ interface ListingOptions<Cursor>
 }
 
 type Noun = "item" | "file" | "result";
+
 export interface Listing extends RowSource {
   readonly isIncomplete: boolean;
 }
@@ -156,6 +157,7 @@ function countText(noun: Noun, count: number, isLowerBound: boolean): string {
         : t("{count, plural, one {# result} other {# results}}", { count });
   }
 }
+
 /** Puts the entries of a page into the drive store. */
 function storePage<Cursor>(page: ListingPage<Cursor>) {
   const rows = page.rows.map(({ entry, ...info }) => ({

@@ -3,7 +3,8 @@ import { WatchResponseSchema } from "@holdfast/proto/drive/v1/drive";
 import { inOneTab } from "../../lib/tab-lock.ts";
 import { every } from "../../lib/time.ts";
 import { useDrive, type Connection } from "./drive-store.ts";
-import { followFeed, takeMessage, type FeedMessage } from "./live.ts";
+import { followFeed, type FeedMessage } from "./follow-feed.ts";
+import { takeMessage } from "./live.ts";
 
 /** Messages between tabs. `hello` asks the tab that reads the change feed for its state. */
 type TabMessage =

@@ -15,11 +15,11 @@ export const accessLost: Failure = {
   requestId: "",
 };
 
-/**
- * The maximum number of parallel requests. It applies to loading the visible rows, a range of rows, or a whole folder.
- */
+/** A visible page is requested only while fewer than this number of requests are in flight. */
 const requestsMax = 3;
+/** The number of parallel requests that load a range of rows or a whole folder. */
 const bulkRequestsMax = 4;
+/** The visible pages that have not been requested yet. */
 let wanted: { readonly folderId: number; readonly page: number }[] = [];
 const inFlight = new Map<string, Promise<void>>();
 

@@ -13,6 +13,8 @@ import { withAllStale } from "./model/folder-pages.ts";
 import { runBulkAction } from "./bulk-action.ts";
 import { revealEntry, useSelection } from "./selection-store.ts";
 
+/** The root is the only folder whose name is empty. */
+const rootName = "";
 /** Creates a folder and returns its id. Errors: nameTaken, invalidArgument. */
 export async function createFolder(parentId: number, name: string): Promise<number> {
   const answer = await drive.createFolder({ requestId: randomHex(), parentId: BigInt(parentId), name });
@@ -75,7 +77,7 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
   const restore = async (entry: DriveEntry) => {
     const answer = await drive.restoreEntry({ requestId: randomHex(), entryId: BigInt(entry.id) });
     const [restored = entry] = entriesOf([adopt(answer.entry, noParentId)]);
-    const isInRoot = entriesOf([restored.parentId])[0]?.name === "";
+    const isInRoot = entriesOf([restored.parentId])[0]?.name === rootName;
     if (isInRoot && restored.parentId !== (entry.originParentId || entry.parentId)) relocated.push(restored);
     if (restored.name !== entry.name) renamed.push(restored);
   };

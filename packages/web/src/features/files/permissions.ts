@@ -18,7 +18,7 @@ export function may(action: Action, entryId: number): boolean {
     { entryId, role },
     { entryId: parentId, role: parentRole },
   ];
-  // Any two different ids will do. They ensure that the user is not treated as the owner, so only the shares determine
+  // The ids are arbitrary. They differ so that the user is not treated as the owner, and only the shares determine
   // access.
   const [userId, ownerId] = [1, 0];
   const target = { entryId, ancestorIds: [], ownerId, isInTrash: false, shares };

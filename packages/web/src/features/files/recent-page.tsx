@@ -28,6 +28,7 @@ function actionText(reason: string): string {
   if (reason === "uploaded") return t("Uploaded by you");
   return reason === "changed" ? t("Changed by you") : t("Opened by you");
 }
+
 async function load(_cursor: undefined, signal: AbortSignal): Promise<ListingPage<undefined>> {
   const { files } = await drive.listRecent({}, { signal });
   return {

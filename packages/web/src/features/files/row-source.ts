@@ -100,7 +100,7 @@ export interface List {
 export interface EntryAction {
   readonly label: string;
   readonly icon: LucideIcon;
-  /** Such as "F2", "Del" or "Ctrl+X". */
+  /** The keyboard shortcut, such as "F2", "Del" or "Ctrl+X". */
   readonly shortcut?: string;
   readonly startsGroup?: boolean;
   readonly isDangerous?: boolean;

@@ -3,7 +3,7 @@ import { useShallow } from "zustand/react/shallow";
 import { kindOf, parseObject } from "@holdfast/base";
 import { tryStorage } from "../../lib/browser-storage.ts";
 import type { DriveEntry } from "./model/entry.ts";
-import { serverOrder, type EntryOrder } from "./model/entry-order.ts";
+import { serverOrder, sortProperties, type EntryOrder } from "./model/entry-order.ts";
 
 /** The id of a folder, or the name of a listing. */
 type ViewKey = number | string;
@@ -85,6 +85,6 @@ function isStoredView(pair: unknown): pair is [ViewKey, Partial<View>] {
   const view = pair[1] as Partial<View> | null;
   return (
     [undefined, "list", "grid"].includes(view?.layout) &&
-    (view?.order === undefined || ["name", "modified", "size", "kind"].includes(view.order?.by))
+    (view?.order === undefined || sortProperties.includes(view.order?.by))
   );
 }

@@ -3,7 +3,7 @@ import { MenuHost } from "../../ui/menu-host.tsx";
 import { useOverlays } from "../../ui/overlay-store.ts";
 import { Toasts } from "../../ui/toasts.tsx";
 import { TooltipHost } from "../../ui/tooltip-host.tsx";
-import { ShortcutsDialog } from "../files/dialogs/drive-overlays.tsx";
+import { ShortcutsDialog } from "../files/dialogs/shortcuts-dialog.tsx";
 
 /** The menus, tooltips, toasts and keyboard shortcuts dialog of the public link page. */
 export function LinkOverlays(): ReactNode {

@@ -9,7 +9,7 @@ import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { useSession } from "../auth/session.ts";
 import { devices } from "../devices/device-client.ts";
 import { s3OffMessage, s3Variables, type S3Login } from "../devices/model/s3-snippets.ts";
-import { folderName } from "../files/drag.ts";
+import { folderName } from "../files/drive-store.ts";
 import { FolderTree } from "../files/folder-tree.tsx";
 import { Field } from "./field.tsx";
 import styles from "./dialogs.module.css";

@@ -90,6 +90,7 @@ function lastCheckText(verifiedAtMs: number, nowMs: number): string {
   if (ageMs < dayMs) return t("checked {count, plural, one {# hour} other {# hours}} ago", age(hourMs));
   return t("checked {count, plural, one {# day} other {# days}} ago", age(dayMs));
 }
+
 function explanationOf(replicas: FileReplicas, state: ReplicaState): string {
   if (state === "inline")
     return t("This file is so small that every master stores it together with the file’s metadata.");

@@ -11,10 +11,9 @@ import { closeDialog } from "../../../ui/overlay-store.ts";
 import { useThrottled } from "../../../ui/use-throttled.ts";
 import { isComposing } from "../../../ui/use-window-event.ts";
 import { copyEntries } from "../copy-entries.ts";
-import { folderName } from "../drag.ts";
 import { subjectOf } from "../model/item-text.ts";
 import styles from "./drive-overlays.module.css";
-import { entriesOf, storeEntries } from "../drive-store.ts";
+import { entriesOf, folderName, storeEntries } from "../drive-store.ts";
 import { FolderTree } from "../folder-tree.tsx";
 import { loadPage } from "../load-folder.ts";
 import { nameProblem, normalizeName } from "../model/entry-name.ts";
@@ -113,6 +112,7 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
 function confirmLabel(isCopy: boolean, folder: string): string {
   return isCopy ? t("Copy to {folder}", { folder }) : t("Move to {folder}", { folder });
 }
+
 interface FoundFoldersProps {
   readonly typed: string;
   readonly targetId: number | undefined;

@@ -137,6 +137,7 @@ function describeFormat({ encoding, hasBom, lineEnd }: Draft["format"]): string 
   const name = encodingNames[encoding];
   return `${hasBom ? t("{encoding} with BOM", { encoding: name }) : name} · ${lineEndNames[lineEnd]}`;
 }
+
 interface FieldProps {
   /** The initial text. The field is uncontrolled, so that the browser's undo works. */
   readonly text: string;

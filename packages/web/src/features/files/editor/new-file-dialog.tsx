@@ -2,7 +2,7 @@ import { extensionOf } from "@holdfast/base";
 import type { ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { openDialog, type OpenDialog } from "../../../ui/overlay-store.ts";
-import { folderName } from "../drag.ts";
+import { folderName } from "../drive-store.ts";
 import { NameDialog } from "../dialogs/drive-overlays.tsx";
 import { revealEntry } from "../selection-store.ts";
 import { putFile } from "./put-file.ts";

@@ -7,6 +7,7 @@ const timeoutMs = 120_000;
 
 /** The `parentId` that the gateway interprets as the user's root folder. */
 export const ownRootId = 0;
+
 interface Destination {
   readonly parentId: number;
   readonly name: string;
@@ -14,7 +15,8 @@ interface Destination {
   readonly ifTaken: "fail" | "keepBoth" | { readonly versionId: number };
 }
 
-interface StoredFile {
+/** The location and the new version of an uploaded file. */
+export interface StoredFile {
   readonly entryId: number;
   readonly parentId: number;
   readonly versionId: number;

@@ -8,7 +8,7 @@ import { sha256Of } from "../../../lib/sha256.ts";
 import { entryFromWire, type DriveEntry } from "../model/entry.ts";
 import { readBytes } from "../preview/read-bytes.ts";
 import type { Draft } from "./draft.ts";
-import { ownRootId, putFile } from "./put-file.ts";
+import { ownRootId, putFile, type StoredFile } from "./put-file.ts";
 import { formatText, parseText } from "./text-format.ts";
 
 /**
@@ -25,7 +25,10 @@ export type Obstacle =
 
 export type SaveOutcome = { readonly kind: "saved"; readonly draft: Draft } | Obstacle;
 
-/** Reads the whole current version. Errors: notFound, tooLarge, invalidArgument (not valid in the encoding), unavailable. */
+/**
+ * Reads the current version of a file into a draft. Errors: notFound, tooLarge, unavailable, and invalidArgument if the
+ * content is not valid in the encoding.
+ */
 export async function openDraft(entryId: number, encoding: Encoding): Promise<Draft> {
   const entry = await currentEntry(entryId);
   if (entry === undefined)
@@ -93,7 +96,7 @@ export async function saveCopy(draft: Draft): Promise<SaveOutcome> {
   return saved(draft, stored);
 }
 
-function saved({ text, format }: Draft, stored: Awaited<ReturnType<typeof putFile>>): SaveOutcome {
+function saved({ text, format }: Draft, stored: StoredFile): SaveOutcome {
   return { kind: "saved", draft: { ...stored, text, format: { ...format, hasMixedLineEnds: false } } };
 }
 

@@ -8,6 +8,7 @@ import { saveCopy, saveDraft, type Obstacle } from "./text-file.ts";
 
 /** Matches the editor's text field, which is either a `<textarea>` or a CodeMirror view. */
 export const textFieldSelector = "textarea, .cm-content";
+
 export type Trouble = Obstacle | { readonly kind: "failure"; readonly failure: Failure };
 
 interface SaveOptions {

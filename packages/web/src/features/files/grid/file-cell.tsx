@@ -6,7 +6,7 @@ import { useNow } from "../../../ui/use-now.ts";
 import { EntryLink } from "../entry-link.tsx";
 import { formatItemCount } from "../model/item-text.ts";
 import styles from "./file-cell.module.css";
-import { MoreButton, sizeText, useItemState, type GridItem } from "./file-row.tsx";
+import { MoreButton, sizeText, useItemState, type GridItem } from "./grid-item.tsx";
 import { FolderPicture } from "../folder-picture.tsx";
 import type { DriveEntry } from "../model/entry.ts";
 import { RenameField } from "./rename-field.tsx";

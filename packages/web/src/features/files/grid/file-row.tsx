@@ -1,49 +1,19 @@
 import { kindOf } from "@holdfast/base";
-import { Check, Ellipsis } from "lucide-react";
+import { Check } from "lucide-react";
 import { memo, type ReactNode } from "react";
-import { formatMoment, formatSize, formatWhen } from "../../../lib/format.ts";
-import { t } from "../../../lib/i18n.ts";
+import { formatMoment, formatWhen } from "../../../lib/format.ts";
 import { kindColour } from "../../../ui/type-tile.tsx";
 import { useNow } from "../../../ui/use-now.ts";
-import { useIsCut } from "../clipboard.ts";
-import { useDropTarget } from "../drag.ts";
-import { useDrive } from "../drive-store.ts";
 import { EntryLink } from "../entry-link.tsx";
 import styles from "./file-grid.module.css";
-import { formatEntrySize, isTrashed, type DriveEntry } from "../model/entry.ts";
+import { formatEntrySize, type DriveEntry } from "../model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
-import type { EntryAction, RowInfo } from "../row-source.ts";
-import { useSelection } from "../selection-store.ts";
+import type { EntryAction } from "../row-source.ts";
 import { EntryMarks } from "./entry-marks.tsx";
-import { may, useMay } from "../permissions.ts";
+import { may } from "../permissions.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
-
-/**
- * An entry in the list or grid view. It has no event handlers, because the grid handles events for all entries and
- * identifies the target by `data-row` and `data-part`.
- */
-export interface GridItem {
-  /** The entry's id, or undefined while the page that contains this row is loading. */
-  readonly id: number | undefined;
-  readonly row: number;
-  readonly info: RowInfo | undefined;
-  readonly isSelected: boolean;
-  readonly isTabStop: boolean;
-}
-
-/** Subscribes a row or cell to its entry, and to any other state that affects the entry's appearance. */
-export function useItemState(id: number | undefined) {
-  const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
-  const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
-  const isCut = useIsCut(id);
-  const mayMove = useMay("change", id);
-  const isRenaming = useSelection((state) => id !== undefined && state.renamingId === id);
-  const isOutsideTrash = entry !== undefined && !isTrashed(entry);
-  const drop = useDropTarget(isOutsideTrash && entry.kind === "folder" ? id : undefined);
-  const isDraggable = isOutsideTrash && !isRenaming && mayMove;
-  return { entry, isFresh, isCut, isRenaming, isDraggable, drop };
-}
+import { MoreButton, sizeText, useItemState, type GridItem } from "./grid-item.tsx";
 
 interface FileRowProps extends GridItem {
   /** The distance from the top of the list in pixels. */
@@ -107,11 +77,6 @@ export const FileRow = memo(function FileRow({ id, row, info, top, actions, isSe
   );
 });
 
-/** Formats the size that the row source provides, or otherwise the entry's own size. */
-export function sizeText(entry: DriveEntry, info: RowInfo | undefined): string {
-  return info?.sizeBytes === undefined ? formatEntrySize(entry) : formatSize(info.sizeBytes);
-}
-
 function RowButtons({ name, actions }: { readonly name: string; readonly actions: readonly EntryAction[] }): ReactNode {
   const buttons = actions.flatMap(({ label, rowLabel, isDangerous, icon: Icon }) =>
     rowLabel === undefined ? (
@@ -132,22 +97,6 @@ function RowButtons({ name, actions }: { readonly name: string; readonly actions
     ),
   );
   return buttons.length > 0 ? buttons : <MoreButton name={name} />;
-}
-
-/** The button that opens an entry's menu. It has no handler, because the grid handles the clicks of all rows. */
-export function MoreButton({ name }: { readonly name: string }): ReactNode {
-  return (
-    <button
-      type="button"
-      tabIndex={-1}
-      className={styles["more"]}
-      data-part="more"
-      aria-label={t("Actions for {name}", { name })}
-      aria-haspopup="menu"
-    >
-      <Ellipsis size={18} />
-    </button>
-  );
 }
 
 interface PlaceholderRowProps {

@@ -1,9 +1,12 @@
 import { kindOf } from "@holdfast/base";
 import { compareEntries, type DriveEntry } from "./entry.ts";
 
+/** The properties by which a list can be sorted, in menu order. */
+export const sortProperties = ["name", "modified", "size", "kind"] as const;
+
 /** How a list is sorted. Folders always come before files. */
 export interface EntryOrder {
-  readonly by: "name" | "modified" | "size" | "kind";
+  readonly by: (typeof sortProperties)[number];
   readonly isDescending: boolean;
 }
 

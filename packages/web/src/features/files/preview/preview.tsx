@@ -19,7 +19,9 @@ import { AudioView } from "./audio-view.tsx";
 import { useNeighbours, useSuccessor } from "./neighbours.ts";
 import { NotShown } from "./not-shown.tsx";
 import { PictureView } from "./picture-view.tsx";
-import { PreviewActions, useFullScreen, usePreviewKeys } from "./preview-actions.tsx";
+import { useFullScreen } from "./full-screen.ts";
+import { PreviewActions } from "./preview-actions.tsx";
+import { usePreviewKeys } from "./use-preview-keys.ts";
 import styles from "./preview.module.css";
 import { useEntry } from "./use-entry.ts";
 import { useSwipe } from "./use-swipe.ts";
@@ -176,6 +178,7 @@ const sides = {
   previous: { label: t("Previous"), shortcut: "←", Icon: ChevronLeft },
   next: { label: t("Next"), shortcut: "→", Icon: ChevronRight },
 };
+
 interface SideButtonProps {
   readonly side: keyof typeof sides;
   readonly id: number | undefined;

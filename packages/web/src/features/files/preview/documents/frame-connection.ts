@@ -2,11 +2,12 @@
  * The web app's side of the connection to the sandboxed document frame. The frame has no network access, so the web app
  * fetches scripts and file content for it.
  */
-import { errorFromHttp, HoldfastError } from "@holdfast/base";
+import { errorFromHttp } from "@holdfast/base";
 import frameFolder from "virtual:frame-folder";
 import { t } from "../../../../lib/i18n.ts";
 import { after } from "../../../../lib/time.ts";
 import { isFrameMessage, type Format, type FrameMessage, type PageMessage, type Start } from "./messages.ts";
+import { fetchFromGateway } from "./fetch-from-gateway.ts";
 
 const folderUrl = new URL(frameFolder, import.meta.url).href;
 export const frameUrl = `${folderUrl}frame.html`;
@@ -122,9 +123,7 @@ async function fetchAsset(name: string, signal: AbortSignal): Promise<Blob> {
 }
 
 async function fetchOk(url: string, init: RequestInit): Promise<Response> {
-  const answer = await fetch(url, init).catch((cause: unknown) => {
-    throw new HoldfastError("unavailable", t("The server cannot be reached"), { cause });
-  });
+  const answer = await fetchFromGateway(url, init);
   if (!answer.ok) throw errorFromHttp(answer.status, await answer.text());
   return answer;
 }

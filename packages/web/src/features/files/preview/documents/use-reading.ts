@@ -1,9 +1,9 @@
-import { errorFromHttp, HoldfastError } from "@holdfast/base";
+import { errorFromHttp } from "@holdfast/base";
 import { readingUrl } from "../../../../lib/addresses.ts";
-import { t } from "../../../../lib/i18n.ts";
 import { useQuery } from "../../../../lib/query.ts";
 import { delay } from "../../../../lib/time.ts";
 import type { DriveEntry } from "../../model/entry.ts";
+import { fetchFromGateway } from "./fetch-from-gateway.ts";
 
 /** The responses of the gateway's document readers, which are described in docs/reference/http-api.md. */
 interface Readings {
@@ -35,6 +35,7 @@ interface Reading<Value> {
 
 /** The number of requests to a busy gateway before giving up. */
 const attemptsMax = 6;
+const defaultRetrySeconds = 2;
 
 /** Asks the gateway for a file's text, its zip contents or its pages as a PDF. Unmounting cancels the request. */
 export function useReading<Wanted extends keyof Readings>(entry: DriveEntry, wanted: Wanted) {
@@ -54,10 +55,8 @@ export function useReading<Wanted extends keyof Readings>(entry: DriveEntry, wan
 
 async function fetchWithRetries(url: string, signal: AbortSignal): Promise<Response> {
   for (let attempt = 1; ; attempt++) {
-    const answer = await fetch(url, { signal }).catch((cause: unknown) => {
-      throw new HoldfastError("unavailable", t("The server cannot be reached"), { cause });
-    });
+    const answer = await fetchFromGateway(url, { signal });
     if (answer.status !== 429 || attempt === attemptsMax) return answer;
-    await delay((Number(answer.headers.get("Retry-After")) || 2) * 1000, signal);
+    await delay((Number(answer.headers.get("Retry-After")) || defaultRetrySeconds) * 1000, signal);
   }
 }

@@ -1,0 +1,69 @@
+import { backOffMs, safeInteger } from "@holdfast/base";
+import type { Change } from "@holdfast/proto/master/v1/watch";
+import { randomFraction } from "../../lib/random.ts";
+import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
+import { after, delay } from "../../lib/time.ts";
+import { useDrive } from "./drive-store.ts";
+
+/** The connection is treated as lost if no message arrives for this long. */
+const silenceMaxMs = 15_000;
+const reconnecting = { minMs: 400, maxMs: 8000 };
+
+/** A message of the change feed, in the form in which tabs forward it to each other. */
+export interface FeedMessage {
+  readonly index: number;
+  /** Whether the feed has just started, in which case earlier changes may have been missed. */
+  readonly isStart: boolean;
+  readonly isReset: boolean;
+  readonly changes: readonly Change[];
+}
+
+/** Reads the change feed until the signal aborts. Reconnects with backoff and continues after the last index. */
+export async function followFeed(signal: AbortSignal, onMessage: (message: FeedMessage) => void): Promise<void> {
+  let failures = 0;
+  while (!signal.aborted) {
+    const before = useDrive.getState().liveIndex;
+    await readFeed(signal, onMessage).catch(onBrokenFeed);
+    if (signal.aborted) return;
+    failures = useDrive.getState().liveIndex > before ? 0 : failures + 1;
+    useDrive.setState({ connection: "lost" });
+    await delay(backOffMs(reconnecting, failures, randomFraction()), onlineSignal(signal));
+  }
+}
+
+/** Reports an expired session. Other errors are ignored, because the feed reconnects. */
+function onBrokenFeed(thrown: unknown): void {
+  if (fromConnect(thrown).kind === "unauthenticated") reportSignedOut();
+}
+
+async function readFeed(outer: AbortSignal, onMessage: (message: FeedMessage) => void): Promise<void> {
+  const attempt = new AbortController();
+  const abort = () => attempt.abort();
+  outer.addEventListener("abort", abort, { once: true });
+  let cancelSilence = after(silenceMaxMs, abort);
+  try {
+    const fromIndex = useDrive.getState().liveIndex;
+    let isFirst = true;
+    const messages = drive.watch({ fromIndex: BigInt(fromIndex) }, { signal: attempt.signal, timeoutMs: 0 });
+    for await (const message of messages) {
+      cancelSilence();
+      cancelSilence = after(silenceMaxMs, abort);
+      const index = safeInteger(message.index);
+      onMessage({ index, isStart: isFirst && fromIndex === 0, isReset: message.isReset, changes: message.changes });
+      isFirst = false;
+    }
+  } finally {
+    cancelSilence();
+    outer.removeEventListener("abort", abort);
+    attempt.abort();
+  }
+}
+
+/** Returns a signal that aborts when `outer` aborts or the browser comes back online. */
+function onlineSignal(outer: AbortSignal): AbortSignal {
+  const combined = new AbortController();
+  const abort = () => combined.abort();
+  outer.addEventListener("abort", abort, { once: true });
+  addEventListener("online", abort, { once: true });
+  return combined.signal;
+}

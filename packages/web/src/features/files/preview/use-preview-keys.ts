@@ -1,0 +1,43 @@
+import { ignoringInstancesOf } from "@holdfast/base";
+import { useOverlays } from "../../../ui/overlay-store.ts";
+import { undo } from "../../../ui/toast-store.ts";
+import { fields, isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
+import { toggleDetails } from "../selection-store.ts";
+import { shortcutOf } from "../grid/use-grid-keyboard.ts";
+import type { Neighbours } from "./neighbours.ts";
+import { isFullScreen, toggleFullScreen } from "./full-screen.ts";
+import { actionsOf, type OpenFile } from "./preview-actions.tsx";
+
+interface Steps extends Neighbours {
+  readonly onOpen: (id: number) => void;
+  readonly onClose: () => void;
+}
+
+/** Handles the viewer's keyboard shortcuts, except while a menu or a dialog is open. */
+export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onClose }: Steps): void {
+  const commandOf = (event: KeyboardEvent): (() => unknown) | undefined => {
+    const pressed = shortcutOf(event);
+    const player = document.querySelector<HTMLMediaElement>("[role=dialog] :is(video, audio)");
+    if (pressed === "Escape") return document.fullscreenElement === null ? onClose : toggleFullScreen;
+    if (isWithin(event, fields)) return undefined;
+    if (pressed === "ArrowLeft" || pressed === "ArrowRight") {
+      const id = pressed === "ArrowLeft" ? previousId : nextId;
+      return id === undefined || isWithin(event, "video, audio, [role=table]") ? undefined : () => onOpen(id);
+    }
+    if (pressed === " " && player !== null && !isWithin(event, "video, audio, button, summary"))
+      return () => (player.paused ? player.play().catch(ignoringInstancesOf(DOMException)) : player.pause());
+    if (pressed.toLowerCase() === "f" && (file.isPicture || isFullScreen())) return toggleFullScreen;
+    if (pressed === "Ctrl+Z") return undo;
+    if (event.key === "Enter" && event.altKey) return toggleDetails;
+    return isWithin(event, "aside")
+      ? undefined
+      : actionsOf(file).find(({ shortcut }) => shortcut === pressed)?.onSelect;
+  };
+  useCapturedKeys((event) => {
+    const { menu, dialog } = useOverlays.getState();
+    const command = menu === undefined && dialog === undefined ? commandOf(event) : undefined;
+    if (command === undefined) return;
+    event.preventDefault();
+    if (!event.repeat || event.key.startsWith("Arrow")) command();
+  });
+}
