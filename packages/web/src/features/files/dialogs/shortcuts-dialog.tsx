@@ -50,7 +50,7 @@ export function ShortcutsDialog(): ReactNode {
       {/* The list is focusable, so that the arrow keys can scroll it. */}
       <dl className={styles["keys"]} tabIndex={0}>
         {shown.map(([keys, meaning]) => (
-          <div key={keys}>
+          <div key={meaning}>
             <dt>{meaning}</dt>
             <dd>
               <kbd>{keys}</kbd>
