@@ -16,14 +16,19 @@ export function FontView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const url = contentUrl(entry, true);
   useEffect(() => {
     const font = new FontFace(family, `url(${url})`);
+    let isMounted = true;
     font.load().then(
       () => {
+        if (!isMounted) return;
         document.fonts.add(font);
         setState("ready");
       },
       () => setState("refused"),
     );
-    return () => void document.fonts.delete(font);
+    return () => {
+      isMounted = false;
+      document.fonts.delete(font);
+    };
   }, [family, url]);
   if (state === "refused") return <NotShown entry={entry} reason={t("Your browser can’t read this font.")} />;
   return (
