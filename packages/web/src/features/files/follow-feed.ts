@@ -2,8 +2,9 @@ import { backOffMs, safeInteger } from "@holdfast/base";
 import type { Change } from "@holdfast/proto/master/v1/watch";
 import { randomFraction } from "../../lib/random.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
-import { after, delay } from "../../lib/time.ts";
+import { after } from "../../lib/time.ts";
 import { useDrive } from "./drive-store.ts";
+import { delayUntilOnline } from "./reconnect-delay.ts";
 
 /** The connection is treated as lost if no message arrives for this long. */
 const silenceMaxMs = 15_000;
@@ -27,7 +28,7 @@ export async function followFeed(signal: AbortSignal, onMessage: (message: FeedM
     if (signal.aborted) return;
     failures = useDrive.getState().liveIndex > before ? 0 : failures + 1;
     useDrive.setState({ connection: "lost" });
-    await delay(backOffMs(reconnecting, failures, randomFraction()), onlineSignal(signal));
+    await delayUntilOnline(backOffMs(reconnecting, failures, randomFraction()), signal);
   }
 }
 
@@ -57,13 +58,4 @@ async function readFeed(outer: AbortSignal, onMessage: (message: FeedMessage) =>
     outer.removeEventListener("abort", abort);
     attempt.abort();
   }
-}
-
-/** Returns a signal that aborts when `outer` aborts or the browser comes back online. */
-function onlineSignal(outer: AbortSignal): AbortSignal {
-  const combined = new AbortController();
-  const abort = () => combined.abort();
-  outer.addEventListener("abort", abort, { once: true });
-  addEventListener("online", abort, { once: true });
-  return combined.signal;
 }
