@@ -36,11 +36,11 @@ function confirm(userId: number, credentialId: string): boolean {
   return result.ok;
 }
 
-function createLink(userId: number, { isUploadOnly = false, passwordHash = "" } = {}): void {
+function createLink(userId: number, { isUploadOnly = false, passwordHash = "" } = {}): number {
   const settings = { isUploadOnly, passwordHash, expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
   const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
   const command = { kind: "createLink", userId, entryId: folderId, ...settings, ...tokens } as const;
-  world.must(command);
+  return world.must(command).linkId ?? 0;
 }
 
 function maySignIn(userId: number): boolean {
@@ -127,6 +127,18 @@ test("a suspended link says what it allows, and names its creator to the other p
     "Allows uploads only.",
     "Allows viewing and downloading. Requires a password. cy@example.org created this link. Ask them whether they had revoked it.",
   ]);
+});
+
+test("a suspended link cannot be made upload-only until it is confirmed, even if it has also expired", () => {
+  const [linkId, expiredId] = [createLink(bob), createLink(bob)];
+  world.must({ kind: "updateLink", userId: bob, linkId: expiredId, expiresAtMs: world.atMs + 1000 });
+  world.atMs += 2000;
+  suspend();
+  const mayMakeUploadOnly = (id: number) =>
+    world.decide({ kind: "updateLink", userId: bob, linkId: id, becomesUploadOnly: true, expiresAtMs: 0 }).ok;
+  expect([linkId, expiredId].map(mayMakeUploadOnly)).toEqual([false, false]);
+  confirm(bob, `link-${linkId}`);
+  expect(mayMakeUploadOnly(linkId)).toBe(true);
 });
 
 test("a manager's link is not stopped permanently while their share is suspended", () => {

@@ -8,6 +8,7 @@ import { hasExpired } from "../../kernel/expiry.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
+import { isSuspended } from "../../kernel/suspension.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
@@ -113,6 +114,12 @@ function replaceByUploadOnly(
   if (readLinkPolicy(tables).isForbidden) return linksForbidden;
   if (isStopped(stateOf(tables, link, atMs)) || link.stopReason !== undefined)
     return refuse("precondition", phrase("This link has been stopped. Take it over first, or create a new link."));
+  // A new link is never suspended, so the replacement would reactivate a URL that may have been revoked (ADR 80).
+  if (isSuspended(tables, link))
+    return refuse(
+      "precondition",
+      phrase("This link is suspended. Confirm it on the Security page first, or create a new link."),
+    );
   if (tables.get(entryTable, [entryId])?.kind !== entryKind.folder) return uploadOnlyNeedsFolder;
   const problem = checkSettings(tables, settings, { isUploadOnly: true, atMs });
   if (problem !== undefined) return problem;
