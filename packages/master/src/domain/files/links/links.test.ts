@@ -1,9 +1,11 @@
-import { asAccount, roles, type LinkPrincipal } from "@holdfast/base";
+import { asAccount, must, roles, type LinkPrincipal } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { fingerprintOf, isSameRequest } from "../../../application/request-fingerprint.ts";
-import { DomainWorld, startUpload } from "../../../testing/domain-world.ts";
+import { DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
+import { nextId } from "../../kernel/state.ts";
+import { usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { goneLinkedEntriesSet, linksSet, linkTokensSet, visitsOf } from "../tree/links.ts";
 import { unfinishedTable } from "../tree/upload-tables.ts";
@@ -176,6 +178,20 @@ test("a visitor's upload passes to the folder's new owner with its next part", (
   expect([uploadOf(1).store(1, 11), uploadOf(1).store(1, 10)]).toEqual(["quotaExceeded", "ok"]);
   expect([userId, heirId].map((id) => world.tables.get(unfinishedTable, [id])?.linkBytes)).toEqual([undefined, 70]);
   expect([listedFor(), listedFor(asAccount(heirId))]).toEqual([[], [1]]);
+});
+
+test("an upload to a team folder is listed once while a folder is being transferred out of the team folder", () => {
+  const { world, userId, entryId, uploadOf, listedFor } = inboxes();
+  const { rootEntryId } = must(world.tables.get(usersTable, [userId]), "the account exists");
+  world.must({ kind: "changeUser", userId, isAdmin: true });
+  const teamRootId = nextId(world.tables, "entry");
+  world.must({ kind: "createTeamFolder", userId, name: "Team", managerName: "ann@example.org", quotaBytes: 0 });
+  const leavingId = world.folder(userId, teamRootId, "Leaving");
+  world.folder(userId, leavingId, "Inside");
+  world.must(moveEntry({ userId, entryId, targetParentId: teamRootId }));
+  expect(uploadOf(1).start()).toBe("ok");
+  world.must(moveEntry({ userId, entryId: leavingId, targetParentId: rootEntryId }));
+  expect(listedFor()).toEqual([1]);
 });
 
 test("all links of an owner share a limit of zip downloads, and the link with the most loses its oldest", () => {

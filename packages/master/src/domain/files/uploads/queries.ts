@@ -86,7 +86,8 @@ export function listUploads(
   { account, view, nowMs }: QueryContext & { readonly account: AccountPrincipal; readonly view: View },
 ): ListUploadsResponse {
   const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
-  const receiverIds = [...ownersOf(tables, account.userId), ...teamsWithLinkUploads(tables, view)];
+  // During a transfer, a team can be in both lists.
+  const receiverIds = [...new Set([...ownersOf(tables, account.userId), ...teamsWithLinkUploads(tables, view)])];
   const keys = [uploadsOfUserSet(account.userId), ...receiverIds.map(linkUploadsSet)]
     .flatMap((set) => orderedPageAfter(tables, set, { key: request.cursor, limit }))
     .toSorted(compareBytes)
