@@ -293,7 +293,13 @@ async function activate(
   const isDigestRequired = storedFormat !== undefined;
   const format = storedFormat ?? oldestDataFormat;
   const checked = await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage });
-  await writePointer(place, { slot, format });
+  try {
+    await writePointer(place, { slot, format });
+  } catch (error) {
+    // Stop the background check of the rows, because the store will be cleared or closed.
+    await checked.release();
+    throw error;
+  }
   return { checked, format };
 }
 
