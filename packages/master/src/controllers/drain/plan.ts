@@ -105,7 +105,7 @@ class BlockageExplainer {
     const where = isZoneAllowed === undefined || zones.size === 0 ? "" : ` outside ${zoneWords([...zones])}`;
     const words = blockedNodes(nodes.filter(isCandidate), chunkSizeBytes).map(describeObstacle).map(englishOf);
     const who = words.length === 0 ? "there is no other node" : listed(words);
-    return `need a ${ordinal(retained + 1)} node${where}; ${who}`;
+    return `need ${ordinalWithArticle(retained + 1)} node${where}; ${who}`;
   }
 }
 
@@ -131,7 +131,8 @@ function listed(words: readonly string[]): string {
   return words.slice(0, namedNodesMax).join(", ") + (more > 0 ? `, and ${more} more` : "");
 }
 
-function ordinal(number: number): string {
+function ordinalWithArticle(number: number): string {
   const words = ["zeroth", "first", "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth", "ninth"];
-  return words[number] ?? "further";
+  const word = words[number] ?? "further";
+  return `${word === "eighth" ? "an" : "a"} ${word}`;
 }
