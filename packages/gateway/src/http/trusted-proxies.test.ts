@@ -56,9 +56,15 @@ describe("the public address", () => {
     expect(parsePublicUrl("")).toBeUndefined();
   });
 
-  test.each(["drive.example.org", "ftp://example.org", "https://example.org/?x", "https://example.org/api"])(
-    "%j is refused before anything starts",
-    (text) => expect(() => parsePublicUrl(text)).toThrow("Nothing was started"),
+  test.each([
+    "drive.example.org",
+    "ftp://example.org",
+    "https://example.org/?x",
+    "https://example.org/api",
+    "https://example.org/help",
+    "https://example.org/approve",
+  ])("%j is refused before anything starts", (text) =>
+    expect(() => parsePublicUrl(text)).toThrow("Nothing was started"),
   );
 
   test("a proxy may remove the path or keep it", () => {
