@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import type { JoinState } from "../api.ts";
 import { runOf } from "../core/term-runs.ts";
 import type { LogIndex } from "../core/types.ts";
@@ -107,8 +107,14 @@ async function renew(options: OpenOrRenewOptions): Promise<ReadyLog> {
     await lock.release();
   }
   const created = await openFileLogStore(options.log);
-  if (group === "led") await created.store.append({ snapshot: joiningStart, append: [], mustSync: true });
-  await endRenewal(disk, directory);
+  try {
+    if (group === "led") await created.store.append({ snapshot: joiningStart, append: [], mustSync: true });
+    await endRenewal(disk, directory);
+  } catch (error) {
+    // A failure to close the log must not hide the reason why the renewal failed.
+    await created.store.close().catch(ignoreHoldfastError);
+    throw error;
+  }
   await created.store.close();
   return openChecked(options);
 }
