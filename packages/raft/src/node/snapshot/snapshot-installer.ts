@@ -59,8 +59,11 @@ export class SnapshotInstaller {
       return;
     }
     this.#staged = undefined;
-    await staged.snapshot.installation.discard();
-    staged.resolve(commitIndex >= staged.snapshot.meta.index);
+    try {
+      await staged.snapshot.installation.discard();
+    } finally {
+      staged.resolve(commitIndex >= staged.snapshot.meta.index);
+    }
   }
 
   /**
