@@ -324,8 +324,7 @@ export class FileLogStore implements LogStore {
     try {
       if (this.#failure === undefined) await this.#write([{ entries: [] }]);
     } finally {
-      await this.#files.close();
-      await this.#deps.unlock();
+      await this.#files.close().finally(() => this.#deps.unlock());
     }
   }
 }

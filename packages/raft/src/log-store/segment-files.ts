@@ -1,3 +1,4 @@
+import { ignoreHoldfastError } from "@holdfast/base";
 import type { Disk, DiskFile } from "@holdfast/runtime";
 import { encodeSegmentHeader, segmentHeaderBytes, type SegmentHeader } from "./segment-header.ts";
 
@@ -57,12 +58,15 @@ export class SegmentFiles {
     this.#files.set(sequence, Promise.resolve(file));
   }
 
-  /** Returns a segment file, and opens it on first use. */
+  /** Returns a segment file, and opens it on first use. If opening fails, the next call tries again. */
   get(sequence: number): Promise<DiskFile> {
     const open = this.#files.get(sequence);
     if (open !== undefined) return open;
     const opening = this.#disk.open(segmentPath(this.#directory, sequence), "readWrite");
     this.#files.set(sequence, opening);
+    opening.catch(() => {
+      if (this.#files.get(sequence) === opening) this.#files.delete(sequence);
+    });
     return opening;
   }
 
@@ -77,6 +81,10 @@ export class SegmentFiles {
   async close(): Promise<void> {
     const open = [...this.#files.values()];
     this.#files.clear();
-    for (const file of open) await (await file).close();
+    for (const opening of open) {
+      // If the file could not be opened, there is nothing to close, and the caller of `get` receives the error.
+      const file = await opening.catch(ignoreHoldfastError);
+      await file?.close();
+    }
   }
 }
