@@ -1,5 +1,5 @@
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoreSystemError } from "@holdfast/base";
 import { claimDataDirectory, type DataDirectory, hasIdentity } from "./data-directory.ts";
 import { makeRoomToStart } from "./full-disk.ts";
 import { killLeftovers } from "./leftovers.ts";
@@ -46,7 +46,13 @@ export async function openData(
     const keyFile = settings.restoreKeyFile === "" ? "" : path.resolve(callerDirectory, settings.restoreKeyFile);
     return restoreBackup(dataPath, { backupPath, keyFile, masters, host: settings.advertiseHost, report });
   });
-  // Joining stores defaults for this machine, so the settings have to be resolved again.
-  const resolved = token === undefined ? settings : await resolveSettings(asked, dataPath);
-  return { ...data, settings: { ...resolved, s3Port } };
+  try {
+    // Joining stores defaults for this machine, so the settings have to be resolved again.
+    const resolved = token === undefined ? settings : await resolveSettings(asked, dataPath);
+    return { ...data, settings: { ...resolved, s3Port } };
+  } catch (error) {
+    // A failure to release the lock must not hide the reason why the start failed.
+    await data.release().catch(ignoreSystemError);
+    throw error;
+  }
 }
