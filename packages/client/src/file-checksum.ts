@@ -35,7 +35,12 @@ export async function checksumOfFile(
       known[index] = { crc32: checksum, lengthBytes: chunk.lengthBytes };
     }
   };
-  await Promise.all(Array.from({ length: concurrentChunksMax }, work));
+  try {
+    await Promise.all(Array.from({ length: concurrentChunksMax }, work));
+  } finally {
+    // If one worker has failed, emptying the queue stops the other workers after their current chunk.
+    waiting.length = 0;
+  }
   return combineCrc32(known);
 }
 
