@@ -31,24 +31,51 @@ export async function readText(file: SourceFile, isTimeUp: () => boolean): Promi
 async function collect(file: SourceFile, collector: TextCollector, depth: number): Promise<boolean> {
   const readEmbedded: ReadEmbedded = (load) => collectEmbedded(load, collector, depth + 1);
   const document = await openDocument(file, collector);
-  if (document.kind === "archive") return false;
-  if (document.kind === "other") return collectPlain(file, collector, readEmbedded);
-  if (document.kind === "picture") collector.needsOcr = true;
-  else if (document.kind === "docx") await readWordDocument(document.parts, document.path, readEmbedded);
-  else if (document.kind === "pptx") await readPresentation(document.parts, document.path);
-  else if (document.kind === "xlsx") await (await import("./workbook.ts")).readWorkbook(document.parts, document.path);
-  else if (document.kind === "openDocument") await readOpenDocument(document.parts);
-  else if (document.kind === "epub") await readEpub(document.parts);
-  else if (document.kind === "pdf") await (await import("./pdf-text.ts")).readPdf(file, collector);
-  else if (document.kind === "doc") await readDoc(document.bytes, document.streams, collector);
-  else if (document.kind === "ppt") readPpt(document.streams, collector);
-  else if (document.kind === "msg") await readOutlookMessage(document.streams, collector, readEmbedded);
-  else if (document.kind === "rtf") await readRtf(await readWhole(file), collector);
-  else {
-    const bytes = "bytes" in document ? document.bytes : await readWhole(file);
-    await (await import("./workbook.ts")).readBinaryWorkbook(bytes, collector);
+  switch (document.kind) {
+    case "docx":
+      await readWordDocument(document.parts, document.path, readEmbedded);
+      return true;
+    case "pptx":
+      await readPresentation(document.parts, document.path);
+      return true;
+    case "xlsx":
+      await (await import("./workbook.ts")).readWorkbook(document.parts, document.path);
+      return true;
+    case "openDocument":
+      await readOpenDocument(document.parts);
+      return true;
+    case "epub":
+      await readEpub(document.parts);
+      return true;
+    case "pdf":
+      await (await import("./pdf-text.ts")).readPdf(file, collector);
+      return true;
+    case "doc":
+      await readDoc(document.bytes, document.streams, collector);
+      return true;
+    case "ppt":
+      readPpt(document.streams, collector);
+      return true;
+    case "msg":
+      await readOutlookMessage(document.streams, collector, readEmbedded);
+      return true;
+    case "rtf":
+      await readRtf(await readWhole(file), collector);
+      return true;
+    case "xls":
+      await (await import("./workbook.ts")).readBinaryWorkbook(document.bytes, collector);
+      return true;
+    case "xlsb":
+      await (await import("./workbook.ts")).readBinaryWorkbook(await readWhole(file), collector);
+      return true;
+    case "picture":
+      collector.needsOcr = true;
+      return true;
+    case "archive":
+      return false;
+    case "other":
+      return collectPlain(file, collector, readEmbedded);
   }
-  return true;
 }
 
 /** Implements `ReadEmbedded` for a file that is nested `depth` levels deep. */
