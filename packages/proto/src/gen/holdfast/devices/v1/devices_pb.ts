@@ -149,7 +149,8 @@ export type CreateS3KeyRequest = Message<"holdfast.devices.v1.CreateS3KeyRequest
   mayNumberName: boolean;
 
   /**
-   * The key may turn on Object Lock in your buckets, set a default retention, and lock objects beyond that default.
+   * Whether the key may turn on Object Lock in the caller's buckets, set a default retention, and lock objects for
+   * longer than that default.
    *
    * @generated from field: bool may_lock_objects = 7;
    */
@@ -387,8 +388,8 @@ export const DeclineDeviceResponseSchema: GenMessage<DeclineDeviceResponse> = /*
   messageDesc(file_holdfast_devices_v1_devices, 13);
 
 /**
- * Creates app passwords for phones, sync apps and file managers (ADR 61). Requires a session; app passwords cannot call
- * it.
+ * Creates app passwords for phones, sync apps and file managers (ADR 61). The caller must be signed in with a session,
+ * not with an app password.
  *
  * @generated from service holdfast.devices.v1.DeviceService
  */
@@ -449,8 +450,8 @@ export const DeviceService: GenService<{
     output: typeof GetDeviceRequestResponseSchema;
   },
   /**
-   * Approves an app and creates the app password that it receives at its next poll. Errors: the same as for
-   * ConnectDevice and GetDeviceRequest.
+   * Approves an app and creates an app password for it. The app receives the password the next time it polls. Errors:
+   * the same as for ConnectDevice and GetDeviceRequest.
    *
    * @generated from rpc holdfast.devices.v1.DeviceService.ApproveDevice
    */

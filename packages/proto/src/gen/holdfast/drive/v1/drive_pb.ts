@@ -157,7 +157,7 @@ export type CreateJoinTokenResponse = Message<"holdfast.drive.v1.CreateJoinToken
   command: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 4;
    */
@@ -260,7 +260,7 @@ export type SetMailSettingsRequest = Message<"holdfast.drive.v1.SetMailSettingsR
   settings?: MailSettings | undefined;
 
   /**
-   * Leave it empty to keep the stored password. That is only possible if the host, port and user stay the same.
+   * Leave this field empty to keep the stored password. You can only do so if the host, port and user stay the same.
    *
    * @generated from field: string password = 2;
    */
@@ -365,7 +365,7 @@ export const ListOutboxResponseSchema: GenMessage<ListOutboxResponse> = /*@__PUR
   messageDesc(file_holdfast_drive_v1_drive, 12);
 
 /**
- * A message that could not be sent, because no mail server or SMS provider is configured or because it was rejected.
+ * A message that could not be sent, because the mail server or SMS provider rejected it or is not configured.
  *
  * @generated from message holdfast.drive.v1.KeptMessage
  */
@@ -861,7 +861,7 @@ export type GetSignInOptionsResponse = Message<"holdfast.drive.v1.GetSignInOptio
   providerName: string;
 
   /**
-   * Whether there are no accounts yet. The first account is created with the setup link.
+   * Whether the cluster has no accounts yet. The first account is created with the setup link.
    *
    * @generated from field: bool needs_set_up = 2;
    */
@@ -967,7 +967,8 @@ export type SecondStep = Message<"holdfast.drive.v1.SecondStep"> & {
   ways: CodeWay[];
 
   /**
-   * How the latest code was sent (see CodeWay.kind). Empty if the preferred factor does not require sending a code.
+   * The method by which the latest code was sent (see CodeWay.kind). Empty if the preferred factor needs no code to be
+   * sent, as with an authenticator app.
    *
    * @generated from field: string sent_by = 3;
    */
@@ -1290,7 +1291,8 @@ export type WhoAmIResponse = Message<"holdfast.drive.v1.WhoAmIResponse"> & {
   version: string;
 
   /**
-   * Identifies the cluster in the URLs that browsers cache. Empty if the gateway was started without it.
+   * The cluster's id, which is included in the URLs that browsers cache. Empty if the gateway was started without a
+   * cluster id.
    *
    * @generated from field: string cluster_id = 130;
    */
@@ -1410,14 +1412,14 @@ export type SessionInfo = Message<"holdfast.drive.v1.SessionInfo"> & {
   channel: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 started_at_ms = 3;
    */
   startedAtMs: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 4;
    */
@@ -1445,8 +1447,8 @@ export type SessionInfo = Message<"holdfast.drive.v1.SessionInfo"> & {
   address: string;
 
   /**
-   * The time of the last recorded use, which is initially the sign-in. Uses from the same IP address are recorded once
-   * an hour.
+   * When the session was last used; initially the time of the sign-in. While the IP address stays the same, this time
+   * is updated at most once an hour.
    *
    * @generated from field: uint64 last_used_at_ms = 8;
    */
@@ -1673,14 +1675,14 @@ export type AppPasswordInfo = Message<"holdfast.drive.v1.AppPasswordInfo"> & {
   folderPath: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 created_at_ms = 6;
    */
   createdAtMs: bigint;
 
   /**
-   * Leader time; 0 = never.
+   * In ms since 1970, by the leader's clock; 0 = never.
    *
    * @generated from field: uint64 expires_at_ms = 7;
    */
@@ -1869,7 +1871,7 @@ export type GetAuthenticatorResponse = Message<"holdfast.drive.v1.GetAuthenticat
   recoveryCodesLeft: number;
 
   /**
-   * The e-mail addresses and phone numbers to which a code can be sent instead.
+   * The e-mail addresses and phone numbers that can receive a code as an alternative to the authenticator app.
    *
    * @generated from field: repeated string codes_sent_to = 3;
    */
@@ -2392,7 +2394,7 @@ export type GetEntryResponse = Message<"holdfast.drive.v1.GetEntryResponse"> & {
   ancestors: Entry[];
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 3;
    */
@@ -2878,7 +2880,7 @@ export type PurgeOlderVersionsRequest = Message<"holdfast.drive.v1.PurgeOlderVer
   requestId: string;
 
   /**
-   * Only versions that were replaced before this time; see GetUsageBreakdownResponse.
+   * Only delete versions that were replaced before this time; see GetUsageBreakdownResponse.
    *
    * @generated from field: uint64 replaced_before_ms = 2;
    */
@@ -2943,7 +2945,8 @@ export type GetUsageBreakdownResponse = Message<"holdfast.drive.v1.GetUsageBreak
   isEstimate: boolean;
 
   /**
-   * Totals for the versions that were replaced more than 30, 7 and 0 days ago.
+   * The totals for three groups of older versions: those replaced more than 30 days ago, those replaced more than 7
+   * days ago, and all of them.
    *
    * @generated from field: repeated holdfast.master.v1.OlderVersions older_versions = 3;
    */
@@ -3003,7 +3006,7 @@ export type GetUsageResponse = Message<"holdfast.drive.v1.GetUsageResponse"> & {
   files?: Usage | undefined;
 
   /**
-   * Older versions of these files; file_count is 0.
+   * The older versions of files that are not in the trash. Its file_count is always 0.
    *
    * @generated from field: holdfast.master.v1.Usage old_versions = 5;
    */
@@ -3120,7 +3123,8 @@ export type SearchResponse = Message<"holdfast.drive.v1.SearchResponse"> & {
   cursor: bigint;
 
   /**
-   * Matches may be missing, because the master has just started and is still indexing names. Try again in a moment.
+   * Whether matches may be missing, because the master has just started and is still indexing names. If so, try again
+   * in a moment.
    *
    * @generated from field: bool is_incomplete = 3;
    */
@@ -3310,7 +3314,7 @@ export type ArchiveManifest = Message<"holdfast.drive.v1.ArchiveManifest"> & {
   name: string;
 
   /**
-   * The folder to which the creator of the download was limited; 0 = none.
+   * If the user who started the download had access to only one folder, the id of that folder; otherwise 0.
    *
    * @generated from field: uint64 folder_id = 3;
    */
@@ -3448,8 +3452,8 @@ export type ListTrashRequest = Message<"holdfast.drive.v1.ListTrashRequest"> & {
   order?: ListOrder | undefined;
 
   /**
-   * A folder in the trash, at any depth; 0 = the trash itself. The folder's entries have the `trashed_at_ms` of the
-   * folder that was moved to the trash.
+   * The folder to list, which can be at any depth in the trash; 0 lists the trash itself. Entries inside a trashed
+   * folder have the same `trashed_at_ms` as that folder.
    *
    * @generated from field: uint64 folder_id = 4;
    */
@@ -3502,7 +3506,8 @@ export type ListTrashResponse = Message<"holdfast.drive.v1.ListTrashResponse"> &
   totalCount?: number | undefined;
 
   /**
-   * When each entry will be deleted permanently, in the same order; 0 = never, such as a file with a pinned version.
+   * When each entry will be deleted permanently, in the same order. The value is 0 if the entry never expires, for
+   * example because it has a pinned version.
    *
    * @generated from field: repeated uint64 expires_at_ms = 5;
    */
@@ -3516,7 +3521,8 @@ export type ListTrashResponse = Message<"holdfast.drive.v1.ListTrashResponse"> &
   retentionDays?: number | undefined;
 
   /**
-   * If the request has `folder_id`, the folders from the trashed folder down to the requested folder.
+   * If the request has `folder_id`, this field lists the path to that folder, starting with the folder that was moved
+   * to the trash.
    *
    * @generated from field: repeated holdfast.model.v1.Entry folders = 7;
    */
@@ -3561,7 +3567,7 @@ export type WatchResponse = Message<"holdfast.drive.v1.WatchResponse"> & {
   index: bigint;
 
   /**
-   * Changes were missed, so the client must read everything again.
+   * Whether the client has missed changes. If so, it must read everything again.
    *
    * @generated from field: bool is_reset = 2;
    */
@@ -3678,8 +3684,8 @@ export const PutFilesRequestSchema: GenMessage<PutFilesRequest> = /*@__PURE__*/
  */
 export type SmallFile = Message<"holdfast.drive.v1.SmallFile"> & {
   /**
-   * 32 random hex digits. Use the same id for every retry, including as the Idempotency-Key of a PUT. Leave it empty if
-   * you do not retry.
+   * 32 random hex digits. Use the same id for every retry. If you retry with a PUT request, send the id as the
+   * Idempotency-Key header. Leave this field empty if you do not retry.
    *
    * @generated from field: string request_id = 1;
    */
@@ -3801,7 +3807,7 @@ export type PutFileResult = Message<"holdfast.drive.v1.PutFileResult"> & {
   versionId: bigint;
 
   /**
-   * The name that was used, for KEEP_BOTH.
+   * The name under which the file was stored. With KEEP_BOTH, it can differ from the requested name.
    *
    * @generated from field: string name = 4;
    */
@@ -4198,14 +4204,15 @@ export type CreateUserRequest = Message<"holdfast.drive.v1.CreateUserRequest"> &
   phone: string;
 
   /**
-   * "email", "sms".
+   * How one-time codes can be sent: "email", "sms" or both.
    *
    * @generated from field: repeated string channels = 5;
    */
   channels: string[];
 
   /**
-   * If the account already exists, replace its password and flags. This also allows a common password.
+   * If the account already exists, replace its password and flags. This flag also turns off the check against common
+   * passwords.
    *
    * @generated from field: bool is_forced = 6;
    */
@@ -4328,14 +4335,14 @@ export type InviteUserResponse = Message<"holdfast.drive.v1.InviteUserResponse">
   userId: bigint;
 
   /**
-   * Contains the secret token, so it is shown only once.
+   * The invitation link. It contains a secret token, so it is shown only once.
    *
    * @generated from field: string link = 2;
    */
   link: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 3;
    */
@@ -4373,7 +4380,7 @@ export type SetCodeWaysRequest = Message<"holdfast.drive.v1.SetCodeWaysRequest">
   phone: string;
 
   /**
-   * "email", "sms"; empty = no codes are sent.
+   * How one-time codes can be sent: "email", "sms" or both. If the list is empty, no codes are sent.
    *
    * @generated from field: repeated string channels = 3;
    */
@@ -4589,14 +4596,14 @@ export const CreatePasswordLinkRequestSchema: GenMessage<CreatePasswordLinkReque
  */
 export type CreatePasswordLinkResponse = Message<"holdfast.drive.v1.CreatePasswordLinkResponse"> & {
   /**
-   * Contains the secret token, so it is shown only once.
+   * The password reset link. It contains a secret token, so it is shown only once.
    *
    * @generated from field: string link = 1;
    */
   link: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 2;
    */
@@ -5340,7 +5347,8 @@ export const SessionService: GenService<{
   serviceDesc(file_holdfast_drive_v1_drive, 0);
 
 /**
- * Manages the security settings of the caller's account. Requires a session; app passwords cannot call it.
+ * Manages the security settings of the caller's account. The caller must be signed in with a session, not with an app
+ * password.
  *
  * @generated from service holdfast.drive.v1.SecurityService
  */
@@ -5598,10 +5606,12 @@ export const DriveService: GenService<{
     output: typeof TrashEntryResponseSchema;
   },
   /**
-   * Restores an entry from the trash, or from a folder in the trash, to its former path. Folders on that path that are
-   * in the trash are created again. If one of them was deleted permanently, the rest of the path starts at the root
-   * folder. If the name is in use, a number is appended, except that a folder is merged with a folder that an earlier
-   * restore created in its place. Errors: notFound, nameTaken.
+   * Restores an entry from the trash, or from a folder in the trash, to its former path. If a folder on that path is in
+   * the trash, it is created again. If a folder on that path was deleted permanently, the part of the path below it is
+   * placed in the root folder.
+   *
+   * If the entry's name is in use, a number is appended. However, if an earlier restore has already created a restored
+   * folder again, the two folders are merged. Errors: notFound, nameTaken.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.RestoreEntry
    */

@@ -47,14 +47,16 @@ export type ErrorDetail = Message<"holdfast.errors.v1.ErrorDetail"> & {
   leaderAddress: string;
 
   /**
-   * Distinguishes errors of the same kind where a protocol requires it, such as "NoSuchBucket". Usually empty.
+   * Distinguishes between errors of the same kind, for protocols that need more detail. For example, S3 uses
+   * "NoSuchBucket". Usually empty.
    *
    * @generated from field: string reason = 610;
    */
   reason: string;
 
   /**
-   * The translatable form of `message`, as the JSON of a `Phrase`. Empty if there is none, and in the gateway's public API.
+   * The translatable form of `message`, as the JSON of a `Phrase`. Empty if the message is not translatable, and always
+   * empty in the gateway's public API.
    *
    * @generated from field: string phrase_json = 1300;
    */

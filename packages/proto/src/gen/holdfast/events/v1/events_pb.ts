@@ -29,14 +29,14 @@ export type EventBatch = Message<"holdfast.events.v1.EventBatch"> & {
   requestId: string;
 
   /**
-   * Who caused it: "user:7", "link:9", "node:3", "gateway:...", "controller:liveness", "setup".
+   * Who caused the events, such as "user:7", "link:9", "node:3", "gateway:...", "controller:liveness" or "setup".
    *
    * @generated from field: string actor = 2;
    */
   actor: string;
 
   /**
-   * Leader time: the leader's clock, which never goes back in the log.
+   * The time by the leader's clock ("leader time"). It never decreases from one batch to the next.
    *
    * @generated from field: uint64 at_ms = 3;
    */
@@ -63,14 +63,16 @@ export type EventBatch = Message<"holdfast.events.v1.EventBatch"> & {
   sequence: bigint;
 
   /**
-   * The time to show to users if at_ms is in the future because most masters' clocks were wrong; 0 = use at_ms.
+   * The time to show to users instead of at_ms; 0 = show at_ms. It is set when at_ms is in the future because most
+   * masters' clocks were wrong.
    *
    * @generated from field: uint64 dated_at_ms = 7;
    */
   datedAtMs: bigint;
 
   /**
-   * If several commands of one actor share this batch, the outcomes of all commands except the first.
+   * If this batch contains several commands, this field holds the outcomes of the second and later commands. All of
+   * them have the same actor.
    *
    * @generated from field: repeated holdfast.events.v1.KeptOutcome further_outcomes = 8;
    */
@@ -1322,7 +1324,7 @@ export const NodeDrainedSchema: GenMessage<NodeDrained> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 8);
 
 /**
- * A node is active again: its drain was cancelled, its maintenance ended, or it is no longer marked as failed.
+ * A node is active again, because its drain was cancelled, its maintenance ended, or it is no longer marked as failed.
  *
  * @generated from message holdfast.events.v1.NodeActivated
  */
@@ -1348,7 +1350,8 @@ export const NodeActivatedSchema: GenMessage<NodeActivated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 9);
 
 /**
- * A node may be offline until a given time. Its replicas are not re-created elsewhere until then.
+ * Maintenance has started on a node, so the node may be offline until ends_at_ms. Until then, its replicas are not
+ * re-created on other nodes.
  *
  * @generated from message holdfast.events.v1.MaintenanceStarted
  */
@@ -1359,7 +1362,7 @@ export type MaintenanceStarted = Message<"holdfast.events.v1.MaintenanceStarted"
   nodeId: number;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 ends_at_ms = 2;
    */
@@ -1433,8 +1436,9 @@ export const NodeRemovedSchema: GenMessage<NodeRemoved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 12);
 
 /**
- * A node was replaced by a new node, which takes over its name and labels, and gradually its replicas. The new node's
- * NodeJoined is in the same batch. The old node is drained (unless it is marked as failed) and then removed.
+ * A node was replaced by a new node. The new node takes over the name and labels immediately, and the replicas
+ * gradually. The same batch contains the NodeJoined event for the new node. The old node is drained (unless it is
+ * marked as failed) and then removed.
  *
  * @generated from message holdfast.events.v1.NodeReplaced
  */
@@ -1452,7 +1456,7 @@ export type NodeReplaced = Message<"holdfast.events.v1.NodeReplaced"> & {
   byNodeId: number;
 
   /**
-   * The new name of the old node, whose former name now belongs to the new node.
+   * The name that the old node has from now on, because the new node has taken its name.
    *
    * @generated from field: string retired_name = 3;
    */
@@ -1526,7 +1530,7 @@ export const ReplicationChangedSchema: GenMessage<ReplicationChanged> = /*@__PUR
   messageDesc(file_holdfast_events_v1_events, 15);
 
 /**
- * Balancing or repair was paused or resumed. Contains all settings.
+ * Balancing or repair was paused or resumed. The event contains all settings, including the unchanged ones.
  *
  * @generated from message holdfast.events.v1.HousekeepingChanged
  */
@@ -1604,7 +1608,7 @@ export type JoinTokenIssued = Message<"holdfast.events.v1.JoinTokenIssued"> & {
   tokenSha256: Uint8Array;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 3;
    */
@@ -1666,7 +1670,8 @@ export const JoinTokenRevokedSchema: GenMessage<JoinTokenRevoked> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 19);
 
 /**
- * A drill was started: Holdfast makes a node fail for a limited time. Its consequences are marked as injected.
+ * A drill was started, in which Holdfast makes a node fail for a limited time. Events that the drill causes are marked
+ * with its id.
  *
  * @generated from message holdfast.events.v1.DrillStarted
  */
@@ -1689,7 +1694,7 @@ export type DrillStarted = Message<"holdfast.events.v1.DrillStarted"> & {
   drillKind: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 ends_at_ms = 4;
    */
@@ -1769,9 +1774,9 @@ export type ClusterInitialised = Message<"holdfast.events.v1.ClusterInitialised"
   replication: number;
 
   /**
-   * A suffix for every ETag, so that a new cluster at the same URL never repeats an old cluster's ETags. Absent in
-   * clusters that were created before feature level 10, because adding it would make their sync clients download every
-   * file again.
+   * A suffix that is added to every ETag, so that a new cluster at the same URL never repeats an old cluster's ETags.
+   * Clusters that were created before feature level 10 have no suffix, because changing their ETags would make sync
+   * clients download every file again.
    *
    * @generated from field: optional string etag_suffix = 130;
    */
@@ -1828,7 +1833,7 @@ export type UserCreated = Message<"holdfast.events.v1.UserCreated"> & {
   phone: string;
 
   /**
-   * "email", "sms".
+   * How one-time codes can be sent: "email", "sms" or both.
    *
    * @generated from field: repeated string channels = 7;
    */
@@ -1919,7 +1924,7 @@ export type UserReplaced = Message<"holdfast.events.v1.UserReplaced"> & {
   phone: string;
 
   /**
-   * "email", "sms".
+   * How one-time codes can be sent: "email", "sms" or both.
    *
    * @generated from field: repeated string channels = 5;
    */
@@ -2376,7 +2381,7 @@ export type TransferOffered = Message<"holdfast.events.v1.TransferOffered"> & {
   keptRole: number;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 6;
    */
@@ -2402,7 +2407,7 @@ export type TransferOfferEnded = Message<"holdfast.events.v1.TransferOfferEnded"
   entryId: bigint;
 
   /**
-   * The user who made the offer. The next field is its receiver.
+   * The user who made the offer. The next field identifies who received it.
    *
    * @generated from field: uint64 user_id = 2;
    */
@@ -2461,8 +2466,8 @@ export type EntryTransferred = Message<"holdfast.events.v1.EntryTransferred"> & 
   targetName: string;
 
   /**
-   * True if the owner moved the entry into a folder that they may edit. False if an offer was accepted, in which case
-   * the target is a root folder. From feature level 10.
+   * True if the owner moved the entry into somebody else's folder. False if the receiver accepted an offer, in which
+   * case the target is the receiver's root folder. From feature level 10.
    *
    * @generated from field: optional bool is_move = 7;
    */
@@ -2484,8 +2489,8 @@ export const EntryTransferredSchema: GenMessage<EntryTransferred> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 41);
 
 /**
- * An editor has moved an entry with shares or links to another owner. These shares, and the editor's own links, last only
- * while the editor can edit the entry. From feature level 10.
+ * An editor moved an entry that has shares or links into another owner's folder. The shares, and the links that the
+ * editor created, remain valid only while the editor can edit the entry. From feature level 10.
  *
  * @generated from message holdfast.events.v1.CarriedAccessSet
  */
@@ -2516,8 +2521,8 @@ export const CarriedAccessSetSchema: GenMessage<CarriedAccessSet> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 42);
 
 /**
- * Records the leader's progress in checking, after a change of access, whether editors can still edit the entries whose
- * shares and links depend on them (see CarriedAccessSet). From feature level 10.
+ * Some shares and links are valid only while an editor can edit their entry (see CarriedAccessSet). After access has
+ * changed, the leader checks these entries again, and this event records its progress. From feature level 10.
  *
  * @generated from message holdfast.events.v1.CarriedReviewAdvanced
  */
@@ -2545,7 +2550,7 @@ export const CarriedReviewAdvancedSchema: GenMessage<CarriedReviewAdvanced> = /*
   messageDesc(file_holdfast_events_v1_events, 43);
 
 /**
- * The next batch of children of a transferred folder, or of one of its subfolders, was indexed under the new owner.
+ * After a folder is transferred, its contents are indexed under the new owner in batches. This event indexes one batch.
  *
  * @generated from message holdfast.events.v1.TransferAdvanced
  */
@@ -2580,8 +2585,9 @@ export type AccountLinkIssued = Message<"holdfast.events.v1.AccountLinkIssued"> 
   userId: bigint;
 
   /**
-   * "invitation"; "reset" (sent to a user who forgot their password); "handed" (created by an administrator to pass
-   * on); or "recovery" (printed at startup, and also turns off two-factor authentication).
+   * The kind of link: "invitation", "reset", "handed" or "recovery". A "reset" link is sent to a user who forgot their
+   * password. A "handed" link is created by an administrator, who passes it on. A "recovery" link is printed at
+   * startup, and also turns off two-factor authentication.
    *
    * @generated from field: string link_kind = 2;
    */
@@ -2595,7 +2601,7 @@ export type AccountLinkIssued = Message<"holdfast.events.v1.AccountLinkIssued"> 
   tokenSha256: Uint8Array;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 4;
    */
@@ -2610,7 +2616,8 @@ export const AccountLinkIssuedSchema: GenMessage<AccountLinkIssued> = /*@__PURE_
   messageDesc(file_holdfast_events_v1_events, 45);
 
 /**
- * An account's link became invalid, because it was used or the password was set in another way.
+ * An account's link for setting a password became invalid, because the link was used or the password was set in another
+ * way.
  *
  * @generated from message holdfast.events.v1.AccountLinkEnded
  */
@@ -2642,7 +2649,7 @@ export type SetupTokenIssued = Message<"holdfast.events.v1.SetupTokenIssued"> & 
   tokenSha256: Uint8Array;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 2;
    */
@@ -2682,7 +2689,7 @@ export type SessionStarted = Message<"holdfast.events.v1.SessionStarted"> & {
   channel: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 4;
    */
@@ -2710,7 +2717,7 @@ export type SessionStarted = Message<"holdfast.events.v1.SessionStarted"> & {
   failedAttempts: number;
 
   /**
-   * Leader time, for the account's last sign-in; 0 in earlier versions.
+   * The leader time that is stored as the account's last sign-in; 0 in earlier versions.
    *
    * @generated from field: uint64 signed_in_at_ms = 8;
    */
@@ -2767,7 +2774,7 @@ export type SignInBegun = Message<"holdfast.events.v1.SignInBegun"> & {
   client: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 6;
    */
@@ -2821,7 +2828,7 @@ export type CodeIssued = Message<"holdfast.events.v1.CodeIssued"> & {
   codeCount: number;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 5;
    */
@@ -2926,7 +2933,8 @@ export type AuthenticatorSet = Message<"holdfast.events.v1.AuthenticatorSet"> & 
   userId: bigint;
 
   /**
-   * The seed of the codes (RFC 6238: SHA-1, 6 digits, 30 s), encrypted with a key that is not in the log.
+   * The secret from which the codes are generated (RFC 6238: SHA-1, 6 digits, 30 s). It is encrypted with a key that is
+   * not in the log.
    *
    * @generated from field: bytes sealed_seed = 2;
    */
@@ -3023,7 +3031,7 @@ export type CodeWaysSet = Message<"holdfast.events.v1.CodeWaysSet"> & {
   phone: string;
 
   /**
-   * "email", "sms"; empty = no codes are sent.
+   * How one-time codes can be sent: "email", "sms" or both. If the list is empty, no codes are sent.
    *
    * @generated from field: repeated string channels = 3;
    */
@@ -3056,7 +3064,7 @@ export type MessageKept = Message<"holdfast.events.v1.MessageKept"> & {
   sealed: Uint8Array;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 3;
    */
@@ -3078,7 +3086,7 @@ export const MessageKeptSchema: GenMessage<MessageKept> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 58);
 
 /**
- * A session ended: by signing out, revocation or expiry.
+ * A session ended, because the user signed out or the session was revoked or expired.
  *
  * @generated from message holdfast.events.v1.SessionEnded
  */
@@ -3153,7 +3161,7 @@ export type AppPasswordCreated = Message<"holdfast.events.v1.AppPasswordCreated"
   folderId: bigint;
 
   /**
-   * Leader time; 0 = never.
+   * In ms since 1970, by the leader's clock; 0 = never.
    *
    * @generated from field: uint64 expires_at_ms = 6;
    */
@@ -3450,9 +3458,9 @@ export type FolderCreated = Message<"holdfast.events.v1.FolderCreated"> & {
   isImplied?: boolean | undefined;
 
   /**
-   * The number of new folders that this event adds to the totals and heights of the ancestors: this folder and the new
-   * folders directly above it. Absent = 1. When one command creates many nested folders, the value is 0 for all but the
-   * innermost, so that the ancestors are updated only once. From feature level 10.
+   * The number of new folders to add to the totals and heights of this folder's ancestors; absent = 1. When one command
+   * creates many nested folders, the event for the innermost folder counts all of them and the other events have 0, so
+   * that the ancestors are updated only once. From feature level 10.
    *
    * @generated from field: optional uint32 counted_folders = 100;
    */
@@ -3686,15 +3694,16 @@ export type VersionCommitted = Message<"holdfast.events.v1.VersionCommitted"> & 
   appPasswordId?: bigint | undefined;
 
   /**
-   * The older version of the same file that this version restores. Their content counts only once against the quota.
-   * From feature level 3.
+   * If this version restores an older version of the file, the id of that version. The content that they share counts
+   * only once against the quota. From feature level 3.
    *
    * @generated from field: optional uint64 restored_version_id = 241;
    */
   restoredVersionId?: bigint | undefined;
 
   /**
-   * The author did not work on this file, so it does not become one of their recent files. From feature level 5 on.
+   * Whether to leave the file out of the author's recent files, because the author did not work on it. From feature
+   * level 5.
    *
    * @generated from field: optional bool skips_recent = 242;
    */
@@ -3745,8 +3754,8 @@ export type VersionCommitted = Message<"holdfast.events.v1.VersionCommitted"> & 
   recordedRow?: Uint8Array | undefined;
 
   /**
-   * Set if the file is a copy that was created by a move to another owner. The copy keeps the original's ETag, which is
-   * derived from this version id. From feature level 10.
+   * When a move to another owner copies a file, the copy keeps the original's ETag. This field is then the version id
+   * from which that ETag is derived. From feature level 10.
    *
    * @generated from field: optional uint64 etag_version_id = 1120;
    */
@@ -3843,7 +3852,7 @@ export type ArchiveKept = Message<"holdfast.events.v1.ArchiveKept"> & {
   manifest: Uint8Array;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 4;
    */
@@ -3902,7 +3911,8 @@ export type VersionResaved = Message<"holdfast.events.v1.VersionResaved"> & {
   clientChecksums?: string | undefined;
 
   /**
-   * Whether the version, which a restricted app password had stored, now counts as stored by the owner.
+   * Whether the version now counts as stored by the owner. Before this event, it counted as stored by a restricted app
+   * password.
    *
    * @generated from field: optional bool is_taken_over = 4;
    */
@@ -3936,8 +3946,8 @@ export const VersionResavedSchema: GenMessage<VersionResaved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 77);
 
 /**
- * The older versions of a file from before feature level 3 were indexed, so they can now be deleted to free up space
- * when the quota is full.
+ * The older versions of a file were indexed, so that they can be deleted to free up space when the quota is full. Only
+ * files that were created before feature level 3 need this event.
  *
  * @generated from message holdfast.events.v1.VersionsIndexed
  */
@@ -3956,8 +3966,8 @@ export const VersionsIndexedSchema: GenMessage<VersionsIndexed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 78);
 
 /**
- * An upload was accepted that requires deleting more older versions than fit into one batch. VersionPurged events
- * follow until the account is within its quota.
+ * An upload was accepted, and older versions must be deleted to make space for it. They are too many for one batch, so
+ * VersionPurged events follow until the account is within its quota.
  *
  * @generated from message holdfast.events.v1.EvictionStarted
  */
@@ -3990,8 +4000,8 @@ export const EvictionStartedSchema: GenMessage<EvictionStarted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 79);
 
 /**
- * Deleting older versions has ended, because the account is within its quota or no more versions may be deleted. The
- * fields have the same meaning as in EvictionStarted.
+ * The leader has stopped deleting older versions, because the account is within its quota or no more versions may be
+ * deleted. The fields have the same meaning as in EvictionStarted.
  *
  * @generated from message holdfast.events.v1.EvictionEnded
  */
@@ -4111,8 +4121,8 @@ export type EntryMoved = Message<"holdfast.events.v1.EntryMoved"> & {
   targetName: string;
 
   /**
-   * Whether the move is a step in an app's save sequence, and so is not shown as activity. Any other move turns a
-   * transient entry into an ordinary entry. From feature level 8.
+   * Whether an app made the move as one step of saving a file. Such a move is not shown as activity. Any other move
+   * turns a transient entry into an ordinary entry. From feature level 8.
    *
    * @generated from field: optional bool is_quiet = 500;
    */
@@ -4318,7 +4328,8 @@ export const NameVacatedSchema: GenMessage<NameVacated> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 88);
 
 /**
- * An entry was deleted permanently. The children of a folder follow with their own events. Its chunks become garbage.
+ * An entry was deleted permanently, and its chunks become garbage. If the entry is a folder, a separate event follows
+ * for each child.
  *
  * @generated from message holdfast.events.v1.EntryPurged
  */
@@ -4398,8 +4409,8 @@ export const RetentionLimitChangedSchema: GenMessage<RetentionLimitChanged> = /*
   messageDesc(file_holdfast_events_v1_events, 91);
 
 /**
- * Records that the cluster was running at the time of this batch. After a long gap between two of these events, the
- * retention period of the items in the trash starts again.
+ * Records that the cluster was running at the time of this batch. If there is a long gap between two of these events,
+ * the retention period restarts for all items in the trash.
  *
  * @generated from message holdfast.events.v1.TrashTimeNoted
  */
@@ -4557,7 +4568,7 @@ export type UploadStarted = Message<"holdfast.events.v1.UploadStarted"> & {
   conflict: ConflictPolicy;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 8;
    */
@@ -4586,8 +4597,8 @@ export type UploadStarted = Message<"holdfast.events.v1.UploadStarted"> & {
   appPasswordId?: bigint | undefined;
 
   /**
-   * Set for a named upload (ADR 60). The folder and name are then only the expected destination, and the name is empty
-   * if the destination is unknown.
+   * The name that the client gave the upload, if it is a named upload (ADR 60). For such an upload, the folder and file
+   * name in this event are only the expected destination, and the file name is empty if the destination is unknown.
    *
    * @generated from field: optional string client_name = 540;
    */
@@ -4616,8 +4627,8 @@ export const UploadStartedSchema: GenMessage<UploadStarted> = /*@__PURE__*/
  */
 export type LinkCreated = Message<"holdfast.events.v1.LinkCreated"> & {
   /**
-   * Links and accounts share one range of ids. The link's id is used in place of an account id in the uploads, zip
-   * downloads and versions of its visitors.
+   * Links and accounts share one range of ids. Where a visitor's uploads, zip downloads and versions need an account
+   * id, they use the link's id.
    *
    * @generated from field: uint64 link_id = 1;
    */
@@ -4660,7 +4671,7 @@ export type LinkCreated = Message<"holdfast.events.v1.LinkCreated"> & {
   passwordHash: string;
 
   /**
-   * Leader time; 0 = never.
+   * In ms since 1970, by the leader's clock; 0 = never.
    *
    * @generated from field: uint64 expires_at_ms = 8;
    */
@@ -4681,7 +4692,8 @@ export type LinkCreated = Message<"holdfast.events.v1.LinkCreated"> & {
   uploadBytesMax: bigint;
 
   /**
-   * The hash of the app password that created it; absent for a session, and below feature level 10.
+   * The hash of the app password that created the link. Absent if the link was created in a session or below feature
+   * level 10.
    *
    * @generated from field: optional bytes app_password_sha256 = 120;
    */
@@ -4850,7 +4862,7 @@ export const LinkTakenOverSchema: GenMessage<LinkTakenOver> = /*@__PURE__*/
  */
 export type LinkReviewAdvanced = Message<"holdfast.events.v1.LinkReviewAdvanced"> & {
   /**
-   * The link at which the review continues; 0 = it has reached the last one.
+   * The link at which the review continues; 0 = the review is complete.
    *
    * @generated from field: uint64 next_link_id = 1;
    */
@@ -4935,7 +4947,8 @@ export type LinkVisited = Message<"holdfast.events.v1.LinkVisited"> & {
   hasDownloaded: boolean;
 
   /**
-   * The leader time until which the visitor holds a slot of the link's visitor limit; 0 if they did not take a slot.
+   * If the link has a visitor limit, the leader time until which this visitor counts against it; 0 if the visitor does
+   * not count.
    *
    * @generated from field: uint64 place_until_ms = 7;
    */
@@ -4955,7 +4968,7 @@ export const LinkVisitedSchema: GenMessage<LinkVisited> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 104);
 
 /**
- * The file or folder that was just created in this batch was uploaded through an upload-only link.
+ * A visitor uploaded a file or folder through an upload-only link. The preceding events in this batch created the item.
  *
  * @generated from message holdfast.events.v1.LinkUploaded
  */
@@ -5074,7 +5087,8 @@ export type UploadPartStored = Message<"holdfast.events.v1.UploadPartStored"> & 
   crc32?: number | undefined;
 
   /**
-   * In a named upload a part is a segment of a piece, and has no `sha256`. See holdfast.master.v1.StoreUploadPiece.
+   * Set only for a named upload, where each part is one segment of a piece and has no `sha256`. See
+   * holdfast.master.v1.StoreUploadPiece.
    *
    * @generated from field: optional uint64 piece_number = 540;
    */
@@ -5096,7 +5110,7 @@ export type UploadPartStored = Message<"holdfast.events.v1.UploadPartStored"> & 
   pieceName?: string | undefined;
 
   /**
-   * The following fields are for multipart uploads, whose pieces are named by their ETags. See
+   * The following fields are only for multipart uploads, which use each piece's ETag as its name. See
    * holdfast.master.v1.StoreMultipartSegment.
    *
    * @generated from field: optional string checksum_algorithm = 700;
@@ -5446,7 +5460,7 @@ export const ReplicaConfirmedSchema: GenMessage<ReplicaConfirmed> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 116);
 
 /**
- * A node lacks expected replicas of these chunks, or has damaged ones.
+ * A node's replicas of these chunks are missing or damaged.
  *
  * @generated from message holdfast.events.v1.ReplicaLost
  */
@@ -5559,8 +5573,8 @@ export const ReplicaTrimmedSchema: GenMessage<ReplicaTrimmed> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 119);
 
 /**
- * Records attempts to enter a secret that could be guessed, such as a password. An attempt is counted before it is
- * checked, so that simultaneous guesses at several gateways are all counted.
+ * Records attempts to enter a secret that could be guessed, such as a password. Each attempt is counted before the
+ * secret is checked, so that an attacker gains nothing by guessing at several gateways simultaneously.
  *
  * @generated from message holdfast.events.v1.AttemptsCounted
  */
@@ -5579,8 +5593,8 @@ export const AttemptsCountedSchema: GenMessage<AttemptsCounted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 120);
 
 /**
- * The attempts for one key. The event contains times that the leader computed, so that a new version can change the
- * limits without changing the meaning of old events.
+ * The attempts for one key. The event stores the resulting times instead of the limits, so that a new release can
+ * change the limits without changing the meaning of old events.
  *
  * @generated from message holdfast.events.v1.AttemptCount
  */
@@ -5836,15 +5850,16 @@ export const PasskeyRemovedSchema: GenMessage<PasskeyRemoved> = /*@__PURE__*/
  */
 export type ClusterRecovered = Message<"holdfast.events.v1.ClusterRecovered"> & {
   /**
-   * New entries, versions, accounts and chunks get ids above this value. Only fsck deletes unknown replicas of chunks
-   * with ids up to this value.
+   * New entries, versions, accounts and chunks get ids above this value. If a node has a replica of an unknown chunk
+   * with an id up to this value, the replica is not deleted automatically; only fsck deletes it.
    *
    * @generated from field: uint64 id_floor = 1;
    */
   idFloor: bigint;
 
   /**
-   * Granted chunks whose grants end without deleting their replicas, because the lost masters may have committed them.
+   * The chunks that were granted but not committed. Their grants end, but their replicas are kept, because the lost
+   * masters may have committed these chunks.
    *
    * @generated from field: repeated uint64 granted_chunk_ids = 2;
    */
@@ -5981,7 +5996,7 @@ export type MachineChanged = Message<"holdfast.events.v1.MachineChanged"> & {
   isRemoved: boolean;
 
   /**
-   * A description of the change that can follow the machine's name, such as "joined at 10.0.0.2".
+   * A description of the change, such as "joined at 10.0.0.2". It is worded to follow the machine's name in a sentence.
    *
    * @generated from field: string change = 12;
    */
@@ -6055,7 +6070,8 @@ export const BackupKeyChangedSchema: GenMessage<BackupKeyChanged> = /*@__PURE__*
   messageDesc(file_holdfast_events_v1_events, 133);
 
 /**
- * Compaction copied versions into a new pack. These versions now hold the new pack and release their former packs.
+ * Compaction copied versions into a new pack. These versions now use the new pack and no longer need their former
+ * packs.
  *
  * @generated from message holdfast.events.v1.ExtentsMoved
  */
@@ -6071,9 +6087,9 @@ export type ExtentsMoved = Message<"holdfast.events.v1.ExtentsMoved"> & {
   extents: MovedExtent[];
 
   /**
-   * An id from the same counter as version ids, so that recovery records can follow compactions in order. From feature
-   * level 8, it is 0 if all the versions were staged, because older backups and recovery records contain the bytes of
-   * staged files.
+   * The compaction's id. It comes from the same counter as version ids, so that recovery records can follow compactions
+   * in order. From feature level 8, the id is 0 if all the versions were staged files, because older backups and
+   * recovery records already contain the content of those files.
    *
    * @generated from field: uint64 compaction_id = 3;
    */
@@ -6201,8 +6217,8 @@ export type CopyAdvanced = Message<"holdfast.events.v1.CopyAdvanced"> & {
   cursors: CopyCursor[];
 
   /**
-   * Whether the copy is part of a move to another owner, so that the original is moved to the trash at the end. From
-   * feature level 7.
+   * Whether the copy is part of a move to another owner. If so, the original is moved to the trash when the copy is
+   * complete. From feature level 7.
    *
    * @generated from field: optional bool trashes_source = 400;
    */
@@ -6473,7 +6489,7 @@ export type ActivityTidied = Message<"holdfast.events.v1.ActivityTidied"> & {
   ownerId: bigint;
 
   /**
-   * The rows to delete. Each is the oldest row of its actor.
+   * The rows to delete. Each row is the oldest remaining row for the actor that it belongs to.
    *
    * @generated from field: repeated holdfast.events.v1.ActivityRowKey expired = 2;
    */
@@ -6574,7 +6590,7 @@ export const NotificationEmailsSetSchema: GenMessage<NotificationEmailsSet> = /*
   messageDesc(file_holdfast_events_v1_events, 150);
 
 /**
- * E-mails about a group's notifications were queued for the next batch of its members.
+ * A group has notifications, and e-mails about them were queued for the next batch of the group's members.
  *
  * @generated from message holdfast.events.v1.GroupEmailsQueued
  */
@@ -6745,7 +6761,7 @@ export const ShareRemovedSchema: GenMessage<ShareRemoved> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 155);
 
 /**
- * The history of an entry's former names and removed shares was deleted, so other entries can now use those names in
+ * The former names and removed shares of an entry are no longer remembered, so other entries can now use those names in
  * "Shared with me". From feature level 10.
  *
  * @generated from message holdfast.events.v1.ShareHistoryExpired
@@ -6805,15 +6821,15 @@ export type FolderMarked = Message<"holdfast.events.v1.FolderMarked"> & {
   entryId: bigint;
 
   /**
-   * True if the folder exists only because of the S3 keys below it. An ordinary folder is also the empty object
-   * "name/".
+   * True if the folder exists only because of the S3 keys below it. Otherwise the folder is ordinary, and S3 also shows
+   * it as the empty object "name/".
    *
    * @generated from field: bool is_implied = 2;
    */
   isImplied: boolean;
 
   /**
-   * An encoded holdfast.model.v1.ObjectMetadata of that object.
+   * The metadata of the folder's empty S3 object, as an encoded holdfast.model.v1.ObjectMetadata.
    *
    * @generated from field: bytes object_metadata = 3;
    */
@@ -6990,7 +7006,7 @@ export type VersionLockSet = Message<"holdfast.events.v1.VersionLockSet"> & {
   hasLegalHold?: boolean | undefined;
 
   /**
-   * Whether the owner bypassed a retention in governance mode.
+   * Whether the owner overrode a retention that was in governance mode.
    *
    * @generated from field: optional bool is_bypassed = 6;
    */
@@ -7185,7 +7201,7 @@ export const RestoredRowSchema: GenMessage<RestoredRow> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 169);
 
 /**
- * A restore or a recovery continues an earlier log from this position.
+ * Records the position in an earlier log from which the cluster continues after a restore or a recovery.
  *
  * @generated from message holdfast.events.v1.RecoveryNoted
  */
@@ -7205,7 +7221,8 @@ export type RecoveryNoted = Message<"holdfast.events.v1.RecoveryNoted"> & {
   changeNumber: bigint;
 
   /**
-   * For each master of the earlier log, the SHA-256 of its machine's secret. Empty if nothing needs to be compared.
+   * Identifies the machines that ran the masters of the earlier log, by the SHA-256 of each machine's secret. Their
+   * recovery records are compared with this position. Empty if no comparison is needed.
    *
    * @generated from field: repeated bytes witnesses = 3;
    */
@@ -7220,7 +7237,8 @@ export const RecoveryNotedSchema: GenMessage<RecoveryNoted> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 170);
 
 /**
- * A machine's recovery records from before the last recovery were compared with RecoveryNoted.
+ * The recovery records that a machine kept from before the last recovery were compared with the position in
+ * RecoveryNoted.
  *
  * @generated from message holdfast.events.v1.RecordsCompared
  */
@@ -7248,7 +7266,8 @@ export const RecordsComparedSchema: GenMessage<RecordsCompared> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 171);
 
 /**
- * Revocations may have been lost. Existing sessions, app passwords, S3 keys and links stop working.
+ * Existing sessions, app passwords, S3 keys and links were suspended, because the cluster may have lost the events that
+ * revoked some of them.
  *
  * @generated from message holdfast.events.v1.AccessSuspended
  */
@@ -7269,7 +7288,7 @@ export const AccessSuspendedSchema: GenMessage<AccessSuspended> = /*@__PURE__*/
   messageDesc(file_holdfast_events_v1_events, 172);
 
 /**
- * Enough machines have shown that no revocation was lost, so the last AccessSuspended is lifted.
+ * The last suspension (AccessSuspended) was lifted, because enough machines have confirmed that no revocation was lost.
  *
  * @generated from message holdfast.events.v1.AccessResumed
  */
@@ -7494,8 +7513,8 @@ export const ConflictPolicy = {
   KEEP_BOTH: 3,
 
   /**
-   * Accept the file if the existing one has the same content, and otherwise refuse with nameTaken. Masters of release
-   * 0.1.0 refuse in both cases.
+   * Accept the file if the existing file has the same content, and otherwise refuse with nameTaken. Masters of release
+   * 0.1.0 always refuse.
    *
    * @generated from enum value: CONFLICT_POLICY_FAIL_IF_DIFFERENT = 4;
    */
@@ -7534,14 +7553,14 @@ export const RollbackEvidence = {
   FLAG: 1,
 
   /**
-   * A record outside a master's folder shows that the master has run since the state in that folder.
+   * A record outside a master's folder shows that the master ran at a later time than the data in its folder suggests.
    *
    * @generated from enum value: ROLLBACK_EVIDENCE_LATER_START = 2;
    */
   LATER_START: 2,
 
   /**
-   * A master's folder is a copy. It may be up to date.
+   * A master's folder is a copy of the original folder. The copy may or may not be up to date.
    *
    * @generated from enum value: ROLLBACK_EVIDENCE_COPIED_FOLDER = 3;
    */
@@ -7555,7 +7574,7 @@ export const RollbackEvidence = {
   MASTER_AHEAD: 4,
 
   /**
-   * A node says that it has followed a later leader.
+   * A node reports that it has followed a leader that is newer than the masters' data.
    *
    * @generated from enum value: ROLLBACK_EVIDENCE_NODE_AHEAD = 5;
    */
@@ -7576,7 +7595,8 @@ export const RollbackEvidenceSchema: GenEnum<RollbackEvidence> = /*@__PURE__*/
   enumDesc(file_holdfast_events_v1_events, 1);
 
 /**
- * What is known about the first runs of a desktop sync client. A state is only ever replaced by a later one.
+ * What is known about the first sync runs of a desktop client. The state can only advance to a value further down this
+ * list.
  *
  * @generated from enum holdfast.events.v1.FirstSyncState
  */
@@ -7603,14 +7623,14 @@ export const FirstSyncState = {
   UNFINISHED: 2,
 
   /**
-   * A run had no errors. This is final.
+   * A sync run finished without errors. This state is final.
    *
    * @generated from enum value: FIRST_SYNC_STATE_SUCCEEDED = 3;
    */
   SUCCEEDED: 3,
 
   /**
-   * A request was refused before any run without errors. This is final.
+   * A request was refused before any sync run had finished without errors. This state is final.
    *
    * @generated from enum value: FIRST_SYNC_STATE_FAILED = 4;
    */
@@ -7618,7 +7638,8 @@ export const FirstSyncState = {
 } as const;
 
 /**
- * What is known about the first runs of a desktop sync client. A state is only ever replaced by a later one.
+ * What is known about the first sync runs of a desktop client. The state can only advance to a value further down this
+ * list.
  *
  * @generated from enum holdfast.events.v1.FirstSyncState
  */

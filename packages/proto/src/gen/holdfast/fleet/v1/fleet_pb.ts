@@ -420,8 +420,8 @@ export const SetReplicationSchema: GenMessage<SetReplication> = /*@__PURE__*/
   messageDesc(file_holdfast_fleet_v1_fleet, 10);
 
 /**
- * Changes how long deleted files stay in the trash. If the period is shortened, it starts now for items that are
- * already in the trash. Errors: invalidArgument.
+ * Changes how long deleted files stay in the trash. If you shorten the period, items that are already in the trash get
+ * the full new period, counted from now. Errors: invalidArgument.
  *
  * @generated from message holdfast.fleet.v1.SetTrashRetention
  */
@@ -698,14 +698,14 @@ export type Drill = Message<"holdfast.fleet.v1.Drill"> & {
   kind: DrillKind;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 started_at_ms = 4;
    */
   startedAtMs: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 ends_at_ms = 5;
    */
@@ -748,14 +748,14 @@ export type JoinToken = Message<"holdfast.fleet.v1.JoinToken"> & {
   label: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 issued_at_ms = 3;
    */
   issuedAtMs: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 4;
    */
@@ -807,7 +807,7 @@ export type NodeTask = Message<"holdfast.fleet.v1.NodeTask"> & {
   kind: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 started_at_ms = 3;
    */
@@ -843,7 +843,7 @@ export type NodeTask = Message<"holdfast.fleet.v1.NodeTask"> & {
   bytesLeft: bigint;
 
   /**
-   * The estimated time remaining; 0 if it is unknown or the task is done.
+   * The estimated time remaining; 0 if there is no estimate or the task is done.
    *
    * @generated from field: uint64 remaining_ms = 8;
    */
@@ -939,7 +939,7 @@ export type BalanceStatus = Message<"holdfast.fleet.v1.BalanceStatus"> & {
   spreadPerMille: number;
 
   /**
-   * The reason why nothing is being moved although moves are planned.
+   * If moves are planned but none is running, the reason why.
    *
    * @generated from field: string stopped_reason = 8;
    */
@@ -1086,7 +1086,7 @@ export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
   summary: string;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 11;
    */
@@ -1171,14 +1171,14 @@ export type GetWeakestResponse = Message<"holdfast.fleet.v1.GetWeakestResponse">
   node?: WeakPoint | undefined;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 4;
    */
   index: bigint;
 
   /**
-   * The worst case among the disks that several nodes share. Absent if no disk is shared.
+   * The shared disk whose failure would do the most damage. Absent if no nodes share a disk.
    *
    * @generated from field: holdfast.fleet.v1.WeakPoint disk = 5;
    */
@@ -1295,8 +1295,8 @@ export type GetFleetResponse = Message<"holdfast.fleet.v1.GetFleetResponse"> & {
   preset: string;
 
   /**
-   * Whether an administrator chose the preset. If not, it is "demo" while the cluster has one machine, and "production"
-   * from then on.
+   * Whether an administrator chose the preset. If not, the preset is "demo" until a second machine joins, and
+   * "production" from then on.
    *
    * @generated from field: bool is_preset_chosen = 260;
    */
@@ -1359,7 +1359,7 @@ export type GetFleetResponse = Message<"holdfast.fleet.v1.GetFleetResponse"> & {
   deadAfterMs: bigint;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 7;
    */
@@ -1385,8 +1385,8 @@ export type GetHistoryRequest = Message<"holdfast.fleet.v1.GetHistoryRequest"> &
   afterMs: bigint;
 
   /**
-   * How far back to go. Longer ranges use a coarser resolution. 0 returns half an hour of samples that include all
-   * nodes.
+   * How far back the history goes. Longer ranges use a coarser resolution. The value 0 returns the last half hour, with
+   * all nodes in each sample.
    *
    * @generated from field: uint64 range_ms = 2;
    */
@@ -1414,7 +1414,7 @@ export const GetHistoryRequestSchema: GenMessage<GetHistoryRequest> = /*@__PURE_
  */
 export type GetHistoryResponse = Message<"holdfast.fleet.v1.GetHistoryResponse"> & {
   /**
-   * The usual length of a sample. Gaps and failures make some shorter.
+   * The usual period that one sample covers. A sample can cover less if there was a gap or a failure.
    *
    * @generated from field: uint32 interval_ms = 1;
    */
@@ -1553,8 +1553,8 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   fromMs: bigint;
 
   /**
-   * The time at which the most chunks had too few replicas. If several times are equal in this respect, it is the
-   * latest.
+   * The moment in this period at which the largest number of chunks had too few replicas. If there are several such
+   * moments, the latest is used.
    *
    * @generated from field: uint64 counted_at_ms = 17;
    */
@@ -1597,7 +1597,8 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   writeBytesPerSecond: bigint;
 
   /**
-   * 95th percentile of a node's reads or writes, whichever is slower. Absent if there were none.
+   * For each node, the 95th percentile latency of its reads or of its writes, whichever is higher. Absent if there were
+   * no reads or writes.
    *
    * @generated from field: holdfast.fleet.v1.Spread latency_tenth_ms = 24;
    */
@@ -1611,8 +1612,8 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   busyPermille?: Spread | undefined;
 
   /**
-   * The number of gateway responses with an HTTP status of 500 or above, counted when the leader learned of them.
-   * Absent below feature level 6.
+   * The number of gateway responses with an HTTP status of 500 or above. Each is counted in the period in which it was
+   * reported to the leader. Absent below feature level 6.
    *
    * @generated from field: optional uint64 failed_requests = 26;
    */
@@ -1651,14 +1652,16 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
   mustStay: string[];
 
   /**
-   * False for old samples of a large cluster, which only keep up to 20 nodes that were not both online and active.
+   * Whether the sample includes every node. In a large cluster, old samples keep at most 20 nodes, and only those that
+   * were not online or not active.
    *
    * @generated from field: bool has_all_nodes = 33;
    */
   hasAllNodes: boolean;
 
   /**
-   * 99th percentile of a node's reads and writes together. Absent if there were none, and in earlier versions.
+   * For each node, the 99th percentile latency of its reads and writes together. Absent if there were no reads or
+   * writes, and in samples from earlier versions.
    *
    * @generated from field: holdfast.fleet.v1.Spread p99_tenth_ms = 34;
    */
@@ -1686,7 +1689,8 @@ export type Spread = Message<"holdfast.fleet.v1.Spread"> & {
   median: number;
 
   /**
-   * The highest value in that period. The next field is the name of the node that had it, or empty if the value is 0.
+   * The highest value in the period of the sample. The next field names the node that had this value, and is empty if
+   * the value is 0.
    *
    * @generated from field: uint32 worst = 2;
    */
@@ -1863,7 +1867,7 @@ export type LedgerEntry = Message<"holdfast.fleet.v1.LedgerEntry"> & {
   index: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 at_ms = 2;
    */
@@ -1955,7 +1959,7 @@ export const ListFilesAtRiskResponseSchema: GenMessage<ListFilesAtRiskResponse> 
   messageDesc(file_holdfast_fleet_v1_fleet, 41);
 
 /**
- * A version of a file with a chunk that has too few replicas.
+ * A file version that has a chunk with too few replicas.
  *
  * @generated from message holdfast.fleet.v1.FileAtRisk
  */
@@ -1995,7 +1999,7 @@ export type FileAtRisk = Message<"holdfast.fleet.v1.FileAtRisk"> & {
   chunkId: bigint;
 
   /**
-   * The number of replicas of that chunk that count; 0 means that the file cannot be read.
+   * The number of available replicas of the chunk with chunk_id; 0 means that the file cannot be read.
    *
    * @generated from field: uint32 replica_count = 7;
    */

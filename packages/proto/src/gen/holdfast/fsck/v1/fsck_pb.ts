@@ -40,15 +40,15 @@ export const GetFsckStatusRequestSchema: GenMessage<GetFsckStatusRequest> = /*@_
  */
 export type GetFsckStatusResponse = Message<"holdfast.fsck.v1.GetFsckStatusResponse"> & {
   /**
-   * The names of online nodes that the leader is still comparing or searching. The lists may change until this field is
-   * empty.
+   * The names of the online nodes whose replicas the leader is still checking. The lists of unreadable files and
+   * orphans may change until this field is empty.
    *
    * @generated from field: repeated string checking_nodes = 1;
    */
   checkingNodes: string[];
 
   /**
-   * Nodes whose replicas count.
+   * The nodes that are not offline, marked as failed or removed.
    *
    * @generated from field: repeated holdfast.fsck.v1.FsckNode running_nodes = 2;
    */
@@ -343,8 +343,8 @@ export type Orphan = Message<"holdfast.fsck.v1.Orphan"> & {
   lengthBytes: number;
 
   /**
-   * The masters never issued this chunk id, so their log may be older than the node's data. Such a chunk is never
-   * freed.
+   * Whether the masters never issued this chunk id. If so, their log may be older than the node's data, so the chunk is
+   * never deleted.
    *
    * @generated from field: bool is_unexplained = 4;
    */
@@ -510,7 +510,8 @@ export const FsckService: GenService<{
     output: typeof GetFsckStatusResponseSchema;
   },
   /**
-   * Lists the file versions and unfinished uploads that need a chunk that no online node has.
+   * Lists the file versions and unfinished uploads that cannot be read, because one of their chunks is not on any
+   * online node.
    *
    * @generated from rpc holdfast.fsck.v1.FsckService.ListUnreadable
    */

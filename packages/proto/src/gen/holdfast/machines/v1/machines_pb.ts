@@ -42,9 +42,9 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   name: string;
 
   /**
-   * This field and the next say whether the machine takes the master and gateway roles when it joins. If absent, it
-   * takes a role if the cluster needs it. A machine with the join secret can also request the gateway role later,
-   * because an administrator cannot assign that role while the cluster has no gateway.
+   * This field and the next say whether the machine takes the master role and the gateway role when it joins. If a
+   * field is absent, the machine takes that role only if the cluster needs it. A machine with the join secret can also
+   * request the gateway role later, because an administrator cannot assign that role while the cluster has no gateway.
    *
    * @generated from field: optional bool wants_master = 4;
    */
@@ -82,8 +82,8 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
   gatewayUrl: string;
 
   /**
-   * For a cluster that started with one node, the number of replicas grows with the number of nodes up to this value.
-   * Otherwise 0.
+   * If the cluster started with one node, it raises its number of replicas as nodes are added, up to this value. For
+   * other clusters, the value is 0.
    *
    * @generated from field: uint32 replication_goal = 10;
    */
@@ -300,15 +300,16 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
   isBackupKeyDamaged: boolean;
 
   /**
-   * The newest file version in the recovery records that the machine kept from before a recovery; 0 if it has no such
-   * records. Absent while unknown.
+   * The newest file version in the recovery records that the machine kept from before a recovery. The value is 0 if the
+   * machine has no such records, and absent while it is unknown.
    *
    * @generated from field: optional uint64 earlier_labels_version_id = 270;
    */
   earlierLabelsVersionId?: bigint | undefined;
 
   /**
-   * The position at which the newest of those records end. Absent if there are none, and while unknown.
+   * The position in the log at which the machine's recovery records from before a recovery end. Absent if the machine
+   * has no such records, or while the position is unknown.
    *
    * @generated from field: holdfast.machines.v1.LogPosition earlier_labels_position = 125;
    */
@@ -358,8 +359,8 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
   name: string;
 
   /**
-   * Whether an administrator has removed the machine and nothing depends on it any more. If so, only `name` is also
-   * set.
+   * Whether an administrator has removed the machine and nothing depends on it any more. If so, the only other field
+   * that is set is `name`.
    *
    * @generated from field: bool is_removed = 2;
    */
@@ -436,7 +437,7 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
   sealingKeys: string;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 13;
    */
@@ -593,7 +594,8 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
   secret: string;
 
   /**
-   * Return only files whose content is newer than this version. 0 without after_change_number requests a full listing.
+   * Return only files whose content is newer than this version. To request a full listing, send 0 and omit
+   * after_change_number.
    *
    * @generated from field: uint64 after_version_id = 2;
    */
@@ -633,8 +635,8 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
   throughVersionId: bigint;
 
   /**
-   * The last row of the change journal that the whole stream covers. Absent if the stream does not include moves and
-   * deletions, which is the case below feature level 3 and with needs_full_listing.
+   * The last row of the change journal that the whole stream covers. Absent below feature level 3 or if
+   * needs_full_listing is set, because the stream then includes no moves or deletions.
    *
    * @generated from field: optional uint64 through_change_number = 3;
    */
@@ -649,7 +651,7 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
   needsFullListing: boolean;
 
   /**
-   * Whether the stream includes table rows (see Label.row). It does from feature level 10.
+   * Whether the stream includes table rows (see Label.row). They are included from feature level 10.
    *
    * @generated from field: bool has_rows = 5;
    */
@@ -774,8 +776,8 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   compactionId: bigint;
 
   /**
-   * The log index of the entry's last change. For a deletion, it is an index at or after the deletion. It is 0 in
-   * records from earlier releases, which have none of the fields below.
+   * The log index of the entry's last change. For a deleted entry, it can also be a later index. In records from
+   * earlier releases, this field is 0 and the fields below are absent.
    *
    * @generated from field: uint64 revision = 16;
    */
@@ -820,14 +822,14 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   olderVersionIds: bigint[];
 
   /**
-   * The recovery record only says that the entry was deleted permanently, with everything below it.
+   * If set, this record only states that the entry and everything below it were deleted permanently.
    *
    * @generated from field: bool is_deleted = 23;
    */
   isDeleted: boolean;
 
   /**
-   * The recovery record only says that the trash of owner_id was emptied at revision.
+   * If set, this record only states that the trash of owner_id was emptied at the log index in `revision`.
    *
    * @generated from field: bool is_trash_emptied = 24;
    */
@@ -841,22 +843,23 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   listingEnd?: ListingEnd | undefined;
 
   /**
-   * Set instead of owner_email if the owner is a team folder: its name.
+   * If the owner is a team folder, this field holds its name and owner_email is not set.
    *
    * @generated from field: optional string team_name = 435;
    */
   teamName?: string | undefined;
 
   /**
-   * With is_trashed: the file is below a delete marker, so emptying the trash does not delete it.
+   * Used with is_trashed. Whether an S3 delete marker hides the file, in which case emptying the trash does not delete
+   * it.
    *
    * @generated from field: optional bool is_hidden = 800;
    */
   isHidden?: boolean | undefined;
 
   /**
-   * The fields below are written from feature level 10.
-   * Set if the record only contains a table row that controls access or holds a bucket's settings.
+   * This field and the following fields are written from feature level 10. If this field is set, the record contains
+   * only a table row, which either controls access or holds a bucket's settings.
    *
    * @generated from field: holdfast.machines.v1.LabelledRow row = 26;
    */
@@ -870,7 +873,8 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
   versionRow: Uint8Array;
 
   /**
-   * The recovery record only describes an older version that a bucket lists: entry_id, version_id, version_row and content.
+   * If set, this record only describes an older version in a bucket. It then has only entry_id, version_id, version_row
+   * and the fields for the content.
    *
    * @generated from field: bool is_older_version = 28;
    */
@@ -927,7 +931,8 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
   throughVersionId: bigint;
 
   /**
-   * For a full listing, any entry up to this id that is not in the listing has been deleted. 0 for other listings.
+   * If an entry has an id up to this value and is missing from a full listing, the entry has been deleted. The value is
+   * 0 if the listing is not a full listing.
    *
    * @generated from field: uint64 complete_through_entry_id = 3;
    */
@@ -986,7 +991,8 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
   rowCount: number;
 
   /**
-   * The listing has the rows that changed after this row of the change journal. Absent if it has all rows.
+   * The listing contains the table rows that changed after this position in the change journal. Absent if the listing
+   * contains all rows.
    *
    * @generated from field: optional uint64 after_change_number = 2;
    */
@@ -1205,7 +1211,8 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
   replicaBytes: bigint;
 
   /**
-   * All replicas of the trash and of older versions. Chunks that they share with current files count as files.
+   * The size of all replicas of trashed files and older versions. A chunk that a current file also uses is counted
+   * under the current files instead.
    *
    * @generated from field: uint64 trash_bytes = 5;
    */
@@ -1245,15 +1252,16 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
   silentBytes: bigint;
 
   /**
-   * The size of the additional files that can be stored once repair has finished. Absent while a new leader is waiting
-   * for reports.
+   * How much more file data the cluster can store once repair has finished. Absent while a new leader is waiting for
+   * reports.
    *
    * @generated from field: optional uint64 room_bytes = 11;
    */
   roomBytes?: bigint | undefined;
 
   /**
-   * Like room_bytes, but with each replica in a different zone. Absent if there are too few zones for that.
+   * Like room_bytes, but assumes that each replica is stored in a different zone. Absent if the cluster has too few
+   * zones.
    *
    * @generated from field: optional uint64 zone_room_bytes = 12;
    */
@@ -1423,7 +1431,8 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
   deadSinceMs: bigint;
 
   /**
-   * The machine's nodes or masters respond, but its supervisor has stopped reporting, so `condition` is out of date.
+   * Whether the machine's supervisor has stopped reporting although its nodes or masters still respond. If so,
+   * `condition` is out of date.
    *
    * @generated from field: bool is_supervisor_silent = 320;
    */
@@ -1471,7 +1480,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
   action: string;
 
   /**
-   * The machine that the action would add a role to or show.
+   * The machine that `action` applies to.
    *
    * @generated from field: uint32 machine_id = 5;
    */
@@ -1485,7 +1494,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
   detail: string;
 
   /**
-   * The node that the action would show.
+   * The node that `action` applies to.
    *
    * @generated from field: uint32 node_id = 310;
    */
@@ -1621,9 +1630,10 @@ export const MachineService: GenService<{
     output: typeof FetchLabelsResponseSchema;
   },
   /**
-   * Reports how far the machine's recovery records extend. The call returns as soon as there is a revocation that they
-   * do not contain, or after a minute. The leader acknowledges a revocation once most machines have recorded it (ADR
-   * 80). Requires feature level 10. Errors: denied, unavailable (the records are from before a recovery).
+   * Reports how up to date the machine's recovery records are, and waits for a revocation that they do not contain yet.
+   * The call returns as soon as there is such a revocation, or after a minute. The leader acknowledges a revocation
+   * once most machines have recorded it (ADR 80). Requires feature level 10. Errors: denied, unavailable (the records
+   * are from before a recovery).
    *
    * @generated from rpc holdfast.machines.v1.MachineService.AwaitRevocation
    */

@@ -19,7 +19,7 @@ export const file_holdfast_master_v1_activity: GenFile = /*@__PURE__*/
   fileDesc("CiFob2xkZmFzdC9tYXN0ZXIvdjEvYWN0aXZpdHkucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSKxAQoMQWN0aXZpdHlMaW5lEgwKBGtpbmQYASABKAkSDQoFYXRfbXMYAiABKAQSCwoDd2hvGAMgASgJEgwKBHRleHQYBCABKAkSEwoLYWN0b3JfZW1haWwYBSABKAkSDQoFY291bnQYBiABKA0SEAoIZW50cnlfaWQYByABKAQSGAoPd2hvX3BocmFzZV9qc29uGJQKIAEoCRIZChB0ZXh0X3BocmFzZV9qc29uGJUKIAEoCSKQAQoTTGlzdEFjdGl2aXR5UmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBIOCgZvZmZzZXQYAyABKA0SDQoFbGltaXQYBCABKA0SMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJZChRMaXN0QWN0aXZpdHlSZXNwb25zZRIvCgVsaW5lcxgBIAMoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5BY3Rpdml0eUxpbmUSEAoIaGFzX21vcmUYAiABKAgi/AEKDE5vdGlmaWNhdGlvbhIOCgZudW1iZXIYASABKAQSDAoEa2luZBgCIAEoCRINCgVhdF9tcxgDIAEoBBILCgN3aG8YBCABKAkSDAoEdGV4dBgFIAEoCRIRCglpc191bnJlYWQYBiABKAgSEAoIZW50cnlfaWQYByABKAQSEQoJZm9sZGVyX2lkGAggASgEEgwKBHBhdGgYCSABKAkSKQoFYWN0b3IYCiABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEhgKD3dob19waHJhc2VfanNvbhiUCiABKAkSGQoQdGV4dF9waHJhc2VfanNvbhiVCiABKAkiZAoYTGlzdE5vdGlmaWNhdGlvbnNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiagoZTGlzdE5vdGlmaWNhdGlvbnNSZXNwb25zZRI3Cg1ub3RpZmljYXRpb25zGAEgAygLMiAuaG9sZGZhc3QubWFzdGVyLnYxLk5vdGlmaWNhdGlvbhIUCgx3YW50c19lbWFpbHMYAiABKAgiQAoVTWFya05vdGlmaWNhdGlvbnNSZWFkEg8KB3VzZXJfaWQYASABKAQSFgoOdGhyb3VnaF9udW1iZXIYAiABKAQiPgoVU2V0Tm90aWZpY2F0aW9uRW1haWxzEg8KB3VzZXJfaWQYASABKAQSFAoMd2FudHNfZW1haWxzGAIgASgIIi4KFExpc3REdWVFbWFpbHNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEIl0KFUxpc3REdWVFbWFpbHNSZXNwb25zZRIsCgZlbWFpbHMYASADKAsyHC5ob2xkZmFzdC5tYXN0ZXIudjEuRHVlRW1haWwSFgoOdGhyb3VnaF9udW1iZXIYAiABKAQimgEKCER1ZUVtYWlsEg8KB3VzZXJfaWQYASABKAQSDwoHYWRkcmVzcxgCIAEoCRI3Cg1ub3RpZmljYXRpb25zGAMgAygLMiAuaG9sZGZhc3QubWFzdGVyLnYxLk5vdGlmaWNhdGlvbhIYCg9jaG9zZW5fbGFuZ3VhZ2UYlAogASgJEhkKEGJyb3dzZXJfbGFuZ3VhZ2UYlQogASgJIjcKC0NsYWltRW1haWxzEhAKCHVzZXJfaWRzGAEgAygEEhYKDnRocm91Z2hfbnVtYmVyGAIgASgEYgZwcm90bzM", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
- * One or more actions of the same kind by one person.
+ * One line of activity, which describes one or more actions of the same kind by one person.
  *
  * @generated from message holdfast.master.v1.ActivityLine
  */
@@ -77,7 +77,8 @@ export type ActivityLine = Message<"holdfast.master.v1.ActivityLine"> & {
   entryId: bigint;
 
   /**
-   * `who` and `text` in translatable form, each as the JSON of a `Phrase`. The gateway translates and then clears them.
+   * This field and the next hold `who` and `text` in translatable form, as the JSON of a `Phrase`. The gateway
+   * translates them and then clears both fields.
    *
    * @generated from field: string who_phrase_json = 1300;
    */
@@ -101,7 +102,7 @@ export const ActivityLineSchema: GenMessage<ActivityLine> = /*@__PURE__*/
  */
 export type ListActivityRequest = Message<"holdfast.master.v1.ListActivityRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -232,7 +233,8 @@ export type Notification = Message<"holdfast.master.v1.Notification"> & {
   actor?: Profile | undefined;
 
   /**
-   * `who` and `text` in translatable form, each as the JSON of a `Phrase`. The gateway translates and then clears them.
+   * This field and the next hold `who` and `text` in translatable form, as the JSON of a `Phrase`. The gateway
+   * translates them and then clears both fields.
    *
    * @generated from field: string who_phrase_json = 1300;
    */
@@ -256,7 +258,7 @@ export const NotificationSchema: GenMessage<Notification> = /*@__PURE__*/
  */
 export type ListNotificationsRequest = Message<"holdfast.master.v1.ListNotificationsRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -356,7 +358,7 @@ export const SetNotificationEmailsSchema: GenMessage<SetNotificationEmails> = /*
  */
 export type ListDueEmailsRequest = Message<"holdfast.master.v1.ListDueEmailsRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -413,7 +415,7 @@ export type DueEmail = Message<"holdfast.master.v1.DueEmail"> & {
   address: string;
 
   /**
-   * Newest first. If there are none, the gateway claims the e-mail but does not send it.
+   * The notifications, newest first. If the list is empty, the gateway claims the e-mail but does not send it.
    *
    * @generated from field: repeated holdfast.master.v1.Notification notifications = 3;
    */

@@ -148,7 +148,8 @@ export type CreateS3Key = Message<"holdfast.master.v1.CreateS3Key"> & {
   sealedSecret: Uint8Array;
 
   /**
-   * The key may turn on Object Lock in its owner's buckets, set a default retention, and lock objects beyond that default.
+   * Whether the key may turn on Object Lock in its owner's buckets, set a default retention, and lock objects for
+   * longer than that default.
    *
    * @generated from field: optional bool may_lock_objects = 120;
    */
@@ -241,7 +242,7 @@ export const ConfirmSuspendedSchema: GenMessage<ConfirmSuspended> = /*@__PURE__*
  */
 export type ListSuspendedRequest = Message<"holdfast.master.v1.ListSuspendedRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -334,14 +335,15 @@ export type SuspendedCredential = Message<"holdfast.master.v1.SuspendedCredentia
   granteeId: bigint;
 
   /**
-   * For a link, a share or an account, a description of the access that confirming it restores.
+   * Describes the access that is restored if this link, share or account is confirmed.
    *
    * @generated from field: string detail = 8;
    */
   detail: string;
 
   /**
-   * `detail` as the JSON of a `Phrase`, if it is translatable. The gateway translates and then clears it.
+   * The translatable form of `detail`, if there is one, as the JSON of a `Phrase`. The gateway translates it and then
+   * clears this field.
    *
    * @generated from field: string detail_phrase_json = 1300;
    */
@@ -391,7 +393,8 @@ export const RecordUseSchema: GenMessage<RecordUse> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_app_passwords, 8);
 
 /**
- * Records how the first runs of a desktop sync client went. It changes nothing if a later or a final state is stored.
+ * Records the result of a desktop client's first sync runs. The command does nothing if the stored state is final or
+ * more advanced.
  *
  * @generated from message holdfast.master.v1.RecordFirstSync
  */
@@ -452,14 +455,14 @@ export type AppPassword = Message<"holdfast.master.v1.AppPassword"> & {
   folderId: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 created_at_ms = 6;
    */
   createdAtMs: bigint;
 
   /**
-   * Leader time; 0 = never.
+   * In ms since 1970, by the leader's clock; 0 = never.
    *
    * @generated from field: uint64 expires_at_ms = 7;
    */
@@ -515,7 +518,7 @@ export type AppPassword = Message<"holdfast.master.v1.AppPassword"> & {
   isFirstSyncRecorded: boolean;
 
   /**
-   * Desktop sync clients must be refused, because they may not notice that the server was restored.
+   * Whether desktop sync clients must be refused, because they may not notice that the server was restored.
    *
    * @generated from field: bool is_sync_paused = 1101;
    */
@@ -548,7 +551,7 @@ export type GetAppPasswordRequest = Message<"holdfast.master.v1.GetAppPasswordRe
   tokenSha256: Uint8Array;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -579,7 +582,7 @@ export type GetAppPasswordResponse = Message<"holdfast.master.v1.GetAppPasswordR
   user?: User | undefined;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 3;
    */
@@ -679,7 +682,7 @@ export type ListAppPasswordsRequest = Message<"holdfast.master.v1.ListAppPasswor
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -705,7 +708,7 @@ export type ListAppPasswordsResponse = Message<"holdfast.master.v1.ListAppPasswo
   appPasswords: AppPassword[];
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 2;
    */

@@ -118,14 +118,14 @@ export type GetTreeRequest = Message<"holdfast.master.v1.GetTreeRequest"> & {
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * See the description of QueryService.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
@@ -173,7 +173,7 @@ export type GetTreeResponse = Message<"holdfast.master.v1.GetTreeResponse"> & {
   entries: TreeEntry[];
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -278,7 +278,7 @@ export type GetArchiveRequest = Message<"holdfast.master.v1.GetArchiveRequest"> 
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
@@ -311,7 +311,7 @@ export type GetArchiveResponse = Message<"holdfast.master.v1.GetArchiveResponse"
   manifest: Uint8Array;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 2;
    */

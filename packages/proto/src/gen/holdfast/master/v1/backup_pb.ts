@@ -148,14 +148,14 @@ export type BackupHeader = Message<"holdfast.master.v1.BackupHeader"> & {
   sealingKeys: string;
 
   /**
-   * In a backup without rows: the wanted number of replicas.
+   * The wanted number of replicas. Set only in a backup that contains no rows.
    *
    * @generated from field: uint32 replication = 10;
    */
   replication: number;
 
   /**
-   * In a backup without rows: the public key for scheduled backups.
+   * The public key for scheduled backups. Set only in a backup that contains no rows.
    *
    * @generated from field: string backup_recipient = 11;
    */

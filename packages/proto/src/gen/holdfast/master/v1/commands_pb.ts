@@ -157,7 +157,7 @@ export type ExecuteRequest = Message<"holdfast.master.v1.ExecuteRequest"> & {
   command?: Command | undefined;
 
   /**
-   * Ignored; see AccountPrincipal.folder_id.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
@@ -194,8 +194,9 @@ export const ExecuteRequestSchema: GenMessage<ExecuteRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_commands, 3);
 
 /**
- * Asks the caller whether new content is identical to an existing version. The size and the CRC-32 are equal, but the
- * masters cannot compare the SHA-256 hashes, because the two are split into chunks at different offsets.
+ * Asks the caller to check whether new content is identical to an existing version. The two have the same size and
+ * CRC-32. The masters cannot compare the SHA-256 hashes of the chunks, because the new content and the version are
+ * split at different offsets.
  *
  * @generated from message holdfast.master.v1.ContentComparison
  */
@@ -1071,8 +1072,8 @@ export type CommandOutcome = Message<"holdfast.master.v1.CommandOutcome"> & {
   isCopying?: boolean | undefined;
 
   /**
-   * Distinguishes a retry from a different request with the same id. Present only in stored outcomes, and absent in
-   * outcomes that earlier releases stored.
+   * Checksums of the request, which distinguish a retry from a different request with the same id. Only stored outcomes
+   * have this field, and not if an earlier release stored them.
    *
    * @generated from field: repeated fixed32 request_fingerprint = 230;
    */
@@ -1130,8 +1131,8 @@ export type CommandOutcome = Message<"holdfast.master.v1.CommandOutcome"> & {
   lock?: Lock | undefined;
 
   /**
-   * Whether a stored, moved or copied entry replaced an existing entry of the same name. The existing entry then got a
-   * new version or was moved to the trash.
+   * Whether a stored, moved or copied entry replaced an existing entry of the same name. If so, the existing entry got
+   * a new version or was moved to the trash.
    *
    * @generated from field: optional bool is_replaced = 500;
    */
@@ -1177,8 +1178,8 @@ export const CommandService: GenService<{
     output: typeof ExecuteResponseSchema;
   },
   /**
-   * Executes a gateway's small commands in order, as one log entry. Each command has its own request id, and succeeds
-   * or is refused independently. An error that a retry might resolve fails the whole call.
+   * Executes several small commands from a gateway in order, as one log entry. Each command has its own request id, and
+   * succeeds or is refused independently. However, a temporary error in any command fails the whole call.
    *
    * @generated from rpc holdfast.master.v1.CommandService.ExecuteGroup
    */

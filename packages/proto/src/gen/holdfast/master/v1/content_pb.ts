@@ -107,7 +107,7 @@ export type ListSparsePacksRequest = Message<"holdfast.master.v1.ListSparsePacks
   canUseReserve: boolean;
 
   /**
-   * Packs to skip for compaction in place, because the caller could not read them.
+   * Packs that must not be chosen for compaction in place, because the caller could not read them.
    *
    * @generated from field: repeated uint64 skipped_pack_ids = 3;
    */
@@ -133,8 +133,9 @@ export type ListSparsePacksResponse = Message<"holdfast.master.v1.ListSparsePack
   extents: ChunkLayout[];
 
   /**
-   * Whether the extents all belong to one pack on a node that is low on space, regardless of after_chunk_id. The new
-   * pack is then written to the same nodes and may use their reserved space.
+   * Whether this is a compaction in place. If so, all extents belong to one pack on a node that is low on space, and
+   * after_chunk_id was ignored. The new pack is written to the same nodes as the old pack, and may use their reserved
+   * space.
    *
    * @generated from field: bool is_in_place = 2;
    */
@@ -177,8 +178,8 @@ export const FindDamagedPackRequestSchema: GenMessage<FindDamagedPackRequest> = 
  */
 export type FindDamagedPackResponse = Message<"holdfast.master.v1.FindDamagedPackResponse"> & {
   /**
-   * The extents of the pack that are still in use. Their places are the nodes that have the pack in quarantine. The
-   * list may be empty even though more packs follow.
+   * The extents of the pack that are still in use. Their `places` field lists the nodes that have the pack in
+   * quarantine. The list may be empty even though more packs follow.
    *
    * @generated from field: repeated holdfast.master.v1.ChunkLayout extents = 1;
    */
@@ -396,8 +397,8 @@ export type CommitFile = Message<"holdfast.master.v1.CommitFile"> & {
   createParents?: boolean | undefined;
 
   /**
-   * Set if the request comes from a mounted drive, where it may be one step in an app's save sequence (ADR 57). The id
-   * distinguishes the sessions and app passwords of an account.
+   * Identifies the session or app password that sent the request. Set only for requests from a mounted drive, because
+   * apps often save a file there in several steps (ADR 57).
    *
    * @generated from field: optional uint64 client_id = 500;
    */
@@ -484,8 +485,8 @@ export type GrantChunks = Message<"holdfast.master.v1.GrantChunks"> & {
   avoidNodeIds: number[];
 
   /**
-   * For compaction on full disks, the pack that the single granted chunk replaces. The new chunk is placed on the same
-   * nodes as that pack, even if they are full.
+   * For compaction on full disks, the pack that the new chunk will replace. Only one chunk is granted, and it is placed
+   * on the same nodes as that pack even if they are full.
    *
    * @generated from field: optional uint64 replaced_pack_id = 260;
    */
@@ -545,7 +546,8 @@ export type Grant = Message<"holdfast.master.v1.Grant"> & {
   expiresAtMs: bigint;
 
   /**
-   * The grant's remaining lifetime when it was issued. It lets callers ignore differences between clocks.
+   * The grant's lifetime at the moment it was issued. Unlike expires_at_ms, it does not depend on the caller's clock
+   * matching the leader's.
    *
    * @generated from field: uint64 lifetime_ms = 4;
    */
@@ -657,7 +659,7 @@ export type GetFileReplicasRequest = Message<"holdfast.master.v1.GetFileReplicas
   entryId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -765,22 +767,22 @@ export type GetFileLayoutRequest = Message<"holdfast.master.v1.GetFileLayoutRequ
   versionId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 4;
    */
   atLeastIndex: bigint;
 
   /**
-   * See the description of QueryService.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 5;
    */
   withinFolderId: bigint;
 
   /**
-   * Whether the caller supports ChunkLayout.offset_bytes. Earlier releases do not, and receive unavailable for a file
-   * in a pack.
+   * Whether the caller supports ChunkLayout.offset_bytes. Callers from earlier releases do not, so they get the error
+   * unavailable for a file in a pack.
    *
    * @generated from field: bool reads_extents = 30;
    */
@@ -840,7 +842,7 @@ export type GetFileLayoutResponse = Message<"holdfast.master.v1.GetFileLayoutRes
   inlineContent: Uint8Array;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 4;
    */
@@ -866,8 +868,8 @@ export type GetFileLayoutResponse = Message<"holdfast.master.v1.GetFileLayoutRes
   versionId: bigint;
 
   /**
-   * The SHA-256 of inline_content at the time of the upload. Empty for files with chunks, and from masters of earlier
-   * releases.
+   * The SHA-256 of inline_content at the time of the upload. Empty if the file has chunks, or if the master runs an
+   * earlier release.
    *
    * @generated from field: bytes inline_sha256 = 290;
    */
@@ -927,7 +929,8 @@ export type ChunkLayout = Message<"holdfast.master.v1.ChunkLayout"> & {
   crc32?: number | undefined;
 
   /**
-   * For compaction, from feature level 3: the oldest version with these bytes, for the index of the new pack.
+   * The oldest version that uses this extent. Compaction writes this id into the index of the new pack. From feature
+   * level 3.
    *
    * @generated from field: uint64 oldest_version_id = 270;
    */

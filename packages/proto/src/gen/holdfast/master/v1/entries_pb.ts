@@ -127,9 +127,9 @@ export type MoveEntry = Message<"holdfast.master.v1.MoveEntry"> & {
   ifRevision: bigint;
 
   /**
-   * What to do if the name is already in use. If one file replaces another with REPLACE, its content becomes a new
-   * version of the existing file, which keeps its id. The moved file is then deleted, or moved to the trash if deleting
-   * it would lose any data.
+   * What to do if the name is already in use. With REPLACE, the content of the moved file becomes a new version of the
+   * existing file, which keeps its id. The moved file is then deleted, or moved to the trash if deleting it would lose
+   * any data.
    *
    * @generated from field: holdfast.events.v1.ConflictPolicy conflict = 6;
    */
@@ -392,14 +392,14 @@ export type GetEntryRequest = Message<"holdfast.master.v1.GetEntryRequest"> & {
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * See the description of QueryService.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
@@ -444,7 +444,7 @@ export type GetEntryResponse = Message<"holdfast.master.v1.GetEntryResponse"> & 
   ancestors: Entry[];
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 3;
    */
@@ -484,14 +484,14 @@ export type ResolvePathRequest = Message<"holdfast.master.v1.ResolvePathRequest"
   path: string;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * If set, the path begins at this folder, which must belong to the user.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
@@ -522,7 +522,7 @@ export type ResolvePathResponse = Message<"holdfast.master.v1.ResolvePathRespons
   entry?: Entry | undefined;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -613,14 +613,14 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
   cursor: Uint8Array;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 7;
    */
   atLeastIndex: bigint;
 
   /**
-   * See the description of QueryService.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 8;
    */
@@ -641,8 +641,9 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
   path?: string | undefined;
 
   /**
-   * Whether this is one page of a complete listing. If so, the entries are returned in `packed_entries`, a page may
-   * have fewer entries than the limit, and a root folder includes "Shared with me" unless that folder is empty.
+   * Whether the request is for one page of a complete listing. If so, the entries are returned in `packed_entries`, and
+   * a page may have fewer entries than the limit. The listing of a root folder then also includes "Shared with me",
+   * unless "Shared with me" is empty.
    *
    * @generated from field: optional bool is_listing = 500;
    */
@@ -672,8 +673,8 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
   acceptsFile?: boolean | undefined;
 
   /**
-   * With is_listing: include "Shared with me" in a root folder even if it is empty, provided that the account has ever
-   * received a share.
+   * With is_listing: include "Shared with me" in a root folder even if nothing is currently shared. This only applies
+   * if the account has received a share in the past.
    *
    * @generated from field: optional bool keeps_shared_folder = 135;
    */
@@ -727,7 +728,7 @@ export type ListFolderResponse = Message<"holdfast.master.v1.ListFolderResponse"
   cursor: Uint8Array;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 4;
    */
@@ -768,8 +769,8 @@ export type ListFolderResponse = Message<"holdfast.master.v1.ListFolderResponse"
   properties: EntryProperties[];
 
   /**
-   * On the first page of "Shared with me": the reserved names of folders that are no longer listed, because the share
-   * has been removed or hidden, or because the folder is in the trash.
+   * The names that are still reserved for folders that "Shared with me" no longer lists. A folder is not listed if its
+   * share was removed or hidden, or if it is in the trash. Set only on the first page of "Shared with me".
    *
    * @generated from field: repeated string absent_folder_names = 1100;
    */
@@ -807,7 +808,7 @@ export type ListTrashRequest = Message<"holdfast.master.v1.ListTrashRequest"> & 
   cursor: Uint8Array;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 4;
    */
@@ -907,7 +908,7 @@ export type ListTrashResponse = Message<"holdfast.master.v1.ListTrashResponse"> 
   cursor: Uint8Array;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 3;
    */
@@ -1269,14 +1270,14 @@ export type GetCopyRequest = Message<"holdfast.master.v1.GetCopyRequest"> & {
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * See the description of QueryService.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */

@@ -218,14 +218,15 @@ export const SetLinkPolicySchema: GenMessage<SetLinkPolicy> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_links, 5);
 
 /**
- * Records a visit by the request's link principal, unless it would add no new information. Errors: notFound (also if
- * the link's visitor limit has been reached).
+ * Records a visit by the link visitor who sent the request. Does nothing if the visit adds no new information. Errors:
+ * notFound (also if the link's visitor limit has been reached).
  *
  * @generated from message holdfast.master.v1.RecordLinkVisit
  */
 export type RecordLinkVisit = Message<"holdfast.master.v1.RecordLinkVisit"> & {
   /**
-   * Whether the visitor is about to download or upload. If the link has a visitor limit, this takes one of its slots.
+   * Whether the visitor is about to download or upload. If so, the visitor counts against the link's visitor limit, if
+   * there is one.
    *
    * @generated from field: bool is_transfer = 1;
    */
@@ -326,8 +327,8 @@ export type ResolveLinkRequest = Message<"holdfast.master.v1.ResolveLinkRequest"
   visitorId: bigint;
 
   /**
-   * If a visitor with this RecordLinkVisit.origin_id holds a slot, the request is treated as coming from that visitor.
-   * 0 turns this off.
+   * If a visitor with this RecordLinkVisit.origin_id already counts against the visitor limit, the request is treated
+   * as coming from that visitor. Send 0 to skip this lookup.
    *
    * @generated from field: uint64 resuming_origin_id = 3;
    */
@@ -377,8 +378,8 @@ export type ResolveLinkResponse = Message<"holdfast.master.v1.ResolveLinkRespons
   hasVisitorLimit: boolean;
 
   /**
-   * Whether RecordLinkVisit without `is_transfer` would change nothing. The next field says the same for a visit with
-   * `is_transfer`.
+   * Whether the visit is already recorded, so that RecordLinkVisit without `is_transfer` would change nothing. The next
+   * field is the equivalent for RecordLinkVisit with `is_transfer`.
    *
    * @generated from field: bool is_visit_recorded = 6;
    */
@@ -573,14 +574,15 @@ export const ReviewAccessRequestSchema: GenMessage<ReviewAccessRequest> = /*@__P
   messageDesc(file_holdfast_master_v1_links, 15);
 
 /**
- * The links and shares that former managers have left on an entry and its contents. Each list has at most 200 items.
+ * The links and shares that former managers created on an entry and its contents, and that still exist. Each list has
+ * at most 200 items.
  *
  * @generated from message holdfast.master.v1.ReviewAccessResponse
  */
 export type ReviewAccessResponse = Message<"holdfast.master.v1.ReviewAccessResponse"> & {
   /**
-   * The stopped links. If the request names a grantee, the list also includes all other links, because a manager could
-   * see their URLs. `address` is not set.
+   * The stopped links. If the request names a former manager, the list also includes all other links, because that
+   * manager could see their URLs. The `address` field of the links is not set.
    *
    * @generated from field: repeated holdfast.model.v1.Link links = 1;
    */
@@ -686,15 +688,15 @@ export const ListAllLinksResponseSchema: GenMessage<ListAllLinksResponse> = /*@_
  */
 export type FindShareRequest = Message<"holdfast.master.v1.FindShareRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
   atLeastIndex: bigint;
 
   /**
-   * A 31-bit number that is derived from the entry and from the grantee or the link's token. It is for clients that
-   * need a small id.
+   * A 31-bit number that identifies the share or link, for clients that need a small id. It is derived from the entry
+   * and the grantee for a share, and from the entry and the token for a link.
    *
    * @generated from field: uint32 share_number = 2;
    */

@@ -93,7 +93,7 @@ export const SetMailServerSchema: GenMessage<SetMailServer> = /*@__PURE__*/
  */
 export type GetMailServerRequest = Message<"holdfast.master.v1.GetMailServerRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */

@@ -221,17 +221,18 @@ export type HeartbeatRequest = Message<"holdfast.master.v1.HeartbeatRequest"> & 
   activeFetchCount: number;
 
   /**
-   * Replicas that were reported as added on an earlier stream, to a leader that may not have processed them. The
-   * replicas exist, but have not been verified again.
+   * Replicas that the node reported as added on an earlier stream. They are reported again because that stream's leader
+   * may not have processed them. The replicas exist, but have not been verified again.
    *
    * @generated from field: repeated holdfast.master.v1.HeldChunk still_held = 29;
    */
   stillHeld: HeldChunk[];
 
   /**
-   * Digests of the 256 buckets of the inventory (chunk id mod 256), in order, 6 bytes each, big-endian. Sent at the
-   * start of a stream and with every tenth report; otherwise empty. A digest is the sum of the first 48 bits of
-   * SHA-256(chunk id, generation, length) of the bucket's chunks, mod 2^48.
+   * The digests of the node's inventory, which is divided into 256 buckets by chunk id mod 256. The digests are in
+   * bucket order, and each has 6 bytes (big-endian). To compute a digest, take the first 48 bits of SHA-256(chunk id,
+   * generation, length) for each chunk in the bucket, and add them mod 2^48. The field is set at the start of a stream
+   * and in every tenth report.
    *
    * @generated from field: bytes bucket_digests = 30;
    */
@@ -332,21 +333,21 @@ export type LatencyReport = Message<"holdfast.master.v1.LatencyReport"> & {
   busyPermille?: number | undefined;
 
   /**
-   * 99th percentile of those writes and reads together, in 0.1 ms. Earlier versions don't report it.
+   * The 99th percentile of the write and read latencies together, in 0.1 ms. Earlier versions don't report it.
    *
    * @generated from field: optional uint32 p99_tenth_ms = 470;
    */
   p99TenthMs?: number | undefined;
 
   /**
-   * Including repair.
+   * The rate of writes, including repair traffic.
    *
    * @generated from field: uint64 write_bytes_per_second = 5;
    */
   writeBytesPerSecond: bigint;
 
   /**
-   * Including repair.
+   * The rate of reads, including repair traffic.
    *
    * @generated from field: uint64 read_bytes_per_second = 6;
    */
@@ -361,8 +362,8 @@ export const LatencyReportSchema: GenMessage<LatencyReport> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 2);
 
 /**
- * Sent by a node that a drill has disconnected, to find out whether the drill has ended. It does not count as a
- * heartbeat.
+ * Asks whether a drill has ended. A node sends this request while the drill keeps it disconnected from the leader. The
+ * request does not count as a heartbeat.
  *
  * @generated from message holdfast.master.v1.PollDrillsRequest
  */
@@ -819,8 +820,8 @@ export const ListBucketsSchema: GenMessage<ListBuckets> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_nodes, 17);
 
 /**
- * The node must fetch a replica of a chunk, verify it and make it durable. Repeated until the node reports the replica as
- * added.
+ * Tells a node to fetch a replica of a chunk, verify it and make it durable. The leader repeats the command until the
+ * node reports the replica as added.
  *
  * @generated from message holdfast.master.v1.ReplicateChunk
  */

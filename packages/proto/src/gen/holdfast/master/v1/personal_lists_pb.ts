@@ -59,7 +59,7 @@ export const SetStarSchema: GenMessage<SetStar> = /*@__PURE__*/
  */
 export type ListStarredRequest = Message<"holdfast.master.v1.ListStarredRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -104,7 +104,8 @@ export type ListStarredResponse = Message<"holdfast.master.v1.ListStarredRespons
   trashedEntryIds: bigint[];
 
   /**
-   * For gateways only, because it includes entries that the caller can no longer see.
+   * The ids of the starred entries. Only gateways may use this list, because it includes entries that the user can no
+   * longer see.
    *
    * @generated from field: repeated uint64 entry_ids = 560;
    */
@@ -152,7 +153,7 @@ export const RecordOpeningSchema: GenMessage<RecordOpening> = /*@__PURE__*/
  */
 export type ListRecentRequest = Message<"holdfast.master.v1.ListRecentRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */

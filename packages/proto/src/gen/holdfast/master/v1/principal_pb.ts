@@ -69,9 +69,9 @@ export type AccountPrincipal = Message<"holdfast.master.v1.AccountPrincipal"> & 
   folderId: bigint;
 
   /**
-   * Set for a restricted app password, which may not delete permanently: a number from 1 to 2^48 that identifies it.
-   * When such a password stores a file, only older versions that it stored itself can be deleted automatically, and the
-   * last version of each hour is always kept.
+   * A number from 1 to 2^48 that identifies a restricted app password (one that may not delete anything permanently).
+   * Absent for other callers. When a restricted app password stores a file, the masters automatically delete only older
+   * versions that the same password stored, and always keep the last version of each hour.
    *
    * @generated from field: optional uint64 app_password_id = 3;
    */
@@ -118,7 +118,7 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
   isUploadOnly: boolean;
 
   /**
-   * The masters refuse every request while this link does not work.
+   * The link that the visitor uses. If the link no longer works, the masters refuse every request.
    *
    * @generated from field: uint64 link_id = 3;
    */
@@ -132,7 +132,8 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
   visitorId: bigint;
 
   /**
-   * See ResolveLinkResponse. If the revision is out of date, the visit has ended.
+   * The revision of the link's password when the visit began; see ResolveLinkResponse. If the password has changed
+   * since then, the visit has ended.
    *
    * @generated from field: uint32 password_revision = 5;
    */
@@ -146,7 +147,8 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
   senderName: string;
 
   /**
-   * The `ClientId` that is charged for the leader's time. It is not stored. Gateways of version 0.1.0 leave it empty.
+   * The `ClientId` against which the leader counts the time that it spends on this request. The id is not stored.
+   * Gateways of version 0.1.0 leave it empty.
    *
    * @generated from field: string client = 110;
    */

@@ -53,8 +53,8 @@ export const file_holdfast_master_v1_queries: GenFile = /*@__PURE__*/
 
 /**
  * Answers queries. Reads are linearizable by default. If a request has at_least_index, a follower may respond as soon
- * as it has applied that log index. If a request has within_folder_id, that folder is treated as the user's root
- * folder, and everything outside it is notFound.
+ * as it has applied that log index. If the request's principal is limited to a folder, that folder is treated as the
+ * user's root folder, and everything outside it is notFound.
  *
  * @generated from service holdfast.master.v1.QueryService
  */
@@ -303,8 +303,9 @@ export const QueryService: GenService<{
     output: typeof GetFileLayoutResponseSchema;
   },
   /**
-   * Returns extents to compact: the data still in use in packs that consist mostly of deleted files, up to the size of
-   * one new pack. While a node is low on space, returns the extents of one of its packs that contains any deleted data.
+   * Returns extents to compact, up to the size of one new pack. They are the data that is still in use in packs that
+   * consist mostly of deleted files. While a node is low on space, the extents come from a single pack on that node,
+   * and any pack with deleted data qualifies.
    *
    * @generated from rpc holdfast.master.v1.QueryService.ListSparsePacks
    */

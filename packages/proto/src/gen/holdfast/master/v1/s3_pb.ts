@@ -103,8 +103,8 @@ export type StoreMultipartSegment = Message<"holdfast.master.v1.StoreMultipartSe
   chunks: WrittenChunk[];
 
   /**
-   * The entire content of part 1 if it is very small, in which case it must be the only part. The next field is its
-   * SHA-256.
+   * The entire content of part 1, if that part is very small. Such a part must be the only part of the upload. The next
+   * field is the SHA-256 of the content.
    *
    * @generated from field: bytes inline_content = 8;
    */
@@ -280,7 +280,7 @@ export type ListMultipartUploadsRequest = Message<"holdfast.master.v1.ListMultip
   limit: number;
 
   /**
-   * If set, also return the uploads for the key `after` that have a higher id than this.
+   * If set, the page also includes uploads whose key equals `after` and whose id is higher than this id.
    *
    * @generated from field: string after_upload_id = 6;
    */
@@ -628,8 +628,8 @@ export type ListObjectVersionsRequest = Message<"holdfast.master.v1.ListObjectVe
   limit: number;
 
   /**
-   * If set, the page starts with the versions of the key `after` that are older than this version. The version itself
-   * may have been deleted.
+   * If set, the page starts at the key in `after`, with the versions that are older than this version. The version with
+   * this id does not need to exist any more.
    *
    * @generated from field: optional string after_version_id = 6;
    */

@@ -45,14 +45,14 @@ export type SearchRequest = Message<"holdfast.master.v1.SearchRequest"> & {
   userId: bigint;
 
   /**
-   * Search only below this folder; 0 = search everywhere.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 5;
    */
   withinFolderId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 6;
    */
@@ -238,8 +238,8 @@ export type SearchResponse = Message<"holdfast.master.v1.SearchResponse"> & {
   knowsNewest: boolean;
 
   /**
-   * If the request has an order: for each entry, the `order_cursor` of a page that ends with that entry. The keys can
-   * be compared as bytes.
+   * The sort key of each entry, if the request has an order. To continue after an entry, send its key as
+   * `order_cursor`. The keys can be compared as bytes.
    *
    * @generated from field: repeated bytes sort_keys = 740;
    */
@@ -265,21 +265,22 @@ export type JudgeHitsRequest = Message<"holdfast.master.v1.JudgeHitsRequest"> & 
   entryIds: bigint[];
 
   /**
-   * For each hit, the version that was indexed. A hit is only returned if that is still the current version.
+   * For each hit, the version that was indexed. A hit is returned only if that version is still the file's current
+   * version.
    *
    * @generated from field: repeated uint64 version_ids = 2;
    */
   versionIds: bigint[];
 
   /**
-   * Files whose names `Search` would match with this text are skipped.
+   * Skip a file if its name matches this text, by the rules of `Search`.
    *
    * @generated from field: string except_text = 3;
    */
   exceptText: string;
 
   /**
-   * If not empty, only files whose names `Search` would match with this text are returned.
+   * If not empty, return a file only if its name matches this text, by the rules of `Search`.
    *
    * @generated from field: string name_text = 4;
    */

@@ -43,7 +43,7 @@ export const EndAccountSharesSchema: GenMessage<EndAccountShares> = /*@__PURE__*
  */
 export type GetAccountSharesRequest = Message<"holdfast.master.v1.GetAccountSharesRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -111,7 +111,7 @@ export type AccountShares = Message<"holdfast.master.v1.AccountShares"> & {
   linkCount: number;
 
   /**
-   * The 20 people and groups with the most of these shares.
+   * The 20 people and groups who have received the most shares from the account's files.
    *
    * @generated from field: repeated holdfast.model.v1.Profile grantees = 4;
    */
@@ -269,7 +269,8 @@ export type Share = Message<"holdfast.master.v1.Share"> & {
   isInherited: boolean;
 
   /**
-   * The id of the shared entry; the next field is its name. They are 0 and empty if the caller cannot see that folder.
+   * The id of the shared entry. The next field is its name. If the caller cannot see the shared entry, the id is 0 and
+   * the name is empty.
    *
    * @generated from field: uint64 entry_id = 4;
    */
@@ -288,14 +289,15 @@ export type Share = Message<"holdfast.master.v1.Share"> & {
   sharedBy?: Profile | undefined;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 shared_at_ms = 7;
    */
   sharedAtMs: bigint;
 
   /**
-   * Whether the user who added the share may no longer share the entry. Set only for owners and managers.
+   * Whether the user who added the share has lost the right to share the entry. Set only if the caller is an owner or a
+   * manager.
    *
    * @generated from field: bool is_sharer_gone = 120;
    */
@@ -314,7 +316,7 @@ export const ShareSchema: GenMessage<Share> = /*@__PURE__*/
  */
 export type ListSharesRequest = Message<"holdfast.master.v1.ListSharesRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -402,7 +404,7 @@ export type ReceivedShare = Message<"holdfast.master.v1.ReceivedShare"> & {
   sharedBy?: Profile | undefined;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 shared_at_ms = 4;
    */
@@ -428,7 +430,7 @@ export const ReceivedShareSchema: GenMessage<ReceivedShare> = /*@__PURE__*/
  */
 export type ListSharedWithMeRequest = Message<"holdfast.master.v1.ListSharedWithMeRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -516,7 +518,7 @@ export const SharedEntrySchema: GenMessage<SharedEntry> = /*@__PURE__*/
  */
 export type ListSharedByMeRequest = Message<"holdfast.master.v1.ListSharedByMeRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -576,7 +578,7 @@ export const ListSharedByMeResponseSchema: GenMessage<ListSharedByMeResponse> = 
  */
 export type FindGranteesRequest = Message<"holdfast.master.v1.FindGranteesRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -660,8 +662,9 @@ export type MoveEffect = Message<"holdfast.master.v1.MoveEffect"> & {
   isLosingLink: boolean;
 
   /**
-   * Set if the target has another owner. Unless `is_transfer` is set, the entries are then copied, without their older
-   * versions, shares and links, and the originals go to their owner's trash.
+   * The owner of the target folder, if the entries currently have a different owner. Unless `is_transfer` is set, the
+   * move then copies the entries and puts the originals in their owner's trash. The copies have no older versions,
+   * shares or links.
    *
    * @generated from field: holdfast.model.v1.Profile new_owner = 7;
    */
@@ -687,7 +690,8 @@ export type MoveEffect = Message<"holdfast.master.v1.MoveEffect"> & {
   isPartlyCopied?: boolean | undefined;
 
   /**
-   * With `is_transfer`: the caller does not manage the target, so shares and links last only while the caller can edit it.
+   * With `is_transfer`: whether the entries' shares and links will remain valid only while the caller can edit the
+   * target folder. This is the case if the caller does not manage that folder.
    *
    * @generated from field: optional bool carries_access = 11;
    */
@@ -708,7 +712,7 @@ export const MoveEffectSchema: GenMessage<MoveEffect> = /*@__PURE__*/
  */
 export type PreviewMoveRequest = Message<"holdfast.master.v1.PreviewMoveRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -757,8 +761,8 @@ export const PreviewMoveResponseSchema: GenMessage<PreviewMoveResponse> = /*@__P
   messageDesc(file_holdfast_master_v1_shares, 20);
 
 /**
- * An entry that is shared with an account, directly or through a group. For gateways only, because it includes
- * information that the account may not see.
+ * An entry that is shared with an account, directly or through a group. Only gateways may use this message, because it
+ * includes information that the user is not allowed to see.
  *
  * @generated from message holdfast.master.v1.HeldShare
  */
@@ -788,7 +792,7 @@ export type HeldShare = Message<"holdfast.master.v1.HeldShare"> & {
   name: string;
 
   /**
-   * Its name in "Shared with me"; empty if it is below another share, or in the trash.
+   * The entry's name in "Shared with me". Empty if the entry is inside another shared folder or in the trash.
    *
    * @generated from field: string shown_name = 5;
    */
@@ -821,7 +825,7 @@ export const HeldShareSchema: GenMessage<HeldShare> = /*@__PURE__*/
  */
 export type ListHeldSharesRequest = Message<"holdfast.master.v1.ListHeldSharesRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -859,7 +863,7 @@ export type ListHeldSharesResponse = Message<"holdfast.master.v1.ListHeldSharesR
   groupIds: bigint[];
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 3;
    */

@@ -331,7 +331,7 @@ export type ContinueSignIn = Message<"holdfast.master.v1.ContinueSignIn"> & {
   address: string;
 
   /**
-   * For a code from an authenticator app, the time step that the gateway matched it to; 0 if the code was wrong.
+   * For a code from an authenticator app, the time step for which the code is valid; 0 if the code was wrong.
    *
    * @generated from field: optional uint64 authenticator_step = 6;
    */
@@ -458,7 +458,7 @@ export type SetCodeWays = Message<"holdfast.master.v1.SetCodeWays"> & {
   phone: string;
 
   /**
-   * "email", "sms"; empty = no codes are sent.
+   * How one-time codes can be sent: "email", "sms" or both. If the list is empty, no codes are sent.
    *
    * @generated from field: repeated string channels = 3;
    */
@@ -537,7 +537,8 @@ export const DisconnectIdentitySchema: GenMessage<DisconnectIdentity> = /*@__PUR
   messageDesc(file_holdfast_master_v1_sign_in, 13);
 
 /**
- * Signs out the sessions that were started through a provider, because the provider has signed the user out.
+ * Signs out the sessions that were started through a single sign-on provider, after the user has signed out at that
+ * provider.
  *
  * @generated from message holdfast.master.v1.EndProviderSessions
  */
@@ -723,14 +724,14 @@ export type Session = Message<"holdfast.master.v1.Session"> & {
   channel: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 started_at_ms = 4;
    */
   startedAtMs: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 5;
    */
@@ -765,8 +766,8 @@ export type Session = Message<"holdfast.master.v1.Session"> & {
   issuer: string;
 
   /**
-   * The time of the last recorded use, which is initially the sign-in. Uses from the same IP address are recorded once
-   * an hour.
+   * When the session was last used; initially the time of the sign-in. While the IP address stays the same, this time
+   * is updated at most once an hour.
    *
    * @generated from field: uint64 last_used_at_ms = 10;
    */
@@ -799,7 +800,7 @@ export type GetSessionRequest = Message<"holdfast.master.v1.GetSessionRequest"> 
   tokenSha256: Uint8Array;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -830,7 +831,7 @@ export type GetSessionResponse = Message<"holdfast.master.v1.GetSessionResponse"
   user?: User | undefined;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 3;
    */
@@ -854,7 +855,7 @@ export type ListSessionsRequest = Message<"holdfast.master.v1.ListSessionsReques
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -880,7 +881,7 @@ export type ListSessionsResponse = Message<"holdfast.master.v1.ListSessionsRespo
   sessions: Session[];
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -911,7 +912,7 @@ export type ListPasskeysRequest = Message<"holdfast.master.v1.ListPasskeysReques
   credentialId: Uint8Array;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
@@ -1023,7 +1024,8 @@ export const GetSealingKeysRequestSchema: GenMessage<GetSealingKeysRequest> = /*
  */
 export type GetSealingKeysResponse = Message<"holdfast.master.v1.GetSealingKeysResponse"> & {
   /**
-   * Each key has 32 bytes and is never stored in the log. The first key encrypts; the others only decrypt.
+   * The keys, 32 bytes each. They are never stored in the log. New secrets are encrypted with the first key, and the
+   * other keys are only used for decryption.
    *
    * @generated from field: repeated bytes keys = 1;
    */
@@ -1047,7 +1049,7 @@ export type GetSignInRequest = Message<"holdfast.master.v1.GetSignInRequest"> & 
   ticketSha256: Uint8Array;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -1102,7 +1104,7 @@ export type GetAuthenticatorRequest = Message<"holdfast.master.v1.GetAuthenticat
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */

@@ -79,7 +79,7 @@ export type GetClusterStatusResponse = Message<"holdfast.master.v1.GetClusterSta
   chunkSizeBytes: number;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 8;
    */
@@ -113,8 +113,8 @@ export type GetClusterStatusResponse = Message<"holdfast.master.v1.GetClusterSta
   deadPackBytes?: bigint | undefined;
 
   /**
-   * The number of files that were staged before this request and are still stored only on the masters. The response
-   * waits up to a second for them to be moved to the nodes.
+   * The number of staged files (small files that wait to be moved to the nodes) that were stored before this request
+   * and are still only on the masters. The leader waits up to a second for them to be moved before it responds.
    *
    * @generated from field: uint32 staged_file_count = 580;
    */
@@ -142,7 +142,8 @@ export const GetClusterStatusResponseSchema: GenMessage<GetClusterStatusResponse
  */
 export type RepairStatus = Message<"holdfast.master.v1.RepairStatus"> & {
   /**
-   * Number of needed, readable chunks with too few replicas that are not being copied.
+   * The number of chunks that are waiting for repair. These chunks are needed and readable, have too few replicas, and
+   * are not being copied yet.
    *
    * @generated from field: uint64 waiting_chunks = 1;
    */
@@ -170,7 +171,7 @@ export type RepairStatus = Message<"holdfast.master.v1.RepairStatus"> & {
   remainingMs: bigint;
 
   /**
-   * The reason why nothing is being copied although chunks are waiting. Empty while repair is running.
+   * If chunks are waiting but none is being copied, the reason why. Empty while repair is running.
    *
    * @generated from field: string stopped_reason = 5;
    */
@@ -403,7 +404,7 @@ export type LoggedEvent = Message<"holdfast.master.v1.LoggedEvent"> & {
   index: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 at_ms = 2;
    */
@@ -436,7 +437,8 @@ export type LoggedEvent = Message<"holdfast.master.v1.LoggedEvent"> & {
   drillId: bigint;
 
   /**
-   * "failure", "election", "repair", "change" or "account". Empty for the events that is_cluster_only excludes.
+   * "failure", "election", "repair", "change" or "account". Empty for events that are omitted when is_cluster_only is
+   * set.
    *
    * @generated from field: string kind = 7;
    */
@@ -549,7 +551,8 @@ export const GetStateHashesRequestSchema: GenMessage<GetStateHashesRequest> = /*
  */
 export type GetStateHashesResponse = Message<"holdfast.master.v1.GetStateHashesResponse"> & {
   /**
-   * In ascending order, at most 64. All masters use the same log indexes, but a master may not have a hash for each.
+   * The hashes in ascending order of their log indexes, at most 64. All masters compute hashes at the same indexes, but
+   * a master may be missing some of them.
    *
    * @generated from field: repeated holdfast.master.v1.StateHash hashes = 1;
    */

@@ -403,7 +403,7 @@ export const GroupSchema: GenMessage<Group> = /*@__PURE__*/
  */
 export type ListGroupsRequest = Message<"holdfast.master.v1.ListGroupsRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -453,7 +453,7 @@ export const ListGroupsResponseSchema: GenMessage<ListGroupsResponse> = /*@__PUR
  */
 export type ListGroupMembersRequest = Message<"holdfast.master.v1.ListGroupMembersRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -608,7 +608,7 @@ export type Appointment = Message<"holdfast.master.v1.Appointment"> & {
   administrator?: Profile | undefined;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 at_ms = 3;
    */
@@ -627,7 +627,7 @@ export const AppointmentSchema: GenMessage<Appointment> = /*@__PURE__*/
  */
 export type ListTeamFoldersRequest = Message<"holdfast.master.v1.ListTeamFoldersRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -721,7 +721,7 @@ export type TransferOffer = Message<"holdfast.master.v1.TransferOffer"> & {
   keptRole: Role;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 8;
    */
@@ -747,7 +747,7 @@ export const TransferOfferSchema: GenMessage<TransferOffer> = /*@__PURE__*/
  */
 export type ListTransferOffersRequest = Message<"holdfast.master.v1.ListTransferOffersRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */

@@ -211,8 +211,8 @@ export type CommitUpload = Message<"holdfast.master.v1.CommitUpload"> & {
   clientChecksums?: string | undefined;
 
   /**
-   * Set if the upload holds a file that the gateway received in a single request. It describes the file's destination,
-   * without the content. Each attempt uses a different upload id, so this field is what identifies a retry.
+   * Set if the gateway received the whole file in a single request. The message describes the file's destination and
+   * has no content. The masters use it to recognise a retry, because each attempt has a different upload id.
    *
    * @generated from field: holdfast.master.v1.CommitFile whole_file = 230;
    */
@@ -290,8 +290,8 @@ export type StartNamedUpload = Message<"holdfast.master.v1.StartNamedUpload"> & 
   sizeBytes: bigint;
 
   /**
-   * The file's expected destination, without content. It only allows the upload to be refused early; the commit
-   * determines the actual destination.
+   * The file's expected destination, without content. It is only used to refuse the upload early. The commit determines
+   * the actual destination.
    *
    * @generated from field: holdfast.master.v1.CommitFile planned_file = 5;
    */
@@ -527,14 +527,14 @@ export type GetUploadRequest = Message<"holdfast.master.v1.GetUploadRequest"> & 
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * See the description of QueryService.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
@@ -612,21 +612,21 @@ export type GetUploadResponse = Message<"holdfast.master.v1.GetUploadResponse"> 
   parts: StoredPart[];
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 6;
    */
   expiresAtMs: bigint;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 7;
    */
   index: bigint;
 
   /**
-   * The chunks of the stored parts, in order. Set only if with_layout was requested, and has no entry.
+   * The chunks of the stored parts, in order. Set only if with_layout was requested. Its `entry` field is not set.
    *
    * @generated from field: holdfast.master.v1.GetFileLayoutResponse layout = 230;
    */
@@ -666,14 +666,14 @@ export type ListUploadsRequest = Message<"holdfast.master.v1.ListUploadsRequest"
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
   atLeastIndex: bigint;
 
   /**
-   * See the description of QueryService.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 within_folder_id = 3;
    */
@@ -768,7 +768,7 @@ export type UnfinishedUpload = Message<"holdfast.master.v1.UnfinishedUpload"> & 
   storedBytes: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 started_at_ms = 6;
    */
@@ -782,8 +782,8 @@ export type UnfinishedUpload = Message<"holdfast.master.v1.UnfinishedUpload"> & 
   expiresAtMs: bigint;
 
   /**
-   * Set if a sync app named the upload. Until the app specifies a destination, `name` has the same value and
-   * `folder_path` is empty.
+   * The name of the upload, if a sync app chose one. Until the app specifies a destination, `name` has the same value
+   * as this field and `folder_path` is empty.
    *
    * @generated from field: optional string client_name = 540;
    */
@@ -797,7 +797,7 @@ export type UnfinishedUpload = Message<"holdfast.master.v1.UnfinishedUpload"> & 
   linkId?: bigint | undefined;
 
   /**
-   * The name that the visitor entered, if it is still among the link's recent visits.
+   * The name that the visitor entered. Absent if the visit is no longer among the link's recent visits.
    *
    * @generated from field: optional string sender_name = 116;
    */

@@ -30,7 +30,7 @@ export type GetUsageRequest = Message<"holdfast.master.v1.GetUsageRequest"> & {
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -45,22 +45,22 @@ export type GetUsageRequest = Message<"holdfast.master.v1.GetUsageRequest"> & {
   plannedFile?: CommitFile | undefined;
 
   /**
-   * The request id with which planned_file will be committed. Retrying a successful commit requires no additional
-   * space.
+   * The request id with which planned_file will be committed. If a commit with this id has already succeeded, the
+   * upload is a retry and needs no additional space.
    *
    * @generated from field: string planned_request_id = 4;
    */
   plannedRequestId: string;
 
   /**
-   * The within_folder_id of the commit's ExecuteRequest.
+   * This field is ignored. The masters use AccountPrincipal.folder_id instead.
    *
    * @generated from field: uint64 planned_within_folder_id = 240;
    */
   plannedWithinFolderId: bigint;
 
   /**
-   * The app_password_id of the commit's ExecuteRequest.
+   * This field is ignored. The masters use AccountPrincipal.app_password_id instead.
    *
    * @generated from field: optional uint64 planned_app_password_id = 241;
    */
@@ -82,7 +82,7 @@ export const GetUsageRequestSchema: GenMessage<GetUsageRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_usage, 0);
 
 /**
- * The space that an account uses. Each byte is counted in one of the three sums.
+ * The space that an account uses. Each byte is counted in exactly one of `files`, `old_versions` and `trash`.
  *
  * @generated from message holdfast.master.v1.GetUsageResponse
  */
@@ -95,7 +95,7 @@ export type GetUsageResponse = Message<"holdfast.master.v1.GetUsageResponse"> & 
   files?: Usage | undefined;
 
   /**
-   * Older versions of these files; file_count is 0.
+   * The older versions of files that are not in the trash. Its file_count is always 0.
    *
    * @generated from field: holdfast.master.v1.Usage old_versions = 2;
    */
@@ -116,14 +116,14 @@ export type GetUsageResponse = Message<"holdfast.master.v1.GetUsageResponse"> & 
   freeBytes: bigint;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 5;
    */
   index: bigint;
 
   /**
-   * The storage quota, which applies to the total of the three sums; 0 = no limit.
+   * The storage quota, which applies to the sum of `files`, `old_versions` and `trash`; 0 = no limit.
    *
    * @generated from field: uint64 quota_bytes = 6;
    */
@@ -246,7 +246,7 @@ export type ListLargestRequest = Message<"holdfast.master.v1.ListLargestRequest"
   limit: number;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 4;
    */
@@ -279,7 +279,7 @@ export type ListLargestResponse = Message<"holdfast.master.v1.ListLargestRespons
   entries: LargeEntry[];
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -300,7 +300,7 @@ export const ListLargestResponseSchema: GenMessage<ListLargestResponse> = /*@__P
  */
 export type GetUsageBreakdownRequest = Message<"holdfast.master.v1.GetUsageBreakdownRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -390,7 +390,7 @@ export type OlderVersions = Message<"holdfast.master.v1.OlderVersions"> & {
   ageDays: number;
 
   /**
-   * The same limit as a timestamp, to pass to PurgeOlderVersions.
+   * The cut-off time that corresponds to age_days. Pass it to PurgeOlderVersions.
    *
    * @generated from field: uint64 replaced_before_ms = 2;
    */
@@ -409,7 +409,7 @@ export type OlderVersions = Message<"holdfast.master.v1.OlderVersions"> & {
   bytes: bigint;
 
   /**
-   * Whether there were too many versions to count, so that the count and the size are lower bounds.
+   * Whether there were too many versions to count. If so, the count and the size are lower bounds.
    *
    * @generated from field: bool is_partial = 5;
    */
@@ -449,7 +449,7 @@ export type ListMetadataRequest = Message<"holdfast.master.v1.ListMetadataReques
   onlyWithProperties: boolean;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 4;
    */

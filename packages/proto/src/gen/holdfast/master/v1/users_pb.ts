@@ -50,7 +50,7 @@ export type CreateUser = Message<"holdfast.master.v1.CreateUser"> & {
   phone: string;
 
   /**
-   * "email", "sms".
+   * How one-time codes can be sent: "email", "sms" or both.
    *
    * @generated from field: repeated string channels = 5;
    */
@@ -209,8 +209,8 @@ export type IssuePasswordLink = Message<"holdfast.master.v1.IssuePasswordLink"> 
   lifetimeMs: bigint;
 
   /**
-   * Whether an administrator passes the link to the user. Such a link stays valid when somebody requests a reset link
-   * by e-mail, because anybody can make that request.
+   * Whether an administrator passes the link to the user. Anybody can request a reset link by e-mail, so such a request
+   * does not invalidate this link.
    *
    * @generated from field: bool is_handed = 4;
    */
@@ -371,9 +371,9 @@ export type RemoveUser = Message<"holdfast.master.v1.RemoveUser"> & {
   heirId: bigint;
 
   /**
-   * If set and the account's files still have shares or links, the command revokes one batch of them instead of
-   * deleting the account, provided that the account could be deleted. The outcome then has purged_count. From feature
-   * level 7.
+   * Revoke the shares and links of the account's files first. While any remain, the command revokes one batch and
+   * returns purged_count instead of deleting the account. Nothing is revoked if the account cannot be deleted. From
+   * feature level 7.
    *
    * @generated from field: optional bool ends_shares = 435;
    */
@@ -529,7 +529,7 @@ export type User = Message<"holdfast.master.v1.User"> & {
   phone: string;
 
   /**
-   * "email", "sms".
+   * How one-time codes can be sent: "email", "sms" or both.
    *
    * @generated from field: repeated string channels = 7;
    */
@@ -550,7 +550,7 @@ export type User = Message<"holdfast.master.v1.User"> & {
   hasAuthenticator: boolean;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 created_at_ms = 9;
    */
@@ -630,14 +630,14 @@ export type GetUserRequest = Message<"holdfast.master.v1.GetUserRequest"> & {
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 3;
    */
   atLeastIndex: bigint;
 
   /**
-   * If set, finds the account that a valid link with this token hash is for.
+   * If set, the account is looked up by the token hash of a valid invitation or password reset link.
    *
    * @generated from field: bytes link_token_sha256 = 4;
    */
@@ -668,7 +668,7 @@ export type GetUserResponse = Message<"holdfast.master.v1.GetUserResponse"> & {
   user?: User | undefined;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -694,7 +694,7 @@ export const GetUserResponseSchema: GenMessage<GetUserResponse> = /*@__PURE__*/
  */
 export type ListUsersRequest = Message<"holdfast.master.v1.ListUsersRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -734,7 +734,7 @@ export type ListUsersResponse = Message<"holdfast.master.v1.ListUsersResponse"> 
   needsSetup: boolean;
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 3;
    */
@@ -769,7 +769,7 @@ export type UserActivity = Message<"holdfast.master.v1.UserActivity"> & {
   usedBytes: bigint;
 
   /**
-   * Leader time; 0 if the user has never signed in, or last did so before sign-ins were recorded.
+   * The leader time of the last sign-in; 0 if no sign-in has been recorded.
    *
    * @generated from field: uint64 last_sign_in_at_ms = 2;
    */
@@ -819,7 +819,7 @@ export type ListAccountHistoryRequest = Message<"holdfast.master.v1.ListAccountH
   userId: bigint;
 
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 2;
    */
@@ -845,7 +845,7 @@ export type ListAccountHistoryResponse = Message<"holdfast.master.v1.ListAccount
   incidents: AccountIncident[];
 
   /**
-   * The log index that the response reflects.
+   * The response includes all changes up to this log index.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -913,7 +913,7 @@ export const AccountIncidentSchema: GenMessage<AccountIncident> = /*@__PURE__*/
  */
 export type ListKeptMessagesRequest = Message<"holdfast.master.v1.ListKeptMessagesRequest"> & {
   /**
-   * See the description of QueryService.
+   * If set, a follower may respond as soon as it has applied this log index.
    *
    * @generated from field: uint64 at_least_index = 1;
    */
@@ -958,14 +958,14 @@ export type KeptMessage = Message<"holdfast.master.v1.KeptMessage"> & {
   sealed: Uint8Array;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 kept_at_ms = 2;
    */
   keptAtMs: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 3;
    */

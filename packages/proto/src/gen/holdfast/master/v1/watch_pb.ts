@@ -47,7 +47,7 @@ export type WatchResponse = Message<"holdfast.master.v1.WatchResponse"> & {
   index: bigint;
 
   /**
-   * Changes were missed, so the client must read everything again; changes is empty.
+   * Whether the client has missed changes. If so, it must read everything again, and `changes` is empty.
    *
    * @generated from field: bool is_reset = 2;
    */
@@ -59,7 +59,7 @@ export type WatchResponse = Message<"holdfast.master.v1.WatchResponse"> & {
   changes: Change[];
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 at_ms = 4;
    */
@@ -217,8 +217,8 @@ export type EntryChanged = Message<"holdfast.master.v1.EntryChanged"> & {
   sourceParentId: bigint;
 
   /**
-   * For gateways only: the ids of the shared entries among this entry and its ancestors. The next field has the same
-   * for the entry's former folder.
+   * The ids of the shared entries on the path to this entry, including itself. The next field is the equivalent list
+   * for the entry's former folder. Only gateways receive these fields.
    *
    * @generated from field: repeated uint64 shared_ids = 3;
    */
@@ -261,7 +261,7 @@ export type EntryGone = Message<"holdfast.master.v1.EntryGone"> & {
   ownerId: bigint;
 
   /**
-   * For gateways only: the ids of the shared folders among the entry's former folder and that folder's ancestors.
+   * The ids of the shared folders that used to contain the entry, at any depth. Only gateways receive this field.
    *
    * @generated from field: repeated uint64 source_shared_ids = 4;
    */

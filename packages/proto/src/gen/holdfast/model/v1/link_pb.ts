@@ -90,8 +90,8 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
   visitorCount: number;
 
   /**
-   * For an upload-only link, the total size that it accepts. The next two fields are the bytes and files that it has
-   * received.
+   * For an upload-only link, the total size that it accepts. The next two fields count the bytes and the files that it
+   * has received so far.
    *
    * @generated from field: uint64 upload_bytes_max = 12;
    */
@@ -228,7 +228,7 @@ export type LinkPolicy = Message<"holdfast.model.v1.LinkPolicy"> & {
   requiresExpiry: boolean;
 
   /**
-   * With `requires_expiry`, the maximum number of days between setting an expiry date and that date; 0 = no limit.
+   * With `requires_expiry`, how many days in the future an expiry date may be when it is set; 0 = no limit.
    *
    * @generated from field: uint32 expiry_days_max = 4;
    */
@@ -243,7 +243,8 @@ export const LinkPolicySchema: GenMessage<LinkPolicy> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_link, 2);
 
 /**
- * Whether a link works and, if it does not, the first reason that applies. Visitors are not told the reason.
+ * Whether a link works. If it fails for several reasons, the state is the first one in this list that applies. Visitors
+ * are not told the reason.
  *
  * @generated from enum holdfast.model.v1.LinkState
  */
@@ -318,8 +319,8 @@ export const LinkState = {
   APP_PASSWORD_REVOKED: 10,
 
   /**
-   * The link is suspended, because a restore may have undone its revocation. It works again when one of its managers
-   * confirms it.
+   * The link is suspended, because it may have been revoked in a change that was lost in a restore. The link works
+   * again when one of its managers confirms it.
    *
    * @generated from enum value: LINK_STATE_SUSPENDED = 11;
    */
@@ -327,7 +328,8 @@ export const LinkState = {
 } as const;
 
 /**
- * Whether a link works and, if it does not, the first reason that applies. Visitors are not told the reason.
+ * Whether a link works. If it fails for several reasons, the state is the first one in this list that applies. Visitors
+ * are not told the reason.
  *
  * @generated from enum holdfast.model.v1.LinkState
  */

@@ -54,7 +54,7 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   ownerId: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 created_at_ms = 6;
    */
@@ -140,8 +140,9 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
 
   /**
    * The ETag. A file's ETag changes with each new version, and when the file is restored from the trash into a folder
-   * that has moved. A folder's ETag changes when anything below it changes and after every recovery, and is empty until
-   * the cluster has feature level 1. The ETag of somebody else's folder also changes with the caller's role and groups.
+   * that has moved. A folder's ETag changes when anything below the folder changes, and after every recovery. If the
+   * folder belongs to somebody else, its ETag also changes with the caller's role and groups. Below feature level 1,
+   * folders have an empty ETag.
    *
    * @generated from field: string tag = 35;
    */
@@ -169,16 +170,16 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   treeFolderCount?: bigint | undefined;
 
   /**
-   * For a folder, the log index of the last change below it. When you compare two responses, the higher value has the
-   * newer totals.
+   * For a folder, the log index of the last change below it. Of two responses for the same folder, the one with the
+   * higher value has the newer totals.
    *
    * @generated from field: optional uint64 tree_revision = 341;
    */
   treeRevision?: bigint | undefined;
 
   /**
-   * The caller's role, if the entry belongs to somebody else. No role allows renaming or moving an entry at the top of
-   * "Shared with me".
+   * The caller's role, if the entry belongs to somebody else. An entry at the top of "Shared with me" cannot be renamed
+   * or moved, whatever the role.
    *
    * @generated from field: optional holdfast.model.v1.Role role = 400;
    */
@@ -199,8 +200,8 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   hasLink?: boolean | undefined;
 
   /**
-   * The entry's own locks, including expired locks. The topmost entry that the caller can see also lists the deep locks
-   * of the folders above it.
+   * The entry's own locks, including expired locks. If the caller cannot see the entry's parent, the list also includes
+   * the deep locks of the folders above the entry.
    *
    * @generated from field: repeated holdfast.model.v1.Lock locks = 520;
    */
@@ -290,14 +291,14 @@ export type Lock = Message<"holdfast.model.v1.Lock"> & {
   deviceName: string;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 created_at_ms = 9;
    */
   createdAtMs: bigint;
 
   /**
-   * Leader time.
+   * In ms since 1970, by the leader's clock.
    *
    * @generated from field: uint64 expires_at_ms = 10;
    */
@@ -347,7 +348,7 @@ export type FileReplicas = Message<"holdfast.model.v1.FileReplicas"> & {
   isPacked: boolean;
 
   /**
-   * The number of replicas of the chunk that has the fewest.
+   * The lowest number of replicas among the file's chunks.
    *
    * @generated from field: uint32 replica_count = 3;
    */
@@ -373,8 +374,8 @@ export type FileReplicas = Message<"holdfast.model.v1.FileReplicas"> & {
   unreadable: Unreadable;
 
   /**
-   * Every replica that counts has been verified against its checksums at or after this time, either when it was written
-   * or by the scrub. 0 = unknown.
+   * The time since which all available replicas have been verified against their checksums; 0 = unknown. A replica is
+   * verified when it is written, and again by each scrub.
    *
    * @generated from field: uint64 verified_at_ms = 7;
    */
@@ -494,7 +495,8 @@ export type Disk = Message<"holdfast.model.v1.Disk"> & {
   freeBytes: bigint;
 
   /**
-   * Id of the file system, equal for all processes that use it, whatever the path. Empty = unknown.
+   * The id of the file system; empty = unknown. All processes that use the file system report the same id, regardless
+   * of the path.
    *
    * @generated from field: string file_system_id = 7;
    */
@@ -687,7 +689,8 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
   waitingBytes: bigint;
 
   /**
-   * Identifies the node's disk by the lowest id among the nodes that share it; 0 = unknown.
+   * Identifies the node's disk. Nodes that share a disk have the same value, which is the lowest of their node ids; 0 =
+   * unknown.
    *
    * @generated from field: uint32 disk_group = 26;
    */
@@ -962,7 +965,7 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
   repairedDamage: string;
 
   /**
-   * Whether the master's tables differ from another master's, with no majority to show which are correct.
+   * Whether the master's tables differ from another master's, and no majority shows which tables are correct.
    *
    * @generated from field: bool is_state_disputed = 292;
    */
@@ -984,8 +987,8 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
   lagEntries?: bigint | undefined;
 
   /**
-   * Whether the master's disk has more free space than the reserve, so that it could accept changes as the leader.
-   * Always false in earlier versions.
+   * Whether the master's disk has more free space than the reserve. A master needs this space to accept changes as the
+   * leader. Always false in earlier versions.
    *
    * @generated from field: bool has_disk_room = 322;
    */
@@ -1063,8 +1066,8 @@ export type Version = Message<"holdfast.model.v1.Version"> & {
   name: string;
 
   /**
-   * Whether a newer version has the same content because of a restore. If so, this version does not count against the
-   * quota.
+   * Whether this version has been restored, so that a newer version has the same content. If so, this version does not
+   * count against the quota.
    *
    * @generated from field: bool is_shared = 10;
    */

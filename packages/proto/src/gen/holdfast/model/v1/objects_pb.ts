@@ -455,8 +455,8 @@ export const SetBucketSettingsSchema: GenMessage<SetBucketSettings> = /*@__PURE_
   messageDesc(file_holdfast_model_v1_objects, 11);
 
 /**
- * Deletes objects from the start of the list: as many as fit into one log entry, and at least one. An object that does
- * not exist counts as deleted. Errors: notFound (the bucket).
+ * Deletes objects, starting with the first in the list. The command deletes as many objects as fit into one log entry,
+ * and at least one. An object that does not exist counts as deleted. Errors: notFound (the bucket).
  *
  * @generated from message holdfast.model.v1.DeleteObjects
  */
@@ -479,7 +479,7 @@ export type DeleteObjects = Message<"holdfast.model.v1.DeleteObjects"> & {
   objects: ObjectToDelete[];
 
   /**
-   * Also deletes versions with a retention in governance mode.
+   * Also delete versions that are protected by a retention in governance mode.
    *
    * @generated from field: optional bool bypasses_governance = 660;
    */
@@ -531,8 +531,8 @@ export const ObjectToDeleteSchema: GenMessage<ObjectToDelete> = /*@__PURE__*/
  */
 export type ObjectResult = Message<"holdfast.model.v1.ObjectResult"> & {
   /**
-   * If the operation was refused, the name of the error kind, such as "notFound". The next fields are the rest of the
-   * holdfast.errors.v1.ErrorDetail.
+   * If the operation was refused, the name of the error kind, such as "notFound". The following fields hold the other
+   * parts of the holdfast.errors.v1.ErrorDetail.
    *
    * @generated from field: optional string error_kind = 1;
    */
@@ -624,8 +624,8 @@ export type CopyObject = Message<"holdfast.model.v1.CopyObject"> & {
   sourceConditions?: ObjectConditions | undefined;
 
   /**
-   * The destination. It gets the source's ETag and parts, and also the source's checksum unless its own metadata has a
-   * checksum.
+   * The destination. The copy gets the source's ETag and parts. It also gets the source's checksum, unless the metadata
+   * in this field contains a checksum.
    *
    * @generated from field: holdfast.model.v1.ObjectWrite target = 5;
    */

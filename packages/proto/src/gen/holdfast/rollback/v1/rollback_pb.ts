@@ -24,8 +24,8 @@ export type ReportRollbackRequest = Message<"holdfast.rollback.v1.ReportRollback
   evidence: RollbackEvidence;
 
   /**
-   * The last index in the caller's log when it started. An epoch that began after this index already covers the
-   * rollback.
+   * The last index in the caller's log when the caller started. If a new epoch began after this index, the rollback has
+   * already been handled.
    *
    * @generated from field: uint64 last_index = 2;
    */
@@ -79,8 +79,9 @@ export const ReportRollbackResponseSchema: GenMessage<ReportRollbackResponse> = 
  */
 export const RollbackService: GenService<{
   /**
-   * Returns once the leader has handled its own rollback, if there was one, and the caller's rollback, if an
-   * administrator declared it. Errors: notLeader, unavailable.
+   * Reports a possible rollback. The call returns once the leader has handled any rollback of its own data. If an
+   * administrator declared the caller's rollback, the call also waits until that rollback has been handled. Errors:
+   * notLeader, unavailable.
    *
    * @generated from rpc holdfast.rollback.v1.RollbackService.ReportRollback
    */

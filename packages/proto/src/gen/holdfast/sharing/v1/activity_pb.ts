@@ -229,7 +229,8 @@ export const ActivityService: GenService<{
     output: typeof MarkNotificationsReadResponseSchema;
   },
   /**
-   * Turns the caller's e-mail notifications on or off. Requires a session; app passwords cannot call it.
+   * Turns the caller's e-mail notifications on or off. The caller must be signed in with a session, not with an app
+   * password.
    *
    * @generated from rpc holdfast.sharing.v1.ActivityService.SetNotificationEmails
    */

@@ -250,8 +250,8 @@ export type ReviewAccessRequest = Message<"holdfast.sharing.v1.ReviewAccessReque
   entryId: bigint;
 
   /**
-   * Optionally identifies the former manager, a person or a group. Use this id, or put an e-mail address or group name
-   * in the next field.
+   * The id of the former manager, which can be a person or a group. Alternatively, put an e-mail address or a group
+   * name in the next field. Both fields are optional.
    *
    * @generated from field: uint64 grantee_id = 2;
    */
@@ -599,8 +599,8 @@ export type VisitResponse = Message<"holdfast.sharing.v1.VisitResponse"> & {
   expiresAtMs: bigint;
 
   /**
-   * Whether the link has a visitor limit and this visitor does not count against it yet. Loading any content, even a
-   * thumbnail, takes one of the slots, so do not load content until the visitor asks for it.
+   * Whether the link has a visitor limit and this visitor does not count against it yet. The visitor counts as soon as
+   * any content is loaded, even a thumbnail, so do not load content until the visitor asks for it.
    *
    * @generated from field: bool needs_place = 6;
    */
@@ -705,7 +705,8 @@ export const LinkService: GenService<{
     output: typeof TakeOverLinkResponseSchema;
   },
   /**
-   * Lists the links and shares that former managers leave behind on an entry and below it. Errors: notFound, denied.
+   * Lists the remaining links and shares that former managers created on an entry and its contents. Errors: notFound,
+   * denied.
    *
    * @generated from rpc holdfast.sharing.v1.LinkService.ReviewAccess
    */

@@ -400,9 +400,9 @@ export const PreviewMoveResponseSchema: GenMessage<PreviewMoveResponse> = /*@__P
  */
 export const ShareService: GenService<{
   /**
-   * Shares an entry or changes roles, atomically for all grantees. Errors: notFound (also if a grantee does not exist
-   * or the entry is in the trash), denied, invalidArgument (the entry is a root folder, a grantee is the owner, or the
-   * role is invalid), precondition (too many shares).
+   * Shares an entry with people and groups, or changes their roles. The change applies to all of them or to none.
+   * Errors: notFound (also if a grantee does not exist or the entry is in the trash), denied, invalidArgument (the
+   * entry is a root folder, a grantee is the owner, or the role is invalid), precondition (too many shares).
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.SetShares
    */
@@ -462,7 +462,7 @@ export const ShareService: GenService<{
     output: typeof ListSharedByMeResponseSchema;
   },
   /**
-   * Suggests people and groups to share with. Requires a session; app passwords cannot call it.
+   * Suggests people and groups to share with. The caller must be signed in with a session, not with an app password.
    *
    * @generated from rpc holdfast.sharing.v1.ShareService.FindGrantees
    */

@@ -774,9 +774,9 @@ export const TeamService: GenService<{
     output: typeof OfferTransferResponseSchema;
   },
   /**
-   * Accepts an offer to the caller, or to a team folder that they manage, and moves the entry into the receiver's root
-   * folder. Ids, versions, shares and links are kept. Errors: notFound, quotaExceeded, precondition (the entry is being
-   * copied).
+   * Accepts an offer that was made to the caller or to a team folder that the caller manages. The entry is moved into
+   * the receiver's root folder, and keeps its ids, versions, shares and links. Errors: notFound, quotaExceeded,
+   * precondition (the entry is being copied).
    *
    * @generated from rpc holdfast.sharing.v1.TeamService.AcceptTransfer
    */
