@@ -21,8 +21,8 @@ const pauseMsMax = 40;
 
 /**
  * Lets clients with very many downloads fetch their pieces in turn, and leaves the event loop idle between pieces. The
- * idle time matters because Node accepts only one connection per event loop iteration. With long iterations, a new
- * client would wait for seconds.
+ * idle time matters because every other client's request needs several iterations of the event loop, and becomes slow
+ * if those iterations are long.
  */
 export class CrowdedReads {
   readonly #deps: CrowdedReadsDeps;
