@@ -94,6 +94,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
 export function isTrashed({ trashedAtMs }: DriveEntry): boolean {
   return trashedAtMs > 0;
 }
+
 /**
  * Returns `entry` with the newer of two sets of folder totals. `other` is the same entry, loaded at a different time.
  */

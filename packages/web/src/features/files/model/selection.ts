@@ -35,7 +35,7 @@ export function selectOnly(id: number): Selection {
   return { mode: "some", ids: new Set([id]), anchorId: id, focusId: id, rangeIds: [] };
 }
 
-/** Selects or unselects one row, as Ctrl+click, the checkbox and Space do. */
+/** Selects or deselects one row, as Ctrl+click, the checkbox and Space do. */
 export function toggle(selection: Selection, id: number): Selection {
   const ids = new Set(selection.ids);
   if (!ids.delete(id)) ids.add(id);

@@ -55,15 +55,15 @@ interface PlayerInternals {
  */
 function dropUnsupportedAudio({ _player_engine: { _mse_controller: buffers } }: PlayerInternals): void {
   const [appendInit, appendMedia] = [buffers.appendInitSegment.bind(buffers), buffers.appendMediaSegment.bind(buffers)];
-  let isSoundKnown = true;
+  let isAudioPlayable = true;
   buffers.appendInitSegment = (segment, isDeferred) => {
     const { type, container, codec } = segment;
     // For MP3, the library reports a container but no codec.
     const mediaType = codec === "" ? container : `${container}; codecs="${codec}"`;
-    if (type === "audio") isSoundKnown = new Audio().canPlayType(mediaType) !== "";
-    if (type !== "audio" || isSoundKnown) appendInit(segment, isDeferred);
+    if (type === "audio") isAudioPlayable = new Audio().canPlayType(mediaType) !== "";
+    if (type !== "audio" || isAudioPlayable) appendInit(segment, isDeferred);
   };
   buffers.appendMediaSegment = (segment) => {
-    if (segment.type !== "audio" || isSoundKnown) appendMedia(segment);
+    if (segment.type !== "audio" || isAudioPlayable) appendMedia(segment);
   };
 }

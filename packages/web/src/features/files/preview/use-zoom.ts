@@ -39,7 +39,7 @@ export function useZoom() {
       const top = { x: 0, y: -fit.picture.y / 2 };
       const isLong = fit.picture.y > tallRatio * fit.picture.x;
       const factor = fit.realScale > nearlyActualScale ? fit.realScale : closeUpFactor;
-      return known.scale > 1 ? fitted : zoomedBy(known, factor, fit, at ?? (isLong ? top : fitted));
+      return known.scale > 1 ? fitted : zoomedBy(known, factor, fit, at ?? (isLong ? top : undefined));
     });
   useCapturedKeys((event) => {
     if (isWithin(event, `${fields}, aside, [role=menu]`) || event.ctrlKey || event.metaKey) return;

@@ -29,6 +29,8 @@ const codecs: Readonly<Record<string, { readonly name: string; readonly type?: s
   alac: { name: "Apple Lossless", type: "alac" },
 };
 
+const downloadAdvice = t("Download the video and play it in another app.");
+
 /**
  * Plays a video with the browser's own controls, and offers any subtitle files stored next to the video. Shows a
  * warning if the browser cannot play one of the tracks.
@@ -82,8 +84,6 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   );
 }
 
-const downloadAdvice = t("Download the video and play it in another app.");
-
 function unplayableText(...usedCodecs: readonly (string | undefined)[]): string {
   const names = usedCodecs.filter((codec) => codec !== undefined).map(codecName);
   const problem =
@@ -110,6 +110,9 @@ function hasPlayedNoSound(video: HTMLVideoElement & { webkitAudioDecodedByteCoun
   return video.currentTime > 1 && (video.webkitAudioDecodedByteCount === 0 || video.mozHasAudio === false);
 }
 
+/** The position that means "No subtitles". `findIndex` returns this value if no track matches. */
+const noTrack = -1;
+
 interface SubtitleChoiceProps {
   readonly video: RefObject<HTMLVideoElement | null>;
   readonly tracks: readonly Track[];
@@ -133,7 +136,7 @@ function SubtitleChoice({ video, tracks }: SubtitleChoiceProps): ReactNode {
     <label className={styles["subtitles"]}>
       <Captions size={18} aria-hidden />
       <select aria-label={t("Subtitles")} value={shown} onChange={({ target }) => setShown(Number(target.value))}>
-        <option value={-1}>{t("No subtitles")}</option>
+        <option value={noTrack}>{t("No subtitles")}</option>
         {tracks.map(({ url, label }, position) => (
           <option key={url} value={position}>
             {label}

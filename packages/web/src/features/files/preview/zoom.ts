@@ -24,14 +24,16 @@ export interface Fit {
 
 export const fitted: Zoom = { scale: 1, x: 0, y: 0 };
 
-/** Changes the scale so that the point `at`, relative to the centre, does not move. The scale never gets below 1. */
-export function zoomedBy(zoom: Zoom, factor: number, fit: Fit, at: Point = fitted): Zoom {
+const origin: Point = { x: 0, y: 0 };
+
+/** Changes the scale so that the point `at`, relative to the centre, does not move. The scale never falls below 1. */
+export function zoomedBy(zoom: Zoom, factor: number, fit: Fit, at: Point = origin): Zoom {
   const scaleMax = Math.max(16, 4 * fit.realScale);
   const scale = Math.min(scaleMax, zoom.scale * factor);
   // Rounding errors must not leave the image slightly enlarged.
   if (scale <= 1.01) return fitted;
   const ratio = scale / zoom.scale;
-  return movedBy({ scale, x: at.x - (at.x - zoom.x) * ratio, y: at.y - (at.y - zoom.y) * ratio }, fitted, fit);
+  return movedBy({ scale, x: at.x - (at.x - zoom.x) * ratio, y: at.y - (at.y - zoom.y) * ratio }, origin, fit);
 }
 
 /** Pans an enlarged image, but not beyond its edges. */
