@@ -78,7 +78,11 @@ export const presetSettings = {
   grayWriteTenthMs: setting("0.1 ms", 1_000_000, "Writes faster than this never count as slow."),
   grayReadTenthMs: setting("0.1 ms", 1_000_000, "Reads faster than this never count as slow."),
   grayAfterMs: setting("ms", dayMs, "How long a node must be slow before it is marked as slow."),
-  grayOverAfterMs: setting("ms", dayMs, "How long a slow node must be fast before the mark is removed."),
+  grayOverAfterMs: setting(
+    "ms",
+    dayMs,
+    "How long a node must respond at normal speed before it no longer counts as slow.",
+  ),
   flapsMin: setting("times", 100, "Number of outages, at most ten minutes apart, that make a node count as flapping."),
   flapHoldMsMin: setting(
     "ms",

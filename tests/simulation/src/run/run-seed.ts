@@ -37,7 +37,7 @@ const serviceLimitMs = 20_000;
 /** Number of scheduled items between two checks of the masters. */
 const itemsPerCheck = 16;
 
-/** Runs the whole cluster once: start, work under faults, end of all faults, and final checks. */
+/** Starts a simulated cluster, runs a workload while injecting faults, ends the faults, and checks the result. */
 export async function runSeed(seed: number, options: RunOptions = {}): Promise<SimulationReport> {
   const run = new SeedRun(seed, options);
   try {

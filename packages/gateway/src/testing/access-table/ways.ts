@@ -233,8 +233,8 @@ async function upload(asker: Asker, target: Parameters<Asker["beginUpload"]>[0])
 }
 
 /**
- * Returns the folder and name that the caller would use to replace a file. If the file is shared individually, the
- * folder is "Shared with me". A caller who cannot see the file uses the id of the file's real folder.
+ * Returns the folder and name that the account under test would use to replace a file. The folder is "Shared with me"
+ * if the file was shared individually with that account. Otherwise it is the file's real folder.
  */
 async function addressOf({ asker, entryId, parentId, name }: Attempt): Promise<Pick<Place, "parentId" | "name">> {
   const isReceived = (await asker.call("GetEntry", { entryId })).body.includes(

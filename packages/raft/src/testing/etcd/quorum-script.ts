@@ -75,7 +75,10 @@ function committed(given: QuorumCase): string {
   return `${text}${name(index)}`;
 }
 
-/** For voters below the committed index: lower values must not change the result. */
+/**
+ * Recomputes the committed index after lowering the index of each voter that is behind it. Every result should equal
+ * the original committed index.
+ */
 function overlays(
   voters: readonly PeerId[],
   reachedBy: (id: PeerId) => number,
