@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { isHoldfastError } from "@holdfast/base";
+import { errorMessageOf, isHoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { createJsonLogger, createMetrics, measureEventLoopDelay } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
@@ -109,7 +109,8 @@ async function startS3Server(
     return await startHttpServer({ ...http, port }, handler, { portFlag: "--s3-port", metrics });
   } catch (thrown) {
     if (!s3PortOptional || !isHoldfastError(thrown, "precondition")) throw thrown;
-    logger.warn("gateway.s3_off", { port, advice: "The port is in use. Choose another port with --s3-port." });
+    const reason = errorMessageOf(thrown.cause);
+    logger.warn("gateway.s3_off", { port, reason, advice: "Choose another port with --s3-port." });
     return undefined;
   }
 }
