@@ -31,7 +31,7 @@ export async function openForm(exchange: BareExchange): Promise<Form> {
   // write's callback after an error.
   let wake = (): void => undefined;
   const stop = (thrown?: unknown): void => {
-    const error = isHoldfastError(thrown) ? thrown : malformed();
+    const error = isHoldfastError(thrown) ? thrown : malformed(thrown);
     isStopped = true;
     opened.reject(error);
     ended.resolve(error);
@@ -87,15 +87,15 @@ async function createParser(contentType: string): Promise<BusboyInstance> {
       isPartAFile: (name) => name?.toLowerCase() === "file",
       limits: { files: 1, parts: partsMax, fieldSize: fieldsBytesMax, headerSize: 4096 },
     });
-  } catch {
-    throw malformed();
+  } catch (cause) {
+    throw malformed(cause);
   }
 }
 
-function malformed(): HoldfastError {
+function malformed(cause?: unknown): HoldfastError {
   const message =
     'The request body must be complete multipart/form-data with a field named "file". Nothing was stored.';
-  return new HoldfastError("invalidArgument", message);
+  return new HoldfastError("invalidArgument", message, { cause });
 }
 
 function tooLarge(): HoldfastError {

@@ -82,14 +82,15 @@ function decode(bytes: Uint8Array): string {
   else if (first === 0xff || second === 0) encoding = "utf-16le";
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw malformed(`it is not valid ${encoding}.`);
+  } catch (cause) {
+    throw malformed(`it is not valid ${encoding}.`, cause);
   }
 }
 
 /** Returns the error for an invalid XML body. `reason` must end with a full stop. */
-export function malformed(reason: string): HoldfastError {
-  return new HoldfastError("invalidArgument", `The request's XML is not valid: ${reason} Nothing was changed.`);
+export function malformed(reason: string, cause?: unknown): HoldfastError {
+  const message = `The request's XML is not valid: ${reason} Nothing was changed.`;
+  return new HoldfastError("invalidArgument", message, { cause });
 }
 
 /** Returns the error for an XML body that exceeds a limit. */
