@@ -81,8 +81,10 @@ function plainTextOf(tokens: readonly Token[]): string {
     parts.map((part) => plainTextOf(part.tokens)).join(" ");
   const textOf = (token: Token): string => {
     if (token.type === "html" || token.type === "image") return "";
-    if (token.type === "list") return joined((token as Tokens.List).items);
-    if (token.type === "table") return joined((token as Tokens.Table).rows.flat());
+    // A block inside a list item follows the item's text without any white space, so spaces are added around it.
+    if (token.type === "code") return ` ${(token as Tokens.Code).text} `;
+    if (token.type === "list") return ` ${joined((token as Tokens.List).items)} `;
+    if (token.type === "table") return ` ${joined((token as Tokens.Table).rows.flat())} `;
     if ("tokens" in token && token.tokens !== undefined) return plainTextOf(token.tokens);
     return "text" in token ? String(token.text) : " ";
   };
