@@ -7,7 +7,7 @@ import type { CachedOrigins, Origin } from "@holdfast/previews";
 import type { FileSystemDeps } from "./fs/deps.ts";
 import { whoMayHaveLostFiles } from "./fs/lost-files.ts";
 
-type CleanerDeps = Pick<FileSystemDeps, "masters" | "feed" | "clock" | "timers">;
+type CleanerDeps = Pick<FileSystemDeps, "masters" | "feed" | "clock" | "timers" | "logger">;
 
 /** The maximum number of files that the masters look up in one query. */
 const pageFiles = 1000;
@@ -85,7 +85,7 @@ export class ThumbnailCleaner {
 
   /** Checks the files that are due, and returns the delay until the next run. */
   async #run(): Promise<number> {
-    const { feed, clock } = this.#deps;
+    const { feed, clock, logger } = this.#deps;
     try {
       // Wait for the change feed before checking. Once it is ready, it reports every later change, so no change can be
       // missed.
@@ -100,8 +100,10 @@ export class ThumbnailCleaner {
       this.#ranMs = clock.monotonicMs() - startedAtMs;
       return untilWoken;
     } catch (error) {
-      if (!isHoldfastError(error) && !this.#stopping.signal.aborted) throw error;
-      // The masters did not answer, so the next run checks everything.
+      if (this.#stopping.signal.aborted) return untilWoken;
+      if (!isHoldfastError(error)) throw error;
+      logger.warn("gateway.thumbnail_cleanup_failed", { kind: error.kind, message: error.message });
+      // This run has already cleared the list of files that were due, so the next run checks everything.
       this.#due.isAll = true;
       return 0;
     }
