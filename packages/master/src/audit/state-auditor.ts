@@ -135,10 +135,16 @@ export class StateAuditor {
     const reason = `the tables differ from the other masters' at index ${index}`;
     try {
       await this.#options.noteRepair(reason);
+    } catch (error) {
+      // The record only serves the health check, so the tables are replaced even if it cannot be written.
+      if (!isHoldfastError(error)) throw error;
+      logger.error("master.damage_not_noted", { message: String(error) });
+    }
+    try {
       if (raft.status().role === "leader") await raft.transferLeadership();
     } catch (error) {
       // This master must exit even if it fails to hand over its leadership. The other masters then elect a new leader.
-      if (!isHoldfastError(error)) throw error;
+      ignoreHoldfastError(error);
     }
     await raft.setAside(reason);
   }
