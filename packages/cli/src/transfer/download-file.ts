@@ -100,14 +100,15 @@ async function readResuming(
   write: (part: Buffer, offsetBytes: number) => Promise<void>,
 ): Promise<void> {
   let offsetBytes = 0;
-  await withRetries(async () => {
+  const readRest = async (): Promise<void> => {
     if (offsetBytes >= content.sizeBytes) return;
     for await (const part of readContent(session, content, offsetBytes, signal)) {
       await write(part, offsetBytes);
       offsetBytes += part.length;
     }
     if (offsetBytes < content.sizeBytes) throw new HoldfastError("unavailable", "The download ended early.");
-  }, signal);
+  };
+  await withRetries(readRest, signal, () => offsetBytes);
 }
 
 /** Yields the content, starting at the byte `offset`. */

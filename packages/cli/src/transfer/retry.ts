@@ -50,13 +50,26 @@ export async function* pagesOf<Page extends { readonly cursor: Uint8Array }>(
   } while (cursor.length > 0);
 }
 
-/** Repeats `attempt`, which must be idempotent, for up to two minutes while it fails with a temporary error. */
-export async function withRetries<T>(attempt: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-  const startedAtMs = performance.now();
+/**
+ * Repeats `attempt`, which must be idempotent, for up to two minutes while it fails with a temporary error. An attempt
+ * that resumes where the previous one stopped reports its position through `bytesDone`. The two minutes start again
+ * whenever that position has advanced, so that a long transfer can still be resumed.
+ */
+export async function withRetries<T>(
+  attempt: () => Promise<T>,
+  signal?: AbortSignal,
+  bytesDone: () => number = () => 0,
+): Promise<T> {
+  let startedAtMs = performance.now();
   for (let tries = 0; ; tries++) {
+    const bytesBefore = bytesDone();
     try {
       return await attempt();
     } catch (error) {
+      if (bytesDone() > bytesBefore) {
+        startedAtMs = performance.now();
+        tries = 0;
+      }
       const elapsedMs = performance.now() - startedAtMs;
       if (!isTemporary(error) || signal?.aborted === true || elapsedMs > retryForMs) throw error;
       if (elapsedMs > silenceMsMax && error.kind !== "tooBusy") reportWaiting(error);
