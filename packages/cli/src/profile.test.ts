@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
-import { serverAddress } from "./profile.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { profileFolder, serverAddress } from "./profile.ts";
 
 test.each([
   ["http://127.0.0.1:8080/", "http://127.0.0.1:8080"],
@@ -14,3 +14,9 @@ test.each([
 test.each(["", "ftp://example.org", "two words", "mailto:ada@example.org", "http://"])("%j is refused", (typed) =>
   expect(() => serverAddress(typed)).toThrow("is not a valid server URL"),
 );
+
+test("an empty XDG_CONFIG_HOME does not put the token into the working directory", () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("XDG_CONFIG_HOME", "");
+  expect(profileFolder()).toMatch(/\.config.holdfast$/);
+});

@@ -18,7 +18,8 @@ export interface Profile {
 
 /** Returns the folder in which the command line stores this user's profile and other state. */
 export function profileFolder(): string {
-  return path.join(process.env["XDG_CONFIG_HOME"] ?? path.join(homedir(), ".config"), "holdfast");
+  // The XDG Base Directory Specification treats an empty variable as unset.
+  return path.join(process.env["XDG_CONFIG_HOME"] || path.join(homedir(), ".config"), "holdfast");
 }
 
 function profilePath(): string {
