@@ -2,7 +2,7 @@ import { argon2, randomBytes } from "node:crypto";
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { HoldfastError, ignoringCodes, joinSentences, parseObject } from "@holdfast/base";
+import { HoldfastError, ignoringCodes, isPhoneNumber, joinSentences, parseObject } from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 
 /** An account to add to a `UserStore`. */
@@ -47,6 +47,11 @@ export class UserStore {
     const problem = user.isForced ? undefined : checkCommonPassword(user.password, email);
     if (problem !== undefined)
       throw new HoldfastError("invalidArgument", joinSentences(problem, "Nothing was changed."));
+    if (user.phone !== "" && !isPhoneNumber(user.phone))
+      throw new HoldfastError(
+        "invalidArgument",
+        "Enter the phone number in international format, such as +4915112345678. Nothing was changed.",
+      );
     const unknown = user.channels.find((channel) => !channelsKnown.includes(channel));
     if (unknown !== undefined)
       throw new HoldfastError(
