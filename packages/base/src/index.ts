@@ -140,6 +140,6 @@ export { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";
 export { featureLevels, newestFeatureLevel, oldestFeatureLevel } from "./feature-levels.ts";
 export { unreadableReason, unreadableWords, type UnreadableReason } from "./unreadable.ts";
 export { isPagePath, type PagePath } from "./page-paths.ts";
-export { inlineContentBytesMax, stagedContentBytesMax } from "./inline-content.ts";
+export { inlineContentBytesMax, packedFileBytesMax, stagedContentBytesMax } from "./inline-content.ts";
 export { shareNumberOf } from "./share-number.ts";
 export { checkKey, isDeepKey, keyNames } from "./object-key.ts";

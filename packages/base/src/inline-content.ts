@@ -6,3 +6,6 @@ export const inlineContentBytesMax = 4096;
  * pack.
  */
 export const stagedContentBytesMax = 32 * 1024;
+
+/** The largest file that is stored in a pack. For larger files, the overhead of a separate chunk is negligible. */
+export const packedFileBytesMax = 128 * 1024;

@@ -5,6 +5,7 @@ import {
   inlineContentBytesMax,
   isFailedPrecondition,
   must,
+  packedFileBytesMax,
   stagedContentBytesMax,
 } from "@holdfast/base";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
@@ -19,8 +20,6 @@ import { throwIfCancelled, cancelledError, type RequestScope } from "./request-s
 /** The maximum number of commands that the masters accept in one group. */
 const itemsMax = 128;
 const packBytesMax = 2 * 1024 * 1024;
-/** The largest file that is stored in a pack. For larger files, the overhead of a separate chunk is negligible. */
-const packedFileBytesMax = 128 * 1024;
 
 /**
  * A file counts as part of a series if it arrives within this many milliseconds of the response to the previous file.

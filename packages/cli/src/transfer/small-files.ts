@@ -1,14 +1,11 @@
 import { hash } from "node:crypto";
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { ignoreSystemError, isHoldfastError, keptModifiedAtMs, must } from "@holdfast/base";
+import { ignoreSystemError, isHoldfastError, keptModifiedAtMs, must, packedFileBytesMax } from "@holdfast/base";
 import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } from "@holdfast/proto/drive/v1/drive";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
 import { conflictPolicies, requestIdFor, type UploadTarget } from "./upload-parts.ts";
-
-/** The gateway stores files up to this size together in shared chunks (packs). */
-const smallFileBytesMax = 128 * 1024;
 
 /** These limits keep a request, including the names, below the 1 MiB that the gateway and nginx allow. */
 const itemsMax = 128;
@@ -51,7 +48,7 @@ export class SmallFiles {
 
   /** Tries to upload a file as part of a batch. Returns false if the caller must upload the file separately. */
   async tryPut(path: Buffer, found: Stats, target: UploadTarget): Promise<boolean> {
-    if (this.#isRefused || target.signal.aborted || !found.isFile() || found.size > smallFileBytesMax) return false;
+    if (this.#isRefused || target.signal.aborted || !found.isFile() || found.size > packedFileBytesMax) return false;
     const content = readUnchanged(path, found);
     if (content === undefined) return false;
     const { files, answer } = this.#withRoomFor(content.length);
