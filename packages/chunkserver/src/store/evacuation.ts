@@ -86,7 +86,7 @@ export class Evacuation {
 
   async #copy(chunk: HeldChunk): Promise<Outcome> {
     const { source, beginWrite } = this.#options;
-    // A failure of either disk throws `diskFailed`, but only a failure of the source disk means that the replica is
+    // Both disks throw the same kinds of errors, but only an error of the source disk can mean that the replica is
     // lost. This flag tells the two cases apart.
     let isReading = true;
     let write: ChunkWrite | undefined;
@@ -106,9 +106,10 @@ export class Evacuation {
       return "done";
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
+      if (!isReading) return "later";
       // The store has already reported the damaged replica.
       if (error.kind === "dataLoss" || error.kind === "notFound") return "done";
-      return isReading && error.kind === "diskFailed" ? "lost" : "later";
+      return error.kind === "diskFailed" ? "lost" : "later";
     } finally {
       await write?.abort();
     }
