@@ -41,8 +41,11 @@ export class MultiDiskStore implements ChunkStore {
   readonly #options: MultiDiskStoreOptions;
   /** The combined inventory of all disks. */
   readonly #union = new ChunkIndex();
-  /** Writes in progress. Two writes of the same chunk must go to the same disk. */
-  readonly #writing = new Map<string, { readonly store: FileChunkStore; count: number }>();
+  /**
+   * The disk of each write in progress, by file name. Two writes of the same chunk go to the same disk unless that disk
+   * has failed or refused one of them.
+   */
+  readonly #writing = new Map<string, FileChunkStore[]>();
   readonly #evacuations = new Map<StoreDisk, Evacuation>();
   #disks: readonly StoreDisk[] = [];
 
@@ -187,9 +190,9 @@ export class MultiDiskStore implements ChunkStore {
   }
 
   async trim(key: ChunkKey, term: number): Promise<void> {
-    // Include the disk to which the chunk is currently being written, so that the replica cannot appear after the trim.
-    const writer = this.#writing.get(chunkFileName(key))?.store;
-    const holders = this.#stores().filter((store) => store.has(key) || store === writer || store.mayReturn(key));
+    // Include the disks to which the chunk is being written, so that the replica cannot appear after the trim.
+    const writers = this.#writersOf(key);
+    const holders = this.#stores().filter((store) => store.has(key) || writers.includes(store) || store.mayReturn(key));
     for (const store of this.#working()) await store.removeDamaged(key);
     if (holders.length === 0) this.#options.listener.trimmed({ ...key, lengthBytes: 0 });
     for (const store of holders) {
@@ -268,8 +271,9 @@ export class MultiDiskStore implements ChunkStore {
    */
   #storesFor(chunk: HeldChunk): readonly FileChunkStore[] {
     const working = this.#working();
-    const holder = working.find((store) => store.has(chunk)) ?? this.#writing.get(chunkFileName(chunk))?.store;
-    if (holder !== undefined && working.includes(holder)) return [holder];
+    const writer = this.#writersOf(chunk).find((store) => working.includes(store));
+    const holder = working.find((store) => store.has(chunk)) ?? writer;
+    if (holder !== undefined) return [holder];
     const rooms = working.map((store) => {
       const { freeBytes, activeWriteCount, usedBytes } = store.status();
       return { store, roomBytes: freeBytes / (1 + activeWriteCount), usedBytes };
@@ -278,17 +282,21 @@ export class MultiDiskStore implements ChunkStore {
     return rooms.map(({ store }) => store);
   }
 
+  #writersOf(key: ChunkKey): readonly FileChunkStore[] {
+    return this.#writing.get(chunkFileName(key)) ?? [];
+  }
+
   /** Registers a write to a disk. Returns an idempotent function to call at its end. */
   #noteWriting(name: string, store: FileChunkStore): () => void {
-    const entry = this.#writing.get(name) ?? { store, count: 0 };
-    this.#writing.set(name, entry);
-    entry.count++;
+    const writers = this.#writing.get(name) ?? [];
+    this.#writing.set(name, writers);
+    writers.push(store);
     let isOpen = true;
     return () => {
       if (!isOpen) return;
       isOpen = false;
-      entry.count--;
-      if (entry.count === 0) this.#writing.delete(name);
+      writers.splice(writers.indexOf(store), 1);
+      if (writers.length === 0) this.#writing.delete(name);
     };
   }
 
