@@ -204,8 +204,8 @@ export class Replicator {
   }
 
   /**
-   * Reads the replica from a source. The call is aborted, and therefore throws, if the source sends nothing for
-   * `stallMs`. Other errors from the call are passed on.
+   * Reads the replica from a source. Throws `deadline` if the source sends nothing for `stallMs`. Other errors from the
+   * call are passed on.
    */
   async *#read(source: ReplicaSource, chunk: ChunkKey, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const { network, timers, clusterId, limits } = this.#options;
@@ -228,6 +228,10 @@ export class Replicator {
         yield data;
         stallTimer = timers.after(limits.stallMs, onStop);
       }
+    } catch (cause) {
+      const hasStalled = call.signal.aborted && !signal.aborted;
+      if (!hasStalled) throw cause;
+      throw new HoldfastError("deadline", `The source sent nothing for ${limits.stallMs} ms.`, { cause });
     } finally {
       stallTimer.cancel();
       signal.removeEventListener("abort", onStop);
