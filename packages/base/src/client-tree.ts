@@ -71,8 +71,8 @@ export class ClientTree<T> {
   }
 
   /**
-   * Returns the items of the client whose items have the greatest total weight, oldest first. If `sharingWith` is
-   * given, only the clients that have the same top level as that client are considered.
+   * Follows the heaviest branch at each level until it reaches a client that has items, and returns those items, oldest
+   * first. If `sharingWith` is given, the search starts at the top level of that client.
    */
   itemsOfLargest(sharingWith?: ClientId): ReadonlySet<T> {
     let level = sharingWith === undefined ? this.#root : this.#levels.get(topLevelOf(sharingWith));
