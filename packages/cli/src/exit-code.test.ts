@@ -2,7 +2,8 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { HoldfastError } from "@holdfast/base";
 import { ErrorKind, ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { describe, expect, it } from "vitest";
-import { exitCodeOf, ExitSignal, toHoldfastError, UsageError } from "./exit-code.ts";
+import { toHoldfastError } from "./call-errors.ts";
+import { exitCodeOf, ExitSignal, UsageError } from "./exit-code.ts";
 
 describe("exit codes", () => {
   it.each([

@@ -1,15 +1,4 @@
-import { Code, ConnectError } from "@connectrpc/connect";
-import {
-  errorCodeOf,
-  errorKindOfStatusCode,
-  errorKinds,
-  errorMessageOf,
-  HoldfastError,
-  isSystemError,
-  type ErrorKind,
-} from "@holdfast/base";
-import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
-import { localFailure } from "./local/local-failure.ts";
+import { HoldfastError, type ErrorKind } from "@holdfast/base";
 
 /** The exit codes of the `holdfast` command. Scripts rely on these numbers, so they must never change. */
 export const exitCodes = {
@@ -78,43 +67,4 @@ export function exitCodeOf(thrown: unknown): number {
   if (thrown instanceof UsageError) return exitCodes.usage;
   if (thrown instanceof ExitSignal) return thrown.code;
   return thrown instanceof HoldfastError ? exitCodeByKind[thrown.kind] : exitCodes.other;
-}
-
-/**
- * Converts any error from a call to a `HoldfastError`. If the gateway attached an error detail, that detail determines
- * the kind. Otherwise, the kind is derived from the connection error or the status code.
- */
-export function toHoldfastError(thrown: unknown): HoldfastError {
-  if (thrown instanceof HoldfastError) return thrown;
-  if (isSystemError(thrown)) return localFailure(thrown, thrown.path ?? "A file on this machine", "read");
-  const error = ConnectError.from(thrown);
-  const detail = error.findDetails(ErrorDetailSchema)[0];
-  if (detail !== undefined) {
-    // The protocol's enum lists the kinds in the same order, after its unspecified value 0.
-    const kind = errorKinds[detail.kind - 1] ?? "internal";
-    return new HoldfastError(kind, detail.message, { requestId: detail.requestId, cause: thrown });
-  }
-  const cause = error.cause;
-  const code = errorCodeOf(cause) ?? "";
-  if (/CERT|LEAF_SIGNATURE/.test(code)) {
-    const reason = errorMessageOf(cause).replace(/;.*/, "");
-    const advice = "If the server uses a private certificate authority, open /trust on the server to install it.";
-    const message = `The server's certificate is not trusted: ${reason}. Nothing was sent. ${advice}`;
-    return new HoldfastError("denied", message, { cause });
-  }
-  // The Connect library reports some connection errors, such as EPIPE, with the status `Internal`. Check the system
-  // error code of the cause to recognise them.
-  if (code.startsWith("E")) {
-    return new HoldfastError(
-      "unavailable",
-      `The server cannot be reached (${code}). The request may or may not have been completed. Try again.`,
-      { cause },
-    );
-  }
-  return new HoldfastError(errorKindOfStatusCode(error.code) ?? "internal", error.rawMessage, { cause: thrown });
-}
-
-/** Whether a call failed because the gateway does not implement the method, which happens with older gateways. */
-export function isUnknownRequest(error: unknown): boolean {
-  return error instanceof HoldfastError && ConnectError.from(error.cause).code === Code.Unimplemented;
 }

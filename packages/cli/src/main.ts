@@ -1,6 +1,7 @@
 import type { ErrorKind } from "@holdfast/base";
+import { toHoldfastError } from "./call-errors.ts";
 import { answerShell } from "./completion.ts";
-import { exitCodeOf, exitCodes, ExitSignal, toHoldfastError, UsageError } from "./exit-code.ts";
+import { exitCodeOf, exitCodes, ExitSignal, UsageError } from "./exit-code.ts";
 import { helpFor, requireCommand } from "./find-command.ts";
 import { localFailure } from "./local/local-failure.ts";
 import { createOutput } from "./output.ts";

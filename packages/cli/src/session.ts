@@ -11,7 +11,7 @@ import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links"
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
-import { toHoldfastError } from "./exit-code.ts";
+import { toHoldfastError } from "./call-errors.ts";
 import { Failover } from "./failover.ts";
 import { loadProfile, rememberGateways, type Profile } from "./profile.ts";
 import { trustSystemAuthorities } from "./system-authorities.ts";

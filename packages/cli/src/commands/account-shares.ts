@@ -5,8 +5,8 @@
 import { counted, listWords } from "@holdfast/base";
 import type { AccountShares } from "@holdfast/proto/master/v1/shares";
 import type { User } from "@holdfast/proto/master/v1/users";
+import { toHoldfastError } from "../call-errors.ts";
 import type { CommandContext } from "../command.ts";
-import { toHoldfastError } from "../exit-code.ts";
 import type { Session } from "../session.ts";
 import { askYesOrNo } from "../terminal.ts";
 import { withRetries } from "../transfer/retry.ts";

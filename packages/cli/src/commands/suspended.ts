@@ -1,7 +1,8 @@
 import { counted, isHoldfastError, suspendedKindOf, type SuspendedKind } from "@holdfast/base";
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
+import { isUnknownRequest } from "../call-errors.ts";
 import { defineCommand } from "../command.ts";
-import { isUnknownRequest, UsageError } from "../exit-code.ts";
+import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import type { Session } from "../session.ts";
 import { openSession } from "../session.ts";

@@ -1,6 +1,7 @@
 import { counted, HoldfastError, isHoldfastError, isSystemError, type ErrorKind } from "@holdfast/base";
+import { toHoldfastError } from "../call-errors.ts";
 import type { CommandContext } from "../command.ts";
-import { exitCodes, ExitSignal, toHoldfastError } from "../exit-code.ts";
+import { exitCodes, ExitSignal } from "../exit-code.ts";
 import { displayPath } from "../local/escaped-name.ts";
 import { Progress, type FileProgress } from "../progress.ts";
 import { FinalError } from "./retry.ts";
