@@ -93,6 +93,12 @@ export function hasIdentity(dataPath: string): boolean {
   return existsSync(path.join(dataPath, identityName));
 }
 
+/** Returns the id of the cluster that owns this directory. Throws `precondition` if the identity file is unusable. */
+export async function readClusterId(dataPath: string): Promise<string> {
+  const file = path.join(dataPath, identityName);
+  return parseIdentity(file, await readFile(file, "utf8")).clusterId;
+}
+
 /** Stores the identity of the cluster that this machine has joined. */
 export function writeJoinedIdentity(
   dataPath: string,
@@ -236,16 +242,21 @@ function lostIdentity(file: string, state: "damaged" | "missing"): HoldfastError
   );
 }
 
-function checkedIdentity(file: string, text: string, masters: number): ClusterIdentity {
+function parseIdentity(file: string, text: string): ClusterIdentity {
   refuseNewer(file, text);
   const found: Partial<ClusterIdentity> = parseObject(text) ?? {};
   const hasClusterId = typeof found.clusterId === "string" && /^[0-9a-f]{32}$/.test(found.clusterId);
   if (typeof found.format !== "number" || !hasClusterId) throw lostIdentity(file, "damaged");
+  return found as ClusterIdentity;
+}
+
+function checkedIdentity(file: string, text: string, masters: number): ClusterIdentity {
+  const found = parseIdentity(file, text);
   if (found.masters !== 0 && found.masters !== masters) {
     throw new HoldfastError(
       "precondition",
       `This data belongs to a cluster of ${found.masters} masters, but the settings specify ${masters}. Nothing was changed. Start with --masters ${found.masters}.`,
     );
   }
-  return found as ClusterIdentity;
+  return found;
 }

@@ -1,11 +1,10 @@
-import { existsSync } from "node:fs";
-import { readFile, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import path from "node:path";
 import { decodeJoinToken, HoldfastError, isOnLoopback, presetNames, type JoinToken } from "@holdfast/base";
 import { spareCopies } from "@holdfast/runtime/node";
 import { clusterOfAuthority } from "@holdfast/trust";
 import { fetchAuthority } from "@holdfast/trust/node";
-import { writeJoinedIdentity } from "../data-directory.ts";
+import { hasIdentity, readClusterId, writeJoinedIdentity } from "../data-directory.ts";
 import { choosePorts, requireOwnAddress } from "../ports.ts";
 import { saveSecretFile } from "../secret-file.ts";
 import type { ClusterSettings } from "../settings.ts";
@@ -40,8 +39,9 @@ export async function joinCluster(
   signal: AbortSignal,
 ): Promise<void> {
   const inData = (name: string): string => path.join(dataPath, name);
-  if (existsSync(inData("holdfast.json"))) {
-    if ((await readFile(inData("holdfast.json"), "utf8")).includes(`"${token.clusterId}`)) return;
+  if (hasIdentity(dataPath)) {
+    // A token may contain only the first digits of the cluster id.
+    if ((await readClusterId(dataPath)).startsWith(token.clusterId)) return;
     throw new HoldfastError(
       "wrongCluster",
       `${dataPath} belongs to another cluster. Nothing was changed. Choose an empty folder with --data.`,
