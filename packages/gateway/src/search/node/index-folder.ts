@@ -82,7 +82,7 @@ class IndexFolder implements SearchIndex {
 
   constructor(options: IndexFolderOptions) {
     this.#options = options;
-    this.#process = new IndexProcess(options.timers);
+    this.#process = new IndexProcess(options.timers, options.logger);
     this.#usedGauge = options.metrics.gauge({
       name: "holdfast_search_index_bytes",
       help: "Size of the search index on this gateway's disk.",

@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { FairQueue, HoldfastError, ignoreSystemError, type ClientId } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { IndexChanges, IndexQueries } from "../search-index.ts";
 
@@ -34,20 +35,26 @@ const sentCallsMax = 2;
 const idleMsMax = 60_000;
 /** A process that has work and gives no answer for this long is killed. */
 const silenceMsMax = 120_000;
+/** The number of characters of the process's error output that are kept for the log. */
+const stderrLengthMax = 2000;
 
 /** Runs `main.ts` as a child process, which is started on demand and killed when it is idle. */
 export class IndexProcess {
   readonly #timers: Timers;
+  readonly #logger: Logger;
   readonly #waiting = new FairQueue<PendingCall>(waitingLimits);
   /** The calls that were sent, by id. */
   readonly #calls = new Map<number, PendingCall>();
   #running: { readonly child: ChildProcess; readonly ended: Promise<void> } | undefined;
   #timer: Timer | undefined;
+  /** The failure for which the running process was killed, if there was one. */
+  #killCause: Error | undefined;
   #lastId = 0;
   #isStopped = false;
 
-  constructor(timers: Timers) {
+  constructor(timers: Timers, logger: Logger) {
     this.#timers = timers;
+    this.#logger = logger;
   }
 
   /**
@@ -80,7 +87,7 @@ export class IndexProcess {
       if (next === undefined) return;
       this.#calls.set(++this.#lastId, next);
       if (this.#calls.size === 1) this.#restartKillTimer(child);
-      child.send({ ...next.call, id: this.#lastId }, (error) => error !== null && child.kill("SIGKILL"));
+      child.send({ ...next.call, id: this.#lastId }, (error) => error !== null && this.#kill(child, error));
     }
   }
 
@@ -89,7 +96,11 @@ export class IndexProcess {
       execArgv: ["--max-old-space-size=512", "--max-semi-space-size=4", "--disable-sigusr1"],
       env: { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] },
       serialization: "advanced",
-      stdio: ["ignore", "ignore", "ignore", "ipc"],
+      stdio: ["ignore", "ignore", "pipe", "ipc"],
+    });
+    let stderr = "";
+    child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+      stderr = (stderr + text).slice(0, stderrLengthMax);
     });
     // On Linux, this makes the kernel kill the child before the gateway when memory runs out.
     writeFile(`/proc/${child.pid}/oom_score_adj`, "900").catch(ignoreSystemError);
@@ -99,22 +110,42 @@ export class IndexProcess {
       this.#restartKillTimer(child);
       this.#sendWaiting(child);
     });
-    const ended = new Promise<unknown>((resolve) => child.on("close", resolve).on("error", resolve)).then(() => {
+    const ended = endOf(child).then((end) => {
+      const cause = this.#killCause ?? end;
+      const isExpected = this.#isStopped || (child.killed && this.#killCause === undefined);
+      if (!isExpected) this.#logger.warn("search.index_process_failed", { reason: cause.message, stderr });
+      this.#killCause = undefined;
       this.#running = undefined;
       this.#timer?.cancel();
-      for (const { reject } of this.#calls.values()) reject(processEnded());
+      for (const { reject } of this.#calls.values()) reject(processEnded(cause));
       this.#calls.clear();
-      while (this.#waiting.size > 0) this.#waiting.shift()?.reject(processEnded());
+      while (this.#waiting.size > 0) this.#waiting.shift()?.reject(processEnded(cause));
     });
     return { child, ended };
   }
 
   #restartKillTimer(child: ChildProcess): void {
     this.#timer?.cancel();
-    this.#timer = this.#timers.after(this.#calls.size === 0 ? idleMsMax : silenceMsMax, () => child.kill("SIGKILL"));
+    this.#timer =
+      this.#calls.size === 0
+        ? this.#timers.after(idleMsMax, () => child.kill("SIGKILL"))
+        : this.#timers.after(silenceMsMax, () => this.#kill(child, new Error(`No answer for ${silenceMsMax} ms`)));
+  }
+
+  #kill(child: ChildProcess, cause: Error): void {
+    if (this.#running?.child === child) this.#killCause ??= cause;
+    child.kill("SIGKILL");
   }
 }
 
-function processEnded(): HoldfastError {
-  return new HoldfastError("unavailable", "The search index process has exited.");
+/** Waits until a process has exited or has failed to start, and returns an error that describes what happened. */
+function endOf(child: ChildProcess): Promise<Error> {
+  return new Promise((resolve) => {
+    child.on("error", resolve);
+    child.on("close", (code, signal) => resolve(new Error(signal === null ? `Exit code ${code}` : `Signal ${signal}`)));
+  });
+}
+
+function processEnded(cause?: Error): HoldfastError {
+  return new HoldfastError("unavailable", "The search index process has exited.", { cause });
 }
