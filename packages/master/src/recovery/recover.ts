@@ -31,7 +31,10 @@ export interface MasterKnowledge {
 }
 
 interface RecoveryRequest {
-  /** If true, the recovery only reports what data the master has, and changes nothing. */
+  /**
+   * If true, the recovery only reports what data the master has, and neither applies nor discards any log entry. A
+   * missing or damaged identity file is still rebuilt, because the log cannot be opened without it.
+   */
   readonly isDryRun: boolean;
   /** The log entries from this index on are not applied. */
   readonly discardFrom?: number;

@@ -21,6 +21,7 @@ import {
 export interface UploadRecord {
   readonly ownerId: number;
   readonly parentId: number;
+  /** The name of the file. It is empty if the destination is not known yet; see `hasDestination`. */
   readonly name: string;
   /** The size that the client announced, or 0 if it is unknown. */
   readonly sizeBytes: number;
@@ -67,6 +68,14 @@ export interface UploadRecord {
 /** Returns whether an upload was cancelled and is waiting for its chunks to be freed. */
 export function isCancelled({ expiresAtMs }: UploadRecord): boolean {
   return expiresAtMs === 0;
+}
+
+/** The name that is stored for a named upload whose client has not announced a destination. */
+export const unplacedName = "";
+
+/** Returns whether the client has said where the file will be stored. A named upload may leave this until its commit. */
+export function hasDestination({ name }: UploadRecord): boolean {
+  return name !== unplacedName;
 }
 
 /**

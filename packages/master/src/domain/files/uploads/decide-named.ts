@@ -24,7 +24,13 @@ import { checkUploadLimit, checkUploadMetadata } from "../tree/account-limits.ts
 import { checkEntryName } from "../tree/entry-names.ts";
 import { holderOf, receivedIds } from "../tree/held-shares.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { unfinishedTable, uploadPieceTable, type UploadRecord } from "../tree/upload-tables.ts";
+import {
+  hasDestination,
+  unfinishedTable,
+  unplacedName,
+  uploadPieceTable,
+  type UploadRecord,
+} from "../tree/upload-tables.ts";
 import type { FoundUpload } from "./access.ts";
 import {
   checkNewUpload,
@@ -65,7 +71,7 @@ export function decideStartNamedUpload(
   if (context.namesakes.some((upload) => isOpen(upload, context)))
     return refuse("nameTaken", `An upload named "${clientName}" already exists.`);
   const { folder } = target ?? context.top;
-  const file = { parentId: folder.entryId, name: name ?? "", conflict: ConflictPolicy.REPLACE, sizeBytes };
+  const file = { parentId: folder.entryId, name: name ?? unplacedName, conflict: ConflictPolicy.REPLACE, sizeBytes };
   const refusal =
     checkNewUpload(tables, command) ??
     checkUploadLimit(tables, writer.userId) ??
@@ -193,7 +199,7 @@ function checkGrowth(
   if (upload.partLimit >= fileChunksMax || chunkCount > 2 * fileChunksMax) return tooLarge();
   const tooManyParts = checkTinyParts(upload, storedBytes) ?? checkUploadMetadata(tables, userId);
   if (tooManyParts !== undefined) return tooManyParts;
-  const ownerId = upload.name === "" ? undefined : context.target?.folder.ownerId;
+  const ownerId = hasDestination(upload) ? context.target?.folder.ownerId : undefined;
   if (ownerId === undefined)
     return checkUnplacedBytes(tables, context.writer, (tables.get(unfinishedTable, [userId])?.bytes ?? 0) + moreBytes);
   return (
@@ -214,8 +220,9 @@ export function decideDeleteUploadPiece(
 }
 
 /**
- * Returns the file that a commit command describes. If the command has no file, the result is a placeholder without a
- * folder, so that the commit is refused.
+ * Returns the file that a commit command describes. A command is identified and its access is checked before it is
+ * decided, and both steps need a file. A command without one is therefore given a file in folder 0, which never exists,
+ * so that it is refused like any other commit to a missing folder.
  */
 export function fileOf({ file, userId }: CommandOf<"commitNamedUpload">): Omit<CommandOf<"commitFile">, "kind"> {
   const nothing = { sizeBytes: 0, sha256: noBytes, chunks: [], inlineContent: noBytes, modifiedAtMs: 0 };
