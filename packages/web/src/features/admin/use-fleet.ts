@@ -5,7 +5,7 @@ import { queryClient, useQuery } from "../../lib/query.ts";
 import { admin, fleetQueries } from "./admin-client.ts";
 import { useClusterStore } from "./frame/cluster-store.ts";
 import { fleetFromWire, weaknessesFromWire, type Fleet, type Weakness } from "./model/fleet.ts";
-import type { LocalNode } from "./model/local-nodes.ts";
+import { localNodeFromWire, type LocalNode } from "./model/local-nodes.ts";
 
 const pollMs = { fleet: 1000, weakest: 10_000, filesAtRisk: 3000, localNodes: 3000 };
 
@@ -39,7 +39,7 @@ export function useFilesAtRisk(isWanted: boolean): ReturnType<typeof useQuery<Li
 /** Polls the local nodes. Returns undefined if the cluster was not started by `npm start`. */
 export function useLocalNodes(): readonly LocalNode[] | undefined {
   const answer = usePolled("localNodes", pollMs.localNodes, (signal) => admin.listLocalNodes({}, { signal }));
-  return answer?.isAvailable === true ? answer.nodes : undefined;
+  return answer?.isAvailable === true ? answer.nodes.map(localNodeFromWire) : undefined;
 }
 
 /**

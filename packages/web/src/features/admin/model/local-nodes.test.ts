@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { idleProcesses } from "./local-nodes.ts";
+import { idleProcesses, localNodeFromWire } from "./local-nodes.ts";
 
 const nodes = [
   { nodeId: 1, name: "node-1" },
@@ -18,6 +18,6 @@ test.each([
   ["running and about to join", { name: "node-7", state: "running", nodeId: 0 }, undefined],
   ["running", { name: "node-1", state: "running", nodeId: 1 }, undefined],
 ])("a local node that is %s", (_what, process, said) => {
-  const [idle] = idleProcesses([process], nodes, 6);
+  const [idle] = idleProcesses([localNodeFromWire(process)], nodes, 6);
   expect(idle === undefined ? undefined : `${idle.nodeName} ${idle.kind}`).toBe(said);
 });

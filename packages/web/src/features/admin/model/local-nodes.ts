@@ -1,5 +1,7 @@
 import type { ClusterNode } from "./cluster.ts";
 
+const localNodeStates = ["running", "stopped", "restarting"] as const;
+
 /** A chunkserver that `npm start` runs on this machine. */
 export interface LocalNode {
   /**
@@ -7,10 +9,16 @@ export interface LocalNode {
    * the old node's name there.
    */
   readonly name: string;
-  /** "running", "stopped" or "restarting". */
-  readonly state: string;
+  /** The state is "unknown" if the server reports one that this version of the web app does not know. */
+  readonly state: (typeof localNodeStates)[number] | "unknown";
   /** The node's id in the cluster, or 0 if the node has not joined yet. */
   readonly nodeId: number;
+}
+
+/** Converts a local node from the server's response, in which the state is a plain string. */
+export function localNodeFromWire(wire: Omit<LocalNode, "state"> & { readonly state: string }): LocalNode {
+  const state = localNodeStates.find((known) => known === wire.state) ?? "unknown";
+  return { name: wire.name, state, nodeId: wire.nodeId };
 }
 
 /** A local node that the user may want to start or stop. */
