@@ -1,4 +1,5 @@
 import { Dialog } from "@base-ui/react/dialog";
+import { unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
 import { useRouter, useRouterState } from "@tanstack/react-router";
 import { ArrowLeft, Download, RotateCcw } from "lucide-react";
@@ -138,7 +139,7 @@ function Head({ entry, version, all }: HeadProps): ReactNode {
           {version !== undefined && describe(version, all)}
         </p>
       </div>
-      {version !== undefined && (
+      {version !== undefined && unreadableReason(version.unreadable) !== "lost" && (
         <IconButton label={t("Download this version")} onClick={() => save(versionUrl(asOfVersion(entry, version)))}>
           <Download size={18} />
         </IconButton>
