@@ -43,16 +43,20 @@ async function loadOptions(page: Page, format: Format) {
 }
 
 function runScript(src: string): Promise<void> {
-  return new Promise((resolve) => {
-    document.head.append(Object.assign(document.createElement("script"), { src, onload: () => resolve() }));
+  return new Promise((resolve, reject) => {
+    const script = Object.assign(document.createElement("script"), { src });
+    script.addEventListener("load", () => resolve());
+    script.addEventListener("error", () => reject(new Error(`The script ${src} could not be loaded.`)));
+    document.head.append(script);
   });
 }
 
 /** Encodes WebAssembly as a data URL, which the library's worker decodes without a network request. */
 function dataUrl(bytes: ArrayBuffer): Promise<string> {
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const reader = new FileReader();
     reader.addEventListener("load", () => resolve(reader.result as string));
+    reader.addEventListener("error", () => reject(reader.error ?? new Error("The WebAssembly could not be read.")));
     reader.readAsDataURL(new Blob([bytes], { type: "application/wasm" }));
   });
 }
