@@ -36,7 +36,8 @@ export const adminFsck = defineCommand({
     const sentences = summarise(findings, status);
     context.output.record({ messageType: "summary", ...summaryDocument(findings, status) });
     for (const sentence of sentences) context.output.line(sentence);
-    const left = isGivingUp ? await giveUpAfterAsking(run, findings, yes) : nextSteps(findings, status);
+    const cleanUp = isGivingUp ? await giveUpAfterAsking(run, findings, yes) : cleanUpSteps(findings, status);
+    const left = nextSteps(findings, status, cleanUp);
     if (left.length > 0) throw new ExitSignal(exitCodes.unhealthy, left.join(" "));
   },
 });
@@ -80,12 +81,17 @@ function summarise(findings: Findings, { awayNodes, checkingNodes }: GetFsckStat
 }
 
 /** Lists what the administrator should do next. The list is empty if nothing is wrong. */
-function nextSteps(findings: Findings, status: GetFsckStatusResponse): readonly string[] {
+function nextSteps(findings: Findings, status: GetFsckStatusResponse, cleanUp: readonly string[]): readonly string[] {
   if (status.checkingNodes.length > 0) return ["Run the command again in a moment, or use a longer --timeout."];
+  return findings.unexplainedChunkCount > 0 ? ["Some chunks are unknown to the masters.", ...cleanUp] : cleanUp;
+}
+
+/** Lists the steps that deal with unreadable files and unused chunks. */
+function cleanUpSteps(findings: Findings, status: GetFsckStatusResponse): readonly string[] {
   const steps = countOf(findings, "away") > 0 ? [awayStep(status)] : [];
   if (countOf(findings, "lost") + findings.orphanChunkCount > 0)
     steps.push("To delete the lost files and unused chunks, run: holdfast admin fsck --give-up");
-  return findings.unexplainedChunkCount > 0 ? ["Some chunks are unknown to the masters.", ...steps] : steps;
+  return steps;
 }
 
 function awayStep({ awayNodes }: GetFsckStatusResponse): string {
