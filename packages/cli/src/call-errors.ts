@@ -11,6 +11,12 @@ import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { localFailure } from "./local/local-failure.ts";
 
 /**
+ * Matches the error codes of the operating system, and those of Node's own `ERR_*` codes that concern a connection. The
+ * other `ERR_*` codes usually indicate a programming error.
+ */
+const connectionErrorCode = /^(E(?!RR_)|ERR_(HTTP2|PROXY|SOCKET|SSL|STREAM|TLS)_)/;
+
+/**
  * Converts any error from a call to a `HoldfastError`. If the gateway attached an error detail, that detail determines
  * the kind. Otherwise, the kind is derived from the connection error or the status code.
  */
@@ -34,7 +40,7 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
   }
   // The Connect library reports some connection errors, such as EPIPE, with the status `Internal`. Check the system
   // error code of the cause to recognise them.
-  if (code.startsWith("E")) {
+  if (connectionErrorCode.test(code)) {
     return new HoldfastError(
       "unavailable",
       `The server cannot be reached (${code}). The request may or may not have been completed. Try again.`,

@@ -37,6 +37,10 @@ describe("exit codes", () => {
     const cause = Object.assign(new Error(code), { code });
     expect(toHoldfastError(ConnectError.from(cause, Code.Internal)).kind).toBe("unavailable");
   });
+  it("does not report a programming error as a connection error", () => {
+    const bug = Object.assign(new TypeError("x"), { code: "ERR_INVALID_ARG_TYPE" });
+    expect(toHoldfastError(bug).kind).toBe("internal");
+  });
   it("prefers the gateway's error detail to the transport's code", () => {
     const detail = {
       kind: ErrorKind.NOT_EMPTY,
