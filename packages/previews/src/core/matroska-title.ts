@@ -1,21 +1,42 @@
-import { indexOfBytes } from "./bytes.ts";
-
-/** The EBML ids of the element "Info" and of its child "Title". Source: RFC 9559, 5.1.2. */
-const infoId = [0x15, 0x49, 0xa9, 0x66];
-const titleId = [0x7b, 0xa9];
+/** The EBML ids of the element "Segment", its child "Info", and that element's child "Title". Source: RFC 9559, 5.1. */
+const segmentId = 0x18_53_80_67;
+const infoId = 0x15_49_a9_66;
+const titleId = 0x7b_a9;
 
 /**
  * Returns the UTF-8 title of a Matroska video, which mediabunny does not read. Returns undefined if the title is not
- * within `head`. RFC 8794, section 4, describes how lengths are encoded.
+ * within `head`.
  */
 export function matroskaTitle(head: Uint8Array): Uint8Array | undefined {
-  const info = indexOfBytes(head, infoId);
-  const title = info < 0 ? -1 : indexOfBytes(head, titleId, info);
-  const first = head[title + 2];
-  if (title < 0 || first === undefined || first < 0x40) return undefined;
-  // A length of up to 126 takes one byte, and a greater length takes two bytes.
-  const isShort = first >= 0x80;
-  const lengthBytes = isShort ? first - 0x80 : (first - 0x40) * 256 + (head[title + 3] ?? 0);
-  const start = title + (isShort ? 3 : 4);
-  return head.subarray(start, start + lengthBytes);
+  const segment = findElement(head, segmentId);
+  const info = segment && findElement(segment, infoId);
+  return info && findElement(info, titleId);
+}
+
+/**
+ * Returns the content of the first element with the given id in a sequence of elements. Content that extends beyond
+ * `elements` is cut off.
+ */
+function findElement(elements: Uint8Array, wantedId: number): Uint8Array | undefined {
+  for (let at = 0; ;) {
+    const id = readInteger(elements, at);
+    const length = id && readInteger(elements, id.end);
+    if (id === undefined || length === undefined) return undefined;
+    at = length.end + length.value;
+    // Ids are conventionally written with their marker bit.
+    if (id.marker + id.value === wantedId) return elements.subarray(length.end, at);
+  }
+}
+
+/**
+ * Reads an integer of variable width (RFC 8794, section 4). The first bit that is set is a marker, whose position gives
+ * the width in bytes. Returns undefined if the integer is invalid or incomplete.
+ */
+function readInteger(bytes: Uint8Array, at: number): { value: number; marker: number; end: number } | undefined {
+  const first = bytes[at] ?? 0;
+  const widthBytes = Math.clz32(first) - 23;
+  const end = at + widthBytes;
+  if (first === 0 || end > bytes.length) return undefined;
+  const value = bytes.subarray(at + 1, end).reduce((sum, byte) => sum * 256 + byte, first & (0xff >> widthBytes));
+  return { value, marker: 2 ** (7 * widthBytes), end };
 }
