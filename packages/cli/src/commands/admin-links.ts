@@ -48,6 +48,8 @@ export const adminLinksRevoke = defineCommand({
 });
 
 async function linkIdAt(session: Session, address: string): Promise<bigint> {
+  // The server treats an empty address as a request for all links, and the first of them would then be revoked.
+  if (address === "") throw new UsageError("LINK is empty. Specify the number or URL of a public link.");
   const [link] = (await withRetries(() => session.linkAdmin.listAllLinks({ address }))).links;
   if (link === undefined) throw new HoldfastError("notFound", "No public link has this URL.");
   return link.linkId;
