@@ -85,6 +85,11 @@ test("--checksum transfers the files that changed and kept their size and date",
   expect(await run(get, "-r", "--checksum", "/tree/.", tree)).toEqual(["/tree/packed"]);
 });
 
+test("a source that is not a regular file is uploaded into a folder that does not exist yet", async () => {
+  await run(put, "/dev/null", "/devices/");
+  expect(await stored("/devices/null")).toHaveLength(0);
+});
+
 test("a download never overwrites one file with another, and keeps names that the disk distinguishes", async () => {
   const { entry } = await (await openSession()).drive.createFolder({ name: "other" });
   await cluster.put("same", Buffer.from("first"));

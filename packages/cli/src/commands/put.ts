@@ -65,7 +65,7 @@ export const put = defineCommand({
         throw new UsageError(
           "Standard input must be the only source, and its target must be a file: holdfast put - /folder/name",
         );
-      await putStream(session, process.stdin, place, context);
+      await putStream(session, process.stdin, { ...place, parentId: await parentIdOf(session, place) }, context);
       return;
     }
     if (sources.length === 1) {
@@ -127,6 +127,12 @@ function ownName(source: string): string {
   return escapeName(Buffer.from(path.basename(path.resolve(source))));
 }
 
+/** Returns the id of the folder that receives a single file. A folder to upload into is created if necessary. */
+async function parentIdOf(session: Session, { remote, existing, isInto }: Place): Promise<bigint> {
+  if (isInto) return existing?.entryId ?? makeFolder(session, remote, true);
+  return (await folderAt(session, splitPath(remote).folder)).entryId;
+}
+
 async function putOne(
   session: Session,
   { source, info, words }: { readonly source: string; readonly info: Stats; readonly words: readonly string[] },
@@ -135,11 +141,9 @@ async function putOne(
 ): Promise<void> {
   const name = place.isInto ? ownName(source) : splitPath(place.remote).name;
   const remote = place.isInto ? joinPath(place.remote, name) : place.remote;
+  const parentId = await parentIdOf(session, place);
   // A pipe such as <(command) has no size and can be read only once.
-  if (!info.isFile()) return putStream(session, createReadStream(source), { ...place, remote }, context);
-  const parentId = place.isInto
-    ? (place.existing?.entryId ?? (await makeFolder(session, place.remote, true)))
-    : (await folderAt(session, splitPath(place.remote).folder)).entryId;
+  if (!info.isFile()) return putStream(session, createReadStream(source), { ...place, remote, parentId }, context);
   const report = new TransferReport(context);
   const progress = report.file(name, info.size);
   const localPath = Buffer.from(source);
@@ -159,12 +163,15 @@ async function putOne(
   report.finish();
 }
 
-async function putStream(session: Session, source: Readable, place: Place, context: CommandContext): Promise<void> {
-  const { folder, name } = splitPath(place.remote);
-  const parentId = (await folderAt(session, folder)).entryId;
-  await uploadStream(session, source, { parentId, name, conflict: place.conflict, signal: context.signal });
+async function putStream(
+  session: Session,
+  source: Readable,
+  { remote, parentId, conflict }: Pick<Place, "remote" | "conflict"> & { readonly parentId: bigint },
+  context: CommandContext,
+): Promise<void> {
+  await uploadStream(session, source, { parentId, name: splitPath(remote).name, conflict, signal: context.signal });
   tellBodyLimit(session, context);
-  context.output.document({ path: place.remote });
+  context.output.document({ path: remote });
 }
 
 async function putMany(
