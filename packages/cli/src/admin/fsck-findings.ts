@@ -94,7 +94,7 @@ async function listOrphans(run: FsckRun, nodes: readonly FsckNode[], findings: F
       const found = byChunk.get(orphan.chunkId) ?? { orphan, nodeNames: [] };
       found.nodeNames.push(name);
       byChunk.set(orphan.chunkId, found);
-      if (!orphan.isUnexplained) freeable.push(found.orphan);
+      if (!orphan.isUnexplained) freeable.push(orphan);
     }
     findings.orphans.set(nodeId, freeable);
   }
