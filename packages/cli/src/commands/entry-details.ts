@@ -24,7 +24,7 @@ export async function entryDetails({ drive, locks }: Session, entry: Entry): Pro
   ]);
   const isStarred = starred?.entries.some((one) => one.entry?.entryId === entryId) ?? null;
   const { document, lines } = isFolder(entry) ? totalsOf(entry) : replicasOf(found?.replicas);
-  const lockLines = locked?.locks.map((lock) => ["lock", describeLock(lock)] as const) ?? [];
+  const lockLines = (locked?.locks.map(describeLock) ?? ["unknown"]).map((text) => ["lock", text] as const);
   return {
     document: { isStarred, locks: locked?.locks.map(lockDocument) ?? null, ...document },
     lines: [["isStarred", String(isStarred ?? "unknown")], ...lockLines, ...lines],
