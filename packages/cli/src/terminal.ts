@@ -1,7 +1,9 @@
 import { createInterface } from "node:readline/promises";
 import { Writable } from "node:stream";
 import { HoldfastError } from "@holdfast/base";
-import { exitCodes, ExitSignal } from "./exit-code.ts";
+import { exitCodes, ExitSignal, UsageError } from "./exit-code.ts";
+
+const passwordInputLengthMax = 4_096;
 
 /** Prompts the user for input and shows a line of progress. */
 export interface Terminal {
@@ -41,6 +43,20 @@ async function readLine(question: string, { isShown }: { readonly isShown: boole
     lines.close();
     if (!isShown) process.stderr.write("\n");
   }
+}
+
+/** Reads the password from the terminal without showing it, or from standard input if there is no terminal. */
+export async function readPassword(terminal: Terminal): Promise<string> {
+  if (terminal.isInteractive) return terminal.askSecret("Password: ");
+  let text = "";
+  process.stdin.setEncoding("utf8");
+  for await (const part of process.stdin) {
+    text += part as string;
+    if (text.length > passwordInputLengthMax) throw new UsageError("The password on standard input is too long.");
+  }
+  const password = text.replace(/\r?\n$/, "");
+  if (password === "") throw new UsageError("No password was provided on standard input.");
+  return password;
 }
 
 /** Asks a question whose default answer is no, and returns whether the answer is yes. */

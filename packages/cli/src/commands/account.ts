@@ -1,27 +1,10 @@
 import { HoldfastError, ignoringKinds } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
-import { UsageError } from "../exit-code.ts";
 import { loadProfile, removeProfile } from "../profile.ts";
 import { openSession } from "../session.ts";
-import type { Terminal } from "../terminal.ts";
+import { readPassword } from "../terminal.ts";
 import { UserStore } from "../user-store.ts";
 import { anyText, commaList, localEntry } from "../values.ts";
-
-const passwordInputLengthMax = 4_096;
-
-/** Reads the password from the terminal without showing it, or from standard input if there is no terminal. */
-export async function readPassword(terminal: Terminal): Promise<string> {
-  if (terminal.isInteractive) return terminal.askSecret("Password: ");
-  let text = "";
-  process.stdin.setEncoding("utf8");
-  for await (const part of process.stdin) {
-    text += part as string;
-    if (text.length > passwordInputLengthMax) throw new UsageError("The password on standard input is too long.");
-  }
-  const password = text.replace(/\r?\n$/, "");
-  if (password === "") throw new UsageError("No password was provided on standard input.");
-  return password;
-}
 
 export const logout = defineCommand({
   name: "logout",

@@ -1,4 +1,4 @@
-import { must } from "@holdfast/base";
+import { activeLocks, must } from "@holdfast/base";
 import type { Lock } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { formatTable, formatTime, isoTime } from "../output.ts";
@@ -37,8 +37,7 @@ export const locksLs = defineCommand({
       ...locks.map((lock) => ({ path, lock })),
       ...below.flatMap((found) => {
         const entry = must(found.entry, "a row has its entry");
-        const active = entry.locks.filter(({ isLapsed }) => !isLapsed);
-        return active.map((lock) => ({ path: joinPath(found.folderPath, entry.name), lock }));
+        return activeLocks(entry, []).map((lock) => ({ path: joinPath(found.folderPath, entry.name), lock }));
       }),
     ];
     const moreCount = belowCount - below.length;

@@ -9,8 +9,8 @@ import { defineCommand, type CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
 import { loadPendingSignIn, removePendingSignIn, savePendingSignIn, saveProfile, serverAddress } from "../profile.ts";
 import { edgeClient } from "../session.ts";
+import { readPassword } from "../terminal.ts";
 import { anyText } from "../values.ts";
-import { readPassword } from "./account.ts";
 
 export const login = defineCommand({
   name: "login",

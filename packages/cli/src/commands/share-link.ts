@@ -6,9 +6,9 @@ import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime, isoTime } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
+import { readPassword } from "../terminal.ts";
 import { pagesOf, sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, duration, optionalBigInt, orZero, size, wholeNumber, type Value } from "../values.ts";
-import { readPassword } from "./account.ts";
 import { linkDocument, linkTable, settingsLabel, stateLabel, withServerPath } from "./link-words.ts";
 
 /**
