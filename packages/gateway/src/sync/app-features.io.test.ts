@@ -78,6 +78,15 @@ describe("search", () => {
     ]);
   });
 
+  test("a second sort key orders the files of one second before the limit applies", async () => {
+    const headers = { "X-OC-Mtime": "1700000000" };
+    for (const path of ["/b.jpg", "/a.jpg", "/c.jpg"])
+      await ann.status("PUT", ann.root + path, { body: path, headers });
+    const byName = "<d:order><d:prop><d:displayname/></d:prop><d:ascending/></d:order>";
+    const rest = orderBy("d:getlastmodified", 1).replace("</d:orderby>", `${byName}</d:orderby>`);
+    expect(await pathsIn(search(media, { rest }))).toEqual(["/a.jpg"]);
+  });
+
   test("favourites are the same as stars in the web app", async () => {
     for (const path of ["/a/1", "/2"]) await ann.store(path, "x");
     const patch = (path: string, change: string, account = ann) =>

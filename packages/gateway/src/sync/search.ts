@@ -54,7 +54,9 @@ export async function search(request: DavRequest): Promise<void> {
     const match = { ...found, isStarred: starredIds.has(found.entry.entryId) };
     const isInScope = isFlat ? found.folderPath === place.path : isBelow(found, place);
     if (isInScope && accepts(match)) matches.push(match);
-    if (isInOrder && matches.length === endCount) break;
+    const last = isInOrder ? matches[endCount - 1] : undefined;
+    // A second sort key can put any entry from the same second before the last match, so all of those must be read.
+    if (last !== undefined && (orders.length < 2 || modified.of(match) < modified.of(last))) break;
   }
   const entries = matches.sort(comparatorOf(orders)).slice(firstCount, endCount);
   await sendEntries(request, place, { asked, entries });
