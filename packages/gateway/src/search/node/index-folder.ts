@@ -100,7 +100,9 @@ class IndexFolder implements SearchIndex {
       for (const file of await readdir(this.#folder))
         if (/^\d+\.sqlite$/.test(file)) await this.#measure(Number.parseInt(file, 10));
     } catch (error) {
-      throw new HoldfastError("unavailable", `The search index folder cannot be used: ${String(error)}`);
+      throw new HoldfastError("unavailable", `The search index folder cannot be used: ${String(error)}`, {
+        cause: error,
+      });
     }
   }
 
