@@ -11,7 +11,7 @@ import type { DavRequest, LiveProperty, Resource } from "../webdav/dialect.ts";
 import { collectionProperties, readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
 import { isFolder, resourceResponderFor } from "../webdav/properties.ts";
 import { depthOf } from "../webdav/propfind.ts";
-import { requireRestoreDestination } from "./files.ts";
+import { requireRestoreDestination } from "./restore-destination.ts";
 import { requireOwnId } from "./user-id.ts";
 
 const trashProperties: readonly LiveProperty<Resource>[] = [

@@ -21,7 +21,7 @@ import { depthOf } from "../webdav/propfind.ts";
 import { sendOptions } from "../webdav/serve.ts";
 import { explainMissingFolder, mayOverwriteOf } from "../webdav/tree.ts";
 import { chunkNumberOf, requireWholeFile } from "./chunk-names.ts";
-import { collectionMethods, serveCollection } from "./files.ts";
+import { collectionMethods, serveCollection } from "./collections.ts";
 import { attributesOf, setHeaders, totalBytesOf, uploadRulesOfClient } from "./headers.ts";
 import { requireOwnId } from "./user-id.ts";
 

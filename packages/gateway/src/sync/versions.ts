@@ -11,8 +11,8 @@ import { setDownloadHeaders } from "../webdav/content.ts";
 import type { DavRequest, LiveProperty } from "../webdav/dialect.ts";
 import { collectionProperties, readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
 import { depthOf } from "../webdav/propfind.ts";
-import { requireRestoreDestination } from "./files.ts";
 import { entryIdOf } from "./properties.ts";
+import { requireRestoreDestination } from "./restore-destination.ts";
 import { requireOwnId } from "./user-id.ts";
 
 interface NamedVersion extends Version {
