@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import type { PeerId } from "../../core/types.ts";
+import type { LogIndex, PeerId } from "../../core/types.ts";
 import type { ReceivedSnapshot } from "./received-snapshot.ts";
 import { SnapshotInstaller } from "./snapshot-installer.ts";
 
@@ -9,6 +9,6 @@ test("an offer is answered even if the refused snapshot cannot be discarded", as
   const installation = { discard: () => Promise.reject(new Error("the disk failed")) };
   const onAnswer = vi.fn();
   void installer.offer({ meta: { index: 5 }, installation } as unknown as ReceivedSnapshot).then(onAnswer);
-  await expect(installer.decided(undefined, 4)).rejects.toThrow("the disk failed");
+  await expect(installer.decided(undefined, 4 as LogIndex)).rejects.toThrow("the disk failed");
   expect(onAnswer).toHaveBeenCalledWith(false);
 });

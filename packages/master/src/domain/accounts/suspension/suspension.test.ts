@@ -131,11 +131,12 @@ test("a suspended link says what it allows, and names its creator to the other p
 
 test("a suspended link cannot be made upload-only until it is confirmed, even if it has also expired", () => {
   const [linkId, expiredId] = [createLink(bob), createLink(bob)];
-  world.must({ kind: "updateLink", userId: bob, linkId: expiredId, expiresAtMs: world.atMs + 1000 });
+  const update = { kind: "updateLink", userId: bob } as const;
+  world.must({ ...update, linkId: expiredId, expiresAtMs: world.atMs + 1000 });
   world.atMs += 2000;
   suspend();
   const mayMakeUploadOnly = (id: number) =>
-    world.decide({ kind: "updateLink", userId: bob, linkId: id, becomesUploadOnly: true, expiresAtMs: 0 }).ok;
+    world.decide({ ...update, linkId: id, becomesUploadOnly: true, expiresAtMs: 0 }).ok;
   expect([linkId, expiredId].map(mayMakeUploadOnly)).toEqual([false, false]);
   confirm(bob, `link-${linkId}`);
   expect(mayMakeUploadOnly(linkId)).toBe(true);
