@@ -96,7 +96,7 @@ function obstacleOf(
   drill: { readonly nodeId: number; readonly name: string; readonly drillKind: StoredDrillKind },
   context: DecideContext,
 ): Refused | undefined {
-  const { nodeId, name, drillKind } = drill;
+  const { nodeId, name } = drill;
   const [running] = drillsOf(tables, nodeId);
   if (running !== undefined) {
     return refuse(
@@ -106,7 +106,7 @@ function obstacleOf(
   }
   if (context.nodes.get(nodeId)?.liveness !== "live")
     return refuse("precondition", `${name} is not responding, so a drill can't start on it. Wait until it is online.`);
-  if (drillKind !== "stop" && drillKind !== "partition") return undefined;
+  if (!cutsOff(drill)) return undefined;
   const other = listDrills(tables).find(cutsOff);
   if (other !== undefined) {
     return refuse(

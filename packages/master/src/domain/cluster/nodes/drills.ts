@@ -70,7 +70,7 @@ export function drillsOf(tables: TableReader, nodeId: number): readonly DrillRow
 }
 
 /** Whether the drill makes its node unreachable. */
-export function cutsOff(drill: DrillRow): boolean {
+export function cutsOff(drill: Pick<DrillRow, "drillKind">): boolean {
   return drill.drillKind === "stop" || drill.drillKind === "partition";
 }
 

@@ -24,16 +24,16 @@ export function detailsOf(
 }
 
 /** Renames the replaced node and starts draining it. Its name goes to the new node, which joins in the same batch. */
-export function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, { atMs, actor }: EvolveContext): void {
+export function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, context: EvolveContext): void {
   const { nodeId, byNodeId, retiredName, copiesTotal } = event;
   const { name, intent } = nodeOf(tables, nodeId);
-  tables.set(replacementTable, [nodeId], { byNodeId, replacedAtMs: atMs });
+  tables.set(replacementTable, [nodeId], { byNodeId, replacedAtMs: context.atMs });
   tables.delete(nodeByNameTable, [name]);
   tables.set(nodeByNameTable, [retiredName], { nodeId });
   changeNode(tables, nodeId, { name: retiredName });
   // A failed node is not drained, because the intent "draining" would make its replicas count again.
   if (intent === nodeIntent.failed) return;
-  const details = { reason: `replaced by ${name}`, sinceMs: atMs, endsAtMs: 0, copiesTotal, actor };
+  const details = detailsOf(context, { reason: `replaced by ${name}`, copiesTotal });
   changeIntent(tables, nodeId, { intent: nodeIntent.draining, details });
 }
 

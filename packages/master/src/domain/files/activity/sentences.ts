@@ -1,5 +1,5 @@
 /** Turns activity into lines of text. `visibility.ts` has already removed what the reader may not know. */
-import { must, phrase, type Phrase } from "@holdfast/base";
+import { must, phrase, sumOf, type Phrase } from "@holdfast/base";
 import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
@@ -59,7 +59,7 @@ export function lineOf(tables: TableReader, group: ItemGroup, reader: Reader): P
     atMs: Math.max(...items.map(({ datedAtMs }) => datedAtMs)),
     ...sentenceFields(tables, { actorId, sender: isThroughLink ? sender : "" }, wording),
     actorEmail: profileOf(tables, actorId)?.email ?? "",
-    count: sumOf(items, "count"),
+    count: sumOf(items, (item) => item.count),
     entryId: isOneEntry && first.isReadable ? first.entryId : 0,
   };
 }
@@ -105,8 +105,8 @@ function nameOf(tables: TableReader, { entryId, name, folderCount, folderId }: S
 
 function countEntries(items: readonly SeenItem[], { grouping }: ActivityKind): Phrase {
   const entryCountOf = (item: SeenItem) => (grouping === "repeats" && !isCounter(item) ? 1 : item.count);
-  const folderCount = sumOf(items, "folderCount");
-  const fileCount = items.reduce((sum, item) => sum + entryCountOf(item), 0) - folderCount;
+  const folderCount = sumOf(items, (item) => item.folderCount);
+  const fileCount = sumOf(items, entryCountOf) - folderCount;
   const files = phrase("{count, plural, one {# file} other {# files}}", { count: fileCount });
   const folders = phrase("{count, plural, one {# folder} other {# folders}}", { count: folderCount });
   if (folderCount === 0) return files;
@@ -135,8 +135,4 @@ function granteeName(tables: TableReader, granteeId: number): Phrase | string {
   if (profile === undefined) return phrase("a deleted account or group");
   if (profile.kind === ProfileKind.GROUP) return phrase("the group {name}", { name: profile.name });
   return profile.name || profile.email;
-}
-
-function sumOf(items: readonly SeenItem[], field: "count" | "folderCount"): number {
-  return items.reduce((sum, item) => sum + item[field], 0);
 }

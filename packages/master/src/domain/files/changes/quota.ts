@@ -32,8 +32,8 @@ function accountSums(tables: TableReader, userId: number): SumsRecord {
  * space, and -Infinity if it has no quota.
  */
 export function bytesOverQuota(tables: TableReader, userId: number): number {
-  const quotaBytes = tables.get(usersTable, [userId])?.quotaBytes ?? 0;
-  return quotaBytes === 0 ? -Infinity : usedBytes(tables, userId) - quotaBytes;
+  const quotaBytes = quotaLimitOf(tables, userId);
+  return quotaBytes === Infinity ? -Infinity : usedBytes(tables, userId) - quotaBytes;
 }
 
 /** Returns whether `moreBytes` fit into an account's quota without deleting anything. Adding no bytes always fits. */

@@ -9,7 +9,7 @@ import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { invalid, refuseVerbatim } from "../../kernel/refusals.ts";
-import { clusterTable, nextId, noteId } from "../../kernel/state.ts";
+import { clusterTable, nextId, noteId, replicationOf } from "../../kernel/state.ts";
 import { orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
@@ -115,7 +115,7 @@ export function decideCompactPacks(
 /** Returns the number of a chunk's usable replicas, capped at the cluster's replication factor. */
 function replicaCount(tables: TableReader, chunk: { readonly confirmedNodeIds: readonly number[] }): number {
   const counted = new Set(chunk.confirmedNodeIds.filter(standingsIn(tables).counts));
-  return Math.min(counted.size, tables.get(clusterTable, [])?.replication ?? 1);
+  return Math.min(counted.size, replicationOf(tables));
 }
 
 /** Points versions to a new pack. The version ids do not change, so the ETags of the files stay the same. */
