@@ -48,3 +48,9 @@ test("impossible combinations are reported", () => {
     "rates must be at least 65536 bytes per second",
   ]);
 });
+
+test.each(["yieldShareMinPercent", "yieldShareStepPercent"] as const)("%s cannot be 0, which stalls copying", (key) => {
+  const problemsAt = (percent: number) => checkPreset(changePreset(presets.demo, { ...unchanged, [key]: percent }));
+  expect(problemsAt(0)).toEqual(["--yield-share-min-percent and --yield-share-step-percent must be at least 1"]);
+  expect(problemsAt(1)).toEqual([]);
+});

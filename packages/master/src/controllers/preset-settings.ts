@@ -170,5 +170,7 @@ export function checkPreset(preset: Preset): readonly string[] {
     problems.push("limits for concurrent replicas, commands and moves must be at least 1");
   if (Math.min(repair.bytesPerSecondMax, balance.bytesPerSecondMax) < 65_536)
     problems.push("rates must be at least 65536 bytes per second");
+  if (preset.yield.shareMin === 0 || preset.yield.shareStep === 0)
+    problems.push("--yield-share-min-percent and --yield-share-step-percent must be at least 1");
   return problems;
 }
