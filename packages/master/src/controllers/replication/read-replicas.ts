@@ -4,8 +4,8 @@ import {
   chunkTable,
   copySetChunkTable,
   isHeld,
+  isTrimPending,
   moveTable,
-  trimTable,
   type ChunkRow,
   type MoveRow,
 } from "../../domain/cluster/chunks/tables.ts";
@@ -114,6 +114,6 @@ export async function readMoves(store: KeyValueStore, tables: TableReader): Prom
 /** Returns the nodes on which a replica of the chunk is placed, but neither confirmed nor being trimmed. */
 export function openPlaces(tables: TableReader, { chunkId, row }: SeenChunk): readonly number[] {
   return row.placedNodeIds.filter(
-    (nodeId) => !row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, chunkId]) === undefined,
+    (nodeId) => !row.confirmedNodeIds.includes(nodeId) && !isTrimPending(tables, nodeId, chunkId),
   );
 }

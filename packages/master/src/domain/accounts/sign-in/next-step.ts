@@ -18,7 +18,7 @@ export function nextCodeDelayMs(codeCount: number): number {
 
 /** A step that a user takes after entering the correct password, while the second factor is still missing. */
 export type Step =
-  | { readonly kind: "sendCode"; readonly way: string }
+  | { readonly kind: "sendCode"; readonly way: "email" | "sms" }
   | { readonly kind: "enterCode"; readonly codeMac: Uint8Array }
   /** `step` is the time step that the entered code belongs to, or 0 if the gateway found no match. */
   | { readonly kind: "useAuthenticator"; readonly step: number }

@@ -57,7 +57,7 @@ export function decideActivate(tables: TableReader, request: AdminCommandOf<"act
   return decided({ kind: "nodeActivated", nodeId, reason: activationReason(intent) });
 }
 
-function activationReason(formerIntent: number): string {
+function activationReason(formerIntent: NodeRow["intent"]): "maintenance-over" | "readmitted" | "cancelled" {
   if (formerIntent === nodeIntent.maintenance) return "maintenance-over";
   return formerIntent === nodeIntent.failed ? "readmitted" : "cancelled";
 }
