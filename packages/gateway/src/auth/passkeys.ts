@@ -123,16 +123,20 @@ async function finishSignIn(
   const { challenge, madeAtMs } = await challengeOf(deps, { purpose: "passkey sign-in", state: answer.state }, scope);
   const response = parseAnswer<AuthenticationResponseJSON>(answer.response);
   const [passkey] = await listPasskeys(deps, { credentialId: copied(Buffer.from(response.id, "base64url")) }, scope);
-  const counter = passkey && (await verifiedCounter(passkey, response, challenge, answer.address));
-  const user = passkey && (await findUser(deps.masters, { userId: passkey.userId }, scope));
-  if (passkey === undefined || counter === undefined || user === undefined || user.isDisabled)
-    throw new HoldfastError(
-      "unauthenticated",
-      phrase("This passkey does not belong to an active account on this server. Sign in with your password."),
-    );
+  if (passkey === undefined) refuseSignIn();
+  const counter = await verifiedCounter(passkey, response, challenge, answer.address);
+  const user = await findUser(deps.masters, { userId: passkey.userId }, scope);
+  if (user === undefined || user.isDisabled) refuseSignIn();
   const { credentialId } = passkey;
   const proof = { credentialId, counter: BigInt(counter), challengeAtMs: BigInt(madeAtMs) };
   return startSession(deps, { ...answer, user, channel: "browser", attempts, passkey: proof }, scope);
+}
+
+function refuseSignIn(cause?: unknown): never {
+  const message = phrase(
+    "This passkey does not belong to an active account on this server. Sign in with your password.",
+  );
+  throw new HoldfastError("unauthenticated", message, { cause });
 }
 
 /** Verifies the registration of a new passkey and returns its credential. */
@@ -152,31 +156,26 @@ async function verifiedCredential(
   return must(registrationInfo, "a verified passkey has a key").credential;
 }
 
-/** Verifies the signature and returns the authenticator's counter. Returns undefined if the signature is not valid. */
+/** Verifies the signature and returns the authenticator's counter. Errors: unauthenticated, precondition. */
 async function verifiedCounter(
   passkey: Passkey,
   response: AuthenticationResponseJSON,
   challenge: string,
   address: string,
-): Promise<number | undefined> {
-  try {
-    const { verified, authenticationInfo } = await verifyAuthenticationResponse({
-      response,
-      expectedChallenge: challenge,
-      expectedOrigin: siteOf(address).origin,
-      expectedRPID: passkey.rpId,
-      credential: {
-        id: response.id,
-        publicKey: copied(passkey.publicKey),
-        counter: Number(passkey.counter),
-        transports: passkey.transports as AuthenticatorTransport[],
-      },
-    });
-    return verified ? authenticationInfo.newCounter : undefined;
-  } catch {
-    // The library throws a plain `Error` for every kind of wrong answer.
-    return undefined;
-  }
+): Promise<number> {
+  const { verified, authenticationInfo } = await verifyAuthenticationResponse({
+    response,
+    expectedChallenge: challenge,
+    expectedOrigin: siteOf(address).origin,
+    expectedRPID: passkey.rpId,
+    credential: {
+      id: response.id,
+      publicKey: copied(passkey.publicKey),
+      counter: Number(passkey.counter),
+      transports: passkey.transports as AuthenticatorTransport[],
+    },
+  }).catch(refuseSignIn);
+  return verified ? authenticationInfo.newCounter : refuseSignIn();
 }
 
 function rpIdOf({ passkeyDomain }: PasskeysDeps, address: string): string {
