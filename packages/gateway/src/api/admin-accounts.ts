@@ -1,7 +1,6 @@
 import { accountClient, dayMs, HoldfastError, isContactChannel, isPhoneNumber, must } from "@holdfast/base";
 import type { CreatePasswordLinkRequest, CreateUserRequest, InviteUserRequest } from "@holdfast/proto/drive/v1/drive";
-import { requireEmail, requirePassword } from "../auth/credentials.ts";
-import { normalisedEmail } from "../auth/policy.ts";
+import { normalisedEmail, requireEmail, requirePassword } from "../auth/credentials.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
 import { invitationMessage } from "../messages/wording.ts";
 import type { Call } from "./call.ts";

@@ -1,6 +1,6 @@
 import { ignoreHoldfastError } from "@holdfast/base";
 import type { SessionService } from "@holdfast/proto/drive/v1/drive";
-import { sessionChannelOf } from "../auth/policy.ts";
+import { sessionChannelOf } from "../auth/session-lifetime.ts";
 import type { StartedSession } from "../auth/session-deps.ts";
 import type { OwnSession } from "../auth/sessions.ts";
 import type { Caller } from "../fs/caller.ts";

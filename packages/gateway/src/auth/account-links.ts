@@ -18,9 +18,8 @@ import type { Messages } from "../messages/messages.ts";
 import { languageOfRecipient, passwordLinkMessage } from "../messages/wording.ts";
 import { findUser } from "./account-lookup.ts";
 import { linkAttempts, type Attempts } from "./attempts.ts";
-import { requireEmail, requirePassword } from "./credentials.ts";
+import { normalisedEmail, requireEmail, requirePassword } from "./credentials.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
-import { normalisedEmail } from "./policy.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
 /** Manages invitation links and password reset links, which let a user set a password without being signed in. */

@@ -4,7 +4,8 @@ import { GetAppPasswordRequestSchema } from "@holdfast/proto/master/v1/app_passw
 import { GetSessionRequestSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
-import { checkPermission, sessionIdleMs, type Permission } from "./policy.ts";
+import { checkPermission, type Permission } from "./policy.ts";
+import { sessionIdleMs } from "./session-lifetime.ts";
 import { callerOf, callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { isTokenShaped, plainAppPassword, tokenSha256, tokenSha256Hex } from "./token.ts";
 

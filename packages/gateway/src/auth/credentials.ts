@@ -1,6 +1,5 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase, type Phrase } from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
-import { checkEmail, checkPassword } from "./policy.ts";
 
 /** Checks a new account password. Errors: invalidArgument. */
 export function requirePassword(
@@ -15,4 +14,43 @@ export function requirePassword(
 export function requireEmail(email: string): void {
   const problem = checkEmail(email);
   if (problem !== undefined) throw new HoldfastError("invalidArgument", problem);
+}
+
+const passwordCharactersMin = 8;
+const passwordCharactersMax = 256;
+
+/**
+ * Returns the reason why a password is not allowed, or undefined if it is allowed. Only the password's length is
+ * checked. Source: OWASP ASVS 6.2.1 to 6.2.12.
+ */
+export function checkPassword(password: string): Phrase | undefined {
+  const characters = Array.from(password).length;
+  if (characters < passwordCharactersMin)
+    return phrase("The password must have at least {min} characters.", { min: passwordCharactersMin });
+  if (characters > passwordCharactersMax)
+    return phrase("The password can have at most {max} characters.", { max: passwordCharactersMax });
+  return undefined;
+}
+
+const emailCharactersMax = 254;
+
+/**
+ * Returns the reason why a string is not a valid e-mail address, or undefined if it looks valid. Only obvious mistakes
+ * are refused.
+ */
+export function checkEmail(email: string): Phrase | undefined {
+  const trimmed = email.trim();
+  if (trimmed.length > emailCharactersMax) return phrase("The e-mail address is too long.");
+  if (!/^[^\s@]+@[^\s@]+$/.test(trimmed) || hasControlCharacter(trimmed))
+    return phrase("This is not a valid e-mail address.");
+  return undefined;
+}
+
+/** Returns an e-mail address in the form in which it is stored and compared. */
+export function normalisedEmail(email: string): string {
+  return email.trim().toLowerCase();
+}
+
+function hasControlCharacter(text: string): boolean {
+  return Array.from(text).some((character) => character < " " || character === "\u007f");
 }

@@ -1,52 +1,7 @@
 import { describe, expect, test } from "vitest";
-import {
-  checkPermission,
-  checkEmail,
-  checkPassword,
-  sessionIdleMs,
-  sessionLifetime,
-  type Permission,
-} from "./policy.ts";
+import { checkPermission, type Permission } from "./policy.ts";
 
 const hourMs = 3_600_000;
-
-describe("session lifetimes", () => {
-  test("have the expected limits", () => {
-    const of = (isAdmin: boolean, channel: "browser" | "cli", keepSignedIn: boolean) =>
-      sessionLifetime({ isAdmin, channel, keepSignedIn });
-    expect(of(false, "browser", false)).toEqual({ absoluteMs: 24 * hourMs, idleMs: hourMs });
-    expect(of(false, "browser", true)).toEqual({ absoluteMs: 30 * 24 * hourMs, idleMs: 14 * 24 * hourMs });
-    expect(of(true, "browser", true)).toEqual({ absoluteMs: 8 * hourMs, idleMs: hourMs / 4 });
-    expect(of(true, "cli", false).absoluteMs).toBe(30 * 24 * hourMs);
-  });
-  test("the idle limit can be derived from the session", () => {
-    for (const isAdmin of [true, false])
-      for (const keepSignedIn of [true, false])
-        for (const channel of ["browser", "cli"] as const) {
-          const { absoluteMs, idleMs } = sessionLifetime({ isAdmin, channel, keepSignedIn });
-          expect(sessionIdleMs({ isAdmin, channel, absoluteMs })).toBe(idleMs);
-        }
-  });
-});
-
-test("passwords and e-mail addresses are validated", () => {
-  expect([checkPassword("1234567"), checkPassword("x".repeat(257))].every((problem) => problem !== undefined)).toBe(
-    true,
-  );
-  expect([checkPassword("12345678"), checkPassword("🚀".repeat(8)), checkPassword("x".repeat(256))]).toEqual([
-    undefined,
-    undefined,
-    undefined,
-  ]);
-  expect(
-    ["", "ada", "@", "a@", "@b", "a b@c", "a@b@c", `${"x".repeat(260)}@b`].filter(
-      (email) => checkEmail(email) === undefined,
-    ),
-  ).toEqual([]);
-  expect(["a@b", " Ada@Example.org ", "jörg@exämple.de"].filter((email) => checkEmail(email) !== undefined)).toEqual(
-    [],
-  );
-});
 
 describe("checkPermission", () => {
   const nowMs = 100 * hourMs;

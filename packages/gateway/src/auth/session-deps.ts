@@ -11,7 +11,7 @@ import type { PasswordHasher } from "./password-hasher.ts";
 import type { SessionCache } from "./session-cache.ts";
 import type { Encryptor } from "./encryptor.ts";
 import type { SignInPace } from "./sign-in-pace.ts";
-import type { SessionChannel, SessionLifetime } from "./policy.ts";
+import type { SessionChannel, SessionLifetime } from "./session-lifetime.ts";
 
 /** The collaborators that sign-in and session handling share. */
 export interface SessionsDeps {

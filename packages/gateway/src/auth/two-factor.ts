@@ -24,7 +24,7 @@ import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./a
 import { factorsOf, type Factor } from "./factors.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { newCode } from "./one-time-code.ts";
-import { sessionChannelOf, sessionIdleMs, sessionLifetime, type SessionChannel } from "./policy.ts";
+import { sessionChannelOf, sessionIdleMs, sessionLifetime, type SessionChannel } from "./session-lifetime.ts";
 import { codeMacOf, codeSourceOf, readProof, type CodeSource } from "./proof.ts";
 import { callerOfNewSession, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";

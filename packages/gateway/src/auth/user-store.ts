@@ -1,6 +1,6 @@
 import { errorMessageOf, isContactChannel, isPhoneNumber, ok, refused, type Result } from "@holdfast/base";
 import { parseArgon2idHash } from "./phc.ts";
-import { checkEmail, normalisedEmail } from "./policy.ts";
+import { checkEmail, normalisedEmail } from "./credentials.ts";
 
 /** An account in the accounts file. */
 export interface ImportedAccount {

@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import { normalisedEmail } from "../auth/policy.ts";
+import { normalisedEmail } from "../auth/credentials.ts";
 import type { Caller } from "../fs/caller.ts";
 
 /**

@@ -1,5 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
-import { normalisedEmail, type Permission } from "../auth/policy.ts";
+import { normalisedEmail } from "../auth/credentials.ts";
+import type { Permission } from "../auth/policy.ts";
 import type { Sessions } from "../auth/sessions.ts";
 import { plainAppPassword } from "../auth/token.ts";
 import type { Caller } from "../fs/caller.ts";

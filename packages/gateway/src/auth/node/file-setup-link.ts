@@ -2,7 +2,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import type { AccountRecovery, SetupLink } from "../first-accounts.ts";
-import { normalisedEmail } from "../policy.ts";
+import { normalisedEmail } from "../credentials.ts";
 
 /**
  * Writes the setup link to `<runDirectory>/setup-url`, which only the file's owner can read. The file is deleted when

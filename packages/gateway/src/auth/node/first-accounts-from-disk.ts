@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { englishOf, errorCodeOf, HoldfastError } from "@holdfast/base";
 import { wrongSetting } from "../../node/settings-files.ts";
 import type { FirstAccounts } from "../first-accounts.ts";
-import { checkEmail, normalisedEmail, checkPassword } from "../policy.ts";
+import { checkEmail, normalisedEmail, checkPassword } from "../credentials.ts";
 import { parseUserStore, type ImportedAccount } from "../user-store.ts";
 
 /** The settings from which the first accounts are read. An empty string means that a setting is not set. */
