@@ -40,6 +40,8 @@ export class SessionCache {
    * be outdated.
    */
   #accountChangedAtMs = -Infinity;
+  /** The monotonic time of the last `clear`. The response to an earlier query may be outdated too. */
+  #clearedAtMs = -Infinity;
 
   constructor(clock: Clock, limits: SessionCacheLimits) {
     this.#clock = clock;
@@ -61,7 +63,7 @@ export class SessionCache {
   /** Adds a session, unless it may be outdated. `askedAtMs` is the monotonic time at which the masters were asked. */
   put(caller: Caller, askedAtMs: number): void {
     const key = toHex(caller.tokenSha256);
-    if (this.#gone.has(key) || askedAtMs <= this.#accountChangedAtMs) return;
+    if (this.#gone.has(key) || askedAtMs <= this.#accountChangedAtMs || askedAtMs < this.#clearedAtMs) return;
     this.#sessions.delete(key);
     this.#sessions.set(key, { caller, storedAtMs: askedAtMs });
     evictOldest(this.#sessions, this.#limits.sessionsMax);
@@ -87,6 +89,7 @@ export class SessionCache {
 
   /** Removes all sessions, because changes may have been missed. */
   clear(): void {
+    this.#clearedAtMs = this.#clock.monotonicMs();
     this.#sessions.clear();
   }
 

@@ -1,0 +1,26 @@
+import { create } from "@bufbuild/protobuf";
+import { toHex } from "@holdfast/base";
+import { UserSchema } from "@holdfast/proto/master/v1/users";
+import type { Clock } from "@holdfast/runtime";
+import { expect, test } from "vitest";
+import { SessionCache } from "./session-cache.ts";
+import { callerOfNewSession } from "./session-deps.ts";
+import { tokenSha256 } from "./token.ts";
+
+const hash = tokenSha256("token");
+const lifetime = { absoluteMs: 60_000, idleMs: 60_000 };
+const caller = callerOfNewSession(create(UserSchema), { tokenSha256: hash, address: "" }, lifetime, 0);
+
+function emptyCache() {
+  const time = { nowMs: 0 };
+  const clock: Clock = { wallMs: () => time.nowMs, monotonicMs: () => time.nowMs };
+  return { time, clock, cache: new SessionCache(clock, { freshMsMax: 100, staleMsMax: 1000, sessionsMax: 10 }) };
+}
+
+test("an answer that was requested before the cache was cleared is not cached", () => {
+  const { time, cache } = emptyCache();
+  time.nowMs = 10;
+  cache.clear();
+  cache.put(caller, 5);
+  expect(cache.get(toHex(hash))).toBeUndefined();
+});
