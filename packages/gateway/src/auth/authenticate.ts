@@ -70,14 +70,19 @@ export async function refreshCaller(
   ask: () => Promise<Caller | undefined>,
 ): Promise<Caller | undefined> {
   if (cache.isGone(hash)) return undefined;
+  const refuse = (): undefined => {
+    // A stale entry would make the credential valid again during an outage.
+    cache.forget(hash);
+    return undefined;
+  };
   const askedAtMs = clock.monotonicMs();
   try {
     const caller = await ask();
-    if (caller === undefined || caller.expiresAtMs <= clock.wallMs()) return undefined;
+    if (caller === undefined || caller.expiresAtMs <= clock.wallMs()) return refuse();
     cache.put(caller, askedAtMs);
     return caller;
   } catch (thrown) {
-    if (isHoldfastError(thrown, "notFound")) return undefined;
+    if (isHoldfastError(thrown, "notFound")) return refuse();
     const known = isHoldfastError(thrown, "unavailable", "deadline")
       ? cache.get(toHex(hash), { isOutage: true })
       : undefined;

@@ -1,8 +1,9 @@
 import { create } from "@bufbuild/protobuf";
-import { toHex } from "@holdfast/base";
+import { HoldfastError, toHex } from "@holdfast/base";
 import { UserSchema } from "@holdfast/proto/master/v1/users";
 import type { Clock } from "@holdfast/runtime";
 import { expect, test } from "vitest";
+import { refreshCaller } from "./authenticate.ts";
 import { SessionCache } from "./session-cache.ts";
 import { callerOfNewSession } from "./session-deps.ts";
 import { tokenSha256 } from "./token.ts";
@@ -23,4 +24,14 @@ test("an answer that was requested before the cache was cleared is not cached", 
   cache.clear();
   cache.put(caller, 5);
   expect(cache.get(toHex(hash))).toBeUndefined();
+});
+
+test("a session that the masters have refused stays refused during an outage", async () => {
+  const deps = emptyCache();
+  deps.cache.put(caller, 0);
+  deps.time.nowMs = 200;
+  const refresh = (kind: "notFound" | "unavailable") =>
+    refreshCaller(deps, hash, () => Promise.reject(new HoldfastError(kind, "No session.")));
+  expect(await refresh("notFound")).toBeUndefined();
+  await expect(refresh("unavailable")).rejects.toMatchObject({ kind: "unavailable" });
 });
