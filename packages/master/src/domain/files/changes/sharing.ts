@@ -16,6 +16,7 @@ import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { groupIdsByName } from "../../kernel/groups.ts";
 import { profileName, profileOf } from "../../kernel/profiles.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { hasSharesOrLinks } from "../tree/entries.ts";
 import { userByEmailTable, usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -129,8 +130,12 @@ function checkShareRequest(
       "denied",
       "This app password is not allowed to delete files permanently, so it can't add managers to a team folder. Sign in with your password to do this.",
     );
-  if (found.entry.shareCount !== undefined || orderedCount(tables, sharedBySet(found.ownerId)) < sharedEntriesMax)
-    return undefined;
+  return checkSharedEntryLimit(tables, found);
+}
+
+/** Refuses the first share or link of an entry if its owner already has `sharedEntriesMax` shared entries. */
+export function checkSharedEntryLimit(tables: TableReader, { entry, ownerId }: Sharing["found"]): Refused | undefined {
+  if (hasSharesOrLinks(entry) || orderedCount(tables, sharedBySet(ownerId)) < sharedEntriesMax) return undefined;
   return refuse(
     "precondition",
     phrase(

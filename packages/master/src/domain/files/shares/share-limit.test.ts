@@ -7,7 +7,7 @@ import { idKey } from "../../store/time-key.ts";
 import { sharedEntriesMax } from "../changes/sharing.ts";
 import { sharedBySet } from "../tree/shares.ts";
 
-test("an owner at the limit of shared items can still change the existing shares", () => {
+test("an owner at the limit of shared items can add shares and links only to items that are already shared", () => {
   const world = new DomainWorld();
   const { userId, rootId } = world.user();
   const granteeIds = [world.user("bob@example.org").userId];
@@ -23,4 +23,11 @@ test("an owner at the limit of shared items can still change the existing shares
     "precondition",
     {},
   ]);
+  const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
+  const mayCreateLink = (entryId: number) => {
+    const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
+    const command = { kind: "createLink", userId, entryId, ...settings, ...tokens } as const;
+    return world.decide(command).ok;
+  };
+  expect([lastId, nextId].map(mayCreateLink)).toEqual([true, false]);
 });
