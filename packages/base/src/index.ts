@@ -135,6 +135,7 @@ export { parseSearch, searchForm, searchTerms } from "./search-query.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";
 export { suspendedKindOf, type SuspendedKind } from "./suspended-kind.ts";
 export { errorCodeOf, errorMessageOf, isSystemError, stackOf } from "./thrown.ts";
+export { linkLifetimeDaysMax } from "./link-lifetime.ts";
 export { trashDaysMax } from "./trash-days.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";
 export { featureLevels, newestFeatureLevel, oldestFeatureLevel } from "./feature-levels.ts";

@@ -1,5 +1,5 @@
 /** The decisions that create, change and revoke public links. */
-import { ok, phrase, toHex, type AccountPrincipal } from "@holdfast/base";
+import { linkLifetimeDaysMax, ok, phrase, toHex, type AccountPrincipal } from "@holdfast/base";
 import { appPasswordTable } from "../../kernel/app-passwords.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
@@ -14,7 +14,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { sha256Bytes } from "../changes/checksums.ts";
 import { isExpiryAllowed, isStopped, linkByToken, stateOf, type FoundLink } from "../changes/link-access.ts";
-import { checkShareable, type Sharing } from "../changes/sharing.ts";
+import { checkShareable, checkSharedEntryLimit, type Sharing } from "../changes/sharing.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
 import { firstIds } from "../tree/ids.ts";
 import { goneLinkedEntriesSet, linkIdsOf, openPolicy, readLinkPolicy } from "../tree/links.ts";
@@ -24,7 +24,6 @@ const linksOfEntryMax = 20;
 /** The highest visitor limit. It bounds the size of the link's row, which lists the visitors. */
 const highestVisitorLimit = 1000;
 const defaultUploadBytesMax = 10 ** 10;
-const highestExpiryDaysLimit = 3650;
 /** The end of the year 9999. */
 const expiresAtMsMax = 253_402_300_799_999;
 const linksForbidden = refuse("denied", phrase("An administrator has turned off public links."));
@@ -43,7 +42,10 @@ export function decideCreateLink(
   const { entry } = found;
   if (readLinkPolicy(tables).isForbidden) return linksForbidden;
   if (isUploadOnly && entry.kind !== entryKind.folder) return uploadOnlyNeedsFolder;
-  const problem = checkShareable(tables, found) ?? checkSettings(tables, command, { isUploadOnly, atMs });
+  const problem =
+    checkShareable(tables, found) ??
+    checkSharedEntryLimit(tables, found) ??
+    checkSettings(tables, command, { isUploadOnly, atMs });
   if (problem !== undefined) return problem;
   if (tokenSha256.length !== sha256Bytes || linkByToken(tables, tokenSha256) !== undefined)
     return invalid("Each link needs a unique token");
@@ -194,8 +196,8 @@ export function decideRemoveOrphanedLinks(tables: TableReader, eventsMax: number
 
 /** Replaces the administrator's policy for links. Errors: `invalidArgument`. */
 export function decideSetLinkPolicy({ policy = openPolicy }: CommandOf<"setLinkPolicy">): DecideResult {
-  if (policy.expiryDaysMax > highestExpiryDaysLimit)
-    return invalid(`The maximum lifetime of links can be at most ${highestExpiryDaysLimit} days`);
+  if (policy.expiryDaysMax > linkLifetimeDaysMax)
+    return invalid(`The maximum lifetime of links can be at most ${linkLifetimeDaysMax} days`);
   if (policy.expiryDaysMax !== 0 && !policy.requiresExpiry)
     return invalid("To limit the lifetime of links, also require an expiry date");
   return decided({ kind: "linkPolicySet", ...policy });

@@ -1,4 +1,4 @@
-import { phrase } from "@holdfast/base";
+import { counted, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import {
   aboutEntry,
@@ -240,7 +240,7 @@ function limitsOf(link: Omit<CommandOf<"updateLink">, "kind" | "linkId">): reado
 
 function describePolicy({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy): string {
   if (isForbidden) return "Public links are turned off";
-  const expiry = expiryDaysMax === 0 ? "an expiry date" : `an expiry date within ${expiryDaysMax} days`;
+  const expiry = expiryDaysMax === 0 ? "an expiry date" : `an expiry date within ${counted(expiryDaysMax, "day")}`;
   const required = [requiresPassword && "a password", requiresExpiry && expiry].filter(Boolean);
   return required.length === 0
     ? "Public links are allowed without conditions"

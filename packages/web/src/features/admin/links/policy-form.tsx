@@ -1,3 +1,4 @@
+import { linkLifetimeDaysMax } from "@holdfast/base";
 import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { problemOf, useMutation } from "../../../lib/query.ts";
@@ -25,7 +26,7 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
   const [typedDays, setTypedDays] = useState<string>();
   const daysText = typedDays ?? String(policy.expiryDaysMax || "");
   const requiresExpiry = ticked.requiresExpiry ?? policy.requiresExpiry;
-  const isValid = !requiresExpiry || /^([1-9]\d{0,3})?$/.test(daysText.trim());
+  const isValid = !requiresExpiry || (/^([1-9]\d*)?$/.test(daysText.trim()) && Number(daysText) <= linkLifetimeDaysMax);
   const wanted = { ...policy, ...ticked, expiryDaysMax: requiresExpiry ? Number(daysText) : 0 };
   const isChanged =
     rules.some(({ name }) => wanted[name] !== policy[name]) || wanted.expiryDaysMax !== policy.expiryDaysMax;
@@ -68,7 +69,7 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
               hint={
                 isValid
                   ? "Leave blank to allow any expiry date."
-                  : "Enter a whole number from 1 to 9999, or leave this blank."
+                  : `Enter a whole number from 1 to ${linkLifetimeDaysMax}, or leave this blank.`
               }
               isValid={isValid}
               onChange={setTypedDays}
