@@ -16,17 +16,15 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import type { View } from "../tree/access.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
-import { entryToWire } from "../tree/entry-message.ts";
-import type { EntryRecord } from "../tree/entry-record.ts";
 import { ownersOf } from "../tree/new-owners.ts";
-import { rootOf } from "../tree/shown.ts";
+import { entryWithFolderPath, rootOf } from "../tree/shown.ts";
 import { sumsOf } from "../tree/sums.ts";
 import { largeFilesSet } from "../tree/usage.ts";
 
 const largestLimits = { whenZero: 50, max: 200 } as const;
 /**
- * The maximum number of files or folders that one query reads. Files in the trash count towards this limit, even though
- * they are not listed.
+ * The maximum number of files that one query considers, and of subfolders that it reads in each folder. Files in the
+ * trash count towards this limit, even though they are not listed.
  */
 const visitsMax = 5000;
 
@@ -44,8 +42,8 @@ export function listLargest(
       : largestFiles(tables, userId, view);
   const entries: LargeEntry[] = [];
   for (const entryId of found) {
-    const entry = tables.get(entryTable, [entryId]);
-    if (entry !== undefined) entries.push(largeEntry(tables, entryId, entry));
+    const entry = largeEntry(tables, view, entryId);
+    if (entry !== undefined) entries.push(entry);
     if (entries.length === limit) break;
   }
   // The index sorts files by their current size, but the reported size includes their older versions.
@@ -94,19 +92,15 @@ function foldersIn(tables: TableReader, folderId: number): readonly SizedFolder[
   return folders;
 }
 
-function largeEntry(tables: TableReader, entryId: number, entry: EntryRecord): LargeEntry {
-  const { bytes, oldBytes } = sumsOf(tables, entryId, entry);
-  const names: string[] = [];
-  for (let id = entry.parentId; id !== 0;) {
-    const folder = tables.get(entryTable, [id]);
-    if (folder === undefined) break;
-    if (folder.parentId !== 0) names.unshift(folder.name);
-    id = folder.parentId;
-  }
+function largeEntry(tables: TableReader, view: View, entryId: number): LargeEntry | undefined {
+  const row = tables.get(entryTable, [entryId]);
+  const shown = entryWithFolderPath(tables, view, entryId);
+  if (row === undefined || shown === undefined) return undefined;
+  const { bytes, oldBytes } = sumsOf(tables, entryId, row);
   return create(LargeEntrySchema, {
-    entry: entryToWire(tables, entryId, entry),
+    entry: shown.entry,
     bytes: BigInt(bytes + oldBytes),
     oldVersionBytes: BigInt(oldBytes),
-    folderPath: `/${names.join("/")}`,
+    folderPath: shown.folderPath,
   });
 }

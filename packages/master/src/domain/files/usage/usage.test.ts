@@ -72,3 +72,20 @@ it("the usage reports the id floor of the last recovery", () => {
   world.tables.set(counterTable, [idFloorCounter], { value: 1000 });
   expect(world.ask(asAccount(userId), "getUsage", {}).idFloor).toBe(1000n);
 });
+
+it("a large file inside a restored folder is listed with its current ETag", () => {
+  const outerId = world.folder(userId, rootId, "outer");
+  const parentId = world.folder(userId, outerId, "inner");
+  const file = { userId, parentId, name: "film", sizeBytes: 80_000, chunks: world.written(80_000) };
+  const entryId = BigInt(world.must(commitFile(file)).entryId);
+  const tagNow = () => world.ask(asAccount(userId), "getEntry", { entryId }).entry?.tag;
+  const tagBefore = tagNow();
+  world.must({ kind: "trashEntry", entryId: parentId, userId, onlyIfEmpty: false });
+  world.atMs += 1000;
+  const place = { sourceParentId: rootId, targetParentId: rootId };
+  world.fold([{ kind: "entryMoved", entryId: outerId, ...place, sourceName: "outer", targetName: "renamed" }]);
+  world.must({ kind: "restoreEntry", userId, entryId: parentId, targetParentId: 0 });
+  expect(tagNow()).not.toBe(tagBefore);
+  const { entries } = world.ask(asAccount(userId), "listLargest", { kind: EntryKind.FILE });
+  expect(entries).toMatchObject([{ entry: { tag: tagNow() }, folderPath: "/renamed/inner" }]);
+});
