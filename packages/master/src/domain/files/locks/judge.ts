@@ -27,6 +27,7 @@ import {
   reviewCounter,
   type PlacedLock,
 } from "../tree/locks.ts";
+import { hasDestination } from "../tree/upload-tables.ts";
 import { lockedRefusal, type Asker } from "./refusal.ts";
 
 /** The maximum number of locked entries below a folder that one command examines. */
@@ -86,7 +87,7 @@ function touchesOf(tables: TableReader, event: DomainEvent, changes: readonly Fe
   if (event.kind === "attributesSet") return isProtected(event) ? [{ entryId: event.entryId }] : [];
   // Starting an upload or a long-running move does not change the entry yet. Locks are checked now anyway, so that the
   // operation does not fail only after all its work has been done.
-  if (event.kind === "uploadStarted") return event.name === "" ? [] : [touchOfFile(tables, event)];
+  if (event.kind === "uploadStarted") return hasDestination(event) ? [touchOfFile(tables, event)] : [];
   if (event.kind === "copyAdvanced" && event.trashesSource === true) return leaving(tables, sourceIdOf(event));
   return changes.flatMap((change): readonly Touch[] => {
     if (change.kind !== "entry") return [];

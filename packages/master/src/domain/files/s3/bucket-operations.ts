@@ -16,6 +16,7 @@ import type { Destination, View } from "../tree/access.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
 import { bucketSettingsTable } from "../tree/buckets.ts";
 import { childNamed } from "../tree/children.ts";
+import { firstFileKey } from "../tree/collation.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
@@ -23,8 +24,6 @@ import type { LocatedEntry } from "../tree/locate.ts";
 const listedBucketsMax = 10_000;
 const sliceBuckets = 1000;
 const settingsBytesMax = 128 * 1024;
-/** In `childrenSet` the folders come before this key, and the files after it. */
-const firstFileKey = Uint8Array.of(1);
 
 /**
  * Creates a bucket. The S3 naming rules apply only to new buckets. An existing folder is a bucket, whatever its name.

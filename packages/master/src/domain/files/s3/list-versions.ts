@@ -1,4 +1,4 @@
-import { compareBytes, encodeUtf8 } from "@holdfast/base";
+import { compareBytes, encodeUtf8, pageKeysMax } from "@holdfast/base";
 import {
   ListObjectVersionsResponseSchema,
   type ListObjectVersionsRequest,
@@ -16,7 +16,6 @@ import type { LocatedEntry } from "../tree/locate.ts";
 import { KeyWalk } from "./key-order.ts";
 import { beyond, commonPrefixOf, startOf } from "./list-objects.ts";
 
-const pageItemsMax = 1000;
 /** The query yields to other work after this many items. */
 const sliceItems = 500;
 
@@ -35,7 +34,7 @@ export function* listObjectVersions(
   request: ListObjectVersionsRequest,
   { bucket, view }: { readonly bucket: LocatedEntry; readonly view: View },
 ): Slices<ListObjectVersionsResponse> {
-  const limit = Math.min(request.limit, pageItemsMax);
+  const limit = Math.min(request.limit, pageKeysMax);
   const walk = new KeyWalk(tables, bucket);
   const hasHistory = mayReadHistory(view.principal, bucket);
   const lines: Line[] = [];

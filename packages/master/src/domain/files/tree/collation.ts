@@ -5,6 +5,12 @@ const digitZero = 0x30;
 const digitNine = 0x39;
 const writer = new ByteWriter(1024);
 
+/** The first byte of a child's sort key. The numbers are stored in keys, so they must not change. */
+const kindByte = { folder: 0, file: 1 } as const;
+
+/** The sort keys of folders come before this key, and those of files come after it. */
+export const firstFileKey = Uint8Array.of(kindByte.file);
+
 /**
  * Returns the sort key of a folder's child. Folders sort first, case and accents are ignored, and numbers are compared
  * by value ("file2" before "file10"). Names that differ only in case or accents are sorted by id. The host's locale
@@ -24,12 +30,12 @@ export function childSortKey(child: {
 export function childSortPrefixes(name: string): readonly Uint8Array[] {
   writePrefix({ kind: entryKind.folder, name });
   const ofFolder = writer.take();
-  return [ofFolder, ofFolder.with(0, 1)];
+  return [ofFolder, ofFolder.with(0, kindByte.file)];
 }
 
 function writePrefix({ kind, name }: { readonly kind: number; readonly name: string }): void {
   writer.restart();
-  writer.byte(kind === entryKind.folder ? 0 : 1);
+  writer.byte(kind === entryKind.folder ? kindByte.folder : kindByte.file);
   writeName(name);
   writer.byte(0);
 }

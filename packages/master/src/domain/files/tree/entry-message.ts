@@ -11,7 +11,7 @@ import { isGone } from "./lookup.ts";
 import { ownerOf } from "./new-owners.ts";
 import { noSums } from "./sums.ts";
 import { folderSumsTable } from "./usage.ts";
-import { readVersion } from "./versions.ts";
+import { modificationTime, readVersion } from "./versions.ts";
 
 /** Reads an entry as a message. Returns undefined if the entry does not exist, is hidden or is being deleted. */
 export function readWireEntry(tables: TableReader, entryId: number, markAbove = 0): Entry | undefined {
@@ -100,11 +100,6 @@ export const unreadableToWire: Readonly<Record<Availability, Unreadable>> = {
   away: Unreadable.AWAY,
   lost: Unreadable.LOST,
 };
-
-/** Returns the modification time that the client supplied, or the arrival time if the client supplied none. */
-function modificationTime({ modifiedAtMs }: EntryRecord, arrivedAtMs: number): number {
-  return modifiedAtMs === 0 ? arrivedAtMs : modifiedAtMs;
-}
 
 function arrivalOf(tables: TableReader, entry: EntryRecord): number {
   return arrivalInRow(entry) ?? readVersion(tables, entry.versionId)?.createdAtMs ?? entry.createdAtMs;

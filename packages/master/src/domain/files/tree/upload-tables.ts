@@ -74,7 +74,7 @@ export function isCancelled({ expiresAtMs }: UploadRecord): boolean {
 export const unplacedName = "";
 
 /** Returns whether the client has said where the file will be stored. A named upload may leave this until its commit. */
-export function hasDestination({ name }: UploadRecord): boolean {
+export function hasDestination({ name }: Pick<UploadRecord, "name">): boolean {
   return name !== unplacedName;
 }
 

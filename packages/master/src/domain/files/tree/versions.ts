@@ -160,5 +160,10 @@ export function olderBytesOf(versions: readonly Pick<VersionRecord, "contentId" 
 
 /** Returns the modification time that the client supplied, or else the time at which the version was stored. */
 export function modificationTimeOf(version: VersionRecord): number {
-  return version.modifiedAtMs === 0 ? version.createdAtMs : version.modifiedAtMs;
+  return modificationTime(version, version.createdAtMs);
+}
+
+/** Returns the modification time that the client supplied for an entry or a version, or else `arrivedAtMs`. */
+export function modificationTime({ modifiedAtMs }: EntryRecord | VersionRecord, arrivedAtMs: number): number {
+  return modifiedAtMs === 0 ? arrivedAtMs : modifiedAtMs;
 }

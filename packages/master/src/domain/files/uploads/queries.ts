@@ -29,7 +29,13 @@ import { entryTable } from "../tree/entries.ts";
 import { visitsOf } from "../tree/links.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import { shownEntry, shownFormerPath } from "../tree/shown.ts";
-import { linkUploadsSet, uploadsOfUserSet, uploadTable, type UploadRecord } from "../tree/upload-tables.ts";
+import {
+  hasDestination,
+  linkUploadsSet,
+  uploadsOfUserSet,
+  uploadTable,
+  type UploadRecord,
+} from "../tree/upload-tables.ts";
 import { isHiddenFrom, managesUpload, type FoundUpload } from "./access.ts";
 import { isOpen, startedAtMsOf } from "./decide.ts";
 import { allSegments, completePieces } from "./pieces.ts";
@@ -95,7 +101,7 @@ export function listUploads(
   const uploads = keys.flatMap((key) => {
     const uploadId = toHex(restOfTimeKey(key));
     const upload = tables.get(uploadTable, [uploadId]);
-    if (upload === undefined || upload.expiresAtMs <= nowMs || isHiddenFrom(account, upload)) return [];
+    if (!isOpen(upload, { atMs: nowMs }) || isHiddenFrom(account, upload)) return [];
     if (account.folderId !== 0 && view.find(upload.parentId) === undefined) return [];
     const isThroughLink = upload.ownerId !== account.userId;
     if (isThroughLink && !managesUpload(tables, account, upload)) return [];
@@ -107,8 +113,8 @@ export function listUploads(
         ...upload,
         uploadId,
         parentId: Number(parentId),
-        name: name || (upload.clientName ?? ""),
-        folderPath: name === "" ? "" : folderPath,
+        name: hasDestination(upload) ? name : (upload.clientName ?? ""),
+        folderPath: hasDestination(upload) ? folderPath : "",
         startedAtMs: startedAtMsOf(upload),
         ...(isThroughLink && { linkId: upload.ownerId, senderName: senderOf(tables, upload) }),
       },

@@ -1,3 +1,4 @@
+import { must } from "@holdfast/base";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { chunkTable } from "../../cluster/chunks/tables.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -63,7 +64,7 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
       given.events.push({
         kind: "versionCommitted",
         entryId,
-        versionId: newVersionIds[given.revertedFileCount++] ?? 0,
+        versionId: must(newVersionIds[given.revertedFileCount++], "each listed version has a new id"),
         ...contentOf(fallback),
         // The fallback version keeps its original modification time, so that a client that still has the newer content
         // can tell that the server's content is older.

@@ -17,7 +17,7 @@ import type { View } from "../tree/access.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
 import { shownEntry } from "../tree/shown.ts";
-import { readVersion } from "../tree/versions.ts";
+import { modificationTime, readVersion } from "../tree/versions.ts";
 
 /** The maximum number of entries in one answer. It is limited because the answer must fit into one message. */
 const entriesMax = 200_000;
@@ -80,7 +80,7 @@ function* childIds(tables: TableReader, folderId: number, childCount: number): G
 function treeEntry(tables: TableReader, entryId: number, entry: EntryRecord, depth: number): TreeEntry {
   const isFolder = entry.kind === entryKind.folder;
   const version = isFolder ? undefined : readVersion(tables, entry.versionId);
-  const modifiedAtMs = entry.modifiedAtMs === 0 ? (version?.createdAtMs ?? entry.createdAtMs) : entry.modifiedAtMs;
+  const modifiedAtMs = modificationTime(entry, (version ?? entry).createdAtMs);
   return create(TreeEntrySchema, {
     entryId: BigInt(entryId),
     depth,
