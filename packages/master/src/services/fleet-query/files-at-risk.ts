@@ -3,9 +3,8 @@ import { tableRange } from "../../application/table-range.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
 import { holdersOf } from "../../domain/files/changes/holders.ts";
-import { entryTable } from "../../domain/files/tree/entries.ts";
 import { isTrashedItself } from "../../domain/files/tree/entry-record.ts";
-import { isGone } from "../../domain/files/tree/lookup.ts";
+import { lineageOf } from "../../domain/files/tree/lookup.ts";
 import { readVersion } from "../../domain/files/tree/versions.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
@@ -15,8 +14,6 @@ const filesMax = 10_000;
 const chunksMax = 50_000;
 /** The maximum number of example files in a prediction. */
 export const examplesMax = 20;
-/** Paths are followed through at most this many folders. */
-const depthMax = 4096;
 
 /** The files that have chunks in the given copy sets. */
 export interface FilesAtRisk {
@@ -53,20 +50,14 @@ export async function countFiles(
 }
 
 /**
- * Returns the path of an entry from its owner's root folder, with the prefix "(in the trash)" for a trashed entry.
- * Returns undefined if the entry has been deleted permanently.
+ * Returns the path of an entry from its owner's root folder. In the trash, the path starts at the trashed item and has
+ * the prefix "(in the trash)". Returns undefined if the entry has been deleted permanently.
  */
 export function pathOf(tables: TableReader, entryId: number): string | undefined {
-  const names: string[] = [];
-  let isTrashed = false;
-  let id = entryId;
-  for (let depth = 0; depth < depthMax; depth++) {
-    const entry = tables.get(entryTable, [id]);
-    if (entry === undefined || isGone(tables, entry)) return undefined;
-    isTrashed ||= isTrashedItself(entry);
-    if (entry.parentId === 0) break;
-    names.unshift(entry.name);
-    id = entry.parentId;
-  }
-  return `${isTrashed ? "(in the trash) " : ""}/${names.join("/")}`;
+  const lineage = lineageOf(tables, entryId).toReversed();
+  const [top] = lineage;
+  if (top === undefined) return undefined;
+  const names = lineage.map(({ name }) => name);
+  // The top entry is either the trashed item, whose name is part of the path, or the root folder, whose name is not.
+  return isTrashedItself(top) ? `(in the trash) /${names.join("/")}` : `/${names.slice(1).join("/")}`;
 }
