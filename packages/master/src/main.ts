@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
-import { HoldfastError, ignoreSystemError } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
@@ -50,9 +50,11 @@ async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promis
  */
 async function readAddedEncryptionKeys(file: string): Promise<string> {
   if (file === "") return "";
-  const text = (await readFile(file, "utf8").catch(ignoreSystemError)) ?? "";
-  if (/^([0-9a-f]{64}\s+)+$/.test(`${text}\n`)) return text;
   const message = `The encryption keys in ${file} can't be read. Nothing was changed. Restore the file from a backup.`;
+  const text = await readFile(file, "utf8").catch((cause: unknown) => {
+    throw new HoldfastError("invalidArgument", message, { cause });
+  });
+  if (/^([0-9a-f]{64}\s+)+$/.test(`${text}\n`)) return text;
   throw new HoldfastError("invalidArgument", message);
 }
 

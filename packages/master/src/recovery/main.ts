@@ -1,7 +1,7 @@
 import { createReadStream, existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { parseObject } from "@holdfast/base";
+import { HoldfastError, parseObject } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import {
   answerParent,
@@ -49,17 +49,23 @@ async function restore([file = "", keyFile = "", masterCount, recordsFile]: read
   return restoreMaster(options, decryptBackup(file, keyFile), sources);
 }
 
-async function recover([firstDiscardedIndex]: readonly string[]): Promise<object> {
+async function recover(
+  [firstDiscardedIndex]: readonly string[],
+  { isDryRun }: { readonly isDryRun: boolean },
+): Promise<object> {
   const discardFrom = Number(firstDiscardedIndex ?? Infinity);
   // A machine keeps its recovery records in the folder of its first node, next to the master's folder.
   const { idFloor, changeNumber } = await readPosition(path.join(data, "..", "node-1", "labels"));
   const recorded = idFloor === undefined || changeNumber === undefined ? undefined : { idFloor, changeNumber };
-  return recoverMaster(options, { isDryRun: action !== "recover", discardFrom, recorded });
+  return recoverMaster(options, { isDryRun, discardFrom, recorded });
 }
 
 async function run(): Promise<object> {
-  const result = await (action === "restore" ? restore(operands) : recover(operands));
-  if (action !== "inspect") await resetStartRecord(data);
+  if (action === "inspect") return recover(operands, { isDryRun: true });
+  if (action !== "recover" && action !== "restore")
+    throw new HoldfastError("invalidArgument", "The action must be inspect, recover or restore.");
+  const result = await (action === "restore" ? restore(operands) : recover(operands, { isDryRun: false }));
+  await resetStartRecord(data);
   return result;
 }
 
