@@ -11,7 +11,7 @@ import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { eventsToReach, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
-import { usageTable } from "../domain/kernel/state.ts";
+import { clusterUsageOf } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { planMoved, type Step, type Steps } from "../recovery-records/plan.ts";
@@ -111,7 +111,7 @@ export async function recoverFiles(
   const movedCount = await applyAll(replayMoves(tables, tree, deletedIds, nowMs));
   await applyAll(replayNewFolders(replay));
   if (rows !== undefined) await applyAll(replayBucketSettings(store, rows));
-  const countFiles = (): number => tables.get(usageTable, [0])?.fileCount ?? 0;
+  const countFiles = (): number => clusterUsageOf(tables).fileCount;
   const fileCountBefore = countFiles();
   let replacedCount = 0;
   for await (const file of changedFiles(records(), tree)) if (await applyAll(replayFile(replay, file))) replacedCount++;

@@ -18,7 +18,7 @@ import type { StagingController } from "../controllers/staging/staging-controlle
 import { replicasCount } from "../domain/cluster/nodes/standing.ts";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";
 import { nameSortKey } from "../domain/files/tree/collation.ts";
-import { clusterTable, readCounter, readHousekeeping, usageTable } from "../domain/kernel/state.ts";
+import { clusterTable, clusterUsageOf, readCounter, readHousekeeping } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import { countChunks } from "../observed/count-chunks.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
@@ -66,7 +66,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
     // The key changes when a node goes offline or returns, so that cached counts never contradict the node's state.
     const cacheKey = `${cluster?.replication} ${rows.map((row) => Number(replicasCount(row))).join("")}`;
     const health = await chunks(cacheKey);
-    const usage = tables.get(usageTable, [0]);
+    const usage = clusterUsageOf(tables);
     const nodes = rows
       .map((row) => ({ row, sortKey: nameSortKey(row.name) }))
       .sort((left, right) => compareBytes(left.sortKey, right.sortKey))
@@ -77,7 +77,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
       nodes,
       lastNodeId,
       chunks: health,
-      files: create(FileCountsSchema, { total: BigInt(usage?.fileCount ?? 0), bytes: BigInt(usage?.bytes ?? 0) }),
+      files: create(FileCountsSchema, { total: BigInt(usage.fileCount), bytes: BigInt(usage.bytes) }),
       clusterId: cluster?.clusterId ?? "",
       replication: cluster?.replication ?? 0,
       chunkSizeBytes: cluster?.chunkSizeBytes ?? 0,

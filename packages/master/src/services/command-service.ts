@@ -31,7 +31,7 @@ import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
 import { decide, isRefusedOnFullDisk, rulesOfCommand } from "../domain/features.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
 import { anyEntry, viewOf } from "../domain/files/tree/access.ts";
-import { clusterEtagSuffix, etagOf } from "../domain/files/tree/etags.ts";
+import { etagOf, versionEtag } from "../domain/files/tree/etags.ts";
 import { locate } from "../domain/files/tree/locate.ts";
 import { shownEntry } from "../domain/files/tree/shown.ts";
 import type { CommandOutcome, DomainCommand } from "../domain/kernel/commands.ts";
@@ -68,7 +68,7 @@ function storedEtag(tables: TableReader, { entryId = 0, versionId = 0, isReplace
   if (versionId === 0) return "";
   const file = isReplaced === true ? locate(tables, entryId) : undefined;
   if (file?.entry.versionId === versionId) return etagOf(tables, entryId, file.entry, file.restoreMark);
-  return `v${versionId}${clusterEtagSuffix(tables)}`;
+  return versionEtag(tables, versionId);
 }
 
 export interface CommandServiceOptions {

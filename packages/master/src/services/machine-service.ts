@@ -14,7 +14,7 @@ import { compareRecords, type LogPosition } from "../domain/accounts/suspension/
 import { decideReport, findMachine } from "../domain/cluster/machines/decide-report.ts";
 import { backupKeyTable } from "../domain/cluster/machines/state.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
-import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
+import { idFloorCounter, readCounter, replicationOf } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
@@ -84,7 +84,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       using _stream = openStream(tables, secret, streamCounts);
       const key = tables.get(backupKeyTable, []);
       if (key === undefined) throw new HoldfastError("precondition", "The cluster does not have a backup key yet.");
-      const replication = tables.get(clusterTable, [])?.replication ?? 1;
+      const replication = replicationOf(tables);
       const withoutRows = isWithoutRows ? { replication, backupRecipient: key.recipient } : undefined;
       for await (const data of streamBackup(options, key.recipient, signal, withoutRows))
         yield create(FetchBackupResponseSchema, { data });

@@ -96,13 +96,22 @@ export interface UsageRecord {
   readonly fileCount: number;
   readonly bytes: number;
 }
-/** Usage by account. The row of account 0 is the total of the cluster. */
+
+/** The key in `usageTable` of the cluster's total. No account has this id. */
+const clusterUsageId = 0;
+
+/** Usage by account. One additional row holds the total of the cluster, which `clusterUsageOf` reads. */
 export const usageTable = defineTable({
   name: "usage",
   tag: 0x04,
   keyParts: [idPart],
   value: record<UsageRecord>({ fileCount: uint, bytes: uint }),
 });
+
+/** Returns the storage that all accounts and team folders use together. */
+export function clusterUsageOf(tables: TableReader): UsageRecord {
+  return tables.get(usageTable, [clusterUsageId]) ?? { fileCount: 0, bytes: 0 };
+}
 
 /** The counter that stores `ClusterRecovered.idFloor` of the last recovery. It is 0 if there has been none. */
 export const idFloorCounter = "recovery:idFloor";
@@ -160,7 +169,7 @@ export function addToUsage(
   ownerId: number,
   change: { readonly files: number; readonly bytes: number },
 ): void {
-  for (const key of [ownerId, 0]) {
+  for (const key of [ownerId, clusterUsageId]) {
     const usage = tables.get(usageTable, [key]) ?? { fileCount: 0, bytes: 0 };
     const next = { fileCount: usage.fileCount + change.files, bytes: usage.bytes + change.bytes };
     assert(next.fileCount >= 0 && next.bytes >= 0, "usage is never negative");

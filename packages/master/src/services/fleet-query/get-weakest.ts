@@ -9,7 +9,7 @@ import { withoutNodes } from "../../controllers/what-if/change-nodes.ts";
 import { forecast, type Scenario } from "../../controllers/what-if/forecast.ts";
 import { findWeakest, type WeakSpot } from "../../controllers/what-if/weakest.ts";
 import { diskOfMasters } from "../cluster-warnings.ts";
-import { usageTable } from "../../domain/kernel/state.ts";
+import { clusterUsageOf } from "../../domain/kernel/state.ts";
 import { countFiles } from "./files-at-risk.ts";
 import type { FleetRead } from "./fleet-read.ts";
 import { inSlices } from "./in-slices.ts";
@@ -58,7 +58,7 @@ async function diskToWire(disk: WeakSpot, baseline: Baseline, read: FleetRead): 
   const holdsMasters = baseline.now.nodes.some(
     ({ nodeId, diskGroup }) => diskGroup === baseline.mastersGroup && disk.nodeIds.includes(nodeId),
   );
-  if (holdsMasters) point.filesLost = BigInt(read.tables.get(usageTable, [0])?.fileCount ?? 0);
+  if (holdsMasters) point.filesLost = BigInt(clusterUsageOf(read.tables).fileCount);
   return point;
 }
 

@@ -12,7 +12,7 @@ import { holdersOf } from "../../domain/files/changes/holders.ts";
 import { entryTable } from "../../domain/files/tree/entries.ts";
 import { ownerOf } from "../../domain/files/tree/new-owners.ts";
 import { readVersion } from "../../domain/files/tree/versions.ts";
-import { clusterTable } from "../../domain/kernel/state.ts";
+import { replicationOf } from "../../domain/kernel/state.ts";
 import { userName } from "../../domain/kernel/users.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 import { pathOf } from "./files-at-risk.ts";
@@ -28,7 +28,7 @@ const chunksMax = 2000;
  */
 export async function listFilesAtRisk(read: FleetRead): Promise<ListFilesAtRiskResponse> {
   const { tables, store, copySets, signal } = read;
-  const wanted = tables.get(clusterTable, [])?.replication ?? 1;
+  const wanted = replicationOf(tables);
   const { counts } = readStandings(tables);
   const sets = (await copySets.sets())
     .map(({ key, nodeIds, heldCount }) => ({ key, heldCount, replicaCount: nodeIds.filter(counts).length }))

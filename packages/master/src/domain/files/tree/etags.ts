@@ -12,7 +12,12 @@ import type { EntryRecord } from "./entry-record.ts";
 export function etagOf(tables: TableReader, entryId: number, entry: EntryRecord, markAbove = 0): string {
   if (entry.kind === entryKind.folder)
     return `f${entryId}-${entry.treeRevision ?? 0}${folderEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
-  return `v${etagVersionOf(entry)}${clusterEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
+  return versionEtag(tables, etagVersionOf(entry)) + markSuffix(entry, markAbove);
+}
+
+/** Returns the ETag of a version of a file that has no restore mark. */
+export function versionEtag(tables: TableReader, versionId: number): string {
+  return `v${versionId}${clusterEtagSuffix(tables)}`;
 }
 
 /** Returns the version id that appears in a file's ETag. */
