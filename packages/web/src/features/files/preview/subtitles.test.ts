@@ -28,3 +28,7 @@ test("SubRip files with common irregularities are converted to WebVTT", () => {
     "WEBVTT\n\n\n00:00:01.500 --> 00:00:02.000\n<i>1 &lt; 2</i>\n\n00:00:03.000 --> 00:00:04.000\n1984\n",
   );
 });
+
+test.each(["<br>", "{\\an8}"])("keeps a cue whole if one of its lines contains only %s", (markup) => {
+  expect(toWebVtt(`1\n00:00:01,000 --> 00:00:02,000\nOne\n${markup}\nTwo\n`)).toContain("One\nTwo");
+});

@@ -59,8 +59,9 @@ export function toWebVtt(source: string): string {
   const text = source.replaceAll(/\r\n?/g, "\n").trimStart();
   if (text.startsWith("WEBVTT")) return text;
   const cues = text
-    // An empty line would end the cue, so consecutive <br> tags become one line break, or none at the start or end of a
-    // line.
+    // An empty line would end the cue, so a line that contains only <br> tags and positioning codes is removed.
+    .replaceAll(/^(?:(?:<br ?\/?>|\{\\[^{}\n]*\})[ \t]*)+\n/gim, "")
+    // For the same reason, consecutive <br> tags become one line break, or none at the start or end of a line.
     .replaceAll(/(?:<br ?\/?>[ \t]*)+/gi, (breaks, at: number, all: string) =>
       all[at - 1] === "\n" || all[at + breaks.length] === "\n" ? "" : "\n",
     )
