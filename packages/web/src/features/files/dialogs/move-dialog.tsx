@@ -184,9 +184,10 @@ function AddFolder({ parentId, onCreated }: AddFolderProps): ReactNode {
       </div>
     );
   const submit = submitHandler(() => {
-    const found = nameProblem(name);
+    const normalized = normalizeName(name);
+    const found = nameProblem(normalized);
     setProblem(found);
-    if (found === undefined) mutate(normalizeName(name));
+    if (found === undefined) mutate(normalized);
   });
   const label = t("New folder in {folder}", { folder: folderName(parentId) });
   return (
