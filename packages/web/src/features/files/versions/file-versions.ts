@@ -50,9 +50,14 @@ export function authorAndSize({ authorEmail, isFromLink, sizeBytes }: Version): 
   return `${author} · ${formatSize(safeInteger(sizeBytes))}`;
 }
 
+/** Whether a version's content is lost, so that it can be neither downloaded nor restored. */
+export function isLost({ unreadable }: Version): boolean {
+  return unreadableReason(unreadable) === "lost";
+}
+
 /** Whether the user can restore this version. */
-export function isRestorable(file: DriveEntry, { isCurrent, unreadable }: Version): boolean {
-  return !isCurrent && may("edit", file.id) && unreadableReason(unreadable) !== "lost";
+export function isRestorable(file: DriveEntry, version: Version): boolean {
+  return !version.isCurrent && may("edit", file.id) && !isLost(version);
 }
 
 /** Returns the request fields that identify a version, with a new request id. */

@@ -21,6 +21,7 @@ import { useSelection } from "../selection-store.ts";
 import {
   asOfVersion,
   authorAndSize,
+  isLost,
   isRestorable,
   restoreVersion,
   useVersions,
@@ -159,7 +160,7 @@ function menuOf(entry: DriveEntry, version: Version, title: string): MenuItem[] 
       icon: RotateCcw,
       onSelect: () => void restoreVersion(entry, version),
     },
-    unreadableReason(version.unreadable) !== "lost" && {
+    !isLost(version) && {
       label: t("Download"),
       icon: Download,
       onSelect: () => save(versionUrl(asOfVersion(entry, version))),

@@ -1,5 +1,4 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
 import { useRouter, useRouterState } from "@tanstack/react-router";
 import { ArrowLeft, Download, RotateCcw } from "lucide-react";
@@ -10,7 +9,7 @@ import { problemOf } from "../../../lib/query.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { closeDialog, useOverlays } from "../../../ui/overlay-store.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
-import { isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
+import { fields, isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
 import { save } from "../download.ts";
 import { useDrive } from "../drive-store.ts";
 import type { DriveEntry } from "../model/entry.ts";
@@ -20,6 +19,7 @@ import { isMedia, viewerOf } from "../preview/viewer.ts";
 import {
   asOfVersion,
   authorAndSize,
+  isLost,
   isRestorable,
   restoreVersion,
   useVersions,
@@ -75,7 +75,7 @@ function Versions({ entry, firstId }: { readonly entry: DriveEntry; readonly fir
   useEffect(() => void (isGone && closeDialog()), [isGone]);
   useCapturedKeys((event) => {
     const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-    if (step === undefined || event.altKey || isWithin(event, "video, audio, input, [role=table]")) return;
+    if (step === undefined || event.altKey || isWithin(event, `${fields}, video, audio, [role=table]`)) return;
     event.preventDefault();
     setShownId(versions[position + step]?.versionId ?? shownId);
   });
@@ -139,7 +139,7 @@ function Head({ entry, version, all }: HeadProps): ReactNode {
           {version !== undefined && describe(version, all)}
         </p>
       </div>
-      {version !== undefined && unreadableReason(version.unreadable) !== "lost" && (
+      {version !== undefined && !isLost(version) && (
         <IconButton label={t("Download this version")} onClick={() => save(versionUrl(asOfVersion(entry, version)))}>
           <Download size={18} />
         </IconButton>
