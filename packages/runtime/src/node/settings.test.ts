@@ -75,3 +75,10 @@ test("help lists each setting's flag, range, default and custom variable, and se
     password: "(hidden)",
   });
 });
+
+test("a flag with an inline value is not taken as the value of the previous flag", () => {
+  expect(parse(["--data-dir", "--http-port=1"], { HOLDFAST_DATA_DIR: "/d" })).toEqual({
+    kind: "problems",
+    problems: ["--data-dir: needs a value"],
+  });
+});

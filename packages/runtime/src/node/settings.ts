@@ -172,7 +172,7 @@ function readFlags(table: SettingsTable, argv: readonly string[], problems: stri
       flags.set(key, inline.join("="));
     } else if (table[key]?.type === "boolean" && next !== "true" && next !== "false") {
       flags.set(key, "true");
-    } else if (next === undefined || keyByFlag.has(next)) {
+    } else if (next === undefined || keyByFlag.has(next.replace(/=.*/s, ""))) {
       problems.push(`${flag}: needs a value`);
     } else {
       flags.set(key, next);
