@@ -66,7 +66,7 @@ export interface ProgramRun<L extends MainLogger> {
   readonly stopWanted: Promise<void>;
   /**
    * Called after a successful start, with a function that stops the program within its stop timeout. If the program
-   * fails later, the caller must call that function.
+   * fails later, the caller must call that function. Repeated calls share the outcome of the first call.
    */
   readonly onStarted?: (stop: () => Promise<void>) => void;
   /**
@@ -100,7 +100,8 @@ export async function runProgram<T extends SettingsTable, L extends MainLogger>(
       onAbandoned?.(ended);
       return logger.info("process.stopped_while_starting", { name: program.name });
     }
-    const stop = (): Promise<void> => stopInTime(running, program.stopTimeoutMs ?? stopTimeoutMsDefault);
+    let stopping: Promise<void> | undefined;
+    const stop = (): Promise<void> => (stopping ??= stopInTime(running, program.stopTimeoutMs ?? stopTimeoutMsDefault));
     onStarted?.(stop);
     const pidFile = program.pidFile?.(values);
     if (pidFile !== undefined) await writeFile(pidFile, `${process.pid}\n`);
