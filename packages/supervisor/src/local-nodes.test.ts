@@ -101,3 +101,24 @@ describe("local nodes", () => {
     expect(await nodes.start("")).toBe("node-65");
   });
 });
+
+describe("a local node whose process has ended for good", () => {
+  it("gets a new process when it is started", async () => {
+    const processes: { state: "running" | "stopped" }[] = [];
+    const nodes = new LocalNodes({
+      plannedNames: ["node-1"],
+      takenNames: [],
+      file: { content: { added: [], stopped: [] }, write: async () => undefined },
+      saveJoinSecret: async () => undefined,
+      makeProcess: async () => {
+        const made = { state: "running" as const, pid: 7, start: () => undefined, stop: async () => undefined };
+        processes.push(made);
+        return made;
+      },
+    });
+    await nodes.startAll();
+    for (const made of processes) made.state = "stopped";
+    await nodes.start("node-1");
+    expect(nodes.list()).toEqual([{ name: "node-1", state: "running", pid: 7 }]);
+  });
+});

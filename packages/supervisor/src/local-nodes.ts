@@ -73,6 +73,8 @@ export class LocalNodes {
     return this.#change(async () => {
       requireJoinSecret(name, joinSecret);
       if (name !== "") this.#assertKnown(name);
+      // A process that has ended and will not be restarted is replaced by a new one.
+      if (this.#processes.get(name)?.state === "stopped") this.#processes.delete(name);
       if (this.#processes.has(name)) return name;
       if (this.#processes.size >= localNodesMax) {
         throw new HoldfastError(
