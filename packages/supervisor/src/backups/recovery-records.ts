@@ -232,7 +232,7 @@ export class RecoveryRecordStore {
    * position.
    */
   async #append(
-    name: string,
+    name: "files" | "files.new",
     from: Written,
     signal: AbortSignal,
   ): Promise<Written & { readonly needsFullListing: boolean; readonly hasRows: boolean }> {

@@ -49,7 +49,9 @@ export async function readMachineState(dataPath: string): Promise<MachineState |
   const file = path.join(dataPath, "machine.json");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
-    throw new HoldfastError("precondition", `${file} cannot be read (${error.code}). Nothing was changed.`);
+    throw new HoldfastError("precondition", `${file} cannot be read (${error.code}). Nothing was changed.`, {
+      cause: error,
+    });
   });
   if (text === undefined) return undefined;
   const state = parseObject(text);

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { hostname, totalmem } from "node:os";
 import path from "node:path";
 import { HoldfastError, splitAddress } from "@holdfast/base";
+import { hasIdentity } from "../data-directory.ts";
 import { isOwnAddress } from "../ports.ts";
 import type { ClusterSettings } from "../settings.ts";
 import { readKnownAddresses, readMachineState } from "./machine-file.ts";
@@ -33,7 +34,7 @@ export function hasLittleMemory(): boolean {
 export async function resolveSettings({ values, given }: GivenSettings, dataPath: string): Promise<ClusterSettings> {
   const state = await readMachineState(dataPath);
   const small = given.small ?? (hasLittleMemory() && !values.processes);
-  const isNew = !["holdfast.json", "node-2"].some((name) => existsSync(path.join(dataPath, name)));
+  const isNew = !hasIdentity(dataPath) && !existsSync(path.join(dataPath, "node-2"));
   const { masters } = await readKnownAddresses(dataPath, values.moved);
   const others = masters.filter(({ id }) => state?.masterIds.includes(id) !== true).map(({ address }) => address);
   const isStillOwn = state !== undefined && (await isOwnAddress(state.host));
@@ -62,13 +63,15 @@ function defaultName(): string {
  */
 export async function addressTowards(addresses: readonly string[]): Promise<string> {
   if (addresses.length === 0) return "127.0.0.1";
+  let cause: unknown;
   for (const { host, port } of addresses.map(splitAddress)) {
     await using socket = createSocket(host.includes(":") ? "udp6" : "udp4");
-    const error = await new Promise((resolve) => socket.connect(port, host, (failure?: Error) => resolve(failure)));
-    if (error === undefined) return socket.address().address;
+    cause = await new Promise((resolve) => socket.connect(port, host, (failure?: Error) => resolve(failure)));
+    if (cause === undefined) return socket.address().address;
   }
   throw new HoldfastError(
     "unavailable",
     `This machine has no route to the masters at ${addresses.join(", ")}. Check its network connection. If the masters have new addresses, use --moved OLD=NEW.`,
+    { cause },
   );
 }
