@@ -157,8 +157,8 @@ export class SnapshotSender {
     try {
       snapshot = await stateMachine.snapshots.open();
       const meta = await this.#options.describe(snapshot.index);
-      if (meta === undefined || this.#isStopped)
-        throw cannotSend(peer, `entry ${snapshot.index} is no longer in the log`);
+      if (this.#isStopped) throw cannotSend(peer, "this master is stopping");
+      if (meta === undefined) throw cannotSend(peer, `entry ${snapshot.index} is no longer in the log`);
       const outgoing = new OutgoingSnapshot({
         ...this.#options,
         to: peer,
