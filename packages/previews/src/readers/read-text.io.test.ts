@@ -93,6 +93,25 @@ test("Excel: cells as they are shown, hidden ones too, and a search finds the pl
   expect(text && searchableText(text)).toMatch(/^Towns\n\nDresden[^]*05\f1067\f123456$/);
 });
 
+const workbookOf = (sheet: string, styles = ""): Uint8Array =>
+  zipOf({
+    "_rels/.rels": relationships("officeDocument xl/workbook.xml"),
+    "xl/workbook.xml": '<sheet name="One" r:id="r0"/>',
+    "xl/_rels/workbook.xml.rels": relationships("worksheet 1.xml", "styles f.xml"),
+    "xl/f.xml": styles,
+    "xl/1.xml": sheet,
+  });
+
+test("Excel: a doubled ampersand in a header is text, not the start of a code", async () => {
+  const file = workbookOf("<oddHeader>&amp;CR&amp;&amp;D budget&amp;P</oddHeader>");
+  expect(await sectionsOf(file)).toEqual(["sheet One|R&D budget"]);
+});
+
+test("Excel: the serial number of a date in a built-in format is not searchable", async () => {
+  const file = workbookOf("<row><c><v>45356</v></c></row>", '<cellXfs><xf numFmtId="15"/></cellXfs>');
+  expect(await read(file)).toMatchObject({ sections: [{ text: "5-Mar-24" }], hiddenWords: "" });
+});
+
 test.each(["xls", "xlsb"] as const)("Excel's binary format %s", async (bookType) => {
   const sheet = utils.aoa_to_sheet([["Köln", { t: "n", v: 1067, z: "00000" }, 9783161484100]]);
   const text = await read(write(utils.book_new(sheet, "Towns"), { bookType, type: "buffer" }) as Buffer);

@@ -8,6 +8,7 @@ import type { ZippedParts } from "./zipped-parts.ts";
 const numberFormats = sheetJs.SSF as {
   format(format: string | number, value: number, options: { readonly date1904: boolean }): string;
   is_date(format: string): boolean;
+  get_table(): Readonly<Record<number, string>>;
 };
 /** The built-in date format that depends on the reader's locale. It is shown as in ISO 8601. */
 const localDate = { id: 14, code: "yyyy-mm-dd" };
@@ -110,8 +111,7 @@ function sheetHandler(workbook: Workbook, collector: TextCollector): MarkupHandl
   const values = valueHandler(/^(c|(odd|even|first)(Header|Footer))$/, (name, value) => {
     if (name !== "c") {
       collector.separate("paragraph");
-      // Headers and footers contain codes for font, colour, size, position and fields, which are removed.
-      return collector.write(value.replaceAll(/&("[^"]*"|K[\w+-]{6}|\d+|[A-Z])/g, " ").trim());
+      return collector.write(textOfHeader(value));
     }
     // Empty cells are not stored, so a cell's reference says how many were skipped.
     const ownColumn = cell["r"] === undefined ? column : sheetJs.utils.decode_cell(cell["r"]).c;
@@ -137,6 +137,14 @@ function sheetHandler(workbook: Workbook, collector: TextCollector): MarkupHandl
   };
 }
 
+/**
+ * Removes the codes for font, colour, size, position and fields from a header or footer. Each code begins with an
+ * ampersand, so a literal ampersand is stored twice.
+ */
+function textOfHeader(header: string): string {
+  return header.replaceAll(/&(&|"[^"]*"|K[\w+-]{6}|\d+|[A-Z])/g, (code) => (code === "&&" ? "&" : " ")).trim();
+}
+
 function writeCell(collector: TextCollector, text: string): void {
   collector.write(text.replaceAll(/\s+/g, " ").trim());
   collector.separate("cell");
@@ -160,7 +168,12 @@ function writeNumber(
     // If the library does not support the format, the plain number is shown.
   }
   writeCell(collector, shown);
-  if (shown !== plain && !(typeof format === "string" && numberFormats.is_date(format))) collector.addHiddenWord(plain);
+  if (shown !== plain && !isDateFormat(format)) collector.addHiddenWord(plain);
+}
+
+function isDateFormat(format: string | number): boolean {
+  const code = typeof format === "string" ? format : numberFormats.get_table()[format];
+  return code !== undefined && numberFormats.is_date(code);
 }
 
 /** Writes the text of an XLS or XLSB file. Errors from SheetJS are passed on. */
