@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import type { Duplex } from "node:stream";
 import { HoldfastError, ignoreSystemError, must } from "@holdfast/base";
 import { type FailureReason, isFailureReason } from "../core/failure.ts";
-import type { ByteRange } from "../core/byte-plan.ts";
+import { clampRange, type ByteRange } from "../core/byte-plan.ts";
 import type { Wanted } from "../jobs.ts";
 import type { Outcome, ThumbnailSource } from "../thumbnails.ts";
 import { receiveFrames, sendFrame, type Frame, type FromWorker } from "./frames.ts";
@@ -132,10 +132,9 @@ export class Worker {
 
   async #sendRange(source: ThumbnailSource, wanted: ByteRange, signal: AbortSignal): Promise<void> {
     // A malicious file may control the worker, so the range is clamped to the file.
-    const offsetBytes = Math.min(Math.max(0, Number(wanted.offsetBytes)), source.sizeBytes);
-    const lengthBytes = Math.min(Math.max(0, Number(wanted.lengthBytes)), source.sizeBytes - offsetBytes);
+    const range = clampRange(wanted, source.sizeBytes);
     try {
-      for await (const bytes of source.read({ offsetBytes, lengthBytes }, signal)) {
+      for await (const bytes of source.read(range, signal)) {
         if (!sendFrame(this.#channel, { kind: "piece" }, bytes)) await this.#drained();
       }
     } catch (thrown) {
