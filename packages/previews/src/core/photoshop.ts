@@ -1,10 +1,9 @@
 import { sumOf } from "@holdfast/base";
 import type { BytePlan } from "./byte-plan.ts";
 import { bytesAt, viewOf } from "./bytes.ts";
-import type { PixelData } from "./tiff-file.ts";
+import { colourChannels, type PixelData } from "./tiff-file.ts";
 
 const coloursByMode: Readonly<Record<number, PixelData["colours"]>> = { 1: "grey", 3: "rgb", 4: "cmyk" };
-const channelsOf = { grey: 1, rgb: 3, cmyk: 4 } as const;
 const headerBytes = 26;
 const colourProfileId = 1039;
 const thumbnailId = 1036;
@@ -83,7 +82,7 @@ function* readMerged(
   const compression = yield* readNumber(mergedAt, 2);
   if (colours === undefined || (bits !== 8 && bits !== 16) || compression > 1) return undefined;
   // Alpha and spot colour channels follow the colour channels and are ignored.
-  const channels = channelsOf[colours];
+  const channels = colourChannels[colours];
   const planeBytes = (widthPx * heightPx * bits) / 8;
   if (allChannels < channels || planeBytes * channels > pixelBytesMax) return undefined;
   const isPacked = compression === 1;

@@ -23,7 +23,8 @@ export interface PixelData {
 }
 
 const photometric = { grey: 1, rgb: 2, cmyk: 5 } as const;
-const coloursCount = { grey: 1, rgb: 3, cmyk: 4 } as const;
+/** The number of channels in each colour model, not counting alpha. */
+export const colourChannels = { grey: 1, rgb: 3, cmyk: 4 } as const;
 const typeBytes = { short: 2, long: 4, undefined: 1 } as const;
 const typeNumber = { short: 3, long: 4, undefined: 7 } as const;
 
@@ -33,7 +34,7 @@ const typeNumber = { short: 3, long: 4, undefined: 7 } as const;
  */
 export function tiffOf(pixels: PixelData): Uint8Array {
   const { widthPx, heightPx, channels, stripLengthsBytes, data, colourProfile } = pixels;
-  const extraChannels = channels - coloursCount[pixels.colours];
+  const extraChannels = channels - colourChannels[pixels.colours];
   const rowsPerStrip = pixels.isPacked ? 1 : heightPx;
   // The offsets depend on the size of the header, so they are filled in once that is known.
   const offsets = stripLengthsBytes.map(() => 0);

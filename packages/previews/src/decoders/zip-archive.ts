@@ -1,6 +1,7 @@
 import { Readable } from "node:stream";
 import { isUtf8 } from "node:buffer";
 import { createInflateRaw } from "node:zlib";
+import { errorMessageOf } from "@holdfast/base";
 import { createDecoder, detectEncoding } from "@holdfast/text";
 import { findZipData, readZipDirectory, type ZipRecord } from "../core/zip-directory.ts";
 import { DecodeFailure, fileInMemory, readWhole, runPlan, type SourceFile } from "./source-file.ts";
@@ -75,8 +76,8 @@ export class ZipArchive {
     const input = Readable.from(packed, { highWaterMark: 1 });
     try {
       yield* input.pipe(createInflateRaw({ chunkSize: 64 * 1024 })) as AsyncIterable<Uint8Array>;
-    } catch {
-      throw new DecodeFailure("damaged", "an entry of the zip cannot be unpacked");
+    } catch (thrown) {
+      throw new DecodeFailure("damaged", `an entry of the zip cannot be unpacked: ${errorMessageOf(thrown)}`);
     } finally {
       // Wait for any read in progress, because the worker must not still be reading this file when its next job starts.
       input.destroy();
