@@ -50,8 +50,8 @@ export interface WaitingRead {
 }
 
 /**
- * The state of a leader's pending reads (§6.4), and of the reads that a follower has forwarded. Only read-index.ts
- * modifies this state in place.
+ * The state of a leader's pending reads (§6.4), and of the reads that a follower has forwarded. heartbeat.ts advances
+ * the rounds, and read-index.ts maintains the lists of reads.
  */
 export interface ReadState {
   /** Number of the latest heartbeat round; never reset. */
