@@ -53,6 +53,10 @@ describe("an app password", () => {
     world.must(createAppPassword());
   });
 
+  it("cannot have a bidirectional override in its name", () => {
+    expect(world.run(createAppPassword({ name: "Photo \u202eframe" }))).toBe("invalidArgument");
+  });
+
   it("has its use recorded at most once a minute", () => {
     const tokenSha256 = world.token();
     world.must(createAppPassword({ tokenSha256 }));

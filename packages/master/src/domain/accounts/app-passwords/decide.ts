@@ -9,7 +9,7 @@ import { isSha256 } from "../../store/key-codec.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
-import { checkToken } from "../users/checks.ts";
+import { checkToken, isShowable } from "../users/checks.ts";
 import { appPasswordsSet, appPasswordTable, s3KeyTable } from "../../kernel/app-passwords.ts";
 
 type Revocation = EventOf<"appPasswordEnded" | "s3KeyEnded">;
@@ -115,8 +115,7 @@ export function isS3Key(tables: TableReader, tokenSha256: Uint8Array): boolean {
 function checkName(name: string): Phrase | undefined {
   if (name.trim() === "" || name !== name.trim())
     return phrase("Enter a name that does not start or end with a space.");
-  if (!name.isWellFormed() || /\p{Cc}/u.test(name))
-    return phrase("The name contains characters that can't be displayed.");
+  if (!isShowable(name)) return phrase("The name contains characters that can't be displayed.");
   return utf8Length(name) > nameBytesMax ? phrase("The name is too long. Choose a shorter name.") : undefined;
 }
 

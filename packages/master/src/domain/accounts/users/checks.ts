@@ -12,10 +12,15 @@ const passwordHashLengthMax = 512;
 /** Matches control characters, and the bidirectional overrides that would reverse the rest of a line in a list. */
 const unshowable = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u;
 
+/** Whether a text is well-formed and has neither control characters nor bidirectional overrides. */
+export function isShowable(text: string): boolean {
+  return text.isWellFormed() && !unshowable.test(text);
+}
+
 /** Returns an error message if a normalised e-mail address is invalid. */
 export function checkEmail(email: string): Phrase | undefined {
   // Require exactly one "@" with text on both sides. The mail server checks the rest.
-  const hasValidForm = email.isWellFormed() && /^[^@\s]+@[^@\s]+$/u.test(email) && !unshowable.test(email);
+  const hasValidForm = isShowable(email) && /^[^@\s]+@[^@\s]+$/u.test(email);
   if (!hasValidForm) return phrase("Enter a valid e-mail address.");
   return utf8Length(email) > emailBytesMax ? phrase("The e-mail address is too long.") : undefined;
 }
@@ -24,8 +29,7 @@ const personNameBytesMax = 200;
 
 /** Returns an error message if a user's name is invalid. An empty name is valid. */
 export function checkPersonName(name: string): Phrase | undefined {
-  if (!name.isWellFormed() || unshowable.test(name))
-    return phrase("The name contains characters that can't be displayed.");
+  if (!isShowable(name)) return phrase("The name contains characters that can't be displayed.");
   return utf8Length(name) > personNameBytesMax ? phrase("The name is too long. Choose a shorter name.") : undefined;
 }
 
