@@ -1,3 +1,4 @@
+import { counted } from "@holdfast/base";
 import { defineCommand, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { namesOf, replicasText } from "../nodes/refusals.ts";
@@ -33,7 +34,7 @@ export const chunksFeature = [
     ...unannounced,
     since: "first",
     evolve: onGranted,
-    describe: (event) => `${event.chunks.length} chunks granted to ${event.gateway}`,
+    describe: (event) => `${counted(event.chunks.length, "chunk")} granted to ${event.gateway}`,
   }),
   defineEvent("chunkPlaced", {
     ...unannounced,
