@@ -75,12 +75,19 @@ export class GrantPool {
       return Promise.resolve(chunk);
     }
     return new Promise((resolve, reject) => {
-      const waiter = { resolve, reject };
+      const waiter: Waiter = {
+        resolve(granted) {
+          signal.removeEventListener("abort", onAbort);
+          resolve(granted);
+        },
+        reject(error) {
+          signal.removeEventListener("abort", onAbort);
+          reject(error);
+        },
+      };
       this.#waiters.push(waiter);
       const onAbort = (): void => {
-        const position = this.#waiters.indexOf(waiter);
-        if (position < 0) return;
-        this.#waiters.splice(position, 1);
+        this.#waiters.splice(this.#waiters.indexOf(waiter), 1);
         reject(cancelledError());
       };
       signal.addEventListener("abort", onAbort, { once: true });
