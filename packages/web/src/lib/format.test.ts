@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { formatCount, formatDuration, formatItems, formatWhen, stemLength } from "./format.ts";
+import { formatCount, formatDuration, formatItems, formatWhen } from "./format.ts";
+import { stemLength } from "./stem-length.ts";
 
 describe("format", () => {
   test.each([

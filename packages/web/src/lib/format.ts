@@ -124,15 +124,6 @@ export function formatLastMinute(endsAtMs: number): string {
   return minuteFormat(endsAtMs - 1);
 }
 
-/**
- * Returns the length of a name without its extension. The rename dialog selects that part of the name. A name like
- * ".gitignore" has no extension.
- */
-export function stemLength(name: string): number {
-  const dot = name.lastIndexOf(".");
-  return dot <= 0 ? name.length : dot;
-}
-
 /** Counts calendar days since 1970 in the local time zone. */
 function dayNumber(atMs: number): number {
   const date = new Date(atMs);

@@ -1,12 +1,12 @@
 import { create } from "zustand";
 
-/** A short message at the bottom left. Errors stay until they are closed. */
+/** A short message at the bottom left. Errors stay until they are closed or newer toasts displace them. */
 export interface Toast {
   readonly id: number;
   readonly text: string;
   readonly detail: string;
   readonly isError: boolean;
-  /** Whether it reports work in progress. Such a toast stays until it is closed. */
+  /** Whether it reports work in progress. Like an error, such a toast does not close by itself. */
   readonly isBusy: boolean;
   /** Reverses the action that the toast reports. */
   readonly undo: (() => Promise<void>) | undefined;

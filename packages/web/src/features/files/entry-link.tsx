@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { basePath } from "../../lib/base-path.ts";
-import { stemLength } from "../../lib/format.ts";
+import { stemLength } from "../../lib/stem-length.ts";
 import styles from "./entry-link.module.css";
 import { isTrashed, noParentId, type DriveEntry } from "./model/entry.ts";
 

@@ -1,7 +1,7 @@
 import { useRef, useState, type ReactNode } from "react";
 import { explainFailure } from "../../../lib/failure.ts";
 import { submitHandler } from "../../../lib/form-text.ts";
-import { stemLength } from "../../../lib/format.ts";
+import { stemLength } from "../../../lib/stem-length.ts";
 import { t } from "../../../lib/i18n.ts";
 import { useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
-import { stemLength } from "../../../lib/format.ts";
+import { stemLength } from "../../../lib/stem-length.ts";
 import { t } from "../../../lib/i18n.ts";
 import { isComposing } from "../../../ui/use-window-event.ts";
 import { nameProblem, normalizeName } from "../model/entry-name.ts";

@@ -1,5 +1,5 @@
 import { kindOf } from "@holdfast/base";
-import { stemLength } from "../../../lib/format.ts";
+import { stemLength } from "../../../lib/stem-length.ts";
 import { locale, t } from "../../../lib/i18n.ts";
 
 interface Named {
