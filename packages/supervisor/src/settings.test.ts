@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { clusterSettings, startHelp } from "./settings.ts";
+import { clusterSettings, gatewayFlags, startHelp } from "./settings.ts";
 
 test("the help fits into 80 columns, and its examples are valid", () => {
   const lines = startHelp().split("\n");
@@ -7,4 +7,12 @@ test("the help fits into 80 columns, and its examples are valid", () => {
   const examples = lines.flatMap((line) => /^ {2}npm start -- ([^#]+)/.exec(line)?.[1]?.trim() ?? []);
   const kinds = examples.map((example) => clusterSettings.parse({ argv: example.split(" "), env: {} }).kind);
   expect(new Set(kinds)).toEqual(new Set(["values"]));
+});
+
+test("an empty groups claim is passed to the gateway, whose default is not empty", () => {
+  const parsed = clusterSettings.parse({ argv: ["--oidc-groups-claim", ""], env: {} });
+  const flags = parsed.kind === "values" ? gatewayFlags(parsed.values, "/") : [];
+  expect(flags).toContain("--oidc-groups-claim");
+  expect(flags[flags.indexOf("--oidc-groups-claim") + 1]).toBe("");
+  expect(flags).not.toContain("--smtp-host");
 });

@@ -319,8 +319,10 @@ export type ClusterSettings = SettingsOf<typeof clusterSettings.table>;
 /** Returns the flags to pass on to the gateway. Relative file paths are resolved from `directory`. */
 export function gatewayFlags(settings: ClusterSettings, directory: string): readonly string[] {
   const passed = Object.keys(gatewaySettings).flatMap((key) => {
-    const value = String(settings[key as keyof typeof gatewaySettings]);
-    if (value === "") return [];
+    const name = key as keyof typeof gatewaySettings;
+    const value = String(settings[name]);
+    // An empty value is passed on only if it overrides a default.
+    if (value === "" && gatewaySettings[name].default === "") return [];
     const isPath = key.endsWith("File") || key.startsWith("tls");
     return [flagOf(key), isPath ? path.resolve(directory, value) : value];
   });
