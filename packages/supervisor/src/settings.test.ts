@@ -16,3 +16,9 @@ test("an empty groups claim is passed to the gateway, whose default is not empty
   expect(flags[flags.indexOf("--oidc-groups-claim") + 1]).toBe("");
   expect(flags).not.toContain("--smtp-host");
 });
+
+test("more replicas than the masters accept are refused before anything starts", () => {
+  const kindFor = (count: string) => clusterSettings.parse({ argv: ["--replication", count], env: {} }).kind;
+  expect(kindFor("9")).toBe("values");
+  expect(kindFor("10")).toBe("problems");
+});

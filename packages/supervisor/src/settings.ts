@@ -235,7 +235,7 @@ export const clusterSettings = defineSettings({
     type: "integer",
     unit: "replicas",
     min: 1,
-    max: 10,
+    max: 9,
     default: 3,
     help: "the number of replicas of each chunk",
   },
