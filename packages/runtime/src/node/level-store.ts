@@ -142,6 +142,7 @@ class LevelStore implements KeyValueStore {
     const snapshot = this.#level.snapshot();
     return {
       get: (key) => {
+        this.#mustBeOpen();
         try {
           return asPlain(this.#level.getSync(asBuffer(key), { snapshot }));
         } catch (error) {
@@ -149,7 +150,10 @@ class LevelStore implements KeyValueStore {
         }
       },
       range: (range) => this.#pairs(range, Promise.resolve(), snapshot),
-      sizeBytesEstimate: () => approximateBytes(this.#level),
+      sizeBytesEstimate: async () => {
+        this.#mustBeOpen();
+        return approximateBytes(this.#level);
+      },
       close: () => diskCall(`close a snapshot of the store ${this.#path}`, () => snapshot.close()),
     };
   }
@@ -160,6 +164,7 @@ class LevelStore implements KeyValueStore {
     snapshot: ReturnType<Level["snapshot"]> | undefined,
   ): AsyncGenerator<readonly [Uint8Array, Uint8Array]> {
     await earlier;
+    this.#mustBeOpen();
     const iterator = this.#level.iterator({
       ...(range.start === undefined ? {} : { gte: asBuffer(range.start) }),
       ...(range.end === undefined ? {} : { lt: asBuffer(range.end) }),
@@ -174,6 +179,8 @@ class LevelStore implements KeyValueStore {
         for (const [key, value] of page) yield [plainBytes(key), plainBytes(value)];
       }
     } catch (error) {
+      // Closing the store also closes its iterators, which is not a disk error.
+      this.#mustBeOpen();
       throw toDiskError(`read the store ${this.#path}`, error);
     } finally {
       await iterator.close();

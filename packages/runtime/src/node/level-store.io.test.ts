@@ -1,0 +1,22 @@
+import { mkdtempDisposable } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { openLevelStore } from "./level-store.ts";
+
+test("reads that are still in progress when the store closes fail with `precondition`", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-level-"));
+  const store = await openLevelStore(folder.path);
+  await store.write(
+    Array.from({ length: 300 }, (_, n) => ({ key: Uint8Array.of(n >> 8, n), value: Uint8Array.of(1) })),
+  );
+  const snapshot = await store.snapshot();
+  const started = store.range({})[Symbol.asyncIterator]();
+  await started.next();
+  const ranges = [store.range({}), snapshot.range({}), { [Symbol.asyncIterator]: () => started }];
+  await store.close();
+  const closed = { kind: "precondition" };
+  for (const range of ranges) await expect(Array.fromAsync(range)).rejects.toMatchObject(closed);
+  await expect(snapshot.sizeBytesEstimate()).rejects.toMatchObject(closed);
+  expect(() => snapshot.get(Uint8Array.of(0, 0))).toThrow(/was closed/);
+});
