@@ -300,7 +300,7 @@ export class FleetObserver {
     this.#comparedNodeIds.add(nodeId);
   }
 
-  /** The last report of a node to this leader, if any. */
+  /** The last report that a node has sent to this leader, if any. */
   lastReport(nodeId: number): LastReport | undefined {
     const observed = this.#observed.get(nodeId);
     if (observed === undefined) return undefined;

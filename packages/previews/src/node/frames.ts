@@ -76,7 +76,7 @@ export async function* receiveFrames<M extends ToWorker | FromWorker>(
   }
 }
 
-/** Parses the first frame in `held`; `whole` is undefined if it is incomplete. */
+/** Parses the first frame in `held`. If the frame is incomplete, the result has no `whole` value. */
 function frameAt<M>(
   held: Buffer,
   frameBytesMax: number,

@@ -71,7 +71,7 @@ export function decideSetBucketSettings(
   const { tags = [], corsRules = [] } = command.settings ?? {};
   const wanted = { ...present, ...(command.replacesTags && { tags }), ...(command.replacesCorsRules && { corsRules }) };
   const settings = toBinary(BucketSettingsSchema, messageOf(BucketSettingsSchema, wanted));
-  if (settings.length > settingsBytesMax) return refuse("tooLarge", "The settings of the bucket are too large.");
+  if (settings.length > settingsBytesMax) return refuse("tooLarge", "The bucket configuration is too large.");
   return decided({ kind: "bucketSettingsSet", entryId: bucket.entryId, settings });
 }
 

@@ -56,7 +56,7 @@ interface Presented extends SeenEntry {
   readonly belowIds: ReadonlySet<number>;
 }
 
-/** Adapts the message of `found`, or of one of its ancestors, to the principal's view. */
+/** Changes `message` to show only what the principal may see. It describes `found` or one of its ancestors. */
 function present(tables: TableReader, { found, view, top, belowIds }: Presented, message: Entry): Entry {
   const { principal } = view;
   const entryId = Number(message.entryId);
