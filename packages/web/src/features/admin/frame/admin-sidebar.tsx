@@ -48,11 +48,11 @@ export function AdminSidebar(): ReactNode {
   const snapshot = useClusterStore((state) => state.snapshot);
   return (
     <>
-      <Link to="/admin/add" className={`${sidebar["new"]} ${styles["add"]}`}>
+      <Link to="/admin/add" className={`${sidebar["new"]} ${styles["add"]}`} lang="en">
         <Plus size={20} aria-hidden />
         Add a machine
       </Link>
-      <div className={styles["links"]}>
+      <div className={styles["links"]} lang="en">
         <div className={sidebar["places"]}>
           <PageLink to="/admin" label="Overview" icon={Activity} />
           <PageLink to="/admin/machines" label="Machines" icon={Server} count={snapshot?.overview.machines.length} />
@@ -102,7 +102,7 @@ function CapacityNote({ capacity }: { readonly capacity: Capacity }): ReactNode 
   const usedBytes = sizeBytes - Number(capacity.freeBytes);
   const otherBytes = Number(capacity.otherBytes);
   return (
-    <p className={styles["capacity"]}>
+    <p className={styles["capacity"]} lang="en">
       <span aria-hidden>
         <i style={{ width: `${(100 * (usedBytes - otherBytes)) / sizeBytes}%` }} />
         <i style={{ width: `${(100 * otherBytes) / sizeBytes}%` }} />

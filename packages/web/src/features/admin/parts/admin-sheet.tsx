@@ -23,7 +23,7 @@ interface AdminSheetProps {
 export function AdminSheet({ title, lead, actions, children }: AdminSheetProps): ReactNode {
   const staleSinceMs = useClusterStore((state) => (state.isStale ? state.seenAtMs : undefined));
   return (
-    <main className={sheet["sheet"]}>
+    <main className={sheet["sheet"]} lang="en">
       <title>{`${title} · Holdfast admin`}</title>
       <div className={styles["scroller"]} tabIndex={0} role="region" aria-label={`${title} page`}>
         <div className={styles["page"]} data-stale={staleSinceMs !== undefined}>
