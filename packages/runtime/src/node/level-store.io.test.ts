@@ -1,6 +1,7 @@
 import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { openLevelStore } from "./level-store.ts";
 
@@ -16,7 +17,7 @@ test("reads that are still in progress when the store closes fail with `precondi
   const ranges = [store.range({}), snapshot.range({}), { [Symbol.asyncIterator]: () => started }];
   await store.close();
   const closed = { kind: "precondition" };
-  for (const range of ranges) await expect(Array.fromAsync(range)).rejects.toMatchObject(closed);
+  for (const range of ranges) await expect(Readable.from(range).toArray()).rejects.toMatchObject(closed);
   await expect(snapshot.sizeBytesEstimate()).rejects.toMatchObject(closed);
   expect(() => snapshot.get(Uint8Array.of(0, 0))).toThrow(/was closed/);
 });
