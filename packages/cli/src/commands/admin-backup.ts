@@ -51,13 +51,14 @@ export const adminBackup = defineCommand({
       });
       await verify(unfinished, key);
       if (isKeyNew) await locally(keyFile, "written", () => writeFile(keyFile, `${key}\n`, secretFile));
-      await rename(unfinished, file);
+      await locally(file, "written", () => rename(unfinished, file));
     } finally {
       // Ignore a failure of this cleanup, because it would hide the error that made the backup fail.
       await rm(unfinished, { force: true }).catch(ignoreSystemError);
     }
     const { syncFolder } = await import("@holdfast/runtime/node");
-    for (const changed of [folder, path.dirname(folder), path.dirname(keyFile)]) await syncFolder(changed);
+    for (const changed of [folder, path.dirname(folder), path.dirname(keyFile)])
+      await locally(changed, "written", () => syncFolder(changed));
 
     const sizeBytes = (await stat(file)).size;
     output.document({ path: target, keyFile, sizeBytes });
@@ -85,11 +86,23 @@ async function requireUnused(target: string, { isFile }: { readonly isFile: bool
 
 async function readKey(keyFile: string): Promise<string> {
   const [key] = /^AGE-SECRET-KEY-\S+/m.exec(await locally(keyFile, "read", () => readFile(keyFile, "utf8"))) ?? [];
-  if (key !== undefined) return key;
+  if (key !== undefined && (await isIntact(key))) return key;
   throw new HoldfastError(
     "invalidArgument",
     `${keyFile} does not contain a backup key. To create a new key, specify a file that does not exist yet.`,
   );
+}
+
+/** Whether the key is well formed and matches its built-in checksum. */
+async function isIntact(key: string): Promise<boolean> {
+  const { identityToRecipient } = await age();
+  try {
+    await identityToRecipient(key);
+    return true;
+  } catch {
+    // The library's error quotes the secret key, so it must not be shown or kept as a cause.
+    return false;
+  }
 }
 
 /** Decrypts the whole file, because decryption also checks the file's integrity. Errors: `checksumMismatch`. */
