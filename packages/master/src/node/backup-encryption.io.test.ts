@@ -2,6 +2,7 @@ import { mkdtempDisposable, readdir, readlink, writeFile } from "node:fs/promise
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { buffer } from "node:stream/consumers";
+import { inspect } from "node:util";
 import { ignoreMissingFile } from "@holdfast/base";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { expect, it } from "vitest";
@@ -32,4 +33,16 @@ it.runIf(process.platform === "linux")("closes the backup file, whether the key 
   await writeFile(keyFile, key);
   expect((await buffer(decryptBackup(file, keyFile))).length).toBe(sizeBytes);
   expect(await openFiles()).not.toContain(file);
+});
+
+it("refuses a damaged backup key without revealing it", async () => {
+  await using folder = await mkdtempDisposable(path.join(tmpdir(), "holdfast-backup-"));
+  const keyFile = path.join(folder.path, "key");
+  const damaged = (await generateIdentity()).slice(0, -1);
+  await writeFile(keyFile, damaged);
+
+  const restored = decryptBackup(path.join(folder.path, "backup"), keyFile);
+  const error = await restored.next().catch((thrown: unknown) => thrown);
+  expect(error).toMatchObject({ kind: "denied" });
+  expect(inspect(error)).not.toContain(damaged);
 });

@@ -36,9 +36,10 @@ export async function* decryptBackup(file: string, keyFile: string): AsyncGenera
   const [key = ""] = /^AGE-SECRET-KEY-\S+/m.exec(await readFile(keyFile, "utf8")) ?? [];
   try {
     decrypter.addIdentity(key);
-  } catch (cause) {
+  } catch {
+    // The library's error quotes the secret key, so it must not be kept as the cause.
     const message = `${keyFile} is not a backup key, or is damaged. Specify a copy of the key with --restore-key-file.`;
-    throw new HoldfastError("denied", message, { cause });
+    throw new HoldfastError("denied", message);
   }
   await using backup = await open(file);
   const source = streamOf(backup.createReadStream());
