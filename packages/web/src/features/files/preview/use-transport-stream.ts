@@ -14,6 +14,12 @@ export function useTransportStream(
     if (url === undefined) return undefined;
     let isStopped = false;
     let stop: (() => void) | undefined;
+    const fail = (...causes: readonly unknown[]) => {
+      if (isStopped) return;
+      // oxlint-disable-next-line no-console -- The cause is not reported anywhere else.
+      console.warn(...causes);
+      refuse();
+    };
     const start = async () => {
       const { default: mpegts } = await import("mpegts.js");
       if (isStopped || video.current === null) return;
@@ -21,12 +27,12 @@ export function useTransportStream(
       const source = { type: "mpegts", url: new URL(url, location.href).href };
       const player = mpegts.createPlayer(source, { autoCleanupSourceBuffer: true, lazyLoadMaxDuration: 40 });
       stop = () => player.destroy();
-      player.on(mpegts.Events.ERROR, () => refuse());
+      player.on(mpegts.Events.ERROR, fail);
       player.attachMediaElement(video.current);
       dropUnsupportedAudio(player as unknown as PlayerInternals);
       player.load();
     };
-    start().catch(() => refuse());
+    start().catch(fail);
     return () => {
       isStopped = true;
       stop?.();
