@@ -70,8 +70,8 @@ export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
       </p>
       {problem !== "" && <p role="alert">{problem}</p>}
       <ul tabIndex={0} aria-label={t("Items with the most metadata")}>
-        {uses.map((use) => (
-          <li key={use.path}>
+        {uses.map((use, index) => (
+          <li key={use.entry?.entryId ?? `row-${index}`}>
             <span className={styles["name"]}>
               {use.path}
               <small>{describe(use)}</small>
