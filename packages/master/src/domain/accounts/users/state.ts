@@ -7,9 +7,11 @@ import { blob, later, record, text, uint } from "../../store/value-codec.ts";
 /** A signed-in client. */
 export interface SessionRecord extends Credential {
   readonly userId: number;
+  /** The kind of program that signed in, which is "browser" or "cli". No session is started for any other value. */
   readonly channel: string;
   readonly startedAtMs: number;
   readonly expiresAtMs: number;
+  /** The user agent at sign-in, shortened to `clientBytesMax` bytes. */
   readonly client: string;
   /** The client's IP address at sign-in. It is empty if the address is unknown. */
   readonly address: string;

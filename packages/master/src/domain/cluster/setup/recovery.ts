@@ -1,7 +1,7 @@
 import { dayMs } from "@holdfast/base";
 import { endGrant } from "../chunks/evolve.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { idFloorCounter, noteId, readCounter, setCounter } from "../../kernel/state.ts";
+import { idFloorCounter, nextId, noteId, readCounter, setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 
 const timeOriginMs = Date.UTC(2026, 0, 1);
@@ -34,7 +34,7 @@ export function recoveryPosition(
  * higher than every entry, version, user and chunk id so far.
  */
 export function nextIdFloor(tables: TableReader, nowMs: number): number {
-  const lastId = Math.max(...skippedIdKinds.map((kind) => readCounter(tables, `id:${kind}`)));
+  const lastId = Math.max(...skippedIdKinds.map((kind) => nextId(tables, kind) - 1));
   return recoveryPosition({ term: 0, index: lastId }, nowMs).index;
 }
 
