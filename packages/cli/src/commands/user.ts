@@ -90,7 +90,7 @@ export const userInvite = defineCommand({
       pageUrl: session.profile.server,
     });
     output.document({ email, userId, link, expiresAt: isoTimeIfSet(expiresAtMs), isSent });
-    const next = isSent ? "This link was sent to them by e-mail" : "Send them this link";
+    const next = isSent ? "This link is being sent to them by e-mail" : "Send them this link";
     output.line(`Invited ${email}. ${next}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`);
     warnIfLoopback(link, email, output);
   },

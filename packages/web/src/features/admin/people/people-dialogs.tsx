@@ -184,7 +184,7 @@ function LinkDialog({ issued }: { readonly issued: IssuedLink }): ReactNode {
   return (
     <Modal
       title={isInvitation ? `Invitation for ${email}` : `Password reset link for ${email}`}
-      text={`${isSent ? "This link was sent to the user by e-mail." : "Send this link to the user."} It works once and expires on ${formatDate(expiresAtMs)}. It won’t be shown again.`}
+      text={`${isSent ? "This link is being sent to the user by e-mail." : "Send this link to the user."} It works once and expires on ${formatDate(expiresAtMs)}. It won’t be shown again.`}
       onClose={closePeopleDialog}
       initialFocus={first}
       footer={

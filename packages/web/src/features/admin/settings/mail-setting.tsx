@@ -126,9 +126,11 @@ function TestMessage(): ReactNode {
       {/* The error's own message is shown, because `problemOf` would hide what the mail server replied. */}
       <Problem text={error?.message ?? ""} />
       <p className={pages["small"]} role="status">
-        {data?.isKept === true &&
-          "No server is set up for this message, so it was placed in the outbox on the People page."}
-        {data?.isKept === false && "The test message was sent."}
+        {/* React cannot remove bare text that the browser has translated, so each message has its own element. */}
+        {data?.isKept === true && (
+          <span>No server is set up for this message, so it was placed in the outbox on the People page.</span>
+        )}
+        {data?.isKept === false && <span>The test message was sent.</span>}
       </p>
     </>
   );
