@@ -107,7 +107,8 @@ if (!isInstalled(fingerprint)) {
 }
 
 // If the bundles cannot be built, for example in a read-only checkout, everything runs from source.
-const startsPrograms = ["start", "build", "test", "soak", "chaos"].includes(name) || parameters[0] === "join";
+const isMachineCommand = name === "holdfast" && ["start", "join"].includes(parameters[0]);
+const startsPrograms = ["start", "build", "test", "soak", "chaos"].includes(name) || isMachineCommand;
 if (startsPrograms && programs.some((program) => freshBundle(program) === undefined)) {
   const { status } = spawnSync(nodeBinary, [path.join(root, "tools/make-bundles.mjs")], {
     stdio: name === "build" ? "inherit" : "ignore",
@@ -121,7 +122,7 @@ const isCluster = name === "start";
 /**
  * Whether the command runs a machine's roles, and can therefore request restarts (packages/supervisor/src/launcher.ts).
  */
-const isMachine = isCluster || parameters[0] === "join";
+const isMachine = isCluster || isMachineCommand;
 const bulkOptionsFile = path.join(root, "packages/runtime/src/node/bulk-options.json");
 
 /** The running command. It is undefined between a crash and the restart. */

@@ -1,3 +1,4 @@
+import { quoteForShell } from "./command-names.ts";
 import { listWords } from "./list-words.ts";
 
 /** A warning for administrators. The same warning can appear in a terminal and on the Admin pages. */
@@ -50,10 +51,6 @@ export function describeOpenKeyFiles(files: readonly string[]): Advice {
       "On a file system without permissions, such as exFAT or NTFS, mount the disk with `umask=077`. Otherwise, restrict the permissions:",
     command: `chmod 600 ${files.map(quoteForShell).join(" ")}`,
   };
-}
-
-function quoteForShell(path: string): string {
-  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 const suspensionCauses = {

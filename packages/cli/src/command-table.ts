@@ -64,6 +64,7 @@ import {
 import { shareReview } from "./commands/share-review.ts";
 import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./commands/share-transfer.ts";
 import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/share.ts";
+import { start } from "./commands/start.ts";
 import { star, unstar } from "./commands/stars.ts";
 import { suspendedConfirm, suspendedLs } from "./commands/suspended.ts";
 import { teamAppoint, teamCreate, teamLs, teamDelete, teamSet } from "./commands/team.ts";
@@ -117,7 +118,7 @@ export const commandGroups: readonly CommandGroup[] = [
     title: "Public links",
     commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksTakeOver, shareLinksRevoke, shareLinksVisits],
   },
-  { title: "On this machine", commands: [join, serviceInstall, nodeStart, masterRecover, completion] },
+  { title: "On this machine", commands: [start, join, serviceInstall, nodeStart, masterRecover, completion] },
   {
     title: "Accounts",
     isForAdministrators: true,

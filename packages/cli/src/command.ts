@@ -19,6 +19,8 @@ interface Declaration extends Syntax {
   readonly summary: string;
   /** Additional sentences that `holdfast help COMMAND` shows. */
   readonly details?: string;
+  /** Set if the program that the command runs answers `--help` itself. */
+  readonly hasOwnHelp?: true;
   /** Complete command lines, which may end with a "# comment". A test checks that every example can be parsed. */
   readonly examples: readonly [string, ...string[]];
 }

@@ -2,7 +2,7 @@ import type { ErrorKind } from "@holdfast/base";
 import { toHoldfastError } from "./call-errors.ts";
 import { answerShell } from "./completion.ts";
 import { exitCodeOf, exitCodes, ExitSignal, UsageError } from "./exit-code.ts";
-import { helpFor, requireCommand } from "./find-command.ts";
+import { helpFor, lookUp, requireCommand } from "./find-command.ts";
 import { localFailure } from "./local/local-failure.ts";
 import { createOutput } from "./output.ts";
 import { shells } from "./shell-words.ts";
@@ -32,7 +32,8 @@ async function main(words: readonly string[]): Promise<number> {
     });
   }
   try {
-    if (words.length === 0 || words[0] === "help" || hasOption(words, "--help") || hasOption(words, "-h")) {
+    const asksHelp = (hasOption(words, "--help") || hasOption(words, "-h")) && !lookUp(words).command?.hasOwnHelp;
+    if (words.length === 0 || words[0] === "help" || asksHelp) {
       process.stdout.write(`${helpFor(words.filter((word) => word !== "help"))}\n`);
       return exitCodes.ok;
     }

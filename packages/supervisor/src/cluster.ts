@@ -10,6 +10,7 @@ import { readMachineState } from "./machine/machine-file.ts";
 import type { GivenSettings } from "./machine/resolve-settings.ts";
 import { startMachine, type ClusterOptions } from "./machine/start-machine.ts";
 import { openData } from "./open-data.ts";
+import { writeMarker } from "./preflight.ts";
 import { probeGateway } from "./probe-gateway.ts";
 import { waitUntilReady } from "./wait-until-ready.ts";
 
@@ -42,6 +43,9 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   // earlier crash would leave a restore unfinished.
   if (!data.settings.noRestart && !data.settings.processes) requestRestarts(options.environment);
   cleanup.defer(keepLogsShort(data.runPath));
+  const { markerFile } = data.settings;
+  const markerWarning = await writeMarker(markerFile && path.resolve(options.callerDirectory, markerFile), data.path);
+  if (markerWarning !== undefined) options.report(markerWarning);
   const openReason = await closeToOthers(data.path);
   if (openReason !== undefined) options.report(openReason);
   for (const link of ["setup-url", "recovery-url"]) await rm(path.join(data.runPath, link), { force: true });

@@ -6,17 +6,19 @@ import { openLogOutput } from "@holdfast/observability/node";
 import {
   type EnvironmentSettings,
   ensureBulkOptions,
-  environmentOf,
-  flagOf,
   followParent,
   ignoreDebugSignal,
+  installedCommands,
   isShownInTerminal,
+  reapOrphans,
   takeSettings,
 } from "@holdfast/runtime/node";
 import { type LocalCluster, startCluster } from "./cluster.ts";
 import { explainFullDisk } from "./full-disk.ts";
 import { crashOnUncaught, restartReasonOf } from "./launcher.ts";
-import { clusterSettings, startHelp, missingTransports, type ClusterSettings } from "./settings.ts";
+import { becomeDataOwner, findUnreadableFiles, requireVolume } from "./preflight.ts";
+import { startHelp, missingTransports, type ClusterSettings } from "./settings.ts";
+import { readStartSettings, type StartSettings } from "./start-settings.ts";
 import { removedMessage } from "./wait-until-ready.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
@@ -59,15 +61,6 @@ function describeRecovery(email: string, link: string | undefined): string {
   return `Use this link to set a new password for ${email} and turn off two-factor authentication (valid once, for one hour): ${link.trim()}\n`;
 }
 
-/** Returns the settings that were set by a flag or an environment variable. */
-function givenOf(values: ClusterSettings, environment: EnvironmentSettings): Partial<ClusterSettings> {
-  const flags = process.argv.map((word) => word.split("=")[0]);
-  const given = Object.entries(clusterSettings.table).filter(
-    ([key, spec]) => flags.includes(flagOf(key)) || environment[environmentOf(key, spec)] !== undefined,
-  );
-  return Object.fromEntries(given.map(([key]) => [key, values[key as keyof ClusterSettings]]));
-}
-
 /**
  * Converts the error of a failed start into one for the user. An error from neither Holdfast nor the operating system
  * is a bug, and is rethrown.
@@ -92,49 +85,75 @@ async function announceReady(cluster: LocalCluster, values: ClusterSettings): Pr
   const setupLink = await cluster.setupLink();
   if (setupLink !== undefined) output.write(`Create the first account (this link works once): ${setupLink.trim()}\n`);
   const { recoverAccount } = values;
+  const { holdfast } = installedCommands();
   if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
   // The supervisor cannot tell whether a mail server has been saved in the Admin pages, so the message has to be true
   // either way.
   const missing = missingTransports(values);
   if (missing !== "" && cluster.origin !== undefined) {
     report(
-      `Unless you have set up ${missing}, messages with codes and links are kept in the outbox (npx holdfast admin outbox). See ${cluster.origin}/help/administration/set-up-email`,
+      `Unless you have set up ${missing}, messages with codes and links are kept in the outbox (${holdfast} admin outbox). See ${cluster.origin}/help/administration/set-up-email`,
     );
   }
   if (cluster.s3Endpoint !== undefined)
-    output.write(`S3 is at ${cluster.s3Endpoint} (create a key: npx holdfast s3-key create NAME)\n`);
+    output.write(`S3 is at ${cluster.s3Endpoint} (create a key: ${holdfast} s3-key create NAME)\n`);
   output.write(
     `Holdfast is ready: ${cluster.origin ?? "this machine has joined, and other machines serve the web app."}\n`,
   );
+}
+
+function refuseSettings(problems: readonly string[]): number {
+  report(`Holdfast cannot start because of invalid settings:\n${problems.map((problem) => `  ${problem}`).join("\n")}`);
+  return exitCodes.refused;
+}
+
+/**
+ * Reads and checks the settings without writing anything. Returns an exit code instead if there is nothing to start:
+ * after `--help` or `--check`, or when a check fails.
+ */
+async function prepareStart(environment: EnvironmentSettings, directory: string): Promise<StartSettings | number> {
+  const read = readStartSettings(process.argv.slice(2), environment, directory);
+  if (read.kind === "help") {
+    output.write(`${startHelp()}\n`);
+    return exitCodes.ok;
+  }
+  if (read.kind === "problems") return refuseSettings(read.problems);
+  const { data, markerFile, check } = read.values;
+  const dataPath = path.resolve(directory, data);
+  try {
+    if (becomeDataOwner(read, dataPath) && !check) report(`Running as the user that owns ${dataPath}.`);
+    const unreadable = findUnreadableFiles(read);
+    if (unreadable.length > 0) return refuseSettings(unreadable);
+    await requireVolume(read, dataPath, markerFile && path.resolve(directory, markerFile));
+  } catch (thrown) {
+    report(`Holdfast cannot start. ${explainFailure(thrown, dataPath).message}`);
+    return exitCodes.failed;
+  }
+  if (check) {
+    output.write(
+      `The settings are valid. Configuration file: ${read.configFile ?? "none"}. Data folder: ${dataPath}\n`,
+    );
+    return exitCodes.ok;
+  }
+  // Recovery flags apply to a single start, and must not be repeated when the launcher restarts after a crash.
+  const once = restartReasonOf(environment) && { restore: "", recoverAccount: "", rolledBack: false };
+  return { ...read, values: { ...read.values, ...once } };
 }
 
 /** Runs the cluster until it is stopped. Returns the exit code. */
 async function main(): Promise<number> {
   ensureBulkOptions();
   ignoreDebugSignal();
+  reapOrphans();
   crashOnUncaught(report);
   const environment = takeSettings();
-  const parsed = clusterSettings.parse({ argv: process.argv.slice(2), env: environment });
-  if (parsed.kind === "help") {
-    output.write(`${startHelp()}\n`);
-    return exitCodes.ok;
-  }
-  if (parsed.kind === "problems") {
-    report(
-      `Holdfast cannot start because of invalid settings:\n${parsed.problems.map((problem) => `  ${problem}`).join("\n")}`,
-    );
-    return exitCodes.refused;
-  }
-  // Recovery flags apply to a single start, and must not be repeated when the launcher restarts after a crash.
-  const values = {
-    ...parsed.values,
-    ...(restartReasonOf(environment) && { restore: "", recoverAccount: "", rolledBack: false }),
-  };
-  const stopWanted = watchForStop(environment);
-  let cluster: LocalCluster;
   const callerDirectory = environment["HOLDFAST_CALLER_DIRECTORY"] ?? process.cwd();
+  const stopWanted = watchForStop(environment);
+  const asked = await prepareStart(environment, callerDirectory);
+  if (typeof asked === "number") return asked;
+  const { values } = asked;
+  let cluster: LocalCluster;
   try {
-    const asked = { values, given: givenOf(values, environment) };
     cluster = await startCluster(asked, { root, callerDirectory, environment, report, signal: stopWanted });
   } catch (thrown) {
     const error = explainFailure(thrown, path.resolve(callerDirectory, values.data));

@@ -1,6 +1,13 @@
 import path from "node:path";
 import { presetChoices } from "@holdfast/base";
-import { defineSettings, flagOf, type SettingsOf, type SettingsTable } from "@holdfast/runtime/node";
+import {
+  defaultConfigFile,
+  defineSettings,
+  flagOf,
+  installedCommands,
+  type SettingsOf,
+  type SettingsTable,
+} from "@holdfast/runtime/node";
 import { localNodesMax } from "./local-nodes.ts";
 
 /** Settings that are passed to the gateway unchanged. The gateway validates them. */
@@ -126,8 +133,16 @@ const usualS3Port = 9000;
 
 const role = { type: "choice", choices: ["auto", "yes", "no"], default: "auto" } as const;
 
-/** Settings of `npm start`, as flags after `npm start --` or as environment variables. */
+/** The settings of a machine. Each is a flag, an environment variable and a line of the configuration file. */
 export const clusterSettings = defineSettings({
+  config: {
+    heading: "Configuration",
+    type: "text",
+    default: "",
+    valueName: "FILE",
+    help: `read settings from this file; except in a checkout, the default is ${defaultConfigFile}`,
+  },
+  check: { type: "boolean", default: false, help: "check the settings and the data folder without starting" },
   port: {
     heading: "Network and storage",
     type: "integer",
@@ -150,7 +165,12 @@ export const clusterSettings = defineSettings({
     type: "text",
     default: "data",
     valueName: "DIR",
-    help: "the folder for all data, relative to the folder in which you run npm",
+    help: "the folder for all data",
+  },
+  markerFile: {
+    type: "text",
+    default: "",
+    help: "a file outside the data disk that records that this machine has data, so that it does not start with an empty folder",
   },
   publicUrl: {
     type: "text",
@@ -299,22 +319,28 @@ export const clusterSettings = defineSettings({
   },
 });
 
-/** Returns the text that `npm start -- --help` prints. */
-export function startHelp(): string {
+/** Returns the text that `--help` prints. */
+export function startHelp({ start } = installedCommands()): string {
   return `Runs a Holdfast cluster on this machine until you press Ctrl+C.
 
-Usage: npm start -- [SETTINGS]
+Usage: ${start} [SETTINGS]
 
 ${clusterSettings.help()}
 
+In the configuration file, write --some-name VALUE as "some-name = VALUE".
 For details, see /help/reference/settings in the web app.
 
 Examples:
-  npm start -- --port 8081 --data /srv/holdfast
-  npm start -- --host 0.0.0.0 --advertise-host 192.168.1.20  # for your network`;
+  ${start} --port 8081 --data /srv/holdfast
+  ${start} --host 0.0.0.0 --advertise-host 192.168.1.20  # for your network`;
 }
 
 export type ClusterSettings = SettingsOf<typeof clusterSettings.table>;
+
+/** Whether the value of a setting is a path, or a list of paths. */
+export function isPathSetting(key: string): boolean {
+  return /^(data|moreData|tls.*|.*File)$/.test(key);
+}
 
 /** Returns the flags to pass on to the gateway. Relative file paths are resolved from `directory`. */
 export function gatewayFlags(settings: ClusterSettings, directory: string): readonly string[] {
@@ -323,8 +349,7 @@ export function gatewayFlags(settings: ClusterSettings, directory: string): read
     const value = String(settings[name]);
     // An empty value is passed on only if it overrides a default.
     if (value === "" && gatewaySettings[name].default === "") return [];
-    const isPath = key.endsWith("File") || key.startsWith("tls");
-    return [flagOf(key), isPath ? path.resolve(directory, value) : value];
+    return [flagOf(key), isPathSetting(key) ? path.resolve(directory, value) : value];
   });
   const { s3Port, s3PublicUrl } = settings;
   // The default S3 port is optional for the gateway, because another cluster that is starting at the same time may take

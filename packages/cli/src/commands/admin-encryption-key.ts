@@ -4,6 +4,7 @@ import { chown, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
+import { dataFolderDefault, localDataFolder } from "../local/data-folder.ts";
 import { localFolder } from "../values.ts";
 
 export const adminNewEncryptionKey = defineCommand({
@@ -11,10 +12,10 @@ export const adminNewEncryptionKey = defineCommand({
   aliases: ["admin new-sealing-key"],
   summary: "create a new encryption key for authenticator app secrets",
   details: "Run this command on the machine that created the cluster. The new key takes effect at the next restart.",
-  options: { data: { value: localFolder, help: "the data folder (default: HOLDFAST_DATA, or data)" } },
+  options: { data: { value: localFolder, help: `the data folder (${dataFolderDefault})` } },
   examples: ["holdfast admin new-encryption-key --data /srv/holdfast"],
   async run({ data }, { output }) {
-    const dataPath = path.resolve(data ?? process.env["HOLDFAST_DATA"] ?? "data");
+    const dataPath = await localDataFolder(data);
     const owner = await stat(path.join(dataPath, "holdfast.json")).catch((cause: unknown) => {
       const message = `${dataPath} is not a Holdfast data folder, or you do not have permission to read it. Specify the data folder with --data.`;
       throw new HoldfastError("notFound", message, { cause });

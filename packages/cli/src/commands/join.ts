@@ -3,15 +3,15 @@ import path from "node:path";
 import { decodeJoinToken } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { anyText, localFolder, oneOf } from "../values.ts";
-
-const supervisorScript = path.resolve(import.meta.dirname, "../../../supervisor/src/main.ts");
+import { localDataFolder } from "../local/data-folder.ts";
+import { anyText, oneOf } from "../values.ts";
+import { becomeSupervisor, machineOptions } from "./start.ts";
 
 export const join = defineCommand({
   name: "join",
   summary: "join this machine to a cluster and run until Ctrl+C",
   details:
-    'This command accepts every setting that "npm start -- --help" lists. The most common settings are shown here.',
+    'This command accepts every setting that "holdfast start --help" lists. The most common settings are shown here.',
   arguments: {
     token: {
       value: anyText(),
@@ -20,7 +20,7 @@ export const join = defineCommand({
     },
   },
   options: {
-    data: { value: localFolder, help: "the data folder of this machine (default: HOLDFAST_DATA, or data)" },
+    ...machineOptions,
     name: { value: anyText("NAME"), help: "this machine's name (default: its host name)" },
     zone: { value: anyText("ZONE"), help: "this machine's zone; replicas are spread across zones" },
     master: {
@@ -38,7 +38,8 @@ export const join = defineCommand({
     "holdfast join TOKEN --data /srv/holdfast --zone attic",
     "holdfast join --data /srv/holdfast  # every later start",
   ],
-  async run({ data = process.env["HOLDFAST_DATA"] ?? "data" }, _context, words) {
+  async run(options, _context, words) {
+    const data = await localDataFolder(options.data, options.config);
     // The parser cannot distinguish the token from the value of an unknown setting. A word is therefore taken as the
     // token if it has the token prefix or comes first.
     const given = words.find((word, position) => word.startsWith("hfj_") || (position === 0 && !word.startsWith("-")));
@@ -47,17 +48,10 @@ export const join = defineCommand({
     const hasJoined = ["holdfast.json", "machine.json"].some((name) => existsSync(path.join(data, name)));
     if (!token && !hasJoined)
       throw new UsageError(
-        `${path.resolve(data)} has not joined a cluster. Specify the correct data folder with --data, or get a join token from "Add a machine" on the Admin pages.`,
+        `${data} has not joined a cluster. Specify the correct data folder with --data, or get a join token from "Add a machine" on the Admin pages.`,
       );
     if (token) requireValidJoinToken(token);
-    // Replace this process with the supervisor, so that the supervisor receives signals directly and no idle parent
-    // process uses memory.
-    const { replaceProcess } = await import("@holdfast/runtime/node");
-    replaceProcess(supervisorScript, flags, {
-      ...process.env,
-      HOLDFAST_JOIN: token ?? "",
-      HOLDFAST_CALLER_DIRECTORY: process.cwd(),
-    });
+    await becomeSupervisor(flags, { HOLDFAST_JOIN: token ?? "" });
   },
 });
 

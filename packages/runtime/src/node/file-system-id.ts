@@ -51,6 +51,26 @@ export async function findFileSystemId(path: string): Promise<string> {
 }
 
 /**
+ * Returns a mount point at or above `path` that /etc/fstab lists and that is not mounted, or undefined if there is
+ * none. `path` must be absolute, with symbolic links resolved.
+ */
+export async function findUnmounted(path: string): Promise<string | undefined> {
+  const fstab = (await readFile("/etc/fstab", "utf8").catch(ignoreSystemError)) ?? "";
+  return unmountedIn(path, { fstab, mounts: await readProcFile("/proc/self/mountinfo") });
+}
+
+/** Does the work of `findUnmounted`, given the contents of /etc/fstab and /proc/self/mountinfo. */
+export function unmountedIn(path: string, { fstab, mounts }: Record<"fstab" | "mounts", string>): string | undefined {
+  if (mounts === "") return undefined;
+  const mounted = mounts.split("\n").flatMap(parseMount);
+  return fstab
+    .split("\n")
+    .flatMap((line) => /^\s*[^#\s]\S*\s+(\/\S+)/.exec(line)?.[1] ?? [])
+    .map((point) => unescaped(point).replace(/\/+$/, ""))
+    .find((point) => `${path}/`.startsWith(`${point}/`) && !mounted.some((mount) => mount.point === point));
+}
+
+/**
  * Reads the mount point, type and source from a line such as "36 35 98:0 /mnt1 /mnt2 rw,noatime master:1 - ext3
  * /dev/root rw". Returns an empty list if the line is malformed.
  */
@@ -59,9 +79,12 @@ function parseMount(line: string): readonly Mount[] {
   const point = before.split(" ")[4];
   const [type, source] = after?.split(" ") ?? [];
   if (point === undefined || type === undefined || source === undefined) return [];
-  // The kernel escapes spaces and similar characters in octal.
-  const plain = point.replace(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
-  return [{ point: plain, type, source }];
+  return [{ point: unescaped(point), type, source }];
+}
+
+/** Decodes a path from /etc/fstab or from the kernel's list of mounts, which escape spaces and tabs in octal. */
+function unescaped(point: string): string {
+  return point.replace(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
 }
 
 /** Reads a file from /proc. Returns an empty string if /proc is missing or hidden on this system. */

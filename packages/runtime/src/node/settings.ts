@@ -1,4 +1,4 @@
-import { didYouMean, formatTerms, wrapText } from "@holdfast/base";
+import { didYouMean, formatTerms, must, wrapText } from "@holdfast/base";
 
 /**
  * The fields that all types of settings have. A setting's key determines its names: for example, `dataDir` becomes the
@@ -68,6 +68,8 @@ export interface Settings<T extends SettingsTable> {
   readonly table: T;
   /** Parses the settings. If several of them are invalid, all the errors are reported together. */
   parse(source: SettingsSource): ParsedSettings<T>;
+  /** Parses the text of one setting. Calls `onProblem` with the reason if the text is invalid. */
+  parseValue(key: keyof T, text: string, onProblem: (reason: string) => void): unknown;
   /** The text for `--help`. */
   help(): string;
   /** The values for the log, with secrets hidden. */
@@ -79,6 +81,7 @@ export function defineSettings<const T extends SettingsTable>(table: T): Setting
   return {
     table,
     parse: (source) => parseSettings(table, source),
+    parseValue: (key, text, onProblem) => readValue(must(table[key], "the key is in the table"), text, onProblem),
     help: () => helpText(table),
     printable: (values) => {
       const shown: Record<string, string> = {};

@@ -11,10 +11,14 @@ export interface SystemCalls {
   readFromPageCache(descriptor: number, positionBytes: number, target: Uint8Array): boolean;
   /** Returns the address of an array's memory, which is valid only while the caller keeps a reference to the array. */
   addressOf(bytes: Uint8Array): bigint;
+  /** Collects the exit status of a child process if it has exited, so that it does not remain a zombie. */
+  reap(pid: number): void;
 }
 
 // From linux/fs.h.
 const rwfNowait = 8;
+// From linux/wait.h.
+const wnohang = 1;
 
 let loaded: { readonly calls: SystemCalls | undefined } | undefined;
 
@@ -29,13 +33,15 @@ function load(): SystemCalls | undefined {
   if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return undefined;
   try {
     const { dlopen, getRawPointer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
-    const { preadv2 } = dlopen(null, {
+    const { preadv2, waitpid } = dlopen(null, {
       preadv2: { arguments: ["int32", "pointer", "int32", "int64", "int32"], return: "int64" },
+      waitpid: { arguments: ["int32", "pointer", "int32"], return: "int32" },
     }).functions;
     const iovec = new BigUint64Array(2);
     const addressOf = ({ buffer, byteOffset }: Uint8Array) => getRawPointer(buffer as ArrayBuffer) + BigInt(byteOffset);
     return {
       addressOf,
+      reap: (pid) => void waitpid(pid, 0n, wnohang),
       readFromPageCache(descriptor, positionBytes, target) {
         iovec[0] = addressOf(target);
         iovec[1] = BigInt(target.length);

@@ -11,8 +11,8 @@ import { readKnownAddresses, readMachineState } from "./machine-file.ts";
 const smallBelowBytes = 2 * 1024 ** 3;
 
 /**
- * `values` has all parsed settings, including defaults. `given` has only the settings that were set by a flag or an
- * environment variable.
+ * `values` has all parsed settings, including defaults. `given` has only the settings that were set by a flag, an
+ * environment variable or the configuration file.
  */
 export interface GivenSettings {
   readonly values: ClusterSettings;

@@ -1,0 +1,116 @@
+// The checks that run before a start writes anything: the data folder's disk is present and writable, and the files
+// that the configuration file names can be read.
+import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError } from "@holdfast/base";
+import { findUnmounted, installation, writeFileDurably } from "@holdfast/runtime/node";
+import { hasIdentity } from "./data-directory.ts";
+import { isPathSetting } from "./settings.ts";
+import type { StartSettings } from "./start-settings.ts";
+
+/**
+ * Switches from root to the owner of the configured data folder, and returns whether it did. Otherwise `sudo holdfast
+ * join` would create files that the service's user cannot read. The switch cannot be undone. A checkout never switches,
+ * because its launcher and its build belong to the user who started it.
+ */
+export function becomeDataOwner({ configured }: StartSettings, dataPath: string): boolean {
+  if (process.getuid?.() !== 0 || installation() === "checkout" || !configured.has("data")) return false;
+  const { uid = 0, gid = 0 } = statSync(dataPath, { throwIfNoEntry: false }) ?? {};
+  if (uid === 0) return false;
+  process.chdir("/");
+  process.setgroups?.([gid]);
+  try {
+    // The type declarations of Node.js lack this function.
+    (process as unknown as { initgroups(user: number, group: number): void }).initgroups(uid, gid);
+  } catch (error) {
+    // A user without an entry in the user database has no additional groups.
+    if (errorCodeOf(error) !== "ERR_UNKNOWN_CREDENTIAL") throw error;
+  }
+  process.setgid?.(gid);
+  process.setuid?.(uid);
+  accessSync(import.meta.dirname, constants.R_OK);
+  return true;
+}
+
+/** Returns a message for each file that the configuration file names and that this user cannot read. */
+export function findUnreadableFiles({ configured }: StartSettings): readonly string[] {
+  return [...configured].flatMap(([key, { text, place }]) => {
+    if (!isPathSetting(key) || ["data", "moreData", "markerFile"].includes(key) || text === "") return [];
+    try {
+      readFileSync(text);
+      return [];
+    } catch (error) {
+      return [`${place}: ${text} cannot be read (${errorMessageOf(error)})`];
+    }
+  });
+}
+
+/**
+ * Throws `precondition` if the data folder is not writable, or if its disk seems to be missing. The mount point of a
+ * missing disk is an empty folder, in which Holdfast would otherwise create a new, empty cluster.
+ */
+export async function requireVolume(settings: StartSettings, dataPath: string, markerPath: string): Promise<void> {
+  if (!hasIdentity(dataPath) && !existsSync(path.join(dataPath, "holdfast.json.spare"))) {
+    const unmounted = await findUnmounted(resolveLinks(dataPath));
+    if (unmounted !== undefined)
+      refuse(
+        `The data folder ${dataPath} is on the disk that /etc/fstab mounts at ${unmounted}, but that disk is not mounted.`,
+        "Mount the disk, and start Holdfast again.",
+      );
+    const { join, restore } = settings.values;
+    if (markerPath !== "" && join === "" && restore === "" && existsSync(markerPath))
+      refuse(
+        `The data folder ${dataPath} contains no data, but this machine has run before, with its data in ${(await readFile(markerPath, "utf8")).trim()}.`,
+        `Check that the disk is mounted and that the data folder is the right one. To start without the old data, delete ${markerPath}.`,
+      );
+    if (settings.configured.has("data") && !existsSync(dataPath) && !existsSync(path.dirname(dataPath)))
+      refuse(
+        `The data folder ${dataPath} (${settings.configured.get("data")?.place}) does not exist, and neither does its parent folder.`,
+        "Check that the disk is mounted, or create the folder.",
+      );
+  }
+  requireWritable(dataPath);
+}
+
+/** Records in the marker file that this machine has data, for `requireVolume`. Returns a warning if that fails. */
+export async function writeMarker(markerPath: string, dataPath: string): Promise<string | undefined> {
+  const text = `${dataPath}\n`;
+  if (markerPath === "" || (await readFile(markerPath, "utf8").catch(ignoreSystemError)) === text) return undefined;
+  return writeFileDurably(markerPath, text).then(
+    () => undefined,
+    (error: unknown) =>
+      `Warning: The marker file ${markerPath} cannot be written (${errorMessageOf(error)}), so Holdfast may not notice if its data disk is missing at a later start.`,
+  );
+}
+
+function requireWritable(dataPath: string): void {
+  const existing = nearestExisting(dataPath);
+  const cannot = (reason: string): string => `The data folder ${dataPath} cannot be written (${reason}).`;
+  if (!statSync(existing).isDirectory())
+    refuse(cannot(`${existing} is not a folder`), "Choose another folder with --data.");
+  try {
+    accessSync(existing, constants.W_OK | constants.X_OK);
+  } catch (error) {
+    if (errorCodeOf(error) !== "EROFS")
+      refuse(cannot(errorMessageOf(error)), "Fix its permissions, or choose another folder with --data.");
+    // systemd sets this variable for its services.
+    const isService = process.env["INVOCATION_ID"] !== undefined;
+    const sandbox = ` If only the service cannot write there, run "systemctl edit holdfast" and add ReadWritePaths=${dataPath} under [Service].`;
+    refuse(cannot("its file system is read-only"), `Mount a writable disk or volume there.${isService ? sandbox : ""}`);
+  }
+}
+
+function nearestExisting(place: string): string {
+  return existsSync(place) ? place : nearestExisting(path.dirname(place));
+}
+
+/** Resolves the symbolic links in a path whose last parts may not exist yet. */
+function resolveLinks(place: string): string {
+  const existing = nearestExisting(place);
+  return path.join(realpathSync(existing), path.relative(existing, place));
+}
+
+function refuse(problem: string, remedy: string): never {
+  throw new HoldfastError("precondition", `${problem} Nothing was changed. ${remedy}`);
+}
