@@ -133,7 +133,7 @@ export { isRetentionMode, retentionModes } from "./retention-mode.ts";
 export type { Result } from "./result.ts";
 export { parseSearch, searchForm, searchTerms } from "./search-query.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";
-export { suspendedKindOf, type SuspendedKind } from "./suspended-kind.ts";
+export { isConfirmedWithAll, suspendedKindOf, type SuspendedKind } from "./suspended-kind.ts";
 export { errorCodeOf, errorMessageOf, isSystemError, stackOf } from "./thrown.ts";
 export { linkLifetimeDaysMax } from "./link-lifetime.ts";
 export { trashDaysMax } from "./trash-days.ts";

@@ -1,12 +1,21 @@
-const suspendedKinds = ["appPassword", "s3Key", "link", "share", "otherShare", "account"] as const;
+const suspendedKinds = ["appPassword", "s3Key", "link", "otherLink", "share", "otherShare", "account"] as const;
 
 /**
- * The kinds of credential that a restore can suspend. Only administrators see `account` and `otherShare`, which is a
- * share of another user's item.
+ * The kinds of credential that a restore can suspend. An `otherLink` was created by another user. Only administrators
+ * see `account` and `otherShare`, which is a share of another user's item.
  */
 export type SuspendedKind = (typeof suspendedKinds)[number];
 
 /** Reads the kind of a `SuspendedCredential` message. Returns undefined for a kind that a newer server has added. */
 export function suspendedKindOf(credential: { readonly kind: string }): SuspendedKind | undefined {
   return suspendedKinds.find((kind) => kind === credential.kind);
+}
+
+/**
+ * Whether "Confirm all" includes a credential. Other people's shares and links must be confirmed one at a time, because
+ * only those people know whether they had revoked them.
+ */
+export function isConfirmedWithAll(credential: { readonly kind: string }): boolean {
+  const kind = suspendedKindOf(credential);
+  return kind !== "otherShare" && kind !== "otherLink";
 }

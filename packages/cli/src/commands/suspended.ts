@@ -13,6 +13,7 @@ const kindNames: Readonly<Record<SuspendedKind, string>> = {
   appPassword: "app password",
   s3Key: "S3 key",
   link: "public link",
+  otherLink: "someone else's link",
   share: "share",
   otherShare: "someone else's share",
   account: "account",
@@ -70,7 +71,7 @@ export const suspendedConfirm = defineCommand({
   summary: "reactivate suspended accounts, shares, links and keys",
   details: `Do not confirm an item that you had revoked before the restore. Revoke it again instead. ${syncWarning}`,
   arguments: { id: { value: anyText("ID"), isRepeated: true, isOptional: true, help: "ids from suspended ls" } },
-  options: { all: { help: "confirm everything that suspended ls lists, except other people's shares" } },
+  options: { all: { help: "confirm everything that suspended ls lists, except other people's shares and links" } },
   examples: ["holdfast suspended confirm link-12 3f9a1c0b7d2e4a56", "holdfast suspended confirm --all"],
   async run({ id: credentialIds, all }, { output }) {
     const hasIds = credentialIds.length > 0;

@@ -1,4 +1,4 @@
-import { decodePhrase, HoldfastError, phrase, suspendedKindOf } from "@holdfast/base";
+import { decodePhrase, HoldfastError, phrase, isConfirmedWithAll } from "@holdfast/base";
 import { translatePhrase } from "@holdfast/i18n";
 import type { SecurityService } from "@holdfast/proto/drive/v1/drive";
 import type { Handlers } from "./call.ts";
@@ -62,11 +62,7 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
     async handle(request, { requester, scope, query }) {
       const { credentials } = await query("listSuspended", {});
       const suspendedIds = new Set(credentials.map(({ credentialId }) => credentialId));
-      // Confirming "all" does not include other people's shares. Only their owners know which of those shares had been
-      // revoked, so an administrator must confirm each share explicitly.
-      const allIds = credentials
-        .filter((credential) => suspendedKindOf(credential) !== "otherShare")
-        .map(({ credentialId }) => credentialId);
+      const allIds = credentials.filter(isConfirmedWithAll).map(({ credentialId }) => credentialId);
       const ids = request.all ? allIds : [...new Set(request.credentialIds)];
       if (ids.some((id) => !suspendedIds.has(id)))
         throw new HoldfastError(

@@ -3,7 +3,7 @@
  * credential stores the epoch in which it was created or last confirmed, and works only if that epoch is recent enough.
  */
 import type { SuspensionReason } from "@holdfast/base";
-import { defineTable, type TableReader } from "../store/tables.ts";
+import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 import { later, optionalText, optionalUint, record, uint, type Field } from "../store/value-codec.ts";
 
 export interface Suspension {
@@ -21,6 +21,8 @@ export interface Suspension {
   readonly notificationNumber: number;
   /** The highest user id at the time of the suspension. Accounts with a higher id were created afterwards. */
   readonly throughUserId: number;
+  /** The administrator who can sign in without being confirmed, or 0 if there is none. */
+  readonly exemptUserId: number | undefined;
 }
 
 /** The state of the suspension. The table's only row is created by the first suspension. */
@@ -36,6 +38,7 @@ export const suspensionTable = defineTable({
     sinceMs: uint,
     notificationNumber: uint,
     throughUserId: uint,
+    exemptUserId: later(optionalUint),
   }),
 });
 
@@ -58,6 +61,17 @@ export function currentEpoch(tables: TableReader): number | undefined {
 /** Whether a credential is suspended, which means that it does not work until it has been confirmed. */
 export function isSuspended(tables: TableReader, { accessEpoch = 0 }: Credential): boolean {
   return accessEpoch < (tables.get(suspensionTable, [])?.validFromEpoch ?? 0);
+}
+
+/** Whether this account is the one that the last suspension left out, so that it can confirm the other accounts. */
+export function isExemptFromSuspension(tables: TableReader, userId: number): boolean {
+  return tables.get(suspensionTable, [])?.exemptUserId === userId;
+}
+
+/** Ends that exemption. An account that has signed in since the suspension has been confirmed, and is not affected. */
+export function endExemption(tables: Tables): void {
+  const suspension = tables.get(suspensionTable, []);
+  if (suspension !== undefined) tables.set(suspensionTable, [], { ...suspension, exemptUserId: 0 });
 }
 
 /** Whether any credential may be suspended. This is false if there has been no suspension, or if all were lifted. */

@@ -4,7 +4,7 @@ import { idsIn, orderedFamily, type OrderedSet } from "../store/ordered-index.ts
 import { defineTable, type TableReader } from "../store/tables.ts";
 import { idKey } from "../store/time-key.ts";
 import { flag, later, listOf, optionalFlag, optionalUint, record, text, uint } from "../store/value-codec.ts";
-import { accessEpochField, isSuspended, type Credential } from "./suspension.ts";
+import { accessEpochField, isExemptFromSuspension, isSuspended, type Credential } from "./suspension.ts";
 
 export interface UserRecord extends Credential {
   readonly email: string;
@@ -150,10 +150,8 @@ export function isEnabledPerson(tables: TableReader, userId: number): boolean {
   return personOf(tables, userId)?.isDisabled === false;
 }
 
-/**
- * Whether an account is suspended after a restore. Administrators are never suspended, because they have to confirm the
- * other accounts.
- */
-export function isAccountSuspended(tables: TableReader, user: UserRecord): boolean {
-  return !user.isAdmin && isSuspended(tables, user);
+/** Whether an account is suspended after a restore, which means that it cannot sign in until it is confirmed. */
+export function isAccountSuspended(tables: TableReader, userId: number): boolean {
+  const user = personOf(tables, userId);
+  return user !== undefined && isSuspended(tables, user) && !isExemptFromSuspension(tables, userId);
 }

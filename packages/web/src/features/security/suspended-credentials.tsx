@@ -1,4 +1,4 @@
-import { suspendedKindOf, type SuspendedKind } from "@holdfast/base";
+import { isConfirmedWithAll, suspendedKindOf, type SuspendedKind } from "@holdfast/base";
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
 import { KeyRound, Link2, User, Users, type LucideIcon } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
@@ -34,15 +34,13 @@ function revocation(run: Refusal["run"]): Refusal {
 }
 
 const revokeKey = revocation(({ credentialId }) => security.endAppPassword({ appPasswordId: credentialId }));
+const revokeLink = revocation(({ linkId }) => links.removeLink({ requestId: randomHex(), linkId }));
 
 const kinds: Readonly<Record<SuspendedKind, Kind>> = {
   appPassword: { name: t("App password"), icon: KeyRound, refusal: revokeKey },
   s3Key: { name: t("S3 key"), icon: KeyRound, refusal: revokeKey },
-  link: {
-    name: t("Public link"),
-    icon: Link2,
-    refusal: revocation(({ linkId }) => links.removeLink({ requestId: randomHex(), linkId })),
-  },
+  link: { name: t("Public link"), icon: Link2, refusal: revokeLink },
+  otherLink: { name: t("Public link"), icon: Link2, refusal: revokeLink },
   share: {
     name: t("Shared item"),
     icon: Users,
@@ -70,7 +68,7 @@ export function SuspendedCredentials(): ReactNode {
   const { data, error } = useSecurityQuery("suspended", () => security.listSuspended({}));
   if (error !== null) return <p role="alert">{problemOf(error)}</p>;
   const { own = [], others = [] } = Object.groupBy(data?.credentials ?? [], (credential) =>
-    suspendedKindOf(credential) === "otherShare" ? "others" : "own",
+    isConfirmedWithAll(credential) ? "own" : "others",
   );
   const confirmAll = ({ currentTarget }: MouseEvent<HTMLElement>) =>
     followRowChange(security.confirmSuspended({ all: true }), t("Everything in the list works again"), currentTarget);
@@ -97,10 +95,10 @@ export function SuspendedCredentials(): ReactNode {
         </SecuritySection>
       )}
       {others.length > 0 && (
-        <SecuritySection title={t("Other people’s suspended shares")}>
+        <SecuritySection title={t("Other people’s suspended shares and links")}>
           <p className={styles["quiet"]}>
             {t(
-              "Only the owners know which of these shares they had revoked. Confirm a share only if its owner is unavailable.",
+              "Only the people who created these shares and links know which of them they had revoked. Ask them before you confirm one.",
             )}
           </p>
           <SuspendedList credentials={others} />

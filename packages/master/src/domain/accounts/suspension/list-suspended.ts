@@ -92,7 +92,7 @@ function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: numb
       stateOf(tables, link, nowMs) === LinkState.SUSPENDED;
     const item: Item = {
       credentialId: formatCredentialId("link", linkId),
-      kind: "link",
+      kind: link.userId === account.userId ? "link" : "otherLink",
       linkId,
       createdAtMs: link.createdAtMs,
     };
@@ -153,7 +153,7 @@ function* checkAccounts(tables: TableReader): Checked {
   const teams = idsIn(tables, teamsSet).flatMap((teamId) => teamOf(tables, teamId) ?? []);
   for (const userId of idsIn(tables, usersSet)) {
     const user = must(personOf(tables, userId), "a listed account exists");
-    if (user.isDisabled || !isAccountSuspended(tables, user)) {
+    if (user.isDisabled || !isAccountSuspended(tables, userId)) {
       yield undefined;
       continue;
     }

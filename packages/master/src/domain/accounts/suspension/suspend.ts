@@ -9,6 +9,8 @@ import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { eventsToReach, featureLevels } from "../../kernel/feature-level.ts";
 import { addToCounter, idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { suspensionTable } from "../../kernel/suspension.ts";
+import { isEnabledPerson, personOf, usersSet } from "../../kernel/users.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, listOf, nested, record, uint } from "../../store/value-codec.ts";
 
@@ -63,10 +65,20 @@ export function isLater(one: LogPosition, other: LogPosition): boolean {
 export function suspendAccess(tables: TableReader, reason: SuspensionReason): readonly DomainEvent[] {
   return [
     ...eventsToReach(tables, featureLevels.isolation),
-    { kind: "accessSuspended", reason },
+    { kind: "accessSuspended", reason, exemptUserId: oldestAdminId(tables) },
     ...revokeJoinTokens(tables),
     ...endAllOffers(tables),
   ];
+}
+
+/** Returns the enabled administrator whose account was created first, or 0 if there is none. */
+function oldestAdminId(tables: TableReader): number {
+  const isAdmin = (userId: number) => isEnabledPerson(tables, userId) && personOf(tables, userId)?.isAdmin === true;
+  return (
+    idsIn(tables, usersSet)
+      .toSorted((left, right) => left - right)
+      .find(isAdmin) ?? 0
+  );
 }
 
 /** Returns the events that revoke every unused join token. */
@@ -132,6 +144,7 @@ export function evolveAccessSuspended(tables: Tables, event: EventOf<"accessSusp
     sinceMs: dateOf(context),
     notificationNumber: readCounter(tables, notificationCounter),
     throughUserId: readCounter(tables, "id:user"),
+    exemptUserId: event.exemptUserId,
   });
   beginLostSharesPeriod(tables, context);
 }

@@ -1,10 +1,11 @@
-import { asAccount, roles } from "@holdfast/base";
+import { asAccount, isConfirmedWithAll, must, roles } from "@holdfast/base";
 import { beforeEach, expect, test } from "vitest";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
 import { decideReviewLinks } from "../../files/links/review.ts";
 import { findFor } from "../../files/tree/access.ts";
 import { ownerOfSuspendedShare } from "../../files/tree/held-shares.ts";
+import { personOf } from "../../kernel/users.ts";
 import { suspendAccess } from "./suspend.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
@@ -48,12 +49,32 @@ function maySignIn(userId: number): boolean {
   return world.decide({ kind: "startSession", tokenSha256: world.token(), userId, ...client }).ok;
 }
 
-test("only administrators and new accounts can sign in until an administrator confirms the others", () => {
+test("only one administrator and new accounts can sign in until an administrator confirms the others", () => {
   suspend();
   const newId = world.user("dan@example.org").userId;
   expect([ann, bob, cy, newId].map(maySignIn)).toEqual([true, false, false, true]);
   expect([confirm(ann, `account-${bob}`), confirm(bob, `account-${cy}`)]).toEqual([true, false]);
   expect([bob, cy].map(maySignIn)).toEqual([true, false]);
+});
+
+test("every administrator except the oldest is suspended, and demoting one does not confirm the account", () => {
+  for (const userId of [bob, cy]) world.must({ kind: "changeUser", userId, isAdmin: true });
+  world.must({ kind: "changeUser", userId: ann, isDisabled: true });
+  suspend();
+  expect([bob, cy].map(maySignIn)).toEqual([true, false]);
+  world.must({ kind: "changeUser", userId: cy, isAdmin: false });
+  expect(maySignIn(cy)).toBe(false);
+});
+
+test("a recovery link for an administrator locks out the oldest one and all passwords from the backup", () => {
+  world.must({ kind: "changeUser", userId: bob, isAdmin: true });
+  suspend();
+  const link = { tokenSha256: world.token(), lifetimeMs: 1000, isHanded: false, isRecovery: true };
+  world.must({ kind: "issuePasswordLink", userId: bob, ...link });
+  expect([ann, bob].map(maySignIn)).toEqual([false, false]);
+  const { passwordHash } = must(personOf(world.tables, ann), "Ann has an account");
+  world.must({ kind: "setPasswordByLink", tokenSha256: link.tokenSha256, passwordHash });
+  expect([ann, bob].map(maySignIn)).toEqual([false, true]);
 });
 
 test("the list of accounts marks suspended accounts, and counts neither expired nor suspended sessions", () => {
@@ -123,10 +144,12 @@ test("a suspended link says what it allows, and names its creator to the other p
   createLink(bob, { isUploadOnly: true });
   createLink(cy, { passwordHash: "hash" });
   suspend();
-  expect(listOf(bob).flatMap(({ kind, detail }) => (kind === "link" ? detail : []))).toEqual([
+  const links = listOf(bob).filter(({ linkId }) => linkId !== 0n);
+  expect(links.map(({ detail }) => detail)).toEqual([
     "Allows uploads only.",
     "Allows viewing and downloading. Requires a password. cy@example.org created this link. Ask them whether they had revoked it.",
   ]);
+  expect(links.map(isConfirmedWithAll)).toEqual([true, false]);
 });
 
 test("a suspended link cannot be made upload-only until it is confirmed, even if it has also expired", () => {

@@ -53,7 +53,7 @@ export function decideStartSession(
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("account");
   if (user.isDisabled) return accountDisabled;
-  if (isAccountSuspended(tables, user))
+  if (isAccountSuspended(tables, userId))
     return refuse(
       "denied",
       phrase(

@@ -4,7 +4,7 @@ import { newRecord } from "../../files/tree/evolve-entries.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";
-import { currentEpoch } from "../../kernel/suspension.ts";
+import { currentEpoch, isExemptFromSuspension } from "../../kernel/suspension.ts";
 import { userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -51,9 +51,9 @@ export function evolveUserDisabled(tables: Tables, event: EventOf<"userDisabled"
 
 function changeUser(tables: Tables, userId: number, change: Partial<UserRecord>): void {
   const user = must(tables.get(usersTable, [userId]), "an event changes an account that is there");
-  // Any change to an administrator's account or a disabled account also confirms the account. Without this, an account
-  // that was created before a restore would become suspended as soon as it was demoted or enabled again.
-  const accessEpoch = user.isAdmin || user.isDisabled ? currentEpoch(tables) : user.accessEpoch;
+  // Enabling an account also confirms it after a restore, and so does the exempt administrator's first sign-in.
+  const accessEpoch =
+    user.isDisabled || isExemptFromSuspension(tables, userId) ? currentEpoch(tables) : user.accessEpoch;
   tables.set(usersTable, [userId], { ...user, ...change, accessEpoch });
 }
 

@@ -3,8 +3,8 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound, refuseVerbatim } from "../../kernel/refusals.ts";
-import { accessEpochField, currentEpoch, isSuspended, type Credential } from "../../kernel/suspension.ts";
-import { personOf, usersTable } from "../../kernel/users.ts";
+import { accessEpochField, currentEpoch, endExemption, isSuspended, type Credential } from "../../kernel/suspension.ts";
+import { isAccountSuspended, personOf, usersTable } from "../../kernel/users.ts";
 import { idPart, isSha256, sha256Part, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, record, text, uint } from "../../store/value-codec.ts";
@@ -41,7 +41,7 @@ export const linkOfUserTable = defineTable({
 /**
  * The kinds of password links. An "invitation" sets the first password of a new account. A "reset" link is e-mailed to
  * the user, whereas a "handed" link is passed on by an administrator. A "recovery" link also turns off two-factor
- * authentication.
+ * authentication, and confirms an account that a restore has suspended.
  */
 const linkKinds = ["invitation", "reset", "handed", "recovery"] as const;
 type LinkKind = (typeof linkKinds)[number];
@@ -130,10 +130,19 @@ export function decideSetPasswordByLink(
       ...(name === user.name ? [] : [{ kind: "userChanged", userId, name, isAdmin, isDisabled, quotaBytes } as const]),
       ...endLinks(tables, userId),
       ...endSessions(tables, userId),
-      ...(isRecovery ? endTwoFactor(tables, userId) : []),
+      ...(isRecovery ? recoverAccount(tables, userId) : []),
     ],
     outcome: { userId },
   });
+}
+
+/** Returns the events that remove what else could keep the user of a recovery link from signing in. */
+function recoverAccount(tables: TableReader, userId: number): readonly DomainEvent[] {
+  const confirmed = { userId, accountIds: [userId], tokenHashes: [], linkIds: [], shares: [] };
+  return [
+    ...endTwoFactor(tables, userId),
+    ...(isAccountSuspended(tables, userId) ? [{ kind: "credentialsConfirmed", ...confirmed } as const] : []),
+  ];
 }
 
 /** Returns the events that revoke all password links of an account. */
@@ -153,6 +162,8 @@ export function evolveAccountLinkIssued(tables: Tables, event: EventOf<"accountL
   if (former !== undefined) tables.delete(accountLinkTable, [former.tokenSha256]);
   tables.set(accountLinkTable, [tokenSha256], { userId, linkKind, expiresAtMs, accessEpoch: currentEpoch(tables) });
   tables.set(linkOfUserTable, [userId, linkKind], { tokenSha256 });
+  // The person who runs the server has chosen an administrator, so the one that a restore chose is no longer needed.
+  if (linkKind === "recovery" && personOf(tables, userId)?.isAdmin === true) endExemption(tables);
 }
 
 /** Deletes a link. */

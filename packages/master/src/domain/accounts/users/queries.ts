@@ -112,7 +112,7 @@ function activityOf(tables: TableReader, userId: number, user: UserRecord, nowMs
     limits: messageOf(AccountLimitsSchema, limitsOf(tables, userId, user)),
     lastSignInAtMs: BigInt(user.lastSignInAtMs),
     sessionCount: validSessionsOf(tables, userId, nowMs).length,
-    isSuspended: isAccountSuspended(tables, user),
+    isSuspended: isAccountSuspended(tables, userId),
     invitationExpiresAtMs: BigInt(linkOfUser(tables, userId, "invitation")?.expiresAtMs ?? 0),
   });
 }

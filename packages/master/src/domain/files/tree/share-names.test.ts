@@ -145,7 +145,7 @@ test("an owner's removed shares are forgotten, oldest first, when their history 
 
 /** Simulates a restore that may have lost shares, and then advances the time. */
 function restore(): void {
-  world.fold([{ kind: "accessSuspended", reason: "recordsMissing" }]);
+  world.fold([{ kind: "accessSuspended", reason: "recordsMissing", exemptUserId: 0 }]);
   world.atMs += 1000;
 }
 

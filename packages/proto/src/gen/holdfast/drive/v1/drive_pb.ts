@@ -1812,7 +1812,7 @@ export type ConfirmSuspendedRequest = Message<"holdfast.drive.v1.ConfirmSuspende
   credentialIds: string[];
 
   /**
-   * Ignore credential_ids and confirm everything that ListSuspended returns, except other people's shares.
+   * Ignore credential_ids and confirm everything that ListSuspended returns, except other people's shares and links.
    *
    * @generated from field: bool all = 2;
    */

@@ -294,8 +294,8 @@ export type SuspendedCredential = Message<"holdfast.master.v1.SuspendedCredentia
   credentialId: string;
 
   /**
-   * "appPassword", "s3Key", "link" or "share". Administrators also get "account", and "otherShare" for a share that they
-   * do not manage.
+   * "appPassword", "s3Key", "link", "otherLink" (a link that another user created) or "share".
+   * Administrators also get "account", and "otherShare" for a share that they do not manage.
    *
    * @generated from field: string kind = 2;
    */
