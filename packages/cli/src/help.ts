@@ -67,12 +67,14 @@ export function commandHelp(command: Command): string {
   ].join("\n\n");
 }
 
-function optionRow([key, option]: readonly [string, Option]): Row {
+/** Returns the name of an option as the help shows it, and its explanation. */
+export function optionRow([key, option]: readonly [string, Option]): Row {
   const { short, value, alias } = option;
   const term = `${short === undefined ? "   " : `-${short},`} ${optionName(key)}${value ? ` ${value.name}` : ""}`;
   return [term, explanationOf(option) + (alias === undefined ? "" : ` (alias: --${alias})`)];
 }
 
-function explanationOf(parameter: Pick<Option, "help" | "default">): string {
+/** Returns the explanation of an argument or an option, including its default value. */
+export function explanationOf(parameter: Pick<Option, "help" | "default">): string {
   return parameter.default === undefined ? parameter.help : `${parameter.help} (default: ${parameter.default})`;
 }

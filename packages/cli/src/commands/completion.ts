@@ -6,7 +6,7 @@ import { oneOf } from "../values.ts";
  * The completion script for each shell. A script contains no list of commands. It runs `holdfast __complete`
  * (../completion.ts) whenever Tab is pressed, so it stays correct after an upgrade.
  */
-const scripts: Record<Shell, string> = {
+export const completionScripts: Record<Shell, string> = {
   bash: `_holdfast() {
   local -a lines
   mapfile -t lines < <(holdfast __complete bash "\${COMP_LINE:0:COMP_POINT}" "$2" "$COMP_TYPE" 2>/dev/null </dev/null)
@@ -70,7 +70,7 @@ export const completion = defineCommand({
     "holdfast completion fish > ~/.config/fish/completions/holdfast.fish",
   ],
   async run({ shell }, { output }) {
-    output.document({ shell, script: scripts[shell] });
-    output.line(scripts[shell]);
+    output.document({ shell, script: completionScripts[shell] });
+    output.line(completionScripts[shell]);
   },
 });

@@ -102,15 +102,25 @@ export function environmentOf(key: string, spec: SettingSpec): string {
   return spec.environment ?? `HOLDFAST_${key.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`;
 }
 
-function helpText(table: SettingsTable): string {
-  const sections: { readonly heading: string; readonly rows: (readonly [string, string])[] }[] = [];
+interface HelpSection {
+  readonly heading: string;
+  readonly rows: (readonly [term: string, explanation: string])[];
+}
+
+/** Returns the flags of a table with their explanations, grouped by heading. */
+export function helpSections(table: SettingsTable): readonly HelpSection[] {
+  const sections: HelpSection[] = [];
   for (const [key, spec] of Object.entries(table)) {
     if (spec.heading !== undefined || sections.length === 0)
       sections.push({ heading: spec.heading ?? "Settings", rows: [] });
     sections.at(-1)?.rows.push(helpRow(key, spec));
   }
+  return sections;
+}
+
+function helpText(table: SettingsTable): string {
   return [
-    ...sections.map(({ heading, rows }) => `${heading}:\n${formatTerms(rows)}`),
+    ...helpSections(table).map(({ heading, rows }) => `${heading}:\n${formatTerms(rows)}`),
     wrapText(
       "You can also set each flag as an environment variable: --some-name becomes HOLDFAST_SOME_NAME. Flags take precedence.",
     ),
