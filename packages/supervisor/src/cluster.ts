@@ -51,6 +51,7 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   for (const link of ["setup-url", "recovery-url"]) await rm(path.join(data.runPath, link), { force: true });
   const isFirstStart = (await readMachineState(data.path)) === undefined && data.settings.restore === "";
   const machine = await startMachine(data.settings, data, options, cleanup);
+  options.onStarted(machine);
   const openKeyFiles = await findOpenKeyFiles(data.path);
   if (openKeyFiles.length > 0) options.report(`Warning: ${adviceText(describeOpenKeyFiles(openKeyFiles))}`);
   const urls = gatewayUrls(data.settings);

@@ -15,6 +15,7 @@ import {
 } from "@holdfast/runtime/node";
 import { type LocalCluster, startCluster } from "./cluster.ts";
 import { explainFullDisk } from "./full-disk.ts";
+import { MachineHealth } from "./health/machine-health.ts";
 import { crashOnUncaught, restartReasonOf } from "./launcher.ts";
 import { becomeDataOwner, findUnreadableFiles, requireVolume } from "./preflight.ts";
 import { startHelp, missingTransports, type ClusterSettings } from "./settings.ts";
@@ -154,7 +155,10 @@ async function main(): Promise<number> {
   const { values } = asked;
   let cluster: LocalCluster;
   try {
-    cluster = await startCluster(asked, { root, callerDirectory, environment, report, signal: stopWanted });
+    const health = new MachineHealth(stopWanted);
+    if (values.healthPort !== 0) await health.listen(values.healthHost || values.host, values.healthPort);
+    const options = { root, callerDirectory, environment, report, signal: stopWanted };
+    cluster = await startCluster(asked, { ...options, onWaiting: health.noteWaiting, onStarted: health.noteStarted });
   } catch (thrown) {
     const error = explainFailure(thrown, path.resolve(callerDirectory, values.data));
     if (error.kind === "cancelled") return exitCodes.ok;

@@ -33,6 +33,11 @@ export class PortRegistry {
     this.#previous = previous;
   }
 
+  /** Returns the port that `take` has assigned to a name, if any. */
+  portOf(name: string): number | undefined {
+    return this.#given[name];
+  }
+
   /** Returns a free port for each name, preferring the port that the name had before. Errors: precondition. */
   async take(names: readonly string[]): Promise<Readonly<Record<string, number>>> {
     const others = Object.entries(this.#given).filter(([name]) => !names.includes(name));

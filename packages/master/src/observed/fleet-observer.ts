@@ -166,6 +166,8 @@ export class FleetObserver {
     if (doubt !== undefined) return refused(doubt);
     const present = this.#observed.get(claim.nodeId);
     const same = present?.incarnation === claim.incarnation ? present : undefined;
+    // A restarted node may have lost replicas while it was stopped.
+    if (same === undefined) this.#comparedNodeIds.delete(claim.nodeId);
     this.#streamCount += 1;
     this.#cache = undefined;
     this.#observed.set(claim.nodeId, {

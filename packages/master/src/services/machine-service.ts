@@ -24,9 +24,10 @@ import { streamBackup } from "./backup-service.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 import { hashSecret, openStream } from "./machines/admit-machine.ts";
 import { answerTo, type AnswerSources } from "./machines/answer-report.ts";
+import { judgeReadiness, type ReadinessSources } from "./machines/readiness/judge-readiness.ts";
 import { streamRecoveryRecords, type RecoveryRecordSources } from "./machines/stream-recovery-records.ts";
 
-export interface MachineServiceOptions extends AnswerSources, RecoveryRecordSources {
+export interface MachineServiceOptions extends AnswerSources, RecoveryRecordSources, ReadinessSources {
   readonly submitter: Submitter;
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
@@ -62,7 +63,10 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       machines.note(row.machineId, report.condition);
       const earlier = row.isRemoved ? undefined : report.condition?.earlierLabelsPosition;
       if (earlier !== undefined) await submitComparison(options, secretSha256, plainOf(LogPositionSchema, earlier));
-      return answerTo(row, report.needsKeys, options);
+      const answer = answerTo(row, report.needsKeys, options);
+      if (report.readiness !== undefined)
+        answer.readiness = await judgeReadiness(options, row.machineId, report.readiness);
+      return answer;
     },
 
     async *fetchLabels(request, { signal }) {

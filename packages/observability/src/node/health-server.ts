@@ -16,6 +16,8 @@ export interface HealthServerOptions {
   readonly metrics: Metrics;
   readonly logger: Logger;
   readonly readiness: () => Readiness | Promise<Readiness>;
+  /** Returns the body of `/metrics`. By default, `metrics` is rendered. */
+  readonly renderMetrics?: () => Promise<string>;
 }
 
 export interface HealthServer {
@@ -74,8 +76,10 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
       const { isReady, reason = "not ready" } = await options.readiness();
       return isReady ? send(response, 200, "ready\n") : send(response, 503, `${reason}\n`);
     }
-    case "/metrics":
-      return send(response, 200, options.metrics.render(), "text/plain; version=0.0.4; charset=utf-8");
+    case "/metrics": {
+      const text = (await options.renderMetrics?.()) ?? options.metrics.render();
+      return send(response, 200, text, "text/plain; version=0.0.4; charset=utf-8");
+    }
     default:
       return send(response, 404, "Not found. Try /healthz, /readyz or /metrics.\n");
   }

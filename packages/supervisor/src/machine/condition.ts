@@ -86,3 +86,12 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
     };
   };
 }
+
+/** Returns the UUID of each node that has not been stopped, or undefined for a node that has not joined yet. */
+export function listRunningNodes({
+  dataPath,
+  nodes,
+}: Pick<MachineParts, "dataPath" | "nodes">): Promise<readonly (string | undefined)[]> {
+  const running = nodes.list().filter(({ state }) => state !== "stopped");
+  return Promise.all(running.map(async ({ name }) => (await readJoinedNode(dataPath, name))?.nodeUuid));
+}

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { errorMessageOf, ignoringCodes, isHoldfastError } from "@holdfast/base";
-import type { ReportResponse } from "@holdfast/proto/machines/v1/machines";
+import type { ReadinessVerdict, ReportResponse } from "@holdfast/proto/machines/v1/machines";
 import { untilNextMultipleMs } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
@@ -37,7 +37,17 @@ export interface ReporterOptions {
   readonly wantsGateway: boolean;
   /** Returns the fields of a report that do not depend on the roles. */
   readonly describe: () => Promise<MachineReport>;
+  /** See `listRunningNodes`. It is undefined if nobody needs to know whether this machine is ready. */
+  readonly runningNodes: (() => Promise<readonly (string | undefined)[]>) | undefined;
   readonly report: (line: string) => void;
+}
+
+/** The leader's answer to the question whether this machine is ready. */
+interface ReportedReadiness {
+  /** Undefined if the leader runs version 0.1.0. */
+  readonly verdict: ReadinessVerdict | undefined;
+  /** Whether the question named all running nodes. */
+  readonly haveNodesJoined: boolean;
 }
 
 /**
@@ -49,6 +59,10 @@ export class Reporter {
   isSettled = false;
   /** Resolves when an administrator has removed this machine. */
   readonly removed = Promise.withResolvers<void>();
+  /** The leader's latest answer about this machine's readiness. It is undefined while no leader answers. */
+  readiness: ReportedReadiness | undefined;
+  /** Whether reports ask about this machine's readiness. Clear it once the machine is ready, to spare the leader. */
+  asksReadiness = true;
   readonly #options: ReporterOptions;
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
@@ -79,6 +93,7 @@ export class Reporter {
         await this.#exchange(signal);
         this.#setTrouble(undefined);
       } catch (error) {
+        this.readiness = undefined;
         if (!signal.aborted) this.#setTrouble(this.#explain(error));
       }
       const waitMs = untilNextMultipleMs(performance.now(), intervalMs);
@@ -100,7 +115,12 @@ export class Reporter {
     const { dataPath, files, link, roles, backups, crashes } = this.#options;
     const { state, shape } = roles;
     const unreported = crashes.unreported(performance.now());
-    const report = { ...(await this.#buildReport(state, shape)), crashes: unreported.crashes };
+    const runningNodes = this.asksReadiness ? await this.#options.runningNodes?.() : undefined;
+    const question = runningNodes && {
+      nodeUuids: runningNodes.filter((nodeUuid) => nodeUuid !== undefined),
+      firstNewChunkId: this.readiness?.haveNodesJoined === true ? (this.readiness.verdict?.firstNewChunkId ?? 0n) : 0n,
+    };
+    const report = { ...(await this.#buildReport(state, shape)), crashes: unreported.crashes, readiness: question };
     let answer = await link.report(report, signal);
     unreported.confirm();
     if (missingKeys(dataPath, answer).length > 0) {
@@ -116,6 +136,7 @@ export class Reporter {
     if (masterIds.some((id) => !state.masterIds.includes(id))) this.#options.report(`${name} now runs a master.`);
     if (hasGateway && !state.hasGateway) this.#options.report(`${name} now runs a gateway.`);
     this.#announceRollback(answer);
+    this.readiness = runningNodes && { verdict: answer.readiness, haveNodesJoined: !runningNodes.includes(undefined) };
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;
     this.#options.records.onAnswer(
       { index: answer.index, idFloor: Number(answer.idFloor), recipient: answer.backupRecipient },

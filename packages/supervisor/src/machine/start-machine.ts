@@ -19,7 +19,8 @@ import { saveSecretFile, newSecret } from "../secret-file.ts";
 import { gatewayFlags, type ClusterSettings } from "../settings.ts";
 import type { Supervised } from "../supervised-process.ts";
 import { WatchedFiles } from "../watched-files.ts";
-import { describeMachine, type MachineParts } from "./condition.ts";
+import { describeMachine, listRunningNodes, type MachineParts } from "./condition.ts";
+import { gatewayUrls } from "./gateway-urls.ts";
 import { tokenOf } from "./join.ts";
 import { openLeaderLink } from "../leader-link.ts";
 import { readKnownAddresses, readMachineState, withPreset, type MachineState } from "./machine-file.ts";
@@ -43,6 +44,10 @@ export interface ClusterOptions {
   readonly report: (line: string) => void;
   /** Aborts when the cluster has to stop, even during startup. */
   readonly signal: AbortSignal;
+  /** Called with a sentence that says what the start is waiting for. The health port shows it to anyone. */
+  readonly onWaiting: (reason: string) => void;
+  /** Called when the roles have been started, which is before they serve requests. */
+  readonly onStarted: (machine: RunningMachine) => void;
 }
 
 export interface RunningMachine {
@@ -50,6 +55,8 @@ export interface RunningMachine {
   readonly reporter: Reporter;
   /** Returns the machine's current masters, nodes and gateway. */
   readonly processes: () => readonly Supervised[];
+  /** Returns the origin at which a role serves its own `/readyz` and `/metrics`. */
+  readonly healthOriginOf: (name: string) => string;
 }
 
 const littleMemoryUploadsHeldBytes = 64 * 1024 * 1024;
@@ -83,7 +90,7 @@ export async function startMachine(
     basePort: settings.basePort === 0 ? undefined : settings.basePort,
     hosts: [...new Set(["127.0.0.1", settings.advertiseHost])],
     // Nothing listens on the gateway's ports yet, so they must be excluded explicitly.
-    reserved: [settings.port, settings.s3Port, settings.httpPort],
+    reserved: [settings.port, settings.s3Port, settings.httpPort, settings.healthPort],
     published: Object.fromEntries(own.map(({ id, address }) => [`master-${id}`, splitAddress(address).port])),
   });
   const hasAuthority = state.isFirst || existsSync(path.join(dataPath, "authority.pem"));
@@ -122,7 +129,13 @@ export async function startMachine(
     ...(roles.gateway ? [roles.gateway] : []),
   ];
   const parts = { dataPath, roles, nodes, processes, crashes, report };
-  return { roles, processes, reporter: await followLeader(settings, parts, moves, cleanup) };
+  const healthOriginOf = (name: string): string => healthOrigin(settings, portRegistry.portOf(portNamesOf(name)[1]));
+  return { roles, processes, healthOriginOf, reporter: await followLeader(settings, parts, moves, cleanup) };
+}
+
+/** Masters and nodes have a health port on loopback. The gateway has none, and uses its normal port. */
+function healthOrigin(settings: ClusterSettings, healthPort: number | undefined): string {
+  return healthPort === undefined ? gatewayUrls(settings).own : `http://127.0.0.1:${healthPort}`;
 }
 
 function crashesAtStart({ hasCrashed }: DataDirectory, { environment }: ClusterOptions): Crashes {
@@ -158,7 +171,9 @@ async function followLeader(
   const files = cleanup.use(new WatchedFiles(() => folderNames().map((name) => path.join(dataPath, name))));
   const describe = describeMachine(settings, { ...deps, files, backups, records });
   const wantsGateway = settings.gateway === "yes";
-  const reporter = new Reporter({ ...deps, files, link, moves, records, backups, tokenSecret, describe, wantsGateway });
+  const runningNodes = settings.healthPort === 0 ? undefined : () => listRunningNodes(deps);
+  const parts = { ...deps, files, link, moves, records, backups };
+  const reporter = new Reporter({ ...parts, tokenSecret, describe, wantsGateway, runningNodes });
   cleanup.defer(() => link.close());
   cleanup.defer(() => backups.settled());
   cleanup.defer(() => records.stop());

@@ -103,7 +103,7 @@ class Planning {
       .filter((replica) => replica.sentAgoMs >= limits.resendAfterMs)
       .map(({ chunkId, targetId }) => ({ chunkId, targetId, sourceIds, isNewPlace: false, purpose }));
     const isUrgent = counted <= 1;
-    const isDelayOver = chunk.shortForMs >= limits.delayMs;
+    const isDelayOver = chunk.shortForMs >= this.#delayMsOf(chunk);
     const isDue = isUrgent || purpose !== "repair" || isDelayOver || this.#hasAbandonedHolder(chunk);
     const takenIds = active.map((replica) => replica.targetId);
     for (let open = replication - retained - active.length; isDue && open > 0; open--) {
@@ -123,6 +123,18 @@ class Planning {
   #purposeOf(chunk: ShortChunk, counted: number): CopyPurpose {
     if (counted >= this.#view.replication) return "drain";
     return chunk.placedNodeIds.length < this.#view.replication ? "replication" : "repair";
+  }
+
+  /**
+   * Returns how long repair waits. The full delay gives an offline node time to come back. If no such node is involved,
+   * as when a node has missed a write during its restart, repair only waits for a write that may still be in progress.
+   */
+  #delayMsOf({ placedNodeIds, confirmedNodeIds }: ShortChunk): number {
+    const { delayMs, resendAfterMs } = this.#view.limits;
+    const mayComeBack = [...placedNodeIds, ...confirmedNodeIds]
+      .flatMap((nodeId) => this.#nodes.get(nodeId) ?? [])
+      .some((node) => node.liveness !== "live" && !node.isFailed && node.successorId === undefined);
+    return mayComeBack ? delayMs : Math.min(delayMs, resendAfterMs);
   }
 
   /** Whether a node with a replica was declared failed or replaced, so that waiting for its return is pointless. */

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiugMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaEIPCg1fd2FudHNfbWFzdGVyQhAKDl93YW50c19nYXRld2F5ImwKBUNyYXNoEhAKCGNyYXNoX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEg0KBWNvdW50GAQgASgNEhQKDGlzX3Jlc3RhcnRlZBgFIAEoCBIOCgZhZ2VfbXMYBiABKAQiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIqAEChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcxIVCg1mZWF0dXJlX2xldmVsGAwgASgNEhcKDm9wZW5fa2V5X2ZpbGVzGIQCIAMoCRIeChVpc19iYWNrdXBfa2V5X2RhbWFnZWQYrAIgASgIEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESACIAQESQgoXZWFybGllcl9sYWJlbHNfcG9zaXRpb24YfSABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbkIcChpfZWFybGllcl9sYWJlbHNfdmVyc2lvbl9pZCIuCg5GYWlsaW5nUHJvY2VzcxIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCSK3AwoOUmVwb3J0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRISCgppc19yZW1vdmVkGAIgASgIEhIKCm1hc3Rlcl9pZHMYAyADKA0SEwoLaGFzX2dhdGV3YXkYBCABKAgSNAoHbWFzdGVycxgFIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hc3RlckFkZHJlc3MSFAoMZ2F0ZXdheV91cmxzGAYgAygJEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDgoGcHJlc2V0GAggASgJEh4KEGlzX3ByZXNldF9jaG9zZW4YhAIgASgISACIAQESGAoQYmFja3VwX3JlY2lwaWVudBgJIAEoCRITCgtqb2luX3NlY3JldBgKIAEoCRIRCglhdXRob3JpdHkYCyABKAkSFAoMc2VhbGluZ19rZXlzGAwgASgJEg0KBWluZGV4GA0gASgEEhAKCGlkX2Zsb29yGA4gASgEEjYKCHJvbGxiYWNrGA8gASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuUm9sbGJhY2tOb3RpY2VCEwoRX2lzX3ByZXNldF9jaG9zZW4iQAoOUm9sbGJhY2tOb3RpY2USDQoFaW5kZXgYASABKAQSDgoGYWdlX21zGAIgASgEEg8KB21lc3NhZ2UYAyABKAkiXQoWQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSMwoIcmVjb3JkZWQYAiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbiIZChdBd2FpdFJldm9jYXRpb25SZXNwb25zZSI9ChJGZXRjaEJhY2t1cFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhcKD2lzX3dpdGhvdXRfcm93cxgCIAEoCCIjChNGZXRjaEJhY2t1cFJlc3BvbnNlEgwKBGRhdGEYASABKAwieAoSRmV0Y2hMYWJlbHNSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIYChBhZnRlcl92ZXJzaW9uX2lkGAIgASgEEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAyABKARIAIgBAUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciKrAQoTRmV0Y2hMYWJlbHNSZXNwb25zZRIMCgRkYXRhGAEgASgMEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIiChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKARIAIgBARIaChJuZWVkc19mdWxsX2xpc3RpbmcYBCABKAgSEAoIaGFzX3Jvd3MYBSABKAhCGAoWX3Rocm91Z2hfY2hhbmdlX251bWJlciI1CgZMYWJlbHMSKwoGbGFiZWxzGAEgAygLMhsuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWwixAcKBUxhYmVsEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSEwoLb3duZXJfZW1haWwYAyABKAkSFgoOaXNfb3duZXJfYWRtaW4YBCABKAgSGQoRaXNfb3duZXJfZGlzYWJsZWQYBSABKAgSDwoHZm9sZGVycxgGIAMoCRIMCgRuYW1lGAcgASgJEhIKCnNpemVfYnl0ZXMYCCABKAQSDgoGc2hhMjU2GAkgASgMEhYKDmlubGluZV9jb250ZW50GAogASgMEhYKDm1vZGlmaWVkX2F0X21zGAsgASgEEhIKBWNyYzMyGAwgASgHSACIAQESMwoGY2h1bmtzGA0gAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRDaHVuaxIZCgxvZmZzZXRfYnl0ZXMYDiABKA1IAYgBARIVCg1jb21wYWN0aW9uX2lkGA8gASgEEhAKCHJldmlzaW9uGBAgASgEEhEKCXBhcmVudF9pZBgRIAEoBBIQCghvd25lcl9pZBgSIAEoBBIRCglpc19mb2xkZXIYEyABKAgSEgoKaXNfdHJhc2hlZBgUIAEoCBITCgtpc19pbl90cmFzaBgVIAEoCBIZChFvbGRlcl92ZXJzaW9uX2lkcxgWIAMoBBISCgppc19kZWxldGVkGBcgASgIEhgKEGlzX3RyYXNoX2VtcHRpZWQYGCABKAgSNQoLbGlzdGluZ19lbmQYGSABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0aW5nRW5kEhcKCXRlYW1fbmFtZRizAyABKAlIAogBARIXCglpc19oaWRkZW4YoAYgASgISAOIAQESLgoDcm93GBogASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRSb3cSEwoLdmVyc2lvbl9yb3cYGyABKAwSGAoQaXNfb2xkZXJfdmVyc2lvbhgcIAEoCBIVCghzcGVsbGluZxgdIAEoCUgEiAEBEhcKCmlzX2Zyb21fczMYHiABKAhIBYgBARIXCgppc19pbXBsaWVkGB8gASgISAaIAQESHAoPb2JqZWN0X21ldGFkYXRhGCAgASgMSAeIAQFCCAoGX2NyYzMyQg8KDV9vZmZzZXRfYnl0ZXNCDAoKX3RlYW1fbmFtZUIMCgpfaXNfaGlkZGVuQgsKCV9zcGVsbGluZ0INCgtfaXNfZnJvbV9zM0INCgtfaXNfaW1wbGllZEISChBfb2JqZWN0X21ldGFkYXRhIo0BCgpMaXN0aW5nRW5kEhAKCGlkX2Zsb29yGAEgASgEEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIhChljb21wbGV0ZV90aHJvdWdoX2VudHJ5X2lkGAMgASgEEi4KBHJvd3MYBCABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0ZWRSb3dzIjgKC0xhYmVsbGVkUm93EgsKA2tleRgBIAEoDBISCgV2YWx1ZRgCIAEoDEgAiAEBQggKBl92YWx1ZSKeAQoKTGlzdGVkUm93cxIRCglyb3dfY291bnQYASABKA0SIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgCIAEoBEgAiAEBEh0KFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBBINCgVhdF9tcxgEIAEoBBIVCg1mZWF0dXJlX2xldmVsGAUgASgNQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIjYKC0xvZ1Bvc2l0aW9uEhAKCGlkX2Zsb29yGAEgASgEEhUKDWNoYW5nZV9udW1iZXIYAiABKAQiWwoNTGFiZWxsZWRDaHVuaxIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwiKgoSR2V0T3ZlcnZpZXdSZXF1ZXN0EhQKC3dpdGhfc3RhdHVzGKwCIAEoCCKWAwoTR2V0T3ZlcnZpZXdSZXNwb25zZRIvCghtYWNoaW5lcxgBIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmUSMgoJdG9sZXJhbmNlGAIgASgLMh8uaG9sZGZhc3QubWFjaGluZXMudjEuVG9sZXJhbmNlEi8KCHByb2JsZW1zGAMgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuUHJvYmxlbRI5Cg1mZWF0dXJlX2xldmVsGAQgASgLMiIuaG9sZGZhc3QubWFjaGluZXMudjEuRmVhdHVyZUxldmVsEj0KBnN0YXR1cxisAiABKAsyLC5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0Q2x1c3RlclN0YXR1c1Jlc3BvbnNlEjEKCGNhcGFjaXR5GK0CIAEoCzIeLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNhcGFjaXR5EjwKDmNvbW1pdF9sYXRlbmN5GLYCIAEoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNvbW1pdExhdGVuY3kiQAoNQ29tbWl0TGF0ZW5jeRIXCg9tZWRpYW5fdGVudGhfbXMYASABKA0SFgoOd29yc3RfdGVudGhfbXMYAiABKA0i7gIKCENhcGFjaXR5EhIKCmRpc2tfY291bnQYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBISCgpmaWxlX2J5dGVzGAMgASgEEhUKDXJlcGxpY2FfYnl0ZXMYBCABKAQSEwoLdHJhc2hfYnl0ZXMYBSABKAQSFAoMdXBsb2FkX2J5dGVzGAYgASgEEhUKDWRlbGV0ZWRfYnl0ZXMYByABKAQSEwoLb3RoZXJfYnl0ZXMYCCABKAQSEgoKZnJlZV9ieXRlcxgJIAEoBBIUCgxzaWxlbnRfYnl0ZXMYCiABKAQSFwoKcm9vbV9ieXRlcxgLIAEoBEgAiAEBEhwKD3pvbmVfcm9vbV9ieXRlcxgMIAEoBEgBiAEBEhcKD2ZpcnN0X2Z1bGxfem9uZRgNIAEoCRIbChJ0cmFzaGVkX2ZpbGVfY291bnQYwAIgASgEQg0KC19yb29tX2J5dGVzQhIKEF96b25lX3Jvb21fYnl0ZXMiWgoMRmVhdHVyZUxldmVsEg0KBWxldmVsGAEgASgNEhQKDG5ld2VzdF9sZXZlbBgCIAEoDRITCgt3YWl0aW5nX2ZvchgDIAMoCRIQCghzZW50ZW5jZRgEIAEoCSL3AgoHTWFjaGluZRISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDAoEaG9zdBgDIAEoCRIQCghsaXZlbmVzcxgEIAEoCRIMCgR6b25lGAUgASgJEhAKCG5vZGVfaWRzGAYgAygNEhIKCm1hc3Rlcl9pZHMYByADKA0SEwoLbWFzdGVyX3JvbGUYCCABKAkSFAoMd2FudHNfbWFzdGVyGAkgASgIEhMKC2hhc19nYXRld2F5GAogASgIEhMKC2dhdGV3YXlfdXJsGAsgASgJEjkKCWNvbmRpdGlvbhgMIAEoCzImLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmVDb25kaXRpb24SGAoQbXVzdF9zdGF5X3JlYXNvbhgNIAEoCRIVCg1qb2luX3Rva2VuX2lkGA4gASgNEhYKDWRlYWRfc2luY2VfbXMYrAIgASgEEh0KFGlzX3N1cGVydmlzb3Jfc2lsZW50GMACIAEoCCKhAQoJVG9sZXJhbmNlEhQKDGNhbl9sb3NlX2FueRgBIAEoCBIQCghzZW50ZW5jZRgCIAEoCRIRCgluZXh0X3N0ZXAYAyABKAkSDgoGYWN0aW9uGAQgASgJEhIKCm1hY2hpbmVfaWQYBSABKA0SDwoGZGV0YWlsGKwCIAEoCRIQCgdub2RlX2lkGLYCIAEoDRISCglpc191cmdlbnQYtwIgASgIIqEBCgdQcm9ibGVtEgwKBGtpbmQYASABKAkSEAoIc2V2ZXJpdHkYAiABKAkSDwoHc3ViamVjdBgDIAEoCRINCgV0aXRsZRgEIAEoCRINCgVjYXVzZRgFIAEoCRIOCgZhY3Rpb24YBiABKAkSEQoIc2luY2VfbXMYrAIgASgEEhAKB2NvbW1hbmQYwAIgASgJEhIKCWhlbHBfcGFnZRjBAiABKAkyoQMKDk1hY2hpbmVTZXJ2aWNlElMKBlJlcG9ydBIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlcXVlc3QaJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwARJkCgtGZXRjaExhYmVscxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVzcG9uc2UwARJuCg9Bd2FpdFJldm9jYXRpb24SLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bd2FpdFJldm9jYXRpb25SZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVzcG9uc2UydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_status]);
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEi9wMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb25CDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSJDChFSZWFkaW5lc3NRdWVzdGlvbhISCgpub2RlX3V1aWRzGAEgAygJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJIChBSZWFkaW5lc3NWZXJkaWN0EhgKEG5vdF9yZWFkeV9yZWFzb24YASABKAkSGgoSZmlyc3RfbmV3X2NodW5rX2lkGAIgASgEImwKBUNyYXNoEhAKCGNyYXNoX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEg0KBWNvdW50GAQgASgNEhQKDGlzX3Jlc3RhcnRlZBgFIAEoCBIOCgZhZ2VfbXMYBiABKAQiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIqAEChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcxIVCg1mZWF0dXJlX2xldmVsGAwgASgNEhcKDm9wZW5fa2V5X2ZpbGVzGIQCIAMoCRIeChVpc19iYWNrdXBfa2V5X2RhbWFnZWQYrAIgASgIEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESACIAQESQgoXZWFybGllcl9sYWJlbHNfcG9zaXRpb24YfSABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbkIcChpfZWFybGllcl9sYWJlbHNfdmVyc2lvbl9pZCIuCg5GYWlsaW5nUHJvY2VzcxIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCSLzAwoOUmVwb3J0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRISCgppc19yZW1vdmVkGAIgASgIEhIKCm1hc3Rlcl9pZHMYAyADKA0SEwoLaGFzX2dhdGV3YXkYBCABKAgSNAoHbWFzdGVycxgFIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hc3RlckFkZHJlc3MSFAoMZ2F0ZXdheV91cmxzGAYgAygJEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDgoGcHJlc2V0GAggASgJEh4KEGlzX3ByZXNldF9jaG9zZW4YhAIgASgISACIAQESGAoQYmFja3VwX3JlY2lwaWVudBgJIAEoCRITCgtqb2luX3NlY3JldBgKIAEoCRIRCglhdXRob3JpdHkYCyABKAkSFAoMc2VhbGluZ19rZXlzGAwgASgJEg0KBWluZGV4GA0gASgEEhAKCGlkX2Zsb29yGA4gASgEEjYKCHJvbGxiYWNrGA8gASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuUm9sbGJhY2tOb3RpY2USOgoJcmVhZGluZXNzGIAKIAEoCzImLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlYWRpbmVzc1ZlcmRpY3RCEwoRX2lzX3ByZXNldF9jaG9zZW4iQAoOUm9sbGJhY2tOb3RpY2USDQoFaW5kZXgYASABKAQSDgoGYWdlX21zGAIgASgEEg8KB21lc3NhZ2UYAyABKAkiXQoWQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSMwoIcmVjb3JkZWQYAiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbiIZChdBd2FpdFJldm9jYXRpb25SZXNwb25zZSI9ChJGZXRjaEJhY2t1cFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhcKD2lzX3dpdGhvdXRfcm93cxgCIAEoCCIjChNGZXRjaEJhY2t1cFJlc3BvbnNlEgwKBGRhdGEYASABKAwieAoSRmV0Y2hMYWJlbHNSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIYChBhZnRlcl92ZXJzaW9uX2lkGAIgASgEEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAyABKARIAIgBAUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciKrAQoTRmV0Y2hMYWJlbHNSZXNwb25zZRIMCgRkYXRhGAEgASgMEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIiChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKARIAIgBARIaChJuZWVkc19mdWxsX2xpc3RpbmcYBCABKAgSEAoIaGFzX3Jvd3MYBSABKAhCGAoWX3Rocm91Z2hfY2hhbmdlX251bWJlciI1CgZMYWJlbHMSKwoGbGFiZWxzGAEgAygLMhsuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWwixAcKBUxhYmVsEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSEwoLb3duZXJfZW1haWwYAyABKAkSFgoOaXNfb3duZXJfYWRtaW4YBCABKAgSGQoRaXNfb3duZXJfZGlzYWJsZWQYBSABKAgSDwoHZm9sZGVycxgGIAMoCRIMCgRuYW1lGAcgASgJEhIKCnNpemVfYnl0ZXMYCCABKAQSDgoGc2hhMjU2GAkgASgMEhYKDmlubGluZV9jb250ZW50GAogASgMEhYKDm1vZGlmaWVkX2F0X21zGAsgASgEEhIKBWNyYzMyGAwgASgHSACIAQESMwoGY2h1bmtzGA0gAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRDaHVuaxIZCgxvZmZzZXRfYnl0ZXMYDiABKA1IAYgBARIVCg1jb21wYWN0aW9uX2lkGA8gASgEEhAKCHJldmlzaW9uGBAgASgEEhEKCXBhcmVudF9pZBgRIAEoBBIQCghvd25lcl9pZBgSIAEoBBIRCglpc19mb2xkZXIYEyABKAgSEgoKaXNfdHJhc2hlZBgUIAEoCBITCgtpc19pbl90cmFzaBgVIAEoCBIZChFvbGRlcl92ZXJzaW9uX2lkcxgWIAMoBBISCgppc19kZWxldGVkGBcgASgIEhgKEGlzX3RyYXNoX2VtcHRpZWQYGCABKAgSNQoLbGlzdGluZ19lbmQYGSABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0aW5nRW5kEhcKCXRlYW1fbmFtZRizAyABKAlIAogBARIXCglpc19oaWRkZW4YoAYgASgISAOIAQESLgoDcm93GBogASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRSb3cSEwoLdmVyc2lvbl9yb3cYGyABKAwSGAoQaXNfb2xkZXJfdmVyc2lvbhgcIAEoCBIVCghzcGVsbGluZxgdIAEoCUgEiAEBEhcKCmlzX2Zyb21fczMYHiABKAhIBYgBARIXCgppc19pbXBsaWVkGB8gASgISAaIAQESHAoPb2JqZWN0X21ldGFkYXRhGCAgASgMSAeIAQFCCAoGX2NyYzMyQg8KDV9vZmZzZXRfYnl0ZXNCDAoKX3RlYW1fbmFtZUIMCgpfaXNfaGlkZGVuQgsKCV9zcGVsbGluZ0INCgtfaXNfZnJvbV9zM0INCgtfaXNfaW1wbGllZEISChBfb2JqZWN0X21ldGFkYXRhIo0BCgpMaXN0aW5nRW5kEhAKCGlkX2Zsb29yGAEgASgEEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIhChljb21wbGV0ZV90aHJvdWdoX2VudHJ5X2lkGAMgASgEEi4KBHJvd3MYBCABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0ZWRSb3dzIjgKC0xhYmVsbGVkUm93EgsKA2tleRgBIAEoDBISCgV2YWx1ZRgCIAEoDEgAiAEBQggKBl92YWx1ZSKeAQoKTGlzdGVkUm93cxIRCglyb3dfY291bnQYASABKA0SIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgCIAEoBEgAiAEBEh0KFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBBINCgVhdF9tcxgEIAEoBBIVCg1mZWF0dXJlX2xldmVsGAUgASgNQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIjYKC0xvZ1Bvc2l0aW9uEhAKCGlkX2Zsb29yGAEgASgEEhUKDWNoYW5nZV9udW1iZXIYAiABKAQiWwoNTGFiZWxsZWRDaHVuaxIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwiKgoSR2V0T3ZlcnZpZXdSZXF1ZXN0EhQKC3dpdGhfc3RhdHVzGKwCIAEoCCKWAwoTR2V0T3ZlcnZpZXdSZXNwb25zZRIvCghtYWNoaW5lcxgBIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmUSMgoJdG9sZXJhbmNlGAIgASgLMh8uaG9sZGZhc3QubWFjaGluZXMudjEuVG9sZXJhbmNlEi8KCHByb2JsZW1zGAMgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuUHJvYmxlbRI5Cg1mZWF0dXJlX2xldmVsGAQgASgLMiIuaG9sZGZhc3QubWFjaGluZXMudjEuRmVhdHVyZUxldmVsEj0KBnN0YXR1cxisAiABKAsyLC5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0Q2x1c3RlclN0YXR1c1Jlc3BvbnNlEjEKCGNhcGFjaXR5GK0CIAEoCzIeLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNhcGFjaXR5EjwKDmNvbW1pdF9sYXRlbmN5GLYCIAEoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNvbW1pdExhdGVuY3kiQAoNQ29tbWl0TGF0ZW5jeRIXCg9tZWRpYW5fdGVudGhfbXMYASABKA0SFgoOd29yc3RfdGVudGhfbXMYAiABKA0i7gIKCENhcGFjaXR5EhIKCmRpc2tfY291bnQYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBISCgpmaWxlX2J5dGVzGAMgASgEEhUKDXJlcGxpY2FfYnl0ZXMYBCABKAQSEwoLdHJhc2hfYnl0ZXMYBSABKAQSFAoMdXBsb2FkX2J5dGVzGAYgASgEEhUKDWRlbGV0ZWRfYnl0ZXMYByABKAQSEwoLb3RoZXJfYnl0ZXMYCCABKAQSEgoKZnJlZV9ieXRlcxgJIAEoBBIUCgxzaWxlbnRfYnl0ZXMYCiABKAQSFwoKcm9vbV9ieXRlcxgLIAEoBEgAiAEBEhwKD3pvbmVfcm9vbV9ieXRlcxgMIAEoBEgBiAEBEhcKD2ZpcnN0X2Z1bGxfem9uZRgNIAEoCRIbChJ0cmFzaGVkX2ZpbGVfY291bnQYwAIgASgEQg0KC19yb29tX2J5dGVzQhIKEF96b25lX3Jvb21fYnl0ZXMiWgoMRmVhdHVyZUxldmVsEg0KBWxldmVsGAEgASgNEhQKDG5ld2VzdF9sZXZlbBgCIAEoDRITCgt3YWl0aW5nX2ZvchgDIAMoCRIQCghzZW50ZW5jZRgEIAEoCSL3AgoHTWFjaGluZRISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDAoEaG9zdBgDIAEoCRIQCghsaXZlbmVzcxgEIAEoCRIMCgR6b25lGAUgASgJEhAKCG5vZGVfaWRzGAYgAygNEhIKCm1hc3Rlcl9pZHMYByADKA0SEwoLbWFzdGVyX3JvbGUYCCABKAkSFAoMd2FudHNfbWFzdGVyGAkgASgIEhMKC2hhc19nYXRld2F5GAogASgIEhMKC2dhdGV3YXlfdXJsGAsgASgJEjkKCWNvbmRpdGlvbhgMIAEoCzImLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmVDb25kaXRpb24SGAoQbXVzdF9zdGF5X3JlYXNvbhgNIAEoCRIVCg1qb2luX3Rva2VuX2lkGA4gASgNEhYKDWRlYWRfc2luY2VfbXMYrAIgASgEEh0KFGlzX3N1cGVydmlzb3Jfc2lsZW50GMACIAEoCCKhAQoJVG9sZXJhbmNlEhQKDGNhbl9sb3NlX2FueRgBIAEoCBIQCghzZW50ZW5jZRgCIAEoCRIRCgluZXh0X3N0ZXAYAyABKAkSDgoGYWN0aW9uGAQgASgJEhIKCm1hY2hpbmVfaWQYBSABKA0SDwoGZGV0YWlsGKwCIAEoCRIQCgdub2RlX2lkGLYCIAEoDRISCglpc191cmdlbnQYtwIgASgIIqEBCgdQcm9ibGVtEgwKBGtpbmQYASABKAkSEAoIc2V2ZXJpdHkYAiABKAkSDwoHc3ViamVjdBgDIAEoCRINCgV0aXRsZRgEIAEoCRINCgVjYXVzZRgFIAEoCRIOCgZhY3Rpb24YBiABKAkSEQoIc2luY2VfbXMYrAIgASgEEhAKB2NvbW1hbmQYwAIgASgJEhIKCWhlbHBfcGFnZRjBAiABKAkyoQMKDk1hY2hpbmVTZXJ2aWNlElMKBlJlcG9ydBIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlcXVlc3QaJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwARJkCgtGZXRjaExhYmVscxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVzcG9uc2UwARJuCg9Bd2FpdFJldm9jYXRpb24SLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bd2FpdFJldm9jYXRpb25SZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVzcG9uc2UydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_status]);
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -114,6 +114,13 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
    * @generated from field: repeated holdfast.machines.v1.Crash crashes = 310;
    */
   crashes: Crash[];
+
+  /**
+   * Set while the machine wants to know whether it is ready.
+   *
+   * @generated from field: holdfast.machines.v1.ReadinessQuestion readiness = 1280;
+   */
+  readiness?: ReadinessQuestion | undefined;
 };
 
 /**
@@ -122,6 +129,61 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
  */
 export const ReportRequestSchema: GenMessage<ReportRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 0);
+
+/**
+ * Asks the leader whether a machine that has just started is ready (ADR 88).
+ *
+ * @generated from message holdfast.machines.v1.ReadinessQuestion
+ */
+export type ReadinessQuestion = Message<"holdfast.machines.v1.ReadinessQuestion"> & {
+  /**
+   * The nodes that the machine is running. Nodes that an administrator has stopped are not listed.
+   *
+   * @generated from field: repeated string node_uuids = 1;
+   */
+  nodeUuids: string[];
+
+  /**
+   * The value from the previous verdict, or 0.
+   *
+   * @generated from field: uint64 first_new_chunk_id = 2;
+   */
+  firstNewChunkId: bigint;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.ReadinessQuestion.
+ * Use `create(ReadinessQuestionSchema)` to create a new message.
+ */
+export const ReadinessQuestionSchema: GenMessage<ReadinessQuestion> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 1);
+
+/**
+ * @generated from message holdfast.machines.v1.ReadinessVerdict
+ */
+export type ReadinessVerdict = Message<"holdfast.machines.v1.ReadinessVerdict"> & {
+  /**
+   * Sentences that say what the machine is waiting for, without any names. Empty if the machine is ready.
+   *
+   * @generated from field: string not_ready_reason = 1;
+   */
+  notReadyReason: string;
+
+  /**
+   * The first chunk id that was granted after the machine's masters and nodes came online, or 0 if they are not online
+   * yet. The machine waits only for the replicas of earlier chunks.
+   *
+   * @generated from field: uint64 first_new_chunk_id = 2;
+   */
+  firstNewChunkId: bigint;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.ReadinessVerdict.
+ * Use `create(ReadinessVerdictSchema)` to create a new message.
+ */
+export const ReadinessVerdictSchema: GenMessage<ReadinessVerdict> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 2);
 
 /**
  * A master, node or gateway exited unexpectedly.
@@ -175,7 +237,7 @@ export type Crash = Message<"holdfast.machines.v1.Crash"> & {
  * Use `create(CrashSchema)` to create a new message.
  */
 export const CrashSchema: GenMessage<Crash> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 1);
+  messageDesc(file_holdfast_machines_v1_machines, 3);
 
 /**
  * @generated from message holdfast.machines.v1.MasterAddress
@@ -199,7 +261,7 @@ export type MasterAddress = Message<"holdfast.machines.v1.MasterAddress"> & {
  * Use `create(MasterAddressSchema)` to create a new message.
  */
 export const MasterAddressSchema: GenMessage<MasterAddress> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 2);
+  messageDesc(file_holdfast_machines_v1_machines, 4);
 
 /**
  * The state of a machine that the leader keeps only in memory. Times are in ms since 1970; 0 = none.
@@ -321,7 +383,7 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
  * Use `create(MachineConditionSchema)` to create a new message.
  */
 export const MachineConditionSchema: GenMessage<MachineCondition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 3);
+  messageDesc(file_holdfast_machines_v1_machines, 5);
 
 /**
  * @generated from message holdfast.machines.v1.FailingProcess
@@ -345,7 +407,7 @@ export type FailingProcess = Message<"holdfast.machines.v1.FailingProcess"> & {
  * Use `create(FailingProcessSchema)` to create a new message.
  */
 export const FailingProcessSchema: GenMessage<FailingProcess> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 4);
+  messageDesc(file_holdfast_machines_v1_machines, 6);
 
 /**
  * @generated from message holdfast.machines.v1.ReportResponse
@@ -456,6 +518,13 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
    * @generated from field: holdfast.machines.v1.RollbackNotice rollback = 15;
    */
   rollback?: RollbackNotice | undefined;
+
+  /**
+   * The answer to the request's `readiness`. Version 0.1.0 never sets it.
+   *
+   * @generated from field: holdfast.machines.v1.ReadinessVerdict readiness = 1280;
+   */
+  readiness?: ReadinessVerdict | undefined;
 };
 
 /**
@@ -463,7 +532,7 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
  * Use `create(ReportResponseSchema)` to create a new message.
  */
 export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 5);
+  messageDesc(file_holdfast_machines_v1_machines, 7);
 
 /**
  * @generated from message holdfast.machines.v1.RollbackNotice
@@ -496,7 +565,7 @@ export type RollbackNotice = Message<"holdfast.machines.v1.RollbackNotice"> & {
  * Use `create(RollbackNoticeSchema)` to create a new message.
  */
 export const RollbackNoticeSchema: GenMessage<RollbackNotice> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 6);
+  messageDesc(file_holdfast_machines_v1_machines, 8);
 
 /**
  * @generated from message holdfast.machines.v1.AwaitRevocationRequest
@@ -522,7 +591,7 @@ export type AwaitRevocationRequest = Message<"holdfast.machines.v1.AwaitRevocati
  * Use `create(AwaitRevocationRequestSchema)` to create a new message.
  */
 export const AwaitRevocationRequestSchema: GenMessage<AwaitRevocationRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 7);
+  messageDesc(file_holdfast_machines_v1_machines, 9);
 
 /**
  * @generated from message holdfast.machines.v1.AwaitRevocationResponse
@@ -535,7 +604,7 @@ export type AwaitRevocationResponse = Message<"holdfast.machines.v1.AwaitRevocat
  * Use `create(AwaitRevocationResponseSchema)` to create a new message.
  */
 export const AwaitRevocationResponseSchema: GenMessage<AwaitRevocationResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 8);
+  messageDesc(file_holdfast_machines_v1_machines, 10);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupRequest
@@ -561,7 +630,7 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
  * Use `create(FetchBackupRequestSchema)` to create a new message.
  */
 export const FetchBackupRequestSchema: GenMessage<FetchBackupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 9);
+  messageDesc(file_holdfast_machines_v1_machines, 11);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupResponse
@@ -580,7 +649,7 @@ export type FetchBackupResponse = Message<"holdfast.machines.v1.FetchBackupRespo
  * Use `create(FetchBackupResponseSchema)` to create a new message.
  */
 export const FetchBackupResponseSchema: GenMessage<FetchBackupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 10);
+  messageDesc(file_holdfast_machines_v1_machines, 12);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsRequest
@@ -614,7 +683,7 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
  * Use `create(FetchLabelsRequestSchema)` to create a new message.
  */
 export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 11);
+  messageDesc(file_holdfast_machines_v1_machines, 13);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsResponse
@@ -663,7 +732,7 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
  * Use `create(FetchLabelsResponseSchema)` to create a new message.
  */
 export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 12);
+  messageDesc(file_holdfast_machines_v1_machines, 14);
 
 /**
  * The decrypted content of one record in the file of recovery records.
@@ -682,7 +751,7 @@ export type Labels = Message<"holdfast.machines.v1.Labels"> & {
  * Use `create(LabelsSchema)` to create a new message.
  */
 export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 13);
+  messageDesc(file_holdfast_machines_v1_machines, 15);
 
 /**
  * A recovery record. Most records contain everything that is needed to rebuild a file from its chunks.
@@ -908,7 +977,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
  * Use `create(LabelSchema)` to create a new message.
  */
 export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 14);
+  messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
  * What a listing of recovery records covers.
@@ -951,7 +1020,7 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
  * Use `create(ListingEndSchema)` to create a new message.
  */
 export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 15);
+  messageDesc(file_holdfast_machines_v1_machines, 17);
 
 /**
  * A row as in docs/reference/formats/projections.md.
@@ -977,7 +1046,7 @@ export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
  * Use `create(LabelledRowSchema)` to create a new message.
  */
 export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 16);
+  messageDesc(file_holdfast_machines_v1_machines, 18);
 
 /**
  * Describes the table rows in a listing, so that a reader can detect whether any are missing.
@@ -1023,7 +1092,7 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
  * Use `create(ListedRowsSchema)` to create a new message.
  */
 export const ListedRowsSchema: GenMessage<ListedRows> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 17);
+  messageDesc(file_holdfast_machines_v1_machines, 19);
 
 /**
  * A point in the history of a cluster.
@@ -1051,7 +1120,7 @@ export type LogPosition = Message<"holdfast.machines.v1.LogPosition"> & {
  * Use `create(LogPositionSchema)` to create a new message.
  */
 export const LogPositionSchema: GenMessage<LogPosition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 18);
+  messageDesc(file_holdfast_machines_v1_machines, 20);
 
 /**
  * @generated from message holdfast.machines.v1.LabelledChunk
@@ -1083,7 +1152,7 @@ export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
  * Use `create(LabelledChunkSchema)` to create a new message.
  */
 export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 19);
+  messageDesc(file_holdfast_machines_v1_machines, 21);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
@@ -1100,7 +1169,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 20);
+  messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -1153,7 +1222,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 21);
+  messageDesc(file_holdfast_machines_v1_machines, 23);
 
 /**
  * How long the leader's last 100 log entries took from being proposed to being committed and applied.
@@ -1177,7 +1246,7 @@ export type CommitLatency = Message<"holdfast.machines.v1.CommitLatency"> & {
  * Use `create(CommitLatencySchema)` to create a new message.
  */
 export const CommitLatencySchema: GenMessage<CommitLatency> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 22);
+  messageDesc(file_holdfast_machines_v1_machines, 24);
 
 /**
  * The disk space of the nodes that are reporting. A shared disk is counted once. The fields from file_bytes to
@@ -1287,7 +1356,7 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
  * Use `create(CapacitySchema)` to create a new message.
  */
 export const CapacitySchema: GenMessage<Capacity> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 23);
+  messageDesc(file_holdfast_machines_v1_machines, 25);
 
 /**
  * Which kinds of events the cluster writes (ADR 26).
@@ -1328,7 +1397,7 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
  * Use `create(FeatureLevelSchema)` to create a new message.
  */
 export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 24);
+  messageDesc(file_holdfast_machines_v1_machines, 26);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -1444,7 +1513,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 25);
+  messageDesc(file_holdfast_machines_v1_machines, 27);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -1513,7 +1582,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 26);
+  messageDesc(file_holdfast_machines_v1_machines, 28);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -1588,7 +1657,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 27);
+  messageDesc(file_holdfast_machines_v1_machines, 29);
 
 /**
  * The service that supervisors call. A supervisor verifies the master's certificate, and authenticates itself with a

@@ -1,0 +1,105 @@
+/**
+ * The leader's rule for when a machine that has just started is ready (ADR 88). A machine is ready when it has made up
+ * for its own absence, so that the next machine can be stopped. It never waits for a machine that is offline, or for
+ * work that cannot be done, because an unready machine also gets no requests from the load balancer.
+ */
+import { planMasters, type MastersView } from "../../../controllers/masters/plan.ts";
+import type { ReplicaNode } from "../../../controllers/replication/replica-node.ts";
+import type { CountedSet } from "../../../domain/cluster/chunks/counted-set.ts";
+import { placementObstacle } from "../../../domain/cluster/chunks/placement/plan.ts";
+
+/** The masters and nodes of the cluster, as the leader sees them. */
+export interface RolesView {
+  readonly machineId: number;
+  readonly masters: MastersView;
+  /** The nodes that the machine runs. `isCompared` is true once the leader has checked the node's inventory. */
+  readonly ownNodes: readonly (Pick<ReplicaNode, "liveness"> & { readonly isCompared: boolean })[];
+}
+
+/** Returns why the machine's masters and nodes do not count yet, or undefined if they all do. */
+export function explainUnreadyRoles({ machineId, masters, ownNodes }: RolesView): string | undefined {
+  if (ownNodes.some(({ liveness }) => liveness !== "live"))
+    return "A node on this machine has not connected to the leader yet.";
+  const machine = masters.machines.find((each) => each.machineId === machineId);
+  const ownMasters = machine?.masters.filter(({ isLeaving }) => !isLeaving) ?? [];
+  const members = ownMasters.map(({ id }) => masters.members.find((member) => member.id === id));
+  if (members.includes(undefined) || (machine?.wantsMaster === true && members.length === 0))
+    return "This machine's master has not joined the other masters yet.";
+  if (members.some((member) => member?.isReady === false))
+    return "This machine's master has not caught up with the leader yet.";
+  // This also covers the promotion of the machine's own master. A second master stays a standby, and needs no step.
+  if (planMasters(masters) !== undefined) return "The leader is still changing which masters have a vote.";
+  if (ownNodes.some(({ isCompared }) => !isCompared))
+    return "The leader has not finished checking the replicas on this machine.";
+  return undefined;
+}
+
+/** The replicas of the cluster, as the leader sees them. */
+export interface ReplicasView {
+  /** The ids of the nodes that the machine runs. */
+  readonly ownNodeIds: readonly number[];
+  readonly nodes: readonly ReplicaNode[];
+  readonly sets: readonly CountedSet[];
+  readonly replication: number;
+  readonly chunkSizeBytes: number;
+  /** Whether repair is paused, or is waiting after a mass loss. */
+  readonly isRepairStopped: boolean;
+  readonly isBalancePaused: boolean;
+}
+
+/** A copy set whose chunks keep a machine from being ready. */
+export interface AwaitedSet {
+  readonly set: CountedSet;
+  /** Whether the chunks are being copied. If not, an administrator has to resume repair or add disk space. */
+  readonly isCopying: boolean;
+}
+
+/**
+ * Returns the copy sets that must get another replica before the machine is ready. A set with a replica on the machine
+ * is never returned, so the machines that hold the data are ready during a long repair, and can serve it.
+ */
+export function findAwaitedSets(view: ReplicasView): readonly AwaitedSet[] {
+  const { ownNodeIds, nodes, sets, replication, chunkSizeBytes } = view;
+  const nodeById = new Map(nodes.map((node) => [node.nodeId, node]));
+  const targets = nodes.filter((node) => placementObstacle(node, chunkSizeBytes) === undefined);
+  const ownTargets = targets.filter(({ nodeId }) => ownNodeIds.includes(nodeId));
+  return sets.flatMap((set) => {
+    if (set.heldCount === 0 || set.nodeIds.some((nodeId) => ownNodeIds.includes(nodeId))) return [];
+    const holders = set.nodeIds.flatMap((nodeId) => nodeById.get(nodeId) ?? []);
+    const live = holders.filter(({ liveness }) => liveness === "live");
+    // Without a replica to copy from, waiting does not help.
+    if (live.length === 0) return [];
+    const kept = holders.filter((node) => !isAbandoned(node));
+    const canRepair = !view.isRepairStopped && targets.some(({ nodeId }) => !set.nodeIds.includes(nodeId));
+    if (kept.length < replication && canRepair) return [{ set, isCopying: true }];
+    if (replication === 1 || !isOnOneMachine(live)) return [];
+    // A replacement always waits for the chunks that the loss of its predecessor has left on a single machine.
+    if (holders.some(({ successorId }) => successorId !== undefined && ownNodeIds.includes(successorId)))
+      return [{ set, isCopying: canRepair }];
+    // Balancing spreads the replicas that were stored while the cluster had only one machine.
+    const isSpreadable = live.length === replication && holders.length === replication && !view.isRepairStopped;
+    const hasTarget = ownTargets.some(({ zone, rack }) =>
+      live.every((node) => node.zone !== zone || node.rack !== rack),
+    );
+    return isSpreadable && hasTarget && !view.isBalancePaused ? [{ set, isCopying: true }] : [];
+  });
+}
+
+/** Explains what the machine is waiting for, or returns undefined if `awaited` is empty. */
+export function explainAwaitedSets(awaited: readonly AwaitedSet[]): string | undefined {
+  if (awaited.length === 0) return undefined;
+  const count = awaited.reduce((sum, { set }) => sum + set.heldCount, 0);
+  const chunks = count === 1 ? "1 chunk" : `${count} chunks`;
+  return awaited.every(({ isCopying }) => isCopying)
+    ? `The cluster is still creating replicas of ${chunks}.`
+    : `The cluster cannot rebuild the replicas of ${chunks}, and some of them are stored on only one machine. Do not stop another machine. Resume repair if it is paused, or add disk space.`;
+}
+
+/** Whether the node was declared failed or replaced, so that its replicas will not come back. */
+function isAbandoned({ isFailed, successorId, liveness }: ReplicaNode): boolean {
+  return isFailed || (successorId !== undefined && liveness !== "live");
+}
+
+function isOnOneMachine([first, ...others]: readonly ReplicaNode[]): boolean {
+  return others.every(({ machineId }) => machineId !== undefined && machineId === first?.machineId);
+}
