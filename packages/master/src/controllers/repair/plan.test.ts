@@ -50,6 +50,16 @@ describe("planRepair", () => {
     ]);
   });
 
+  test("a write that a node missed during its restart is repaired without the delay once the node is back", () => {
+    const missedBy = (nodeId: number, shortForMs: number) => {
+      const chunks = [chunk(7, [1, 2], { placedNodeIds: [1, 2, nodeId], shortForMs })];
+      return planRepair(view({ chunks, limits: presets.production.repair })).copies.map(({ targetId }) => targetId);
+    };
+    expect(missedBy(3, 5000)).toEqual([3]);
+    expect(missedBy(3, 4999)).toEqual([]);
+    expect(missedBy(5, 5000)).toEqual([]);
+  });
+
   test("the most urgent chunks come first, and chunks beyond the limits wait", () => {
     const chunks = Array.from({ length: 20 }, (_, index) => chunk(index + 1, [1, 2, 5]));
     const { copies } = planRepair(view({ chunks }));
