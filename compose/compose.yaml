@@ -2,7 +2,16 @@
 # The web app is at http://127.0.0.1:8080 and http://127.0.0.1:8081, and S3 uses ports 9000 and 9001.
 name: holdfast
 
+# The containers run single roles, so they start Node.js directly instead of the "holdfast" command.
+x-program: &program
+  entrypoint: [/usr/lib/holdfast/lib/node]
+  working_dir: /usr/lib/holdfast/app
+
+x-loader: &loader
+  NODE_OPTIONS: --import=/usr/lib/holdfast/app/tools/bundles.mjs
+
 x-image: &image
+  <<: *program
   image: ${HOLDFAST_IMAGE:-holdfast:local}
   # The "keys" service builds the image.
   pull_policy: never
@@ -17,6 +26,7 @@ x-role: &role
   stop_grace_period: 20s
 
 x-settings: &settings
+  <<: *loader
   HOLDFAST_CLUSTER_ID: 7e57c1a57e7e57c1a57e7e57c1a57e00
   HOLDFAST_MASTERS: master-1:7300,master-2:7300,master-3:7300
   HOLDFAST_LISTEN: 0.0.0.0:7300
@@ -101,6 +111,7 @@ services:
 
   # Creates the cluster's keys at the first start, and exits.
   keys:
+    <<: *program
     image: ${HOLDFAST_IMAGE:-holdfast:local}
     build: ..
     command: [packages/supervisor/src/try-out.ts, keys, *first-url, *second-url]
@@ -112,6 +123,7 @@ services:
   welcome:
     <<: *image
     command: [packages/supervisor/src/try-out.ts, welcome, *first-url, "http://gateway-1:8080"]
+    environment: *loader
     depends_on: [gateway-1]
     volumes: ["gateway-1:/data:ro"]
     networks: [inner]

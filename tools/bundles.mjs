@@ -11,17 +11,20 @@ const fs = module.createRequire(import.meta.url)("node:fs");
 /** The root of the repository. */
 export const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 
+/** A release always runs from its bundles, because it lacks the libraries that they contain. */
+const isRelease = fs.existsSync(path.join(root, "release.json"));
+
 const roles = ["master", "chunkserver", "gateway"];
-const sourceOf = (name) =>
-  path.join(root, "packages", name === "recovery" ? "master/src/recovery" : `${name}/src`, "main.ts");
+const otherSources = { recovery: "master/src/recovery/main.ts", "try-out": "supervisor/src/try-out.ts" };
+const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${name}/src/main.ts`);
 
 /**
- * The frequently started programs, with the folders of their bundles. `embedded` lists other programs that a program
+ * The programs that users run, with the folders of their bundles. `embedded` lists other programs that a program
  * may run in its own process. They are included in its bundle, so that no module is loaded twice. With
  * `leavesLibraries`, the libraries of the program's package are not bundled, and stay beside their native code and
  * WebAssembly.
  */
-export const programs = [...roles, "cli", "supervisor", "recovery", "previews"].map((name) => ({
+export const programs = [...roles, "cli", "supervisor", "recovery", "previews", "try-out"].map((name) => ({
   source: sourceOf(name),
   leavesLibraries: name === "previews",
   embedded: name === "supervisor" ? roles.map(sourceOf) : [],
@@ -41,10 +44,9 @@ export function stampOf(file) {
 export function freshBundle({ source, folder }) {
   try {
     const { entries, files, stamps } = JSON.parse(fs.readFileSync(path.join(folder, "manifest.json"), "utf8"));
-    // A container image cannot build bundles. Its sources never change, but their stamps changed when they were copied.
-    const isImage = !fs.existsSync(path.join(root, "tools/make-bundles.mjs"));
+    if (isRelease) return { entries, files };
     const isUnchanged = ([file, stamp]) => stampOf(`${root}/${file}`) === stamp;
-    const isFresh = path.relative(root, source) in stamps && (isImage || Object.entries(stamps).every(isUnchanged));
+    const isFresh = path.relative(root, source) in stamps && Object.entries(stamps).every(isUnchanged);
     return isFresh ? { entries, files } : undefined;
   } catch {
     return undefined;
@@ -53,7 +55,7 @@ export function freshBundle({ source, folder }) {
 
 const program = programs.find(({ source }) => source === process.argv[1]);
 // Debuggers, profilers and planted defects need the sources.
-const isExamined = process.execArgv.some((flag) => /^--(import|inspect|cpu-prof)/.test(flag));
+const isExamined = !isRelease && process.execArgv.some((flag) => /^--(import|inspect|cpu-prof)/.test(flag));
 const bundle = program === undefined || isExamined ? undefined : freshBundle(program);
 if (bundle !== undefined) {
   const files = new Map(

@@ -19,6 +19,7 @@ const stampFile = path.join(root, "node_modules", ".holdfast-installed");
 const commands = {
   start: ["packages/supervisor/src/main.ts"],
   build: ["tools/build.ts"],
+  release: ["tools/release/main.ts"],
   test: ["tools/test.ts"],
   soak: ["tools/soak.ts"],
   check: ["tools/check.ts"],
@@ -108,14 +109,15 @@ if (!isInstalled(fingerprint)) {
 
 // If the bundles cannot be built, for example in a read-only checkout, everything runs from source.
 const isMachineCommand = name === "holdfast" && ["start", "join"].includes(parameters[0]);
-const startsPrograms = ["start", "build", "test", "soak", "chaos"].includes(name) || isMachineCommand;
+const needsBundles = name === "build" || name === "release";
+const startsPrograms = needsBundles || ["start", "test", "soak", "chaos"].includes(name) || isMachineCommand;
 if (startsPrograms && programs.some((program) => freshBundle(program) === undefined)) {
   const { status } = spawnSync(nodeBinary, [path.join(root, "tools/make-bundles.mjs")], {
-    stdio: name === "build" ? "inherit" : "ignore",
+    stdio: needsBundles ? "inherit" : "ignore",
     env: variables({ areSettings: false }),
   });
-  // Fail the build, because a container image would otherwise treat an outdated bundle as current.
-  if (name === "build" && status !== 0) process.exit(1);
+  // Fail the build, because a release would otherwise treat an outdated bundle as current.
+  if (needsBundles && status !== 0) process.exit(1);
 }
 
 const isCluster = name === "start";

@@ -10,7 +10,7 @@ const leftInPlace = /^(level|sharp|@node-rs\/crc32)$/;
 
 /**
  * Makes bundled modules resolve files and packages relative to their source files, and records which sources were read.
- * All paths are relative to the bundle's folder, so that the bundle also works in a container image.
+ * All paths are relative to the bundle's folder, so that the bundle also works in a release.
  */
 function asFromSources(folder, stamps) {
   const relative = (file) => path.relative(folder, file).split(path.sep).join("/");
@@ -81,6 +81,8 @@ for (const { source, embedded, leavesLibraries, folder } of stale) {
   const stamps = Object.fromEntries(others.map((file) => [path.relative(root, file), stampOf(file)]));
   const { output } = await build({
     input: [source, ...embedded],
+    // The bundles contain paths that are relative to this folder.
+    cwd: root,
     platform: "node",
     plugins: [leavesLibraries && withoutLibraries(path.dirname(source)), asFromSources(folder, stamps), lazyBuiltins],
     makeAbsoluteExternalsRelative: false,

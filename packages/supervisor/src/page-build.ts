@@ -57,8 +57,8 @@ async function filesIn(place: string): Promise<readonly string[]> {
 export async function ensurePageBuilt(root: string, nodePath: string, report: (line: string) => void): Promise<string> {
   const web = path.join(root, "packages/web");
   const output = path.join(web, "dist");
-  // A container image has the built web app without its sources.
-  if (!existsSync(path.join(web, "package.json")) && existsSync(output)) return output;
+  // A release has the built web app without its sources.
+  if (existsSync(path.join(root, "release.json"))) return output;
   const fingerprint = await pageFingerprint(root);
   const built = await readFile(path.join(output, stampName), "utf8").catch(ignoreMissingFile);
   if (built === fingerprint) return output;

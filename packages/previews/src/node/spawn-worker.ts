@@ -35,10 +35,11 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
     .resolve("sharp")
     .replace(/(?<=[/\\]node_modules[/\\]).*$/, "");
   // If this process runs from bundles, so does the worker (ADR 21). The worker must then be allowed to read the
-  // loader's folder and the lockfile, because it checks them to see whether a bundle is up to date.
+  // files that the loader checks to see whether a bundle is up to date.
   const loader = path.resolve(packages, "../tools/bundles.mjs");
   const usesBundles = process.env["NODE_OPTIONS"]?.includes("tools/bundles.mjs") === true && existsSync(loader);
-  const forBundles = usesBundles ? [path.dirname(loader), path.resolve(packages, "../pnpm-lock.yaml")] : [];
+  const checked = ["tools", "pnpm-lock.yaml", "release.json"].map((name) => path.resolve(packages, "..", name));
+  const forBundles = usesBundles ? checked : [];
   const node = [
     process.execPath,
     "--permission",

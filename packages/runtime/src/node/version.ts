@@ -1,14 +1,32 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { isSystemError } from "@holdfast/base";
 
 const root = path.resolve(import.meta.dirname, "../../../..");
+const releaseFile = path.join(root, "release.json");
 
-/**
- * Returns the version of this checkout, such as "0.1.0+109f669f". The commit is omitted if Git's files are not
- * available.
- */
+/** Identifies a build. `npm run release` writes these fields to `release.json`. */
+interface Build {
+  readonly version: string;
+  /** The commit hash, or an empty string if it is unknown. */
+  readonly commit: string;
+  /** Set if a release was built with changes that were not committed. */
+  readonly isModified?: boolean;
+}
+
+/** Whether this program runs from a tarball, a package or a container image, and not from a checkout. */
+function isRelease(): boolean {
+  return existsSync(releaseFile);
+}
+
+/** Returns the version of this release or checkout, such as "0.1.0+109f669f". An unknown commit is omitted. */
 export function readVersion(): string {
+  const build = isRelease() ? (JSON.parse(readFileSync(releaseFile, "utf8")) as Build) : readCheckout();
+  if (build.commit === "") return build.version;
+  return `${build.version}+${build.commit.slice(0, 8)}${build.isModified === true ? ".modified" : ""}`;
+}
+
+function readCheckout(): Build {
   const { version } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as { readonly version: string };
   const head = readGitFile("HEAD").trim().replace("ref: ", "");
   // Git stores a branch's commit either in a separate file, or at the start of the branch's line in `packed-refs`.
@@ -17,7 +35,7 @@ export function readVersion(): string {
     .find((line) => line.endsWith(` ${head}`));
   const isDetached = !head.startsWith("refs/");
   const commit = isDetached ? head : readGitFile(head) || (packed ?? "");
-  return commit === "" ? version : `${version}+${commit.slice(0, 8)}`;
+  return { version, commit };
 }
 
 /** Returns the content of a file in the `.git` folder, or an empty string if it cannot be read. */
@@ -25,7 +43,7 @@ function readGitFile(name: string): string {
   try {
     return readFileSync(path.join(root, ".git", name), "utf8");
   } catch (error) {
-    // Git's files are missing in a release, and may be unreadable for a service's user.
+    // Git's files may be missing, or unreadable for a service's user.
     if (isSystemError(error)) return "";
     throw error;
   }

@@ -13,6 +13,8 @@ import { hasCommand, runCommand } from "./run-command.ts";
 
 const root = path.resolve(import.meta.dirname, "../../../..");
 const image = "holdfast:chaos";
+/** The folder of the release tree in the image. */
+const installation = "/usr/lib/holdfast";
 
 /** Returns the reason why this machine cannot run containers, or undefined if it can. */
 export async function containersMissing(): Promise<string | undefined> {
@@ -120,7 +122,7 @@ export class ContainerDriver implements ClusterDriver {
   }
 
   async close(): Promise<void> {
-    for (const name of this.#placed.keys()) await this.#handle(name).remove({ force: true });
+    for (const name of this.#placed.keys()) await this.#handle(name).remove({ force: true, v: true });
     await this.#client.container.dockerode.getNetwork(this.#network).remove();
   }
 
@@ -128,7 +130,7 @@ export class ContainerDriver implements ClusterDriver {
     const binds = [
       ...plan.folders.map((folder) => ({ source: folder, target: folder, mode: "rw" as const })),
       // The image contains only the product, so mount the test's own files.
-      { source: path.join(root, "tests/chaos"), target: "/app/tests/chaos", mode: "ro" as const },
+      { source: path.join(root, "tests/chaos"), target: `${installation}/app/tests/chaos`, mode: "ro" as const },
     ];
     const container = await new PlacedContainer(image)
       .placeAt(this.#network, this.endpoint(plan.name).host)
@@ -137,8 +139,12 @@ export class ContainerDriver implements ClusterDriver {
       .withName(`${this.#network}-${plan.name}`)
       // All containers share the log folder, so a restarted container reuses the compiled code.
       .withEnvironment({ ...plan.environment, NODE_COMPILE_CACHE: path.join(path.dirname(plan.logPath), "compiled") })
+      .withEnvironment({ NODE_OPTIONS: `--import=${installation}/app/tools/bundles.mjs` })
+      // Only root can be sure to have access to the mounted folders.
+      .withUser("0")
+      .withWorkingDir(`${installation}/app`)
       .withBindMounts(binds)
-      .withEntrypoint(["/bin/node"])
+      .withEntrypoint([`${installation}/lib/node`])
       .withCommand([...plan.command])
       .start();
     this.#placed.set(plan.name, { container, isPaused: false });
@@ -176,6 +182,6 @@ async function removeLeftovers(): Promise<void> {
     const column = what === "container" ? "{{.Names}}" : "{{.Name}}";
     const names = (await runCommand(["docker", what, "ls", ...all, "--format", column])).split("\n").filter(isLeftover);
     for (const name of names)
-      await runCommand(["docker", what, "rm", ...(what === "container" ? ["--force"] : []), name]);
+      await runCommand(["docker", what, "rm", ...(what === "container" ? ["--force", "--volumes"] : []), name]);
   }
 }
