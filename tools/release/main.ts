@@ -10,12 +10,13 @@ import { createGzip } from "node:zlib";
 import { ensurePageBuilt } from "../../packages/supervisor/src/page-build.ts";
 import { root } from "../run-steps.ts";
 import { tarOf } from "./archives.ts";
+import { debianPackageOf, packageNameOf } from "./debian-package.ts";
 import { architectures } from "./downloads.ts";
 import { ReleaseError, writeFolder } from "./files.ts";
 import { readSource } from "./source.ts";
 import { planTree, type ReleaseTree } from "./tree.ts";
 
-const formats = ["tree", "tarball"] as const;
+const formats = ["tree", "tarball", "deb"] as const;
 
 const usage = `Usage: npm run release -- [OPTION...]
   --arch ARCH      Build only for ${architectures.join(" or ")}.
@@ -66,7 +67,7 @@ async function main(): Promise<void> {
   const options = readOptions();
   if (options.help) return console.log(usage);
   const chosenArchitectures = choose(architectures, options.arch ?? architectures);
-  const chosenFormats = choose(formats, options.format ?? ["tarball"]);
+  const chosenFormats = choose(formats, options.format ?? ["tarball", "deb"]);
   const output = path.resolve(process.env["HOLDFAST_CALLER_DIRECTORY"] ?? ".", options.out);
   const source = readSource(options.commit);
   if (source.isModified)
@@ -85,6 +86,8 @@ async function main(): Promise<void> {
       console.log(top);
     }
     if (chosenFormats.includes("tarball")) checksums.push(await save(`${top}.tar.gz`, tarballOf(tree, options.quick)));
+    if (chosenFormats.includes("deb"))
+      checksums.push(await save(path.join(output, packageNameOf(tree)), [await debianPackageOf(tree, options.quick)]));
   }
   if (hasArchives) await writeFile(checksumsFile, checksums.join(""));
 }

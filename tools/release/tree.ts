@@ -1,5 +1,6 @@
 import path from "node:path";
 import { root } from "../run-steps.ts";
+import { shellFiles } from "../shell-files.ts";
 import { appFiles } from "./app-files.ts";
 import { type Architecture, findNode } from "./downloads.ts";
 import { below, copyOf, fileWith, modes, type ReleaseFile } from "./files.ts";
@@ -42,6 +43,8 @@ export function planTree(source: Source, architecture: Architecture): ReleaseTre
     fileWith(`${JSON.stringify({ version, commit, ...(isModified && { isModified }) })}\n`, "app/release.json"),
     ...below("app", appFiles(packages, architecture)),
     copyOf(path.join(root, "LICENSE"), "share/doc/LICENSE"),
+    copyOf(path.join(root, "deploy/debian/holdfast.conf"), "share/doc/holdfast.conf"),
+    ...Object.entries(shellFiles()).map(([name, text]) => fileWith(text, `share/${name}`)),
   ];
   return { name: `holdfast-${version}-linux-${architecture}`, source, architecture, files };
 }

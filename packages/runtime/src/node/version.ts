@@ -1,9 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { isSystemError } from "@holdfast/base";
+import { installation } from "./installation.ts";
 
 const root = path.resolve(import.meta.dirname, "../../../..");
-const releaseFile = path.join(root, "release.json");
 
 /** Identifies a build. `npm run release` writes these fields to `release.json`. */
 interface Build {
@@ -14,20 +14,19 @@ interface Build {
   readonly isModified?: boolean;
 }
 
-/** Whether this program runs from a tarball, a package or a container image, and not from a checkout. */
-function isRelease(): boolean {
-  return existsSync(releaseFile);
-}
-
 /** Returns the version of this release or checkout, such as "0.1.0+109f669f". An unknown commit is omitted. */
 export function readVersion(): string {
-  const build = isRelease() ? (JSON.parse(readFileSync(releaseFile, "utf8")) as Build) : readCheckout();
+  const build = installation() === "release" ? readJson("release.json") : readCheckout();
   if (build.commit === "") return build.version;
   return `${build.version}+${build.commit.slice(0, 8)}${build.isModified === true ? ".modified" : ""}`;
 }
 
+function readJson(name: string): Build {
+  return JSON.parse(readFileSync(path.join(root, name), "utf8")) as Build;
+}
+
 function readCheckout(): Build {
-  const { version } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as { readonly version: string };
+  const { version } = readJson("package.json");
   const head = readGitFile("HEAD").trim().replace("ref: ", "");
   // Git stores a branch's commit either in a separate file, or at the start of the branch's line in `packed-refs`.
   const packed = readGitFile("packed-refs")
