@@ -40,7 +40,7 @@ export function decideRemoveMachine(
       const advice = lastReplicasAdvice(isAway ? row.name : "its nodes", isAway);
       return refuse("precondition", `${row.name} holds the last replicas of some files. ${advice}`);
     }
-    const removal = decideRemove(tables, { nodeId, isForced });
+    const removal = decideRemove(tables, { nodeId, isForced }, row.nodeIds);
     if (!removal.ok) return removal;
     events.push(...removal.value.events);
   }

@@ -124,6 +124,14 @@ it("keeps a machine whose nodes together hold every replica of a chunk, even by 
   expect(apply(decideRemoveMachine(world.tables, { machineId: 1, isForced: true }))).toContain("last replicas");
 });
 
+it("does not count a machine's other nodes as remaining replicas when it is removed without force", () => {
+  const { world, report, apply } = founded({ nodeUuids: uuids(1, 2, 4, 5) });
+  report(2, { gatewayUrl: "http://attic" });
+  world.store();
+  world.fold({ kind: "replicationChanged", replication: 2 });
+  expect(apply(decideRemoveMachine(world.tables, { machineId: 1, isForced: false }))).toContain("too few replicas");
+});
+
 it("recognises a machine with a new secret by its nodes, but only if it presents the join secret", () => {
   const { report, roles } = founded();
   report(5, { nodeUuids: uuids(1) });

@@ -119,14 +119,19 @@ export function decideFail(tables: TableReader, request: AdminCommandOf<"failNod
 /**
  * Removes a node, or does nothing if it has already been removed. The removal is refused with `precondition` if chunks
  * would be left with too few replicas. `isForced` overrides this check, unless the node has a chunk's last replica.
- * Other errors: `notFound`.
+ * `leavingIds` lists the nodes that are removed together with it, whose replicas do not count. Other errors: `notFound`.
  */
-export function decideRemove(tables: TableReader, request: AdminCommandOf<"removeNode">): DecideResult {
+export function decideRemove(
+  tables: TableReader,
+  request: AdminCommandOf<"removeNode">,
+  leavingIds: readonly number[] = [],
+): DecideResult {
   const found = findNode(tables, request.nodeId);
   if (!found.ok) return found.error.kind === "precondition" ? unchanged : found;
   const row = found.value;
   const standings = standingsIn(tables);
-  const losses = countLosses(tables, row.nodeId, { isLeft: standings.stays, wanted: replicationOf(tables) });
+  const stays = (nodeId: number): boolean => standings.stays(nodeId) && !leavingIds.includes(nodeId);
+  const losses = countLosses(tables, row.nodeId, { isLeft: stays, wanted: replicationOf(tables) });
   const last = countLosses(tables, row.nodeId, { isLeft: standings.counts, wanted: 1 });
   if (last.lastReplicasCount > 0) {
     const advice = lastReplicasAdvice(row.name, !replicasCount(row));
