@@ -41,6 +41,11 @@ catalog:
   "@jsquash/jxl": 1.3.0
   "@napi-rs/canvas": 1.2.1
   "@noble/hashes": 2.5.0
+  "@opentelemetry/api": 1.10.0
+  "@opentelemetry/exporter-trace-otlp-http": 0.302.0
+  "@opentelemetry/exporter-trace-otlp-proto": 0.302.0
+  "@opentelemetry/resources": 3.1.2
+  "@opentelemetry/sdk-trace": 3.1.2
   "@silurus/ooxml": 0.90.2
   "@simplewebauthn/browser": 14.0.0
   "@simplewebauthn/server": 14.0.3
