@@ -19,12 +19,13 @@ import { type AttackName, attackNames, defaultAttacks } from "./noisy-neighbour/
 import { measureNoisyNeighbour } from "./noisy-neighbour/noisy-neighbour.ts";
 import { printReport } from "./report.ts";
 import { separateProcesses, startLocalCluster } from "@holdfast/tests-conformance";
+import { measureTracing } from "./versus/tracing.ts";
 import { measureVersus, type VersusOptions } from "./versus/versus.ts";
 import { measureWebDav } from "./webdav/webdav.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
-  // These three print tables of their own.
+  // These four print tables of their own.
   async "noisy-neighbour"() {
     const areGoalsMet = await measureNoisyNeighbour({
       attacks: values.attacks.split(",").map((word) => attackOf(word)),
@@ -36,6 +37,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
   },
   s3: () => measureS3(versusOptions()).then(() => []),
   versus: () => measureVersus(versusOptions()).then(() => []),
+  tracing: () => measureTracing(versusOptions()).then(() => []),
   "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
@@ -121,17 +123,17 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "s3", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "s3", "tracing", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH, --minio PATH
                       the programs of SeaweedFS and MinIO, for "versus" (MinIO then needs curl) and "s3"
-  --workloads REGEX   only these rows of "versus" or "s3", such as "16 KiB down|lookups|at rest"
-  --runs N            "versus" and "s3" report the median of N runs, each with new stores (1)
-  --processes         "versus", "s3" and "noisy-neighbour" start Holdfast with a process for each role
+  --workloads REGEX   only these rows of "versus", "s3" or "tracing", such as "16 KiB down|lookups|at rest"
+  --runs N            "versus", "s3" and "tracing" report the median of N runs, each with new stores (1)
+  --processes         "versus", "s3", "tracing" and "noisy-neighbour" start Holdfast with a process for each role
   --hosts             "versus" starts Holdfast on hosts in network namespaces, with the gateway away from masters and replicas; needs root
   --chart FILE        "versus" writes its comparison with the peers as an SVG
-  --scale N           "versus" and "s3" multiply times and sizes by this, such as 0.1 to try it out (1);
+  --scale N           "versus", "s3" and "tracing" multiply times and sizes by this, such as 0.1 to try it out (1);
                       "noisy-neighbour" multiplies only its times
   --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
                       ${attackNames.join(", ")}
@@ -254,7 +256,7 @@ const options: BenchOptions = {
  * These benchmarks run only when requested by name, because they need minutes of time, gigabytes of space or other
  * programs.
  */
-const rare = ["noisy-neighbour", "scale", "s3", "search-inside", "webdav", "second-sync"];
+const rare = ["noisy-neighbour", "scale", "s3", "tracing", "search-inside", "webdav", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {

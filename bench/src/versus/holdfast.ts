@@ -19,6 +19,8 @@ import {
 export interface Build {
   readonly name: string;
   readonly checkout: string;
+  /** Additional environment variables for a cluster on one machine. */
+  readonly settings?: Readonly<Record<string, string>>;
 }
 
 export interface Layout {
@@ -115,7 +117,11 @@ async function startMachine(
   settings: Readonly<Record<string, string>> = {},
 ): Promise<Cluster> {
   const port = await freePort();
-  const { pid } = await launch(place, npmStart(build, `--port ${port}`), layout, { ...account, ...settings });
+  const { pid } = await launch(place, npmStart(build, `--port ${port}`), layout, {
+    ...account,
+    ...build.settings,
+    ...settings,
+  });
   const description = "`npm start`: three masters, four nodes and a gateway; three replicas";
   return { pids: [pid], description, client: await signIn(`http://127.0.0.1:${port}`) };
 }

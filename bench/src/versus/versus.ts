@@ -35,7 +35,7 @@ interface Comparison {
 }
 
 /** The number of bytes that one store writes during a run, plus a margin. */
-const storeBytesMax = 8e9;
+export const storeBytesMax = 8e9;
 
 /**
  * Runs the same workloads on this build and on other stores in turn, and prints the results as Markdown. This build is

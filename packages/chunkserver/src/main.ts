@@ -11,7 +11,7 @@ import {
   trashRetentionMsByPreset,
   type JoinToken,
 } from "@holdfast/base";
-import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
+import { createJsonLogger, createMetrics, openTracing, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import {
   createNodeClock,
@@ -233,6 +233,8 @@ export const program = defineProgram({
       random: createNodeRandom(),
       disk: createNodeDisk(),
     };
+    const tracer = await openTracing({ ...ports, role: "chunkserver", name: values.name });
+    cleanup.defer(() => tracer?.stop());
     const directories = [values.data, ...values.moreData].map((path) => resolve(path));
     // Each disk has a ballast file, which is deleted if the node needs its space in order to start.
     const ballasts = await Promise.all(
@@ -260,6 +262,7 @@ export const program = defineProgram({
     cleanup.defer(() => enrolment?.stop());
     const network = createGrpcNetwork({
       ...ports,
+      tracer,
       isTrustedNetwork: values.trustedNetwork,
       ...(enrolment === undefined ? {} : { security: enrolment.trust }),
     });

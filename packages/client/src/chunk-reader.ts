@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { equalBytes, gatewayActor, HoldfastError, toHex, unreadableReason, unreadableWords } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
-import type { Logger } from "@holdfast/observability";
+import { endSpanAfter, type Logger } from "@holdfast/observability";
 import {
   ChunkDataService,
   ChunkFileService,
@@ -18,7 +18,7 @@ import type { ChunkRead } from "./chunk-plan.ts";
 import type { LocalReplicas, UnverifiedBytes } from "./local-replicas.ts";
 import type { MasterClient } from "./master-client.ts";
 import type { OngoingRead, ReplicaChoice } from "./replica-choice.ts";
-import { cancelledError, nodesBusyError, toHoldfastError } from "./request-scope.ts";
+import { cancelledError, nodesBusyError, toHoldfastError, withSpan } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
 /** An extent up to this size is read with a single message. This covers every file that is stored in a pack. */
@@ -80,7 +80,11 @@ export class ChunkReader {
    */
   read(wanted: WantedChunk, scope: RequestScope): Promise<ChunkFrames> {
     if (scope.signal.aborted) return Promise.reject(cancelledError());
-    return new HedgedRead(this.#options, wanted, scope).run();
+    const span = scope.span?.child("read chunk", {
+      "holdfast.chunk_id": String(wanted.layout.chunkId),
+      "holdfast.size_bytes": wanted.read.lengthBytes,
+    });
+    return endSpanAfter(span, new HedgedRead(this.#options, wanted, withSpan(scope, span)).run());
   }
 }
 
@@ -163,7 +167,8 @@ class HedgedRead {
 
   async #fetch(place: ChunkPlace, signal: AbortSignal, ongoing: OngoingRead): Promise<ChunkFrames> {
     const { layout, read, isFromQuarantine = false } = this.#wanted;
-    const call = { signal, requestId: this.#scope.requestId, timeoutMs: this.#options.limits.tryTimeoutMs };
+    const { requestId, span } = this.#scope;
+    const call = { signal, requestId, span, timeoutMs: this.#options.limits.tryTimeoutMs };
     const onFirstByte = (): void => this.#noteFirstByte(place, ongoing);
     if (read.isWhole && !isFromQuarantine) {
       const bytes = await (read.lengthBytes <= smallExtentBytesMax

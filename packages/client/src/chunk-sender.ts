@@ -155,6 +155,7 @@ class SendOnce {
       const call = client.writeChunk(this.#frames(chain), {
         signal: this.#cancel.signal,
         requestId: this.#scope.requestId,
+        span: this.#scope.span,
         dataBytes: lengthOf(this.#chunk.pieces),
       });
       for await (const ack of call) this.#takeAck(chain, ack);

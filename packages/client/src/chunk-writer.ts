@@ -11,7 +11,7 @@ import {
   phrase,
 } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
-import type { Logger } from "@holdfast/observability";
+import { endSpanAfter, type Logger } from "@holdfast/observability";
 import { WrittenChunkSchema } from "@holdfast/proto/master/v1/content";
 import type { ChunkPlace, WrittenChunk } from "@holdfast/proto/master/v1/content";
 import type { Random } from "@holdfast/runtime";
@@ -19,7 +19,7 @@ import { isWorthFanningOut, lengthOf, sendChunk } from "./chunk-sender.ts";
 import type { ChunkSenderOptions, Destination, SendOutcome } from "./chunk-sender.ts";
 import type { ClusterInfo } from "./cluster-info.ts";
 import type { GrantedChunk, GrantPool } from "./grant-pool.ts";
-import { nodesBusyError, retryTransientErrors, type RequestScope } from "./request-scope.ts";
+import { nodesBusyError, retryTransientErrors, withSpan, type RequestScope } from "./request-scope.ts";
 
 /** The maximum number of attempts to write one chunk, across all of its grants. */
 const triesMax = 6;
@@ -80,7 +80,12 @@ export class ChunkWriter {
    * new grant is used. Full nodes are retried while compaction frees space on them. Throws `cancelled`, `unavailable`,
    * `noSpace` or `tooBusy`, and passes on errors from the grant request.
    */
-  async write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
+  write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
+    const span = scope.span?.child("write chunk", { "holdfast.size_bytes": lengthOf(content.pieces) });
+    return endSpanAfter(span, this.#write(content, clusterInfo, withSpan(scope, span)));
+  }
+
+  async #write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
     const { willFreeSpace, timers } = this.#options;
     let attemptCount = 0;
     const attempt = () =>
@@ -106,6 +111,7 @@ export class ChunkWriter {
         attempt ??= new GrantAttempt(await grants.take(scope.signal), clusterInfo.writeCopiesMin);
         const { clusterId } = clusterInfo;
         const chunk = { ...content, clusterId, chunkId: attempt.granted.chunkId, generation: firstGeneration };
+        scope.span?.annotate({ "holdfast.chunk_id": String(chunk.chunkId) });
         const destination: Destination = {
           places: attempt.places,
           writeCopiesMin: attempt.writeCopiesMin,

@@ -54,7 +54,7 @@ export async function* readBytes(
 ): AsyncGenerator<Uint8Array> {
   const reads = readsOf(file, range);
   const stop = linkAbort(scope.signal);
-  const inner = { requestId: scope.requestId, signal: stop.signal, retryForMs: scope.retryForMs };
+  const inner = { requestId: scope.requestId, signal: stop.signal, retryForMs: scope.retryForMs, span: scope.span };
   const ahead: { readonly read: ChunkRead; readonly frames: Promise<ChunkFrames> }[] = [];
   let aheadBytes = 0;
   let next = 0;

@@ -53,7 +53,8 @@ export async function writeBytes(
 ): Promise<WrittenBytes> {
   throwIfCancelled(scope);
   const stop = linkAbort(scope.signal);
-  const upload = new Upload(options, { requestId: scope.requestId, signal: stop.signal, retryForMs: scope.retryForMs });
+  const { requestId, retryForMs, span } = scope;
+  const upload = new Upload(options, { requestId, signal: stop.signal, retryForMs, span });
   try {
     return await upload.run(source);
   } catch (error) {

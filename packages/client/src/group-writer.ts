@@ -8,6 +8,7 @@ import {
   packedFileBytesMax,
   stagedContentBytesMax,
 } from "@holdfast/base";
+import { failureOf, startSharedSpan, type Span } from "@holdfast/observability";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import { PackedExtentSchema, type WrittenChunk } from "@holdfast/proto/master/v1/content";
 import { crc32 } from "@node-rs/crc32";
@@ -99,13 +100,17 @@ export class GroupWriter {
     const signals = new Set(group.map(({ options }) => options.signal));
     for (const signal of signals) signal.addEventListener("abort", onAbort);
     const retryForMs = group.find(({ options }) => options.retryForMs !== undefined)?.options.retryForMs;
-    const scope = { requestId: first.options.requestId, signal: stop.signal, retryForMs };
+    const shared = startGroupSpan(group);
+    const span = group.length === 1 ? first.options.span : shared;
+    const scope = { requestId: first.options.requestId, signal: stop.signal, retryForMs, span };
     let chunk: WrittenChunk | undefined;
     try {
       if (first.sizeBytes > 0) chunk = await this.#write(group, scope);
       if (group.length === 1) await this.#commitAlone(first, chunk);
       else await this.#commit(dropCancelled(group), chunk, scope);
+      shared?.end();
     } catch (error) {
+      shared?.end(failureOf(error));
       // Releasing is safe even if the commit succeeded, because the masters never release a committed chunk.
       if (chunk !== undefined) this.#options.chunks.release([chunk]);
       for (const { answer } of group) answer.reject(error);
@@ -184,6 +189,21 @@ export class GroupWriter {
     }
     if (pack !== undefined && !results.some(usesChunk)) this.#options.chunks.release([pack]);
   }
+}
+
+/** Starts the span for the pack and the log entry that several commands share, if any of their requests is traced. */
+function startGroupSpan(group: readonly Member[]): Span | undefined {
+  if (group.length === 1 || !group.some(isTraced)) return undefined;
+  const span = startSharedSpan(
+    "write group",
+    group.map(({ options }) => options.span),
+  );
+  span?.annotate({ "holdfast.command_count": group.length });
+  return span;
+}
+
+function isTraced({ options }: Member): boolean {
+  return options.span !== undefined;
 }
 
 /** Rejects the members whose request was cancelled, and returns the others. */

@@ -101,10 +101,11 @@ const leaderProbeTimeoutMs = 1000;
 export function createMasterClient(options: MasterClientOptions): MasterClient {
   const caller = createLeaderCaller({ ...options, isLeading: (address) => isLeading(options.network, address) });
   const timeoutMs = options.timeoutMs ?? queryTimeoutMsDefault;
-  const commandCall = ({ requestId, signal, retryForMs: timeoutMs = commandTimeoutMs }: RequestScope) => ({
+  const commandCall = ({ requestId, signal, span, retryForMs: timeoutMs = commandTimeoutMs }: RequestScope) => ({
     timeoutMs,
     requestId,
     signal,
+    span,
   });
   let takesStaged = false;
   return {

@@ -1,4 +1,5 @@
 import { HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
+import type { Span } from "@holdfast/observability";
 import type { Timer, Timers } from "@holdfast/runtime";
 
 /** The context that is passed to every operation performed for one request. */
@@ -14,6 +15,8 @@ export interface RequestScope {
    * election. See `withLongRetries`.
    */
   readonly retryForMs?: number | undefined;
+  /** The span of the current step, if the request is traced. Copy it into every scope that you derive from this one. */
+  readonly span?: Span | undefined;
 }
 
 /**
@@ -28,6 +31,11 @@ const longRetryForMs = 45_000;
  */
 export function withLongRetries(scope: RequestScope): RequestScope {
   return { ...scope, retryForMs: longRetryForMs };
+}
+
+/** Returns the scope for one step of a request. If `span` is undefined, nothing within that step is traced. */
+export function withSpan(scope: RequestScope, span: Span | undefined): RequestScope {
+  return span === scope.span ? scope : { ...scope, span };
 }
 
 const retryPauseMs = 1000;

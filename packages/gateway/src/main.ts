@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { errorMessageOf, isHoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import { createJsonLogger, createMetrics, measureEventLoopDelay } from "@holdfast/observability/node";
+import { createJsonLogger, createMetrics, measureEventLoopDelay, openTracing } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import {
   createNodeClock,
@@ -131,6 +131,8 @@ export const program = defineProgram({
     await using cleanup = new AsyncDisposableStack();
     const metrics = createMetrics();
     const ports = { clock, logger, metrics, timers: createNodeTimers(), random: createNodeRandom() };
+    const tracer = await openTracing({ ...ports, role: "gateway", name: values.name });
+    cleanup.defer(() => tracer?.stop());
     let addresses: ReturnType<Gateway["addresses"]> = { masters: values.masters, gateways: [] };
     const stopFollowing = followAddresses(values.addressesFile, ({ masters, gateways }) => {
       addresses = { masters: masters.map(({ address }) => address), gateways };
@@ -187,7 +189,7 @@ export const program = defineProgram({
     parts.push(gateway);
     cleanup.defer(measureEventLoopDelay(metrics));
     isReceiving = gateway.isReceiving;
-    const handlers = createHttpHandlers(gateway, http, ports);
+    const handlers = createHttpHandlers(gateway, http, { ...ports, tracer });
     // Start the S3 server first, so that it is already listening by the time that /readyz responds.
     const s3 = await startS3Server(values, http, handlers.s3, ports);
     const servers = s3 === undefined ? [] : [s3];

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
+import { createJsonLogger, createMetrics, openTracing, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { maintainBallast, type MaintainedBallast, type KeyValueStore } from "@holdfast/runtime";
 import {
@@ -102,6 +102,8 @@ export const program = defineProgram({
     const timers = createNodeTimers();
     const random = createNodeRandom();
     const metrics = createMetrics();
+    const tracer = await openTracing({ role: "master", name: values.name, clock, timers, random, logger, metrics });
+    cleanup.defer(() => tracer?.stop());
     const certificates = await openCertificates(config, values.authorityFile, { clock, timers, logger });
     cleanup.defer(() => certificates?.stop());
     const ballast = await maintainBallast({
@@ -120,6 +122,7 @@ export const program = defineProgram({
       random,
       metrics,
       logger,
+      tracer,
       isTrustedNetwork: values.trustedNetwork,
       ...(certificates === undefined ? {} : { security: certificates.trust }),
     });

@@ -6,3 +6,6 @@ export type { Counter, Gauge, Histogram, MetricDescription, Metrics } from "./me
 export { createRecordingLogger } from "./recording-logger.ts";
 export type { LogRecord, RecordingLogger } from "./recording-logger.ts";
 export { durationHistogram } from "./duration-histogram.ts";
+export { endSpanAfter, failureOf, startSharedSpan } from "./tracing.ts";
+export type { Span, Tracer } from "./tracing.ts";
+export { parseRatio, readTracingConfig, tracesUrlOf } from "./tracing-config.ts";

@@ -24,7 +24,7 @@ export interface LeaderCallerOptions {
 
 export type LeaderCall<S extends DescService, T> = (client: ServiceClient<S>, options: CallOptions) => Promise<T>;
 
-export interface LeaderCallOptions {
+export interface LeaderCallOptions extends Pick<CallOptions, "span"> {
   /** The time limit for all attempts together. The default is 15 s. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
@@ -142,7 +142,7 @@ async function callLeader<S extends DescService, T>({
     const remainingMs = deadlineMs - clock.monotonicMs();
     try {
       const timeoutMs = Math.max(1, Math.min(remainingMs, options.tryTimeoutMs ?? tryTimeoutMsDefault));
-      const attempt = call(network.client(service, address), { requestId, timeoutMs, ...signal });
+      const attempt = call(network.client(service, address), { requestId, timeoutMs, span: limits.span, ...signal });
       const answer = await (attempts?.wait(address, attempt) ?? attempt);
       leader.noteAnswer(address);
       return answer;

@@ -1,4 +1,5 @@
 import type { DescMethod, DescService, MessageShape } from "@bufbuild/protobuf";
+import type { Span } from "@holdfast/observability";
 import type { PeerIdentity } from "./peer-identity.ts";
 
 export interface CallContext {
@@ -15,6 +16,8 @@ export interface CallContext {
    * trustworthy: a node may be forwarding bytes that it has not verified yet.
    */
   readonly isSameProcess?: boolean;
+  /** The server's span for this call, if the call is traced. */
+  readonly span?: Span | undefined;
 }
 
 export interface CallOptions {
@@ -28,6 +31,8 @@ export interface CallOptions {
    * How much file data the call will carry, if known. Calls with little data use the shared stream, which is cheaper.
    */
   readonly dataBytes?: number;
+  /** The span that the call belongs to. Without it, the call is not traced. */
+  readonly span?: Span | undefined;
 }
 
 type Input<M extends DescMethod> = MessageShape<M["input"]>;

@@ -20,6 +20,7 @@ import { crashOnUncaught, restartReasonOf } from "./launcher.ts";
 import { becomeDataOwner, findUnreadableFiles, requireVolume } from "./preflight.ts";
 import { startHelp, missingTransports, type ClusterSettings } from "./settings.ts";
 import { readStartSettings, type StartSettings } from "./start-settings.ts";
+import { traceProblemsOf, traceVariablesOf } from "./trace-settings.ts";
 import { removedMessage } from "./wait-until-ready.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
@@ -119,6 +120,8 @@ async function prepareStart(environment: EnvironmentSettings, directory: string)
     return exitCodes.ok;
   }
   if (read.kind === "problems") return refuseSettings(read.problems);
+  const traceProblems = traceProblemsOf(read.values, process.env);
+  if (traceProblems.length > 0) return refuseSettings(traceProblems);
   const { data, markerFile, check } = read.values;
   const dataPath = path.resolve(directory, data);
   try {
@@ -153,6 +156,7 @@ async function main(): Promise<number> {
   const asked = await prepareStart(environment, callerDirectory);
   if (typeof asked === "number") return asked;
   const { values } = asked;
+  Object.assign(process.env, traceVariablesOf(values));
   let cluster: LocalCluster;
   try {
     const health = new MachineHealth(stopWanted);

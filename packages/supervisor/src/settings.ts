@@ -10,6 +10,7 @@ import {
 } from "@holdfast/runtime/node";
 import { healthSettings } from "./health/settings.ts";
 import { localNodesMax } from "./local-nodes.ts";
+import { traceSettings } from "./trace-settings.ts";
 
 /** Settings that are passed to the gateway unchanged. The gateway validates them. */
 const gatewaySettings = {
@@ -319,6 +320,7 @@ export const clusterSettings = defineSettings({
     default: false,
     help: "use once after restoring the data folder or the machine from a snapshot, so that sync clients keep their newer files",
   },
+  ...traceSettings,
 });
 
 /** Returns the text that `--help` prints. */

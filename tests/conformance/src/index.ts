@@ -19,3 +19,4 @@ export { readMetric } from "./read-metric.ts";
 export { waitFor } from "./wait-for.ts";
 export { Workplace } from "./clients/client.ts";
 export { SyncFolder, syncChunkBytes, type SyncProgram } from "./clients/sync-folder.ts";
+export { startTraceCollector } from "./trace-collector.ts";

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { AsyncQueue, HoldfastError, must } from "@holdfast/base";
+import type { Span } from "@holdfast/observability";
 import { ChunkDataService, WriteChunkRequestSchema, WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { ForwardTarget, WriteChunkRequest, WriteChunkResponse, WriteHeader } from "@holdfast/proto/chunk/v1/chunk";
 import { errorKindToWire, type Network } from "@holdfast/rpc";
@@ -28,6 +29,7 @@ export interface ChunkForwarderOptions {
   /** The remaining nodes of the chain, starting with the next node. The list must not be empty. */
   readonly targets: readonly ForwardTarget[];
   readonly requestId: string;
+  readonly span?: Span | undefined;
   /** Called exactly once for each target. */
   readonly onAck: (ack: WriteChunkResponse) => void;
 }
@@ -82,12 +84,12 @@ export class ChunkForwarder {
   }
 
   async #run(): Promise<void> {
-    const { network, header, targets, requestId } = this.#options;
+    const { network, header, targets, requestId, span } = this.#options;
     const { address } = must(targets[0], "a forwarder has a target");
     try {
       const call = network
         .client(ChunkDataService, address)
-        .writeChunk(this.#frames, { signal: this.#cancel.signal, requestId, dataBytes: header.lengthBytes });
+        .writeChunk(this.#frames, { signal: this.#cancel.signal, requestId, span, dataBytes: header.lengthBytes });
       for await (const ack of call) if (this.#unanswered.delete(ack.nodeId)) this.#options.onAck(ack);
       this.#failUnanswered(
         new HoldfastError("unavailable", "The next node ended the write without acknowledging this replica."),

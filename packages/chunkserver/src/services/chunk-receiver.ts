@@ -47,7 +47,9 @@ export class ChunkReceiver {
   async receive(requests: AsyncIterable<WriteChunkRequest>, context: CallContext): Promise<void> {
     try {
       const sha256 = await this.#receiveFrames(requests, context);
+      const span = context.span?.child("sync replica");
       await this.#commit(sha256);
+      span?.end(this.#localError?.kind);
       await this.#forwarder?.finished();
     } catch (error) {
       this.#forwarder?.abort();
@@ -65,7 +67,7 @@ export class ChunkReceiver {
       if (chunk === undefined) {
         const header = headerFromWire(request, context.isSameProcess === true);
         chunk = newChunkFromWire(header);
-        await this.#begin(header, chunk, context.requestId);
+        await this.#begin(header, chunk, context);
         continue;
       }
       const { frame } = request;
@@ -81,13 +83,13 @@ export class ChunkReceiver {
     throw invalid("the stream ended before its trailer");
   }
 
-  async #begin(header: WriteHeader, chunk: NewChunk, requestId: string): Promise<void> {
+  async #begin(header: WriteHeader, chunk: NewChunk, { requestId, span }: CallContext): Promise<void> {
     const { store, node, network, timers, forwardLimits: limits } = this.#options;
     checkCluster(node().clusterId, header.clusterId);
     const targets = header.forward.filter(({ nodeId }) => nodeId !== node().nodeId);
     if (targets.length > 0) {
       const onAck = (ack: WriteChunkResponse): void => this.#queueAck(ack);
-      this.#forwarder = new ChunkForwarder({ network, timers, limits, header, targets, requestId, onAck });
+      this.#forwarder = new ChunkForwarder({ network, timers, limits, header, targets, requestId, span, onAck });
     }
     await this.#runLocalStep(async () => {
       this.#write = await store.beginWrite(chunk);

@@ -70,7 +70,8 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
   if (permission === "nobody") return undefined;
   const { info, response } = exchange;
   const { token, ip, requestId } = info;
-  const caller = await gateway.sessions.authorise({ token, ip, permission }, { requestId, signal });
+  const scope = { requestId, signal, span: exchange.scope.span };
+  const caller = await gateway.sessions.authorise({ token, ip, permission }, scope);
   exchange.usage.chargeTo(clientOf(caller));
   info.onSignedIn(caller);
   const { gateways } = gateway.addresses();
@@ -160,7 +161,7 @@ async function* answerAsStream(deps: ConnectDeps, call: IncomingCall): AsyncGene
 function handle({ gateway }: ConnectDeps, call: IncomingCall, caller: Caller | undefined): unknown {
   const { exchange, served, request, signal } = call;
   const ownId = "requestId" in request ? parseRequestId(String(request.requestId)) : undefined;
-  const scope = { requestId: ownId ?? exchange.info.requestId, signal };
+  const scope = { requestId: ownId ?? exchange.info.requestId, signal, span: exchange.scope.span };
   return served.handle(request, new Call(gateway, caller, scope, exchange));
 }
 

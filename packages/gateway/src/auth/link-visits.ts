@@ -167,7 +167,12 @@ export class LinkVisits {
     if (!(await hasher.verify(password, link.passwordHash, linkClient(link.sharerId, link.linkId, ip))))
       throw new HoldfastError("unauthenticated", phrase("The password is incorrect. Try again."));
     const value = create(ForgetAttemptsSchema, { keys: keysOf(counted) });
-    const options = { signal: scope.signal, requestId: newRequestId(random), actor: taskActors.signIn };
+    const options = {
+      signal: scope.signal,
+      span: scope.span,
+      requestId: newRequestId(random),
+      actor: taskActors.signIn,
+    };
     await masters.execute({ case: "forgetAttempts", value }, options);
     this.#remembered.set(key, { hash, untilMs: clock.monotonicMs() + rememberedMs });
     evictOldest(this.#remembered, rememberedMax);

@@ -150,7 +150,7 @@ export async function startSession(
   const requestId = newRequestId(deps.random);
   await deps.masters.execute(
     { case: "startSession", value },
-    { signal: scope.signal, requestId, actor: userActor(user.userId) },
+    { signal: scope.signal, span: scope.span, requestId, actor: userActor(user.userId) },
   );
   const caller = callerOfNewSession(user, value, lifetime, deps.clock.wallMs());
   return { caller, channel, token, deviceToken };

@@ -189,6 +189,6 @@ async function findSignIn({ masters }: SessionsDeps, ticket: string, scope: Requ
 }
 
 /** Returns options with a new request id, because one request from a client leads to several commands. */
-function optionsFor({ random }: SessionsDeps, { userId }: User, { signal }: RequestScope): CommandOptions {
-  return { requestId: newRequestId(random), signal, actor: userActor(userId) };
+function optionsFor({ random }: SessionsDeps, { userId }: User, { signal, span }: RequestScope): CommandOptions {
+  return { requestId: newRequestId(random), signal, span, actor: userActor(userId) };
 }

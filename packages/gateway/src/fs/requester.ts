@@ -80,11 +80,12 @@ export class Requester {
 
 /** Returns the options for a command that is sent on behalf of a caller. */
 export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions {
-  const { requestId, signal, retryForMs } = scope;
+  const { requestId, signal, retryForMs, span } = scope;
   return {
     requestId: ownRequestId(caller, requestId),
     signal,
     retryForMs,
+    span,
     actor: actorOf(caller),
     principal: principalOf(caller, scope),
   };

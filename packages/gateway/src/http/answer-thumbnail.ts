@@ -1,4 +1,5 @@
 import { kindOf } from "@holdfast/base";
+import { endSpanAfter } from "@holdfast/observability";
 import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/previews";
 import type { OpenFile } from "../fs/read-file.ts";
 import { clusterPartOf, isNotModified } from "./conditional.ts";
@@ -37,7 +38,8 @@ export async function answerThumbnail(
 ): Promise<Exclude<Outcome, { kind: "made" }> | undefined> {
   const headers = { ETag: `"v${file.versionId}${clusterPartOf(file.entry.tag)}-${wanted}"`, "Cache-Control": caching };
   if (isNotModified(header(request, "if-none-match"), headers.ETag)) return void response.writeHead(304, headers).end();
-  const outcome = await thumbnails.get(thumbnailSourceOf(file, scope.requestId), wanted, scope.signal);
+  const source = thumbnailSourceOf(file, scope.requestId);
+  const outcome = await endSpanAfter(scope.span?.child("get preview"), thumbnails.get(source, wanted, scope.signal));
   if (outcome.kind !== "made") return outcome;
   const contentType = contentTypes[wanted];
   if (wanted === "pages") response.setHeader("Content-Security-Policy", inlinePolicyOf(contentType));

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { anonymousClient, HoldfastError, must } from "@holdfast/base";
-import type { Logger, Metrics } from "@holdfast/observability";
+import type { Logger, Metrics, Tracer } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
 import { clientOf, type Caller } from "../fs/caller.ts";
 import { withLongRetries } from "../fs/ports.ts";
@@ -22,6 +22,8 @@ export interface HttpDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** Undefined if tracing is off. */
+  readonly tracer?: Tracer | undefined;
 }
 
 /** A protocol that is served below a prefix of the path. */
@@ -33,7 +35,7 @@ export interface Mount {
    */
   readonly isForPrograms?: boolean;
   /**
-   * Returns the name under which a request appears in logs and metrics. The set of names must stay small, regardless of
+   * Returns the name under which a request appears in logs, metrics and traces. The set of names must stay small, regardless of
    * the paths that clients send.
    */
   nameOf(path: string): string;
@@ -93,11 +95,16 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
     const folderPath = `${sentPath}/`;
     const mount = url === undefined ? undefined : mounts.find(([prefix]) => folderPath.startsWith(prefix))?.[1];
     const route = mount?.nameOf(path) ?? "bad";
-    log.follow(response, { method: request.method ?? "", route, requestId, isHealthCheck: isHealthCheck(path) });
+    const span = log.follow(response, {
+      method: request.method ?? "",
+      route,
+      requestId,
+      isHealthCheck: isHealthCheck(path),
+    });
     try {
       if (url === undefined || mount === undefined) throw badAddress();
       if (mount.isForPrograms !== true) site.requireOwnPage(request);
-      const scope = { requestId, signal: signalOf(response) };
+      const scope = { requestId, signal: signalOf(response), span };
       const info = site.infoOf(request, response, requestId);
       const usage = new RequestUsage(memory, response, connection, anonymousClient(info.ip));
       const exchange: Exchange = {
@@ -131,9 +138,9 @@ export function servePort(mount: PortMount, serving: Serving): HttpHandler {
   const { site, memory, log } = serving;
   return handlerOf(serving, async (request, response, connection, requestId) => {
     const route = mount.route(request);
-    log.follow(response, { method: request.method ?? "", route: route.name, requestId });
+    const span = log.follow(response, { method: request.method ?? "", route: route.name, requestId });
     try {
-      const scope = withLongRetries({ requestId, signal: signalOf(response) });
+      const scope = withLongRetries({ requestId, signal: signalOf(response), span });
       const ip = site.clientAddressOf(request);
       const usage = new RequestUsage(memory, response, connection, anonymousClient(ip));
       await endOfTurn();

@@ -6,8 +6,11 @@ import {
   type Histogram,
   type Logger,
   type Metrics,
+  type Span,
+  type Tracer,
 } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
+import { header } from "./exchange.ts";
 
 export interface LoggedRequest {
   readonly method: string;
@@ -22,6 +25,7 @@ export interface RequestLogDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly clock: Clock;
+  readonly tracer?: Tracer | undefined;
   /** Called for every response with a status of 500 or above, except for health checks. */
   readonly onFailure: () => void;
 }
@@ -36,7 +40,7 @@ export function isHealthCheck(path: string): boolean {
 const clientClosedStatus = 499;
 const durationBoundsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 60_000];
 
-/** Logs each request and updates the metrics when its response has ended. */
+/** Logs each request, updates the metrics and ends its span when its response has ended. */
 export class RequestLog {
   readonly #deps: RequestLogDeps;
   readonly #running: Gauge;
@@ -49,15 +53,27 @@ export class RequestLog {
     this.#running = deps.metrics.gauge({ name: "holdfast_gateway_requests_running", help: "Requests in progress." });
   }
 
-  /** Logs the request when its response has ended. */
-  follow(response: ServerResponse, request: LoggedRequest): void {
+  /** Logs the request when its response has ended. Returns the request's span if the request is traced. */
+  follow(response: ServerResponse, request: LoggedRequest): Span | undefined {
+    const span = this.#startSpan(response, request);
     const startedMs = this.#deps.clock.monotonicMs();
     this.#countRunning(1);
     response.once("close", () => {
       this.#countRunning(-1);
       const status = response.writableFinished || response.statusCode >= 500 ? response.statusCode : clientClosedStatus;
       this.#record(request, status, this.#deps.clock.monotonicMs() - startedMs);
+      span?.annotate({ "http.response.status_code": status });
+      span?.end(status >= 500 ? `${status}` : undefined);
     });
+    return span;
+  }
+
+  #startSpan({ req }: ServerResponse, request: LoggedRequest): Span | undefined {
+    if (request.isHealthCheck === true) return undefined;
+    const { method, route, requestId } = request;
+    const span = this.#deps.tracer?.startRequest(`${method} ${route}`, header(req, "traceparent"));
+    span?.annotate({ "http.request.method": method, "http.route": route, "holdfast.request_id": requestId });
+    return span;
   }
 
   #countRunning(change: number): void {

@@ -11,6 +11,7 @@ import {
   type ClientId,
   type Principal,
 } from "@holdfast/base";
+import { endSpanAfter } from "@holdfast/observability";
 import {
   CommandService,
   ContentComparisonSchema,
@@ -160,20 +161,25 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     });
   };
   return serve(CommandService, {
-    async execute(request, context: Pick<CallContext, "caller" | "signal">) {
+    async execute(request, context: Pick<CallContext, "caller" | "signal" | "span">) {
       const { caller } = context;
       if (caller?.role === "node") requireOwnReport(request, readerOf(store), caller.id);
       // A small change is submitted as a group of one command, because the leader then applies its events to the tables
       // once instead of twice.
-      return scheduler.run("command", { client: clientOfCommand(request), context }, () =>
-        isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request),
-      );
+      return scheduler.run("command", { client: clientOfCommand(request), context }, () => {
+        const span = context.span?.child("commit", { "holdfast.command": request.command?.command.case ?? "unknown" });
+        const done = isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request);
+        return endSpanAfter(span, done);
+      });
     },
-    async executeGroup(group, context: Pick<CallContext, "caller" | "signal">) {
+    async executeGroup(group, context: Pick<CallContext, "caller" | "signal" | "span">) {
       if (context.caller?.role === "node")
         throw new HoldfastError("denied", "A node may not store files. Nothing was changed.");
       const requests = requestsOfGroup(group);
-      const executeAll = () => Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)));
+      const executeAll = () => {
+        const span = context.span?.child("commit", { "holdfast.command_count": requests.length });
+        return endSpanAfter(span, Promise.allSettled(submitter.inOneEntry(() => requests.map(execute))));
+      };
       const call = { client: clientOfCommand(requests[0]), context };
       return answerOfGroup(await scheduler.run("command", call, executeAll));
     },

@@ -6,3 +6,4 @@ export { createJsonLogger, openLogFile } from "./json-logger.ts";
 export type { JsonLoggerOptions } from "./json-logger.ts";
 export type { LogLevel } from "../logger.ts";
 export { openLogOutput } from "./log-output.ts";
+export { openTracing } from "./open-tracing.ts";

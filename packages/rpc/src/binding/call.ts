@@ -33,8 +33,14 @@ export interface ClientCall<Sent = EncodedMessage, Received = Uint8Array> {
   cancel(error: HoldfastError): void;
 }
 
+/** What a transport knows about a call that has arrived. */
+export interface IncomingCall extends Omit<CallContext, "span"> {
+  /** See `OpenCall.traceparent`. */
+  readonly traceparent?: string | undefined;
+}
+
 /** The server's side of a call. */
-export interface ServerCall<Sent = EncodedMessage, Received = Uint8Array> extends CallContext {
+export interface ServerCall<Sent = EncodedMessage, Received = Uint8Array> extends IncomingCall {
   /**
    * Returns the next message, or undefined after the client's last one. Rejects with `cancelled` if the call has ended.
    */
@@ -57,7 +63,7 @@ export interface RemoteCall extends ServerCall {
 }
 
 /** The server's side of a unary call whose request has already arrived. Unlike a `ServerCall`, it needs no queues. */
-export interface UnaryServerCall<Sent = EncodedMessage> extends CallContext {
+export interface UnaryServerCall<Sent = EncodedMessage> extends IncomingCall {
   /** Ends the call with its answer. Throws `cancelled` if the call has ended. */
   respond(message: Sent): void;
   /** Ends the call with an error. Does nothing if the call has already ended. */
@@ -70,6 +76,8 @@ export interface OpenCall {
   readonly requestId: string;
   readonly timeoutMs: number | undefined;
   readonly signal: AbortSignal | undefined;
+  /** Identifies the client's span if the call is traced. */
+  readonly traceparent?: string | undefined;
 }
 
 /** Larger messages are refused with `tooLarge` before they are sent. */

@@ -1,7 +1,9 @@
 import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
 import { handledElsewhere, HoldfastError, toHex } from "@holdfast/base";
+import type { Span } from "@holdfast/observability";
 import type { Random } from "@holdfast/runtime";
 import type { CallOptions, ServiceClient } from "../service.ts";
+import { startClientSpan, traceCall } from "./call-spans.ts";
 import type { ClientCall, Codec, EncodedMessage, OpenCall } from "./call.ts";
 
 /** One request or a stream of requests, depending on the kind of method. */
@@ -32,11 +34,12 @@ export function pathOf(method: DescMethod): string {
 }
 
 /**
- * Creates a typed client for a service. `chooserOf` is called once for each method. The function that it returns
+ * Creates a typed client for a service at host:port. `chooserOf` is called once for each method. The function that it returns
  * chooses the transport for each call of that method.
  */
 export function bindClient<S extends DescService>(
   service: S,
+  address: string,
   chooserOf: (method: DescMethod) => ChooseTransport,
   random: Random,
 ): ServiceClient<S> {
@@ -47,13 +50,20 @@ export function bindClient<S extends DescService>(
     const callBy = callsByKind[method.methodKind];
     methods[method.localName] = (input: CallInput, options?: CallOptions): CallOutput => {
       const requestId = options?.requestId ?? toHex(random.bytes(8));
-      const open = { path, requestId, timeoutMs: options?.timeoutMs, signal: options?.signal };
-      return callBy({ method, choose, dataBytes: options?.dataBytes, open }, input as never);
+      const span = options?.span && startClientSpan(options.span, method, address);
+      const traceparent = span?.traceparent;
+      const open = { path, requestId, timeoutMs: options?.timeoutMs, signal: options?.signal, traceparent };
+      const call = { method, choose, dataBytes: options?.dataBytes, open };
+      return span === undefined ? callBy(call, input as never) : tracedCall(span, call, input);
     };
   }
   // The cast is safe because `methods` has one entry for each method, and each entry has the `ClientMethod` type for
   // that method's kind.
   return methods as unknown as ServiceClient<S>;
+}
+
+function tracedCall(span: Span, call: PendingCall, input: CallInput): CallOutput {
+  return traceCall(span, () => callsByKind[call.method.methodKind](call, input as never));
 }
 
 interface PendingCall {

@@ -1,10 +1,11 @@
 import type { DescMethod, Message } from "@bufbuild/protobuf";
 import { HoldfastError, type ErrorKind } from "@holdfast/base";
-import { durationHistogram, type Counter, type Metrics } from "@holdfast/observability";
+import { durationHistogram, type Counter, type Metrics, type Span, type Tracer } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import { toHoldfastError, type IncidentPorts } from "../errors/wire-error.ts";
 import type { CallContext, ServedService } from "../service.ts";
-import { callerGaveUp, type Codec, type ServerCall, type UnaryServerCall } from "./call.ts";
+import { tracedContextOf } from "./call-spans.ts";
+import { callerGaveUp, type Codec, type IncomingCall, type ServerCall, type UnaryServerCall } from "./call.ts";
 import { pathOf } from "./client-binding.ts";
 
 type Input = Message | AsyncIterable<Message>;
@@ -14,6 +15,10 @@ type Handler = (input: Input, context: CallContext) => Promise<Message> | AsyncI
 export interface ServerPorts extends IncidentPorts {
   readonly clock: Clock;
   readonly metrics: Metrics;
+  /** Undefined if tracing is off. */
+  readonly tracer?: Tracer | undefined;
+  /** Present if the cluster uses certificates. */
+  readonly security?: unknown;
 }
 
 /** How many calls a listener handles at a time, unless it is configured otherwise. */
@@ -42,8 +47,8 @@ export function bindServices(
 }
 
 /**
- * A method together with its handler. All transports pass their calls through this class, which limits, counts and
- * times them.
+ * A method together with its handler. All transports pass their calls through this class, which limits, counts, times
+ * and traces them.
  */
 export class ServedMethod {
   readonly path: string;
@@ -72,18 +77,19 @@ export class ServedMethod {
     const { method } = this;
     const { methodKind, output } = method;
     const startMs = this.#ports.clock.monotonicMs();
+    const context = this.#contextOf(call);
     try {
       this.#enter();
       const isOneRequest = methodKind === "unary" || methodKind === "server_streaming";
       const input = isOneRequest ? onlyRequest(method, await call.receive(), codec) : requestsOf(method, call, codec);
-      const answers = this.#handler(input, call);
+      const answers = this.#handler(input, context);
       if (methodKind === "unary" || methodKind === "client_streaming")
         await call.send(codec.encode(output, await (answers as Promise<Message>)));
       else for await (const answer of answers as AsyncIterable<Message>) await call.send(codec.encode(output, answer));
       call.end();
-      this.#leave("ok", startMs);
+      this.#leave("ok", startMs, context.span);
     } catch (thrown) {
-      this.#fail(call, thrown, startMs);
+      this.#leave(this.#fail(call, thrown), startMs, context.span);
     }
   }
 
@@ -91,14 +97,25 @@ export class ServedMethod {
   async answerUnary<S, R>(request: R, call: UnaryServerCall<S>, codec: Codec<S, R>): Promise<void> {
     const { input, output } = this.method;
     const startMs = this.#ports.clock.monotonicMs();
+    const context = this.#contextOf(call);
     try {
       this.#enter();
-      const answer = await (this.#handler(codec.decode(input, request), call) as Promise<Message>);
+      const answer = await (this.#handler(codec.decode(input, request), context) as Promise<Message>);
       call.respond(codec.encode(output, answer));
-      this.#leave("ok", startMs);
+      this.#leave("ok", startMs, context.span);
     } catch (thrown) {
-      this.#fail(call, thrown, startMs);
+      this.#leave(this.#fail(call, thrown), startMs, context.span);
     }
+  }
+
+  /**
+   * Returns the context for a call's handler. Some methods can be called without a certificate, and such a caller must
+   * not be able to make this process record spans.
+   */
+  #contextOf(call: IncomingCall): CallContext {
+    const { tracer, security } = this.#ports;
+    if (tracer === undefined || call.traceparent === undefined) return call;
+    return security !== undefined && call.caller === undefined ? call : tracedContextOf(tracer, this.method, call);
   }
 
   /**
@@ -111,15 +128,17 @@ export class ServedMethod {
     throw new HoldfastError("tooBusy", message);
   }
 
-  #fail(call: Omit<UnaryServerCall, "respond">, thrown: unknown, startMs: number): void {
+  /** Ends a call with an error, and returns the error's kind. */
+  #fail(call: Omit<UnaryServerCall, "respond">, thrown: unknown): ErrorKind {
     const error = isCausedByAbort(thrown, call.signal)
       ? callerGaveUp(call.signal)
       : toHoldfastError(thrown, this.#ports, { method: this.path, requestId: call.requestId });
     call.end(error);
-    this.#leave(error.kind, startMs);
+    return error.kind;
   }
 
-  #leave(kind: ErrorKind | "ok", startMs: number): void {
+  #leave(kind: ErrorKind | "ok", startMs: number, span: Span | undefined): void {
+    span?.end(kind === "ok" ? undefined : kind);
     this.#limit.callCount--;
     let counter = this.#counters.get(kind);
     if (counter === undefined) {

@@ -139,7 +139,7 @@ class GrpcNetwork implements Network {
         return this.#counted(connection, connections.plain(connection));
       };
     };
-    return bindClient(service, chooserOf, this.#options.random);
+    return bindClient(service, address, chooserOf, this.#options.random);
   }
 
   #connectionsTo(address: string, role: PeerRole): Connections {

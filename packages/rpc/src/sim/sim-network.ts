@@ -86,7 +86,7 @@ class Hub implements SimNetwork {
           return this.#open(process, address, call);
         };
         const transport = { codec: simCodec, open };
-        const client = bindClient(service, () => () => transport, process.random);
+        const client = bindClient(service, address, () => () => transport, process.random);
         clients.set(key, client);
         return client;
       },

@@ -280,6 +280,6 @@ async function userById(deps: SessionsDeps, userId: bigint, scope: RequestScope)
 }
 
 /** Executes a command with a new request id, because one request from the browser leads to several commands. */
-function execute({ masters, random }: SessionsDeps, command: CommandCase, { signal }: RequestScope) {
-  return masters.execute(command, { requestId: newRequestId(random), signal, actor });
+function execute({ masters, random }: SessionsDeps, command: CommandCase, { signal, span }: RequestScope) {
+  return masters.execute(command, { requestId: newRequestId(random), signal, span, actor });
 }

@@ -52,6 +52,10 @@ export abstract class DirectCall {
     return this.#abort.signal;
   }
 
+  get traceparent(): string | undefined {
+    return this.#open.traceparent;
+  }
+
   get isEnded(): boolean {
     return this.#isEnded;
   }

@@ -6,6 +6,7 @@ import type { WireTransport } from "../../binding/client-binding.ts";
 import { wireCodec } from "../../binding/message-codec.ts";
 import { watchCaller } from "../../binding/watch-caller.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
+import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, fromWireError, requestIdHeader } from "../../errors/wire-error.ts";
 import { connectMsMax, type RemoteServer } from "../client-tls.ts";
 import { channelOptions, grpcJsServerName } from "./grpc-js-options.ts";
@@ -55,6 +56,7 @@ export class GrpcJsConnection implements WireTransport {
     const start = (client: Client): Stream => {
       const metadata = new (loadGrpc().Metadata)();
       metadata.set(requestIdHeader, open.requestId);
+      if (open.traceparent !== undefined) metadata.set(traceparentHeader, open.traceparent);
       const leftMs = (open.timeoutMs ?? Infinity) - (clock.monotonicMs() - startMs);
       return client.makeBidiStreamRequest(open.path, asIs, asIs, metadata, { deadline: clock.wallMs() + leftMs });
     };

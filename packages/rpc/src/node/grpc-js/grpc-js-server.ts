@@ -3,6 +3,7 @@ import type { ConnectionInjector, Server, ServerDuplexStream } from "@grpc/grpc-
 import { must, toHex, type HoldfastError } from "@holdfast/base";
 import { callerGone, type EncodedMessage, type RemoteCall } from "../../binding/call.ts";
 import type { ServerPorts } from "../../binding/server-binding.ts";
+import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, requestIdHeader, toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
 import type { Dispatcher } from "../dispatcher.ts";
@@ -66,6 +67,10 @@ class GrpcJsServerCall implements RemoteCall {
     // A broken connection causes an error or a close event; both abort the handler.
     stream.on("error", abort);
     stream.on("close", abort);
+  }
+
+  get traceparent(): string | undefined {
+    return this.#stream.metadata.get(traceparentHeader)[0]?.toString();
   }
 
   get signal(): AbortSignal {

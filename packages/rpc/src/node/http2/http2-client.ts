@@ -12,6 +12,7 @@ import type { WireTransport } from "../../binding/client-binding.ts";
 import { wireCodec } from "../../binding/message-codec.ts";
 import { watchCaller } from "../../binding/watch-caller.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
+import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, fromWireError, requestIdHeader } from "../../errors/wire-error.ts";
 import { connectMsMax, type RemoteServer } from "../client-tls.ts";
 import { describeChainError } from "../tls-peer.ts";
@@ -57,6 +58,7 @@ export class Http2Connection implements WireTransport {
       "content-type": "application/grpc+proto",
       te: "trailers",
       [requestIdHeader]: open.requestId,
+      ...(open.traceparent === undefined ? undefined : { [traceparentHeader]: open.traceparent }),
       ...(open.timeoutMs === undefined ? {} : { "grpc-timeout": formatTimeout(open.timeoutMs) }),
     });
     const call = new Http2ClientCall(stream, open, this.#timers);

@@ -10,6 +10,7 @@ import { toHex, type HoldfastError } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
 import { callerGone, deadlinePassed, timeoutMsMax, type EncodedMessage, type RemoteCall } from "../../binding/call.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
+import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, requestIdHeader, toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
 import type { Dispatcher, DispatcherOptions } from "../dispatcher.ts";
@@ -71,6 +72,7 @@ interface CallInfo {
 
 class Http2ServerCall implements RemoteCall {
   readonly requestId: string;
+  readonly traceparent: string | undefined;
   readonly peer: string;
   readonly caller: PeerIdentity | undefined;
   readonly #stream: ServerHttp2Stream;
@@ -85,6 +87,7 @@ class Http2ServerCall implements RemoteCall {
     this.#stream = stream;
     this.caller = given.caller;
     this.requestId = given.requestId;
+    this.traceparent = headers[traceparentHeader]?.toString();
     this.#timers = given.timers;
     this.peer = given.peer;
     this.#channel = new MessageChannel(stream, {

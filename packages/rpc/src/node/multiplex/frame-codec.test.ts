@@ -22,6 +22,7 @@ const fields = fc.record({
   error: fc.uint8Array({ maxLength: 300, size: "max" }),
   isCancelled: fc.boolean(),
   isClosing: fc.boolean(),
+  traceparent: text,
 } satisfies Record<keyof typeof FrameSchema.field, unknown>);
 
 test.for([MultiplexRequestSchema, MultiplexResponseSchema])(

@@ -29,6 +29,7 @@ const tags = {
   error: lengthTag(field.error),
   isCancelled: varintTag(field.isCancelled),
   isClosing: varintTag(field.isClosing),
+  traceparent: lengthTag(field.traceparent),
 } satisfies Record<keyof typeof field, number>;
 /**
  * The maximum size of all field headers in a frame. Each header has a tag of one byte and a varint of up to five bytes.
@@ -58,7 +59,8 @@ export function encodeFrames(frames: readonly OutgoingFrame[]): EncodedMessage {
 function encodeFields({ frame, message }: OutgoingFrame): Uint8Array {
   const pathBytes = Buffer.byteLength(frame.path);
   const requestIdBytes = Buffer.byteLength(frame.requestId);
-  const target = Buffer.allocUnsafe(headsBytesMax + pathBytes + requestIdBytes + frame.error.length);
+  const traceparentBytes = frame.traceparent === "" ? 0 : Buffer.byteLength(frame.traceparent);
+  const target = Buffer.allocUnsafe(headsBytesMax + pathBytes + requestIdBytes + traceparentBytes + frame.error.length);
   let end = writeHead(target, 0, tags.callId, frame.callId);
   if (pathBytes > 0) {
     end = writeHead(target, end, tags.path, pathBytes);
@@ -67,6 +69,10 @@ function encodeFields({ frame, message }: OutgoingFrame): Uint8Array {
   if (requestIdBytes > 0) {
     end = writeHead(target, end, tags.requestId, requestIdBytes);
     end += target.write(frame.requestId, end);
+  }
+  if (traceparentBytes > 0) {
+    end = writeHead(target, end, tags.traceparent, traceparentBytes);
+    end += target.write(frame.traceparent, end);
   }
   if (frame.error.length > 0) {
     end = writeHead(target, end, tags.error, frame.error.length);
@@ -124,6 +130,7 @@ function readFrame(reader: BinaryReader): Frame {
     else if (tag === tags.error) frame.error = reader.bytes();
     else if (tag === tags.isCancelled) frame.isCancelled = reader.bool();
     else if (tag === tags.isClosing) frame.isClosing = reader.bool();
+    else if (tag === tags.traceparent) frame.traceparent = reader.string();
     else skipField(reader, tag);
   }
   if (reader.pos !== end) throw new RangeError("a field is longer than its frame");

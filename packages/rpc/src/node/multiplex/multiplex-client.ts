@@ -127,6 +127,7 @@ class MultiplexedCall implements ClientCall {
     const frame = this.#writer.add(this.#callId);
     frame.path = open.path;
     frame.requestId = open.requestId;
+    if (open.traceparent !== undefined) frame.traceparent = open.traceparent;
     if (open.timeoutMs !== undefined) frame.timeoutMs = Math.min(Math.max(1, Math.ceil(open.timeoutMs)), uint32Max);
     this.#unwatch = watchCaller(open, timers, this);
   }

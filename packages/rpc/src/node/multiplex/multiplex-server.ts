@@ -93,6 +93,7 @@ export class MultiplexServer {
 
 class MultiplexedCall implements RemoteCall {
   readonly requestId: string;
+  readonly traceparent: string | undefined;
   readonly peer: string;
   readonly caller: PeerIdentity | undefined;
   readonly #callId: number;
@@ -102,8 +103,9 @@ class MultiplexedCall implements RemoteCall {
   readonly #deadline: Timer | undefined;
   #isEnded = false;
 
-  constructor({ callId, requestId, timeoutMs }: Frame, server: MultiplexServer) {
+  constructor({ callId, requestId, traceparent, timeoutMs }: Frame, server: MultiplexServer) {
     this.requestId = requestId === "" ? server.carrier.requestId : requestId;
+    this.traceparent = traceparent === "" ? undefined : traceparent;
     this.peer = server.carrier.peer;
     this.caller = server.carrier.caller;
     this.#callId = callId;

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/rpc/v1/rpc.proto.
  */
 export const file_holdfast_rpc_v1_rpc: GenFile = /*@__PURE__*/
-  fileDesc("Chlob2xkZmFzdC9ycGMvdjEvcnBjLnByb3RvEg9ob2xkZmFzdC5ycGMudjEiOgoQTXVsdGlwbGV4UmVxdWVzdBImCgZmcmFtZXMYASADKAsyFi5ob2xkZmFzdC5ycGMudjEuRnJhbWUiOwoRTXVsdGlwbGV4UmVzcG9uc2USJgoGZnJhbWVzGAEgAygLMhYuaG9sZGZhc3QucnBjLnYxLkZyYW1lItABCgVGcmFtZRIPCgdjYWxsX2lkGAEgASgNEgwKBHBhdGgYAiABKAkSEgoKcmVxdWVzdF9pZBgDIAEoCRISCgp0aW1lb3V0X21zGAQgASgNEhQKB21lc3NhZ2UYBSABKAxIAIgBARIUCgxjcmVkaXRfYnl0ZXMYBiABKA0SDwoHaXNfbGFzdBgHIAEoCBINCgVlcnJvchgIIAEoDBIUCgxpc19jYW5jZWxsZWQYCSABKAgSEgoKaXNfY2xvc2luZxgKIAEoCEIKCghfbWVzc2FnZTJqChBNdWx0aXBsZXhTZXJ2aWNlElYKCU11bHRpcGxleBIhLmhvbGRmYXN0LnJwYy52MS5NdWx0aXBsZXhSZXF1ZXN0GiIuaG9sZGZhc3QucnBjLnYxLk11bHRpcGxleFJlc3BvbnNlKAEwAWIGcHJvdG8z");
+  fileDesc("Chlob2xkZmFzdC9ycGMvdjEvcnBjLnByb3RvEg9ob2xkZmFzdC5ycGMudjEiOgoQTXVsdGlwbGV4UmVxdWVzdBImCgZmcmFtZXMYASADKAsyFi5ob2xkZmFzdC5ycGMudjEuRnJhbWUiOwoRTXVsdGlwbGV4UmVzcG9uc2USJgoGZnJhbWVzGAEgAygLMhYuaG9sZGZhc3QucnBjLnYxLkZyYW1lIuUBCgVGcmFtZRIPCgdjYWxsX2lkGAEgASgNEgwKBHBhdGgYAiABKAkSEgoKcmVxdWVzdF9pZBgDIAEoCRISCgp0aW1lb3V0X21zGAQgASgNEhQKB21lc3NhZ2UYBSABKAxIAIgBARIUCgxjcmVkaXRfYnl0ZXMYBiABKA0SDwoHaXNfbGFzdBgHIAEoCBINCgVlcnJvchgIIAEoDBIUCgxpc19jYW5jZWxsZWQYCSABKAgSEgoKaXNfY2xvc2luZxgKIAEoCBITCgt0cmFjZXBhcmVudBgLIAEoCUIKCghfbWVzc2FnZTJqChBNdWx0aXBsZXhTZXJ2aWNlElYKCU11bHRpcGxleBIhLmhvbGRmYXN0LnJwYy52MS5NdWx0aXBsZXhSZXF1ZXN0GiIuaG9sZGZhc3QucnBjLnYxLk11bHRpcGxleFJlc3BvbnNlKAEwAWIGcHJvdG8z");
 
 /**
  * @generated from message holdfast.rpc.v1.MultiplexRequest
@@ -126,6 +126,13 @@ export type Frame = Message<"holdfast.rpc.v1.Frame"> & {
    * @generated from field: bool is_closing = 10;
    */
   isClosing: boolean;
+
+  /**
+   * The caller's span, in the format of the W3C `traceparent` header. Sent with `path` if the call is traced.
+   *
+   * @generated from field: string traceparent = 11;
+   */
+  traceparent: string;
 };
 
 /**
