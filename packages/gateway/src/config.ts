@@ -93,6 +93,22 @@ export const gatewaySettings = defineSettings({
     max: 64 * 1024 * mebibyte,
     help: "The maximum memory for all uploads together.",
   },
+  stopDelaySeconds: {
+    type: "integer",
+    unit: "seconds",
+    default: 0,
+    min: 0,
+    max: 300,
+    help: "How long the gateway accepts new requests after SIGTERM, while a load balancer notices that it is stopping.",
+  },
+  stopGraceSeconds: {
+    type: "integer",
+    unit: "seconds",
+    default: 3,
+    min: 0,
+    max: 3600,
+    help: "How long requests in progress may continue after that delay.",
+  },
   cacheDirectory: optionalText(
     "The folder for thumbnails, which you can empty at any time. Without it, no thumbnails are created.",
   ),

@@ -75,6 +75,8 @@ export interface Gateway {
   readonly readiness: Readiness;
   readonly failures: FailureReporter;
 
+  /** Ends all watches, which would otherwise keep a stopping server waiting. Other requests continue to work. */
+  endWatches(): void;
   /** Stops all watches and background work. */
   stop(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { errorMessageOf, isHoldfastError } from "@holdfast/base";
+import { errorMessageOf, isHoldfastError, secondMs } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { createJsonLogger, createMetrics, measureEventLoopDelay, openTracing } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
@@ -71,6 +71,7 @@ function httpConfigOf(values: GatewaySettings): HttpConfig {
     s3PublicUrl: parseS3PublicUrl(values.s3PublicUrl),
     trustedProxies: values.trustedProxies,
     webDirectory: resolve(values.webDirectory),
+    stopGraceMs: values.stopGraceSeconds * secondMs,
   };
 }
 
@@ -115,6 +116,12 @@ async function startS3Server(
   }
 }
 
+/** Refuses new connections, and waits for the requests in progress. The rest of the gateway must still be running. */
+async function stopServers(servers: readonly HttpServer[], gateway: Gateway): Promise<void> {
+  gateway.endWatches();
+  await Promise.all(servers.map((server) => server.stop()));
+}
+
 /** The gateway program. Unless `--processes` is set, it runs inside the supervisor's process. */
 export const program = defineProgram({
   name: "holdfast-gateway",
@@ -149,9 +156,7 @@ export const program = defineProgram({
     const plainHttp = httpConfigOf(values);
     let s3Listener: S3Listener | undefined;
     const tls = await openTls(values, plainHttp, ports);
-    // These parts stop concurrently, because a server waits for streams that end only when the gateway stops.
-    const parts: { stop(): Promise<void> }[] = tls === undefined ? [] : [tls];
-    cleanup.defer(async () => void (await Promise.all(parts.map((part) => part.stop()))));
+    cleanup.defer(() => tls?.stop());
     const http = { ...plainHttp, tls: tls?.config };
     const config = await gatewayConfigOf(values, http, enrolment);
     const passwordHasher = createArgon2PasswordHasher(ports.random, metrics);
@@ -186,23 +191,28 @@ export const program = defineProgram({
       signInProvider,
       supervisor: supervisorOf(values),
     });
-    parts.push(gateway);
+    cleanup.defer(() => gateway.stop());
     cleanup.defer(measureEventLoopDelay(metrics));
     isReceiving = gateway.isReceiving;
     const handlers = createHttpHandlers(gateway, http, { ...ports, tracer });
     // Start the S3 server first, so that it is already listening by the time that /readyz responds.
     const s3 = await startS3Server(values, http, handlers.s3, ports);
     const servers = s3 === undefined ? [] : [s3];
-    parts.push(...servers);
+    cleanup.defer(() => stopServers(servers, gateway));
     if (s3 !== undefined)
       s3Listener = { port: values.s3Port, isSecure: tls !== undefined, publicUrl: http.s3PublicUrl };
     const server = await startHttpServer(http, handlers.drive, { metrics });
-    parts.push(server);
-    tls?.keepRenewed(server, ...servers);
+    servers.unshift(server);
+    tls?.keepRenewed(...servers);
+    cleanup.defer(async () => {
+      for (const each of servers) each.endKeepAlive();
+      await ports.timers.sleep(values.stopDelaySeconds * secondMs);
+    });
     logger.info("gateway.listening", { address: server.address, s3Address: s3?.address ?? "" });
     const running = cleanup.move();
     return { stop: () => running.disposeAsync() };
   },
+  stopTimeoutMs: ({ stopDelaySeconds, stopGraceSeconds }) => (stopDelaySeconds + stopGraceSeconds + 12) * secondMs,
 });
 
 if (import.meta.main) await runMain(program);

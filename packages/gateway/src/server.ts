@@ -169,6 +169,10 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     readiness,
     failures,
     thumbnails,
+    endWatches() {
+      statusFeed.stop();
+      feed.endWatches();
+    },
     async stop() {
       stopping.abort();
       signIn.messages.stop();

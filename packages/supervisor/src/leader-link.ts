@@ -1,6 +1,7 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import {
+  AnnounceStopRequestSchema,
   AwaitRevocationRequestSchema,
   FetchBackupRequestSchema,
   FetchLabelsRequestSchema,
@@ -36,6 +37,8 @@ export interface LeaderLink {
     recorded: { readonly idFloor: number; readonly changeNumber: number },
     signal: AbortSignal,
   ): Promise<void>;
+  /** Reports that this machine has stopped its nodes. It gives up after a few seconds. */
+  announceStop(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -43,6 +46,8 @@ export interface LeaderLink {
  * The leader ends each `AwaitRevocation` call within a minute, so a longer wait means that the connection is broken.
  */
 const awaitRevocationTimeoutMs = 70_000;
+/** Long enough to skip one master that is offline. A machine's stop takes this much longer if there is no leader. */
+const announceStopTimeoutMs = 2500;
 
 /**
  * Connects to the masters. The machine's secret is sent to a master only if its certificate was issued by `authority`,
@@ -87,6 +92,11 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
       waiting = { address: leaderAddress(), cancel: new AbortController() };
       const options = { signal: AbortSignal.any([signal, waiting.cancel.signal]), timeoutMs: awaitRevocationTimeoutMs };
       await network.client(MachineService, waiting.address).awaitRevocation(request, options);
+    },
+    async announceStop() {
+      const request = create(AnnounceStopRequestSchema, { secret });
+      const limits = { timeoutMs: announceStopTimeoutMs };
+      await caller.call(MachineService, (client, options) => client.announceStop(request, options), limits);
     },
     close: () => network.close(),
   };

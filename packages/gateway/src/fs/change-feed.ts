@@ -48,6 +48,7 @@ export class ChangeFeed {
   readonly #waitingForIndex = new Set<() => void>();
   #replay: WatchResponse[] = [];
   #replayAfterIndex = 0n;
+  #areWatchesEnded = false;
   #lastIndex: bigint | undefined;
   #running: Promise<void> | undefined;
 
@@ -66,10 +67,16 @@ export class ChangeFeed {
     this.#running = this.#run();
   }
 
+  /** Ends all present and future watches. Listeners still get every message, so revocations still take effect. */
+  endWatches(): void {
+    this.#areWatchesEnded = true;
+    for (const watcher of this.#watchers.keys()) watcher.close();
+  }
+
   /** Ends the subscription and all watches. */
   async stop(): Promise<void> {
     this.#stop.abort();
-    for (const watcher of this.#watchers.keys()) watcher.close();
+    this.endWatches();
     for (const wake of this.#waitingForIndex) wake();
     await this.#running;
   }
@@ -136,7 +143,7 @@ export class ChangeFeed {
       this.leave(dropped);
     }
     if (dropped === mailbox) throw tooManyWatchers();
-    if (this.#stop.signal.aborted) mailbox.close();
+    if (this.#areWatchesEnded) mailbox.close();
     return mailbox;
   }
 

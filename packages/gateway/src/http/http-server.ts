@@ -14,6 +14,11 @@ export interface HttpServer {
   readonly address: string;
   /** Uses another certificate for new connections. It has no effect on a server without TLS. */
   readonly useCertificate: (next: ServerCertificate) => void;
+  /**
+   * Closes each connection after its next response, and announces this with `Connection: close`. Closing an idle
+   * connection without notice would fail a request that the client sends at the same moment.
+   */
+  endKeepAlive(): void;
   /** Refuses new connections, and closes existing connections after `stopGraceMs`. */
   stop(): Promise<void>;
 }
@@ -54,7 +59,11 @@ export async function startHttpServer(
   // that can never be sent.
   tlsServer?.prependListener("tlsClientError", (_error, socket) => socket.destroy());
   server.timeout = config.idleTimeoutMs;
-  const inTurn = oneAtATime((request, response) => handler(request, response, connections.of(request.socket)));
+  let isKeepingAlive = true;
+  const inTurn = oneAtATime((request, response) => {
+    if (!isKeepingAlive) response.setHeader("Connection", "close");
+    handler(request, response, connections.of(request.socket));
+  });
   server.on("request", inTurn);
   // Without this listener, Node would send "100 Continue" before the handler has checked the headers.
   server.on("checkContinue", inTurn);
@@ -72,7 +81,13 @@ export async function startHttpServer(
   return {
     address: `${config.host}:${sockets.port}`,
     useCertificate: ({ certificate, key }) => tlsServer?.setSecureContext({ cert: certificate, key }),
-    stop: () => stop(sockets, connections, config.stopGraceMs),
+    endKeepAlive: () => void (isKeepingAlive = false),
+    stop: () => {
+      isKeepingAlive = false;
+      // A response that began earlier leaves its connection open. Node closes it about a second after this timeout.
+      server.keepAliveTimeout = 1;
+      return stop(sockets, connections, config.stopGraceMs);
+    },
   };
 }
 

@@ -1,6 +1,7 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError, must, ok, taskActors } from "@holdfast/base";
 import {
+  AnnounceStopResponseSchema,
   AwaitRevocationResponseSchema,
   FetchBackupResponseSchema,
   LogPositionSchema,
@@ -13,6 +14,8 @@ import type { Submitter } from "../application/submission.ts";
 import { compareRecords, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
 import { decideReport, findMachine } from "../domain/cluster/machines/decide-report.ts";
 import { backupKeyTable } from "../domain/cluster/machines/state.ts";
+import { decideNodesDown } from "../domain/cluster/nodes/decide.ts";
+import { listNodes } from "../domain/cluster/nodes/tables.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { idFloorCounter, readCounter, replicationOf } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
@@ -69,6 +72,8 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       return answer;
     },
 
+    announceStop: ({ secret }) => recordStop(options, hashSecret(secret)),
+
     async *fetchLabels(request, { signal }) {
       using _stream = openStream(tables, request.secret, streamCounts);
       yield* streamRecoveryRecords(options, listings, request, signal);
@@ -94,6 +99,24 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
         yield create(FetchBackupResponseSchema, { data });
     },
   });
+}
+
+/** Records a machine's nodes as offline, which makes the gateways drop their grants for those nodes. */
+async function recordStop({ store, submitter, leadership }: MachineServiceOptions, secretSha256: Uint8Array) {
+  requireLeader(leadership);
+  const machine = findMachine(readerOf(store), secretSha256);
+  if (machine === undefined || machine.isRemoved)
+    throw new HoldfastError("denied", "The cluster does not know this machine.");
+  await submitter.submit({
+    actor: taskActors.supervisor,
+    decide: (tables, { atMs }) => {
+      const stopped = listNodes(tables)
+        .filter(({ nodeId }) => machine.nodeIds.includes(nodeId))
+        .map(({ nodeId }) => ({ nodeId, reason: "its machine was stopped" }));
+      return ok({ events: decideNodesDown(tables, stopped, atMs), outcome: {} });
+    },
+  });
+  return create(AnnounceStopResponseSchema);
 }
 
 /**

@@ -28,6 +28,8 @@ const routes: Readonly<Record<string, Route>> = {
   "holdfast.master.v1.WatchService": steady,
   // Supervisors call this method frequently, but lack the certificate that the shared stream requires.
   "holdfast.machines.v1.MachineService/Report": steady,
+  // A machine that is stopping must not have to load grpc-js first.
+  "holdfast.machines.v1.MachineService/AnnounceStop": steady,
 };
 
 /**

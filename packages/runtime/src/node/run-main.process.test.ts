@@ -16,7 +16,7 @@ await runMain({
   name: "probe",
   settings: defineSettings({ manner: { type: "choice", choices: ["run", "refuse", "throw", "reject", "hang"], help: "What to do" } }),
   createLogger: () => ({ info: write, error: (event, fields) => write(event + " " + fields.message) }),
-  stopTimeoutMs: 200,
+  stopTimeoutMs: () => 200,
   start: async ({ manner }) => {
     if (manner === "refuse") throw new Error("no disk");
     const beat = setInterval(() => undefined, 1000);

@@ -41,8 +41,8 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
   readonly ownFolders?: (values: SettingsOf<T>) => readonly string[];
   /** Returns the path of the file to which the process id is written, or undefined to write no such file. */
   readonly pidFile?: (values: SettingsOf<T>) => string | undefined;
-  /** The time limit for `stop`, after which the process exits with code 1. The default is 15 s. */
-  readonly stopTimeoutMs?: number;
+  /** Returns the time limit for `stop`, after which the process exits with code 1. The default is 15 s. */
+  readonly stopTimeoutMs?: (values: SettingsOf<T>) => number;
 }
 
 const stopTimeoutMsDefault = 15_000;
@@ -101,7 +101,8 @@ export async function runProgram<T extends SettingsTable, L extends MainLogger>(
       return logger.info("process.stopped_while_starting", { name: program.name });
     }
     let stopping: Promise<void> | undefined;
-    const stop = (): Promise<void> => (stopping ??= stopInTime(running, program.stopTimeoutMs ?? stopTimeoutMsDefault));
+    const stop = (): Promise<void> =>
+      (stopping ??= stopInTime(running, program.stopTimeoutMs?.(values) ?? stopTimeoutMsDefault));
     onStarted?.(stop);
     const pidFile = program.pidFile?.(values);
     if (pidFile !== undefined) await writeFile(pidFile, `${process.pid}\n`);

@@ -16,7 +16,10 @@ export const stopGraceMs = 10_000;
 export type FixedShape = Omit<
   ClusterShape,
   "masters" | "isFounded" | "addressesFile" | "joinSecretFile" | "encryptionKeysFile"
->;
+> & {
+  /** How long the gateway may continue to serve requests after it was asked to stop. */
+  readonly gatewayDrainMs: number;
+};
 
 export interface RolesOptions {
   readonly fixed: FixedShape;
@@ -110,7 +113,7 @@ export class Roles {
   }
 
   async stopGateway(): Promise<void> {
-    await this.gateway?.stop(stopGraceMs);
+    await this.gateway?.stop(this.#options.fixed.gatewayDrainMs + stopGraceMs);
     this.gateway = undefined;
   }
 

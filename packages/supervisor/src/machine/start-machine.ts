@@ -19,6 +19,7 @@ import { saveSecretFile, newSecret } from "../secret-file.ts";
 import { gatewayFlags, type ClusterSettings } from "../settings.ts";
 import type { Supervised } from "../supervised-process.ts";
 import { WatchedFiles } from "../watched-files.ts";
+import { announceStop } from "./announce-stop.ts";
 import { describeMachine, listRunningNodes, type MachineParts } from "./condition.ts";
 import { gatewayUrls } from "./gateway-urls.ts";
 import { tokenOf } from "./join.ts";
@@ -117,6 +118,7 @@ export async function startMachine(
   const { nodes, nodeProcesses } = await openNodes(settings.chunkservers, tokenSecret, nodeOptions);
   await protectFiles(dataPath);
   cleanup.defer(() => roles.stopMasters());
+  cleanup.defer(() => (options.signal.aborted ? announceStop(roles) : undefined));
   cleanup.defer(() => nodes.stopAll());
   if (state.isFirst && authority !== undefined) cleanup.defer(await serveLocalNodes(nodes, authority, fixed));
   cleanup.defer(() => roles.stopGateway());
@@ -238,7 +240,10 @@ function shapeOf(
     noLeaderLease: settings.noLeaderLease,
     // A single node can hold only one replica. The leader raises the factor as nodes join.
     replication: settings.chunkservers === 1 ? 1 : settings.replication,
+    gatewayDrainMs: (settings.stopDelaySeconds + settings.stopGraceSeconds) * secondMs,
     gatewayFlags: [
+      ...["--stop-delay-seconds", String(settings.stopDelaySeconds)],
+      ...["--stop-grace-seconds", String(settings.stopGraceSeconds)],
       ...gatewayFlags(settings, callerDirectory),
       ...(hasLittleMemory() ? ["--uploads-held-bytes", String(littleMemoryUploadsHeldBytes)] : []),
     ],

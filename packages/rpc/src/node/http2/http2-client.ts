@@ -5,7 +5,9 @@ import {
   type ClientHttp2Stream,
   type IncomingHttpHeaders,
 } from "node:http2";
-import { errorCodeOf, HoldfastError } from "@holdfast/base";
+import { connect as connectTcp, isIP } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { errorCodeOf, HoldfastError, splitAddress } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
 import { callOver, clientStopping, type ClientCall, type EncodedMessage, type OpenCall } from "../../binding/call.ts";
 import type { WireTransport } from "../../binding/client-binding.ts";
@@ -16,6 +18,7 @@ import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, fromWireError, requestIdHeader } from "../../errors/wire-error.ts";
 import { connectMsMax, type RemoteServer } from "../client-tls.ts";
 import { describeChainError } from "../tls-peer.ts";
+import { limitHandshake } from "./limit-handshake.ts";
 import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { formatTimeout } from "./timeout-header.ts";
@@ -95,10 +98,15 @@ export class Http2Connection implements WireTransport {
 
   #connect(): ClientHttp2Session {
     const { address, tls } = this.#server;
-    const options = { settings: http2Settings, maxSessionMemory: sessionMemoryMb };
-    return tls === undefined
-      ? connect(`http://${address}`, options)
-      : connect(`https://${address}`, { ...options, ...tls() });
+    const target = splitAddress(address);
+    const servername = isIP(target.host) === 0 ? { servername: target.host } : {};
+    const socket =
+      tls === undefined
+        ? connectTcp(target)
+        : connectTls({ ...target, ...servername, ...tls(), ALPNProtocols: ["h2"] });
+    limitHandshake(socket, this.#timers);
+    const options = { settings: http2Settings, maxSessionMemory: sessionMemoryMb, createConnection: () => socket };
+    return connect(`${tls === undefined ? "http" : "https"}://${address}`, options);
   }
 }
 
