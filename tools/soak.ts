@@ -53,6 +53,7 @@ const parts: readonly Step[] = [
   tests("clients", "--network", "clients.soak"),
   tests("s3", "--network", "s3-kills.soak"),
   tests("spread", "--network", "spread.soak"),
+  tests("rolling", "--network", "rolling.soak"),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   tests("compose", "--network", "compose.soak"),
