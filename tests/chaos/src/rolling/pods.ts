@@ -67,7 +67,10 @@ export class Pods {
 
   /** Runs `holdfast init`, and returns its exit code. */
   async init(): Promise<unknown> {
-    const [code] = (await once(this.#spawn(this.names[0] ?? "", ["packages/cli/src/main.ts", "init"]), "exit")) as unknown[];
+    const [code] = (await once(
+      this.#spawn(this.names[0] ?? "", ["packages/cli/src/main.ts", "init"]),
+      "exit",
+    )) as unknown[];
     return code;
   }
 
