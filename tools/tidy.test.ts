@@ -29,6 +29,9 @@ describe("tidy: each rule reports its violations", () => {
     expect(messages("packages/web/src/features/a.ts", text)[0]).toContain("only over HTTPS");
     expect(messages("packages/web/src/lib/a.ts", text)).toEqual([]);
   });
+  it("refuses fields that reject international e-mail addresses", () => {
+    expect(messages("packages/web/src/features/a.tsx", '<input type="email" />;')[0]).toContain("use emailInput");
+  });
   it("refuses assertions that check a page only once", () => {
     const file = "tests/e2e/a.browser.test.ts";
     expect(messages(file, 'expect(await page.getByRole("row").count()).toBe(2);')[0]).toContain(

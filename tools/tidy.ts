@@ -95,6 +95,11 @@ const bannedTexts: readonly BannedText[] = [
     appliesTo: (file) => file.endsWith(".browser.test.ts"),
   },
   {
+    pattern: /\btype="email"/,
+    message: "use emailInput from lib/form-text.ts, because this type breaks international addresses",
+    appliesTo: isProduct,
+  },
+  {
     pattern: /@ts-(ignore|nocheck)/,
     message: "fix the type error instead of suppressing it",
     appliesTo: (file) => !isTool(file),

@@ -4,6 +4,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from "
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { translateLikeChrome } from "./src/translate-like-chrome.ts";
 
 /** The tests run in order on one in-memory cluster. The last test destroys its files. */
 describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the overview", () => {
@@ -91,6 +92,22 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await expect.poll(() => page.getByPlaceholder("Unchanged").inputValue()).toBe("");
     await press("Remove mail server");
     await page.getByText("The mail server was removed").waitFor();
+  });
+
+  test("the settings keep working, and show current text, after the browser has translated them", async () => {
+    const kept = "No server is set up for this message, so it was placed in the outbox on the People page.";
+    const status = page.getByRole("status").filter({ hasText: /outbox/i });
+    await press("Send a test message");
+    await expect.poll(() => status.textContent()).toBe(kept);
+    await page.getByLabel("Repair speed").fill("80");
+    await page.getByText("A node copies 100 GB in 21 min for repair").waitFor();
+    await translateLikeChrome(page);
+    await expect.poll(() => status.textContent()).toBe(kept.toUpperCase());
+    await press("SEND A TEST MESSAGE");
+    await expect.poll(() => status.textContent()).toBe(kept);
+    await page.getByLabel("Repair speed").fill("160");
+    await page.getByText("A node copies 100 GB in 10 min for repair").waitFor();
+    await page.reload();
   });
 
   test("settings are validated before they can be saved, and take effect afterwards", async () => {

@@ -1,5 +1,5 @@
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { seedAccount, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import {
@@ -16,7 +16,7 @@ import {
 import { ensureBuiltPage } from "./src/built-page.ts";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 
-const eva = { email: "eva@example.org", password: "kelp and barnacles" };
+const eva = { email: "éva@müller.example", password: "kelp and barnacles" };
 const phone = { width: 390, height: 844, isTouch: true };
 
 /** The tests run in order: a user is invited, uses the account, and is deleted. */
@@ -64,8 +64,13 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await page.keyboard.press("Tab");
     await page.keyboard.type("0,002");
     expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
+    const isEmailSet = vi.spyOn(cluster.gateway.messages, "isSet").mockResolvedValue(true);
     await page.keyboard.press("Enter");
     const link = await linkOf(page);
+    isEmailSet.mockRestore();
+    // The message has only been queued, and may still fail.
+    await page.getByText("This link is being sent to the user by e-mail.").waitFor();
+    await expect.poll(() => page.getByRole("dialog").getAttribute("lang")).toBe("en");
     await page.keyboard.press("Escape");
     await personOf(page, eva.email).getByText("invited").waitFor();
     expect(await axeFindings(page)).toEqual([]);
@@ -151,7 +156,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await page.getByLabel("New password").fill("a third passphrase");
     await page.getByRole("button", { name: "Save and sign in" }).click();
     await page.getByRole("button", { name: "Sign in", exact: true }).waitFor();
-    await signIn(page, { email: eva.email, password: "a third passphrase" });
+    await signIn(page, { email: "éva@xn--mller-kva.example", password: "a third passphrase" });
     await rowOf(page, "a.bin").waitFor();
     await context.close();
   });
@@ -159,7 +164,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
   test("an administrator can require sign-in codes for a user", async () => {
     const { page } = admin;
     await choose(eva.email, "Two-factor authentication…");
-    await page.getByLabel("By e-mail to eva@example.org").check();
+    await page.getByLabel(`By e-mail to ${eva.email}`).check();
     await page.getByLabel("By SMS").check();
     await page.getByLabel("Phone number").fill("+49 151 1234 5678");
     expect(await axeFindings(page, "[role=dialog]")).toEqual([]);
@@ -170,7 +175,7 @@ describe.skipIf(mustSkipBrowser("people"))("people", () => {
     await other.page.getByLabel("E-mail").fill(eva.email);
     await other.page.getByLabel("Password", { exact: true }).fill("a third passphrase");
     await other.page.keyboard.press("Enter");
-    await other.page.getByText("We sent a six-digit code to e•••@example.org").waitFor();
+    await other.page.getByText("We sent a six-digit code to é•••@müller.example").waitFor();
     await other.page.getByRole("button", { name: "Send a code to +49•••78" }).waitFor();
     await other.leave();
   });

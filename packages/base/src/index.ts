@@ -46,6 +46,7 @@ export { FairQueue, type FairQueueLimits } from "./fair-queue.ts";
 export { compile } from "./compile.ts";
 export { combineCrc32, crc32OfSmall } from "./crc32.ts";
 export type { ChecksummedLength } from "./crc32.ts";
+export { emailKey, findByEmail, isSameEmail, matchEmail, normaliseEmail } from "./email.ts";
 export { isContactChannel, isPhoneNumber } from "./contact.ts";
 export type { ContactChannel } from "./contact.ts";
 export {

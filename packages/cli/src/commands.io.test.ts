@@ -186,6 +186,13 @@ test("an invitation or reset link to 127.0.0.1 comes with a warning that other p
   }
 });
 
+test("an invitation that has only been queued is not called sent", async () => {
+  const isEmailSet = vi.spyOn(cluster.gateway.messages, "isSet").mockResolvedValue(true);
+  onTestFinished(() => isEmailSet.mockRestore());
+  expect(await linesOf("user", "invite", "kai@müller.example")).toContain("This link is being sent to them by e-mail.");
+  expect(await linesOf("user", "sign-out", "kai@xn--mller-kva.example")).toContain("kai@müller.example");
+});
+
 test("an interrupted folder transfer prints a command that resumes it", async () => {
   const interrupt = (...words: readonly string[]): Promise<void> => {
     const { command, rest } = requireCommand(words);

@@ -2,7 +2,15 @@ import { argon2, randomBytes } from "node:crypto";
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { HoldfastError, ignoringCodes, isPhoneNumber, joinSentences, parseObject } from "@holdfast/base";
+import {
+  HoldfastError,
+  ignoringCodes,
+  isPhoneNumber,
+  joinSentences,
+  matchEmail,
+  normaliseEmail,
+  parseObject,
+} from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 
 /** An account to add to a `UserStore`. */
@@ -39,7 +47,7 @@ export class UserStore {
 
   /** Adds an account. Errors: `invalidArgument`, `nameTaken` (without `isForced`), `precondition` (malformed file). */
   async add(user: NewStoredUser): Promise<void> {
-    const email = user.email.trim().toLowerCase();
+    const email = normaliseEmail(user.email);
     if (!/^[^\s@]+@[^\s@]+$/.test(email) || email.length > 254)
       throw new HoldfastError("invalidArgument", `"${user.email}" is not an e-mail address.`);
     if (user.password.length < passwordMinLength)
@@ -59,7 +67,8 @@ export class UserStore {
         `"${unknown}" is not a valid channel. Choose from: ${channelsKnown.join(", ")}.`,
       );
     const users = await this.#read();
-    const others = users.filter((stored) => stored.email !== email);
+    const replaced = matchEmail(users, email);
+    const others = users.filter((stored) => !replaced.includes(stored));
     if (others.length !== users.length && !user.isForced) {
       throw new HoldfastError(
         "nameTaken",

@@ -143,6 +143,11 @@ export const gatewaySettings = defineSettings({
     max: 65_535,
     help: "The port of the mail server. Port 465 uses implicit TLS.",
   },
+  smtpImplicitTls: {
+    type: "boolean",
+    default: false,
+    help: "Use implicit TLS instead of STARTTLS on a port other than 465.",
+  },
   smtpUser: optionalText("The user name for the mail server."),
   smtpPasswordFile: optionalText("The file that contains the password for the mail server."),
   smtpAuthorityFile: optionalText(

@@ -38,7 +38,9 @@ const stopWords = new Set(
 
 /** Removes common English endings, so that "sharing", "shared" and "shares" all match "share". */
 function stemOf(word: string): string {
-  return word.replace(/ies$/, "y").replace(/(?<=\w{3})(ing|ed|es|(?<!s)s|e)$/, "");
+  // The plural is removed first, because it can follow another ending, as in "settings".
+  const singular = word.replace(/(?<=\w{2})ie[sd]$/, "y").replace(/(?<=\w{3})(?<!s)s$/, "");
+  return singular.replace(/(?<=\w{3})(ing|ed|e)$/, "");
 }
 
 /** Returns a function that finds the sections that best match a query, which may be a whole question. */

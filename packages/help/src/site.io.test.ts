@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { readSite, searchedSectionsOf } from "./node/site.ts";
+import { generatedPagesOf, readSite, searchedSectionsOf } from "./node/site.ts";
 import { createSearch } from "./search.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
@@ -50,6 +50,22 @@ test("the home page links to every guide", () => {
 });
 
 const search = createSearch(searchedSectionsOf(site));
+
+test.each([
+  ["settings", "setting"],
+  ["warnings", "warning"],
+  ["addresses", "address"],
+  ["copied", "copies"],
+])("searches for %j and %j find the same sections", (left, right) => {
+  expect(search(left)).not.toEqual([]);
+  expect(search(left)).toEqual(search(right));
+});
+
+test("a folder without a README gets a page that lists its contents", () => {
+  const pages = generatedPagesOf(site);
+  expect(pages.find(({ sitePath }) => sitePath === "how-to/")?.html).toContain('href="/help/how-to/share-with-a-link"');
+  expect(pages.map(({ sitePath }) => sitePath)).toContain("not-found");
+});
 
 test.each([
   ["how do I add users", "administration/add-users"],

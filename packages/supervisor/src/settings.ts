@@ -71,6 +71,11 @@ const gatewaySettings = {
     default: 587,
     help: "the port of the mail server",
   },
+  smtpImplicitTls: {
+    type: "boolean",
+    default: false,
+    help: "use implicit TLS instead of STARTTLS on a port other than 465",
+  },
   smtpUser: { type: "text", default: "", help: "the user name for the mail server" },
   smtpPasswordFile: { type: "text", default: "", help: "the file that contains the password for the mail server" },
   smtpAuthorityFile: {

@@ -1,4 +1,4 @@
-import { ignoringKinds, roleName, roles } from "@holdfast/base";
+import { emailKey, ignoringKinds, roleName, roles } from "@holdfast/base";
 import type { Share } from "@holdfast/proto/master/v1/shares";
 import type { ReviewAccessResponse } from "@holdfast/proto/sharing/v1/links";
 import { defineCommand } from "../command.ts";
@@ -53,9 +53,9 @@ export async function withReview(
 ): Promise<void> {
   const { shares } = await withRetries(() => session.shares.listShares({ entryId }));
   const managers = shares.filter(({ role, isInherited }) => !isInherited && role === roles.manager);
-  const managerNames = new Set(managers.map(({ grantee }) => (grantee?.email || grantee?.name)?.toLowerCase()));
+  const managerNames = new Set(managers.map(({ grantee }) => grantee && emailKey(grantee.email || grantee.name)));
   await change();
-  for (const granteeName of who.filter((name) => managerNames.has(name.trim().toLowerCase()))) {
+  for (const granteeName of who.filter((name) => managerNames.has(emailKey(name)))) {
     // Ignore a refusal, because a manager who has just removed their own share may no longer review access.
     const review = await withRetries(() => session.links.reviewAccess({ entryId, granteeName })).catch(
       ignoringKinds("denied", "notFound"),

@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
+import { findByEmail, formatBytes, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
 import type { User } from "@holdfast/proto/master/v1/users";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -301,11 +301,13 @@ async function findUser(session: Session, email: string): Promise<User> {
   return userWith((await withRetries(() => session.admin.listUsers({}))).users, email);
 }
 
-/** Finds an account by its e-mail address, ignoring case. Errors: `notFound`. */
+/** Finds an account by any spelling of its e-mail address. Errors: `notFound`. */
 export function userWith(users: readonly User[], email: string): User {
-  const wanted = email.trim().toLowerCase();
-  const found = users.find((user) => user.email === wanted);
+  const found = findByEmail(users, email);
   if (found === undefined)
-    throw new HoldfastError("notFound", `There is no account with the e-mail address ${wanted}. Nothing was changed.`);
+    throw new HoldfastError(
+      "notFound",
+      `There is no account with the e-mail address ${email.trim()}. Nothing was changed.`,
+    );
   return found;
 }

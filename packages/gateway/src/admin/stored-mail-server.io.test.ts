@@ -22,12 +22,17 @@ const isTestMessageKept = async () => (await adminClient().sendTestMessage({ add
 
 test("a stored mail server is used immediately, until it is removed", async () => {
   const admin = adminClient();
-  await admin.setMailSettings({ settings, password: "swordfish" });
+  await admin.setMailSettings({ settings: { ...settings, isImplicitTls: true }, password: "swordfish" });
   expect(await isTestMessageKept()).toBe(false);
+  expect(connections.at(-1)?.isImplicitTls).toBe(true);
   expect(connections.at(-1)).toMatchObject({ host: settings.host, login: { user: "files", password: "swordfish" } });
   const stored = await edge.gateway.storedMailServer.read(edge.scope().signal);
   expect(Buffer.from(stored?.sealedPassword ?? []).includes("swordfish")).toBe(false);
-  expect((await admin.getMailSettings({})).settings).toEqual({ $typeName: expect.any(String), ...settings });
+  expect((await admin.getMailSettings({})).settings).toEqual({
+    $typeName: expect.any(String),
+    ...settings,
+    isImplicitTls: true,
+  });
   await admin.setMailSettings({});
   expect(await isTestMessageKept()).toBe(true);
 });

@@ -62,6 +62,7 @@ export class StoredMailServer {
     const server = create(MailServerSchema, {
       host: settings.host.trim(),
       port: settings.port,
+      isImplicitTls: settings.isImplicitTls,
       user: settings.user.trim(),
       sender: settings.sender.trim(),
     });
@@ -91,9 +92,9 @@ export class StoredMailServer {
     if (createMailTransport === undefined || server === undefined) return undefined;
     return {
       send: async (message) => {
-        const { host, port, user, sender } = server;
+        const { host, port, isImplicitTls, user, sender } = server;
         const login = user === "" ? undefined : { user, password: decodeUtf8(await this.#decrypt(server, signal)) };
-        const transport = createMailTransport({ host, port, login, from: sender, authority: undefined });
+        const transport = createMailTransport({ host, port, isImplicitTls, login, from: sender, authority: undefined });
         await transport.send(message).finally(() => transport.close());
       },
       close: () => undefined,

@@ -1,6 +1,15 @@
-import { accountClient, dayMs, HoldfastError, isContactChannel, isPhoneNumber, must } from "@holdfast/base";
+import {
+  accountClient,
+  dayMs,
+  HoldfastError,
+  isContactChannel,
+  isPhoneNumber,
+  isSameEmail,
+  must,
+  normaliseEmail,
+} from "@holdfast/base";
 import type { CreatePasswordLinkRequest, CreateUserRequest, InviteUserRequest } from "@holdfast/proto/drive/v1/drive";
-import { normalisedEmail, requireEmail, requirePassword } from "../auth/credentials.ts";
+import { requireEmail, requirePassword } from "../auth/credentials.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
 import { invitationMessage } from "../messages/wording.ts";
 import type { Call } from "./call.ts";
@@ -24,9 +33,9 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
       "invalidArgument",
       "The channel for sign-in codes must be 'email' or 'sms'. Nothing was changed.",
     );
-  const email = normalisedEmail(request.email);
+  const email = normaliseEmail(request.email);
   // An administrator who resets their own password must not lose the administrator role by accident.
-  if (isForced && !isAdmin && email === caller.email) {
+  if (isForced && !isAdmin && isSameEmail(email, caller.email)) {
     throw new HoldfastError(
       "precondition",
       "This would remove your own administrator role. Nothing was changed. Add --admin to keep the role.",
@@ -44,7 +53,7 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
 export async function inviteUser(request: InviteUserRequest, { gateway, caller, execute, language }: Call) {
   const { name, isAdmin, quotaBytes } = request;
   requireEmail(request.email);
-  const email = normalisedEmail(request.email);
+  const email = normaliseEmail(request.email);
   const page = requirePageUrl(request.pageUrl);
   const isSent = await gateway.messages.isSet("email");
   const token = newToken(gateway.random);

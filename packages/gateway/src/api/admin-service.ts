@@ -66,7 +66,13 @@ export const adminHandlers: Handlers<typeof AdminService> = {
     requires: "administrator",
     async handle(_request, { gateway, scope }) {
       const server = await gateway.storedMailServer.read(scope.signal);
-      const settings = server && { host: server.host, port: server.port, user: server.user, sender: server.sender };
+      const settings = server && {
+        host: server.host,
+        port: server.port,
+        user: server.user,
+        sender: server.sender,
+        isImplicitTls: server.isImplicitTls,
+      };
       return { settings, isOverridden: gateway.messages.hasMailFlags };
     },
   },

@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { findUser } from "../auth/account-lookup.ts";
 import { languageOfRecipient } from "../messages/wording.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
@@ -54,4 +54,34 @@ test("an account remembers its browser's language for e-mails, and applies its o
   expect(languageCookieOf(saved)).toMatch(/^holdfast-language=es;/);
   expect(languageCookieOf(await signIn())).toMatch(/^holdfast-language=es;/);
   expect(await emailLanguage()).toBe("es");
+});
+
+test("the code for the very first sign-in is in the browser's language", async () => {
+  const account = { email: "ines@example.org", password: "kelp and barnacles" };
+  await post("drive.v1.AdminService/CreateUser", { ...account, channels: ["email"] }, edge.bearer);
+  const send = vi.spyOn(edge.gateway.messages, "send");
+  await post("drive.v1.SessionService/SignIn", { ...account, channel: "browser" }, { "Accept-Language": "es-MX" });
+  expect(send.mock.calls[0]?.[0].text).toContain("código");
+});
+
+test("WebDAV errors are in the client's language", async () => {
+  const errorOf = async (headers: object) =>
+    (await fetch(`${edge.origin}/dav/missing`, { method: "PROPFIND", headers: { ...headers } })).text();
+  expect(await errorOf({})).toContain("Sign in with your e-mail address");
+  expect(await errorOf(german)).toContain("Melden Sie sich mit Ihrer E-Mail-Adresse");
+});
+
+test("WebDAV accepts every spelling of an international address, and no other address", async () => {
+  const account = { email: "jörg@müller.example", password: "kelp and barnacles" };
+  await post("drive.v1.AdminService/CreateUser", account, edge.bearer);
+  const bearer = { Authorization: `Bearer ${(await edge.signIn(account)).token}` };
+  const created = await post("drive.v1.SecurityService/CreateAppPassword", { name: "Phone" }, bearer);
+  const { password } = (await created.json()) as { readonly password: string };
+  const statusOf = async (name: string, encoding: BufferEncoding = "utf8") => {
+    const headers = { Authorization: `Basic ${Buffer.from(`${name}:${password}`, encoding).toString("base64")}` };
+    return (await fetch(`${edge.origin}/dav/`, { method: "PROPFIND", headers: { ...headers, Depth: "0" } })).status;
+  };
+  expect(await statusOf("jo\u0308rg@xn--mller-kva.example")).toBe(207);
+  expect(await statusOf(account.email, "latin1")).toBe(207);
+  expect(await statusOf("jörg@muller.example")).toBe(401);
 });

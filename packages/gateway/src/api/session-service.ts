@@ -23,15 +23,15 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
       const { ip, userAgent, deviceToken } = call.info;
       const channel = sessionChannelOf(request.channel);
       const attempt = { email, password, keepSignedIn, channel, ip, client: userAgent, deviceToken } as const;
-      const answer = await call.gateway.sessions.signIn(attempt, call.scope);
+      const answer = await call.gateway.sessions.signIn({ ...attempt, language: call.language }, call.scope);
       if (!("ticket" in answer)) return signedIn(call, answer);
       return { secondStep: { ...answer, ways: answer.ways.map(({ kind, sentTo }) => ({ kind, sentTo })) } };
     },
   },
   sendCode: {
     requires: "nobody",
-    handle: async ({ ticket, way }, { gateway, scope, info }) => ({
-      nextCodeInMs: await gateway.sessions.sendCode({ ticket, way, deviceToken: info.deviceToken }, scope),
+    handle: async ({ ticket, way }, { gateway, scope, info, language }) => ({
+      nextCodeInMs: await gateway.sessions.sendCode({ ticket, way, deviceToken: info.deviceToken, language }, scope),
     }),
   },
   continueSignIn: {
@@ -65,7 +65,8 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
 
   requestPasswordLink: {
     requires: "nobody",
-    handle: ({ email }, { gateway, scope, info }) => gateway.accountLinks.request({ email, ip: info.ip }, scope),
+    handle: ({ email }, { gateway, scope, info, language }) =>
+      gateway.accountLinks.request({ email, ip: info.ip, language }, scope),
   },
   openAccountLink: {
     requires: "nobody",

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { Message } from "../messages/messages.ts";
+import { apiOf } from "../testing/calls.ts";
 import { ada, startSimulatedGateway } from "../testing/simulated-gateway.ts";
 
 const pageUrl = "https://drive.example.org";
@@ -42,4 +43,23 @@ test("at most five links are sent per hour, and the refusal does not reveal whet
   }
   await world.runFor(100);
   expect(sent).toHaveLength(5);
+});
+
+test("all spellings of an address sign in and share one limit, and links go to the stored spelling", async () => {
+  const { ask, gateway, scope, sent, settle, signIn, world } = await gatewayWithMail();
+  const [email, other] = ["jörg@müller.example", "jo\u0308rg@xn--mller-kva.example"];
+  const account = { email, password: "kelp and barnacles", isAdmin: false, phone: "", channels: [], isForced: false };
+  await settle(apiOf(gateway, (await signIn()).caller, scope()).createUser(account));
+  expect((await signIn({ email: other, password: account.password })).caller.email).toBe(email);
+  for (let count = 0; count < 5; count++) expect(await ask(other)).toBe("asked");
+  expect(await ask(email)).toBe("tooBusy");
+  await world.runFor(100);
+  expect(new Set(sent.map(({ to }) => to))).toEqual(new Set([email]));
+});
+
+test("a user who has never signed in gets the link in the language of the request", async () => {
+  const { gateway, scope, sent, settle, world } = await gatewayWithMail();
+  await settle(gateway.accountLinks.request({ email: ada.email, ip: undefined, language: "es" }, scope()));
+  await world.runFor(100);
+  expect(sent[0]?.subject).toContain("contraseña");
 });

@@ -4,11 +4,13 @@ import {
   anonymousClient,
   HoldfastError,
   hourMs,
+  normaliseEmail,
   phrase,
   taskActors,
   userActor,
   type ClientId,
 } from "@holdfast/base";
+import type { Language } from "@holdfast/i18n";
 import type { Logger } from "@holdfast/observability";
 import { IssuePasswordLinkSchema, SetPasswordByLinkSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { Clock, Random } from "@holdfast/runtime";
@@ -18,7 +20,7 @@ import type { Messages } from "../messages/messages.ts";
 import { languageOfRecipient, passwordLinkMessage } from "../messages/wording.ts";
 import { findUser } from "./account-lookup.ts";
 import { linkAttempts, type Attempts } from "./attempts.ts";
-import { normalisedEmail, requireEmail, requirePassword } from "./credentials.ts";
+import { requireEmail, requirePassword } from "./credentials.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
@@ -28,7 +30,10 @@ export interface AccountLinks {
    * Sends a password reset link if the account exists. The method returns before looking up the account, so that the
    * response time does not reveal which accounts exist. Errors: invalidArgument, tooBusy, unavailable.
    */
-  request(asker: { readonly email: string; readonly ip: string | undefined }, scope: RequestScope): Promise<void>;
+  request(
+    asker: { readonly email: string; readonly ip: string | undefined; readonly language?: Language },
+    scope: RequestScope,
+  ): Promise<void>;
   /** Returns the account that a link belongs to. Errors: denied (the link is invalid, used or expired), unavailable. */
   open(token: string, scope: RequestScope): Promise<Pick<User, "email" | "name" | "isInvited">>;
   /**
@@ -63,7 +68,7 @@ const passwordLinkLifetimeMs = hourMs;
 /** Implements `AccountLinks` with the masters' services. */
 export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
   const { masters, hasher, random, clock } = deps;
-  const sendPasswordLink = async (email: string, client: ClientId): Promise<void> => {
+  const sendPasswordLink = async (email: string, client: ClientId, language?: Language): Promise<void> => {
     // The HTTP request has already ended, so its signal cannot be used. The master client applies its own deadline.
     const scope = { signal: new AbortController().signal, requestId: newRequestId(random) };
     const user = await findUser(masters, { email }, scope);
@@ -76,8 +81,9 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
     });
     await masters.execute({ case: "issuePasswordLink", value }, { ...scope, actor: taskActors.signIn });
     const expiresAtMs = clock.wallMs() + passwordLinkLifetimeMs;
-    const message = passwordLinkMessage(`${deps.pageUrl}/reset#${token}`, languageOfRecipient(user));
-    deps.messages.send({ ...message, to: email, expiresAtMs }, client);
+    const message = passwordLinkMessage(`${deps.pageUrl}/reset#${token}`, languageOfRecipient(user, language));
+    // The link goes to the stored address, because a mail server may deliver another spelling to someone else.
+    deps.messages.send({ ...message, to: user.email, expiresAtMs }, client);
   };
   const userOf = async (token: string, scope: RequestScope): Promise<User> => {
     const user = isTokenShaped(token) && (await findUser(masters, { linkTokenSha256: tokenSha256(token) }, scope));
@@ -88,11 +94,11 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
     throw new HoldfastError("denied", message);
   };
   return {
-    async request({ email, ip }, scope) {
+    async request({ email, ip, language }, scope) {
       requireEmail(email);
-      const to = normalisedEmail(email);
+      const to = normaliseEmail(email);
       await deps.attempts.admit(linkAttempts(to, ip), scope.signal);
-      sendPasswordLink(to, anonymousClient(ip)).catch((thrown: unknown) =>
+      sendPasswordLink(to, anonymousClient(ip), language).catch((thrown: unknown) =>
         deps.logger.warn("gateway.password_link_not_sent", { reason: String(thrown) }),
       );
     },

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import {
   anonymousClient,
+  emailKey,
   FairQueue,
   HoldfastError,
   minuteMs,
@@ -80,7 +81,7 @@ async function ownerAttemptOf(
   scope: RequestScope,
 ): Promise<Attempt> {
   const isOwnDevice = deviceToken !== undefined && (await ownsDevice(deps, { email, deviceToken }, scope.signal));
-  return isOwnDevice ? { kind: "device", value: deviceToken } : { kind: "account", value: email };
+  return isOwnDevice ? { kind: "device", value: deviceToken } : { kind: "account", value: emailKey(email) };
 }
 
 /**
@@ -97,7 +98,7 @@ export function withAuthenticatorAttempt(attempts: readonly Attempt[], passwordH
  * because anybody can request a link.
  */
 export function linkAttempts(email: string, ip: string | undefined): readonly Attempt[] {
-  return [{ kind: "message", value: `link to ${email}` }, ...addressAttempts(ip)];
+  return [{ kind: "message", value: `link to ${emailKey(email)}` }, ...addressAttempts(ip)];
 }
 
 /** Returns the counter of an IP address. Returns no counter if an untrusted proxy hides the address. */

@@ -46,11 +46,6 @@ export function checkEmail(email: string): Phrase | undefined {
   return undefined;
 }
 
-/** Returns an e-mail address in the form in which it is stored and compared. */
-export function normalisedEmail(email: string): string {
-  return email.trim().toLowerCase();
-}
-
 function hasControlCharacter(text: string): boolean {
   return Array.from(text).some((character) => character < " " || character === "\u007f");
 }

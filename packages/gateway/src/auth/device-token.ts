@@ -1,5 +1,5 @@
 import { timingSafeEqual } from "node:crypto";
-import { encodeUtf8, ignoringPrecondition, toHex } from "@holdfast/base";
+import { emailKey, encodeUtf8, ignoringPrecondition, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 import type { Encryptor } from "./encryptor.ts";
 
@@ -17,7 +17,7 @@ export async function issueDeviceToken(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const nonce = toHex(random.bytes(nonceBytes));
-  const mac = await encryptor.mac(purpose, [email, nonce], signal).catch(ignoringPrecondition("NoUsableKey"));
+  const mac = await encryptor.mac(purpose, [emailKey(email), nonce], signal).catch(ignoringPrecondition("NoUsableKey"));
   return mac && `${nonce}.${toHex(mac)}`;
 }
 
@@ -29,6 +29,8 @@ export async function ownsDevice(
 ): Promise<boolean> {
   const [, nonce, mac] = /^([0-9a-f]{32})\.([0-9a-f]{64})$/.exec(deviceToken) ?? [];
   if (nonce === undefined || mac === undefined) return false;
-  const expected = await encryptor.mac(purpose, [email, nonce], signal).catch(ignoringPrecondition("NoUsableKey"));
+  const expected = await encryptor
+    .mac(purpose, [emailKey(email), nonce], signal)
+    .catch(ignoringPrecondition("NoUsableKey"));
   return expected !== undefined && timingSafeEqual(encodeUtf8(toHex(expected)), encodeUtf8(mac));
 }

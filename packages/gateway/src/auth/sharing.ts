@@ -1,4 +1,4 @@
-import { must, shareNumberOf, type ClientId } from "@holdfast/base";
+import { findByEmail, must, shareNumberOf, type ClientId } from "@holdfast/base";
 import type { SealedLink } from "@holdfast/proto/master/v1/links";
 import type { ReceivedShare, Share } from "@holdfast/proto/master/v1/shares";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
@@ -127,7 +127,9 @@ export class Sharing {
   async granteeNamed(text: string): Promise<Profile | undefined> {
     const wanted = text.trim().toLowerCase();
     const { grantees } = await this.#requester.query("findGrantees", { text });
-    return grantees.find(({ email, name }) => (email || name).toLowerCase() === wanted);
+    return (
+      findByEmail(grantees, text) ?? grantees.find(({ email, name }) => email === "" && name.toLowerCase() === wanted)
+    );
   }
 
   /** Yields the entries in "Shared by me". */

@@ -2,13 +2,16 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import {
   accountClient,
   anonymousClient,
+  emailKey,
   HoldfastError,
   must,
+  normaliseEmail,
   phrase,
   taskActors,
   toHex,
   userActor,
 } from "@holdfast/base";
+import type { Language } from "@holdfast/i18n";
 import { StartSessionSchema, type PasskeyProofSchema } from "@holdfast/proto/master/v1/sign_in";
 import { CreateUserSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { RequestScope } from "../fs/ports.ts";
@@ -16,7 +19,7 @@ import { newRequestId } from "../fs/request-id.ts";
 import { findUser } from "./account-lookup.ts";
 import { addressAttempts, attemptsOf, keysOf, type Attempt } from "./attempts.ts";
 import { factorsOf } from "./factors.ts";
-import { normalisedEmail, requireEmail, requirePassword } from "./credentials.ts";
+import { requireEmail, requirePassword } from "./credentials.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { sessionLifetime, type SessionChannel } from "./session-lifetime.ts";
 import { beginTwoFactor, type TwoFactorChallenge } from "./two-factor.ts";
@@ -32,6 +35,8 @@ export interface SignInAttempt extends SignInOrigin {
   readonly keepSignedIn: boolean;
   /** The token from an earlier sign-in in the same browser; see `issueDeviceToken`. */
   readonly deviceToken?: string | undefined;
+  /** The language of the request. See `languageOfRecipient`. */
+  readonly language?: Language | undefined;
 }
 
 /** A request to create the first account, with the token from the setup link. */
@@ -48,11 +53,11 @@ export async function signIn(
   attempt: SignInAttempt,
   scope: RequestScope,
 ): Promise<StartedSession | TwoFactorChallenge> {
-  const email = normalisedEmail(attempt.email);
+  const email = normaliseEmail(attempt.email);
   const attempts = await attemptsOf(deps, { ...attempt, email }, scope);
   const admit = (): Promise<void> => deps.attempts.admit(attempts, scope.signal);
   const isKnownBrowser = attempts.some(({ kind }) => kind === "device");
-  const client = attempt.ip === undefined ? toHex(tokenSha256(email)) : anonymousClient(attempt.ip);
+  const client = attempt.ip === undefined ? toHex(tokenSha256(emailKey(email))) : anonymousClient(attempt.ip);
   await (isKnownBrowser ? admit() : deps.pace.take(client, admit));
   const areAccountsSeeded = await deps.readiness.untilAccountsSeeded();
   const user = await findUser(deps.masters, { email }, scope);
@@ -96,7 +101,7 @@ export async function setUp(deps: SessionsDeps, request: SetUpRequest, scope: Re
     );
   const passwordHash = await deps.hasher.hash(request.password, anonymousClient(request.ip));
   const value = create(CreateUserSchema, {
-    email: normalisedEmail(request.email),
+    email: normaliseEmail(request.email),
     passwordHash,
     name: request.name,
     isAdmin: true,

@@ -9,6 +9,7 @@ import {
   userActor,
   type ContactChannel,
 } from "@holdfast/base";
+import type { Language } from "@holdfast/i18n";
 import {
   BeginSignInSchema,
   ContinueSignInSchema,
@@ -49,6 +50,8 @@ export interface CodeRequest {
   /** The `Factor.kind` by which the code is to be sent. The value comes from the client and has not been validated. */
   readonly way: string;
   readonly deviceToken?: string | undefined;
+  /** The language of the request. See `languageOfRecipient`. */
+  readonly language?: Language | undefined;
 }
 
 /** A code as the user typed it. */
@@ -75,10 +78,11 @@ export async function beginTwoFactor(
     readonly keepSignedIn: boolean;
     readonly client: string;
     readonly deviceToken?: string | undefined;
+    readonly language?: Language | undefined;
   },
   scope: RequestScope,
 ): Promise<TwoFactorChallenge> {
-  const { user, channel, keepSignedIn, client, deviceToken } = start;
+  const { user, channel, keepSignedIn, client, deviceToken, language } = start;
   const ways = factorsOf(user);
   const factor = must(ways[0], "an account with two-factor authentication has a factor");
   const ticket = newToken(deps.random);
@@ -93,7 +97,7 @@ export async function beginTwoFactor(
   });
   await deps.masters.execute({ case: "beginSignIn", value }, optionsFor(deps, user, scope));
   if (!isSent(factor)) return { ticket, ways, sentBy: "", nextCodeInMs: 0 };
-  const nextCodeInMs = await issueCode(deps, { ticket, user, factor, deviceToken }, scope);
+  const nextCodeInMs = await issueCode(deps, { ticket, user, factor, deviceToken, language }, scope);
   return { ticket, ways, sentBy: factor.kind, nextCodeInMs };
 }
 
@@ -117,6 +121,7 @@ async function issueCode(
     readonly user: User;
     readonly factor: SentFactor;
     readonly deviceToken?: string | undefined;
+    readonly language?: Language | undefined;
   },
   scope: RequestScope,
 ): Promise<number> {
@@ -129,7 +134,8 @@ async function issueCode(
   const value = create(IssueCodeSchema, { ticketSha256, way: factor.kind, codeMac });
   const { outcome } = await deps.masters.execute({ case: "issueCode", value }, optionsFor(deps, user, scope));
   const expiresAtMs = deps.clock.wallMs() + codeLifetimeMs;
-  const message = { ...codeMessage(factor.kind, code, languageOfRecipient(user)), to: factor.to, expiresAtMs };
+  const language = languageOfRecipient(user, issue.language);
+  const message = { ...codeMessage(factor.kind, code, language), to: factor.to, expiresAtMs };
   deps.messages.send(message, accountClient(user.userId));
   return Number(outcome?.waitMs ?? 0n);
 }

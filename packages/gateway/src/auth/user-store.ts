@@ -1,6 +1,14 @@
-import { errorMessageOf, isContactChannel, isPhoneNumber, ok, refused, type Result } from "@holdfast/base";
+import {
+  errorMessageOf,
+  isContactChannel,
+  isPhoneNumber,
+  normaliseEmail,
+  ok,
+  refused,
+  type Result,
+} from "@holdfast/base";
 import { parseArgon2idHash } from "./phc.ts";
-import { checkEmail, normalisedEmail } from "./credentials.ts";
+import { checkEmail } from "./credentials.ts";
 
 /** An account in the accounts file. */
 export interface ImportedAccount {
@@ -59,7 +67,7 @@ function accountOf(user: unknown, place: string, problems: string[]): ImportedAc
   const isAdmin = user["isAdmin"] ?? false;
   if (typeof isAdmin !== "boolean") problems.push(`${place}.isAdmin must be true or false`);
   return {
-    email: normalisedEmail(email),
+    email: normaliseEmail(email),
     passwordHash,
     phone: typeof phone === "string" ? phone : "",
     channels: isListed ? channels : [],

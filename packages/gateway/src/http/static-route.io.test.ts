@@ -18,6 +18,7 @@ beforeAll(async () => {
   await writeFile(join(directory, "page/assets/frame.html"), "<!doctype html>frame");
   await mkdir(join(directory, "page/help/how-to"), { recursive: true });
   await writeFile(join(directory, "page/help/index.html"), "contents");
+  await writeFile(join(directory, "page/help/not-found.html"), "no such page");
   await writeFile(join(directory, "page/help/how-to/share.html"), '<a href="/help/">');
   await writeFile(join(directory, "page/index.de.html"), "<!doctype html>Datei");
   await writeFile(join(directory, "page/assets/text-3c4d.js"), "english()");
@@ -82,6 +83,12 @@ test("serves the documentation without a sign-in, with links that work below any
   expect(await (await get("/help/")).text()).toBe("contents");
   expect(await (await get("/help/how-to/share")).text()).toBe('<a href="../../help/">');
   expect((await get("/help/how-to/missing")).status).toBe(404);
+});
+
+test("a documentation URL may end in a slash, and an unknown one gets the documentation's own error page", async () => {
+  expect((await get("/help/how-to/share/")).url).toBe(`${edge.origin}/help/how-to/share`);
+  const unknown = await get("/help/how-to/missing", { Accept: "text/html" });
+  expect([unknown.status, await unknown.text()]).toEqual([404, "no such page"]);
 });
 
 test("hashed assets are cached forever and sent compressed", async () => {

@@ -12,10 +12,12 @@ import { findPageFile, findTranslatedHtml, listPageFiles, type PageFile, type Pa
 import { setFrameHeaders, setPageHeaders } from "./security-headers.ts";
 
 const relistAfterMs = 1000;
+const helpNotFoundPath = "/help/not-found.html";
 
 /**
  * Serves the files of the built web app. Every route of the app returns `index.html`. For an unknown URL, a browser
- * receives `index.html` with status 404, and the app displays its own error message.
+ * receives `index.html` with status 404, and the app displays its own error message. The documentation
+ * has a separate page for this purpose.
  */
 export class StaticRoute {
   readonly #directory: string;
@@ -33,15 +35,16 @@ export class StaticRoute {
     const { request, url } = exchange;
     const files = await this.#list();
     const path = decodedPath(url.pathname);
-    // Documentation pages have relative links, which depend on the slash at the end of a folder's URL.
-    if (files.has(`${path}/index.html`))
-      return void exchange.response.writeHead(308, { Location: `${basename(path)}/`, "Content-Length": 0 }).end();
+    const location = redirectOf(files, path);
+    if (location !== undefined)
+      return void exchange.response.writeHead(308, { Location: location, "Content-Length": 0 }).end();
     const named = await findPageFile(files, helpPageOf(files, path) ?? path);
     const isKnown = named !== undefined || isPagePath(url.pathname);
     // At an unknown URL, only a client that explicitly asks for HTML gets the page.
     const wanted = isKnown ? /text\/html|\*\/\*/ : /text\/html/;
     const isPageWanted = wanted.test(header(request, "accept") || "*/*");
-    const file = named ?? (isPageWanted ? await findHtml(exchange, files, "/index.html") : undefined);
+    const fallback = path.startsWith("/help/") && files.has(helpNotFoundPath) ? helpNotFoundPath : "/index.html";
+    const file = named ?? (isPageWanted ? await findHtml(exchange, files, fallback) : undefined);
     if (file === undefined && files.size === 0) throw notBuilt();
     if (file === undefined) throw unknownUrl();
     if (file.contentType.startsWith("text/html")) await sendPage(exchange, file, isKnown ? 200 : 404);
@@ -69,6 +72,16 @@ export class StaticRoute {
     }
     return this.#files;
   }
+}
+
+/**
+ * Returns the relative URL that adds a missing slash to the URL of a folder, or removes the slash after the URL of a
+ * documentation page. The relative links in the documentation depend on this slash.
+ */
+function redirectOf(files: PageFiles, path: string): string | undefined {
+  if (files.has(`${path}/index.html`)) return `${basename(path)}/`;
+  const isPageWithSlash = /[^/]\/$/.test(path) && helpPageOf(files, path.slice(0, -1)) !== undefined;
+  return isPageWithSlash && !files.has(`${path}index.html`) ? `../${basename(path)}` : undefined;
 }
 
 /**

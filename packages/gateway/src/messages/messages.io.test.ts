@@ -35,7 +35,14 @@ function messagesTo(port: number, settings: Partial<SmtpSettings> = {}) {
   const delaysMs: number[] = [];
   const logger = createRecordingLogger();
   const metrics = createMetrics();
-  const smtp = { host: "127.0.0.1", port, login: undefined, from: "files@example.org", authority: undefined };
+  const smtp = {
+    host: "127.0.0.1",
+    port,
+    isImplicitTls: false,
+    login: undefined,
+    from: "files@example.org",
+    authority: undefined,
+  };
   const kept: Message[] = [];
   const messages: Messages = createMessages({
     transports: { email: createSmtpTransport({ ...smtp, ...settings }) },
@@ -120,6 +127,32 @@ describe("e-mail", () => {
       expect(server.mails[0]?.text).toContain('From: "Acme: Files" <files@example.org>\r\n');
     },
   );
+
+  test.for(['Die "Cloud": Dateien <f@example.org>', String.raw`"Die \"Cloud\": Dateien" <f@example.org>`])(
+    "the quotes in the sender %s are kept",
+    async (from) => {
+      const server = await mailServer();
+      await messagesTo(server.port, { from }).messages.sendNow(code);
+      expect(server.mails[0]?.text).toContain(String.raw`From: "Die \"Cloud\": Dateien" <f@example.org>`);
+    },
+  );
+
+  test.for([
+    ["https://files.example.org:8443/drive", "files.example.org"],
+    ["http://192.0.2.7:8080", "[192.0.2.7]"],
+    ["http://[2001:db8::7]", "[ipv6:2001:db8::7]"],
+  ] as const)("with the public URL %s, the server is greeted as %s", async ([publicUrl, name]) => {
+    const server = await mailServer();
+    await messagesTo(server.port, { publicUrl }).messages.sendNow(code);
+    expect(server.mails[0]?.clientName.toLowerCase()).toBe(name);
+  });
+
+  test.skipIf(!existsSync("/usr/bin/openssl"))("implicit TLS works on any port", async () => {
+    const { key, cert } = await certificateFor("localhost");
+    const server = await mailServer({ key, cert, secure: true });
+    await messagesTo(server.port, { host: "localhost", authority: cert, isImplicitTls: true }).messages.sendNow(code);
+    expect(server.mails).toMatchObject([{ isEncrypted: true }]);
+  });
 
   test("an untrusted certificate is refused, and the error says what to set", async () => {
     const server = await mailServer({ disabledCommands: [] });

@@ -35,6 +35,8 @@ beforeAll(async () => {
   settings = {
     smtpHost: "",
     smtpPort: 587,
+    smtpImplicitTls: false,
+    publicUrl: "",
     smtpUser: "",
     smtpPasswordFile: "",
     smtpAuthorityFile: "",

@@ -4,14 +4,20 @@ import type { MessageTransport } from "./messages.ts";
 
 export interface SmtpSettings {
   readonly host: string;
-  /** On port 465 the connection begins with TLS. On other ports it is upgraded if the server offers STARTTLS. */
   readonly port: number;
+  /**
+   * Whether the connection begins with TLS, as it always does on port 465. Otherwise, it is upgraded if the server
+   * offers STARTTLS.
+   */
+  readonly isImplicitTls: boolean;
   /** If a login is set, nothing is sent without TLS. */
   readonly login: { readonly user: string; readonly password: string } | undefined;
   /** The sender, such as "Holdfast <files@example.org>". */
   readonly from: string;
   /** The certificate authority of the server in PEM, or undefined to use the system's authorities. */
   readonly authority: string | undefined;
+  /** The value of `--public-url`. Holdfast greets the server with its host, or with the machine's name if it has none. */
+  readonly publicUrl?: string;
 }
 
 const timeoutMs = 10_000;
@@ -20,12 +26,15 @@ const implicitTlsPort = 465;
 const firstPermanentFailureCode = 500;
 
 /** Sends e-mail through a mail server. */
-export function createSmtpTransport({ host, port, login, from, authority }: SmtpSettings): MessageTransport {
+export function createSmtpTransport(settings: SmtpSettings): MessageTransport {
+  const { host, port, isImplicitTls, login, from, authority } = settings;
+  const ownHost = URL.parse(settings.publicUrl ?? "")?.hostname;
   const transport = createTransport({
     pool: true,
     host,
     port,
-    secure: port === implicitTlsPort,
+    ...(ownHost === undefined ? {} : { name: greetingNameOf(ownHost) }),
+    secure: isImplicitTls || port === implicitTlsPort,
     requireTLS: login !== undefined,
     ...(login === undefined ? {} : { auth: { user: login.user, pass: login.password } }),
     // Without `forceAuth`, nodemailer sends mail anonymously if the server does not offer authentication, so the
@@ -59,13 +68,22 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
   };
 }
 
+/** Formats the host of a URL for the EHLO command, in which an IP address has brackets (RFC 5321 section 4.1.3). */
+function greetingNameOf(host: string): string {
+  if (host.startsWith("[")) return `[IPv6:${host.slice(1)}`;
+  return /^[\d.]+$/.test(host) ? `[${host}]` : host;
+}
+
 /**
  * Splits a sender of the form "Name <address>" into its parts. If it were passed as one string, nodemailer would
  * mistake a name that contains a colon for a group of addresses.
  */
 function senderOf(from: string): string | { name: string; address: string } {
-  const [, name, address] = /^([^"<>]*)<([^<>]+)>$/.exec(from) ?? [];
-  return name === undefined || address === undefined ? from : { name: name.trim(), address };
+  const [, name, address] = /^(.*)<([^<>]+)>$/.exec(from.trim()) ?? [];
+  if (name === undefined || address === undefined) return from;
+  // Quotes around the whole name are syntax. Any other quotes are part of the name.
+  const quoted = /^"((?:[^"\\]|\\.)*)"$/.exec(name.trim())?.[1];
+  return { name: quoted?.replaceAll(/\\(.)/g, "$1") ?? name.trim(), address };
 }
 
 /** An error with the fields that nodemailer adds. */
@@ -87,7 +105,7 @@ function refusalOf(error: SmtpError, server: string): HoldfastError {
     return new HoldfastError("precondition", message, { cause: error });
   }
   if (/wrong version number|greeting never received/i.test(response)) {
-    const message = `The mail server ${server} did not start the connection as expected. Nothing was sent. Check the port: Holdfast uses TLS on port ${implicitTlsPort} and STARTTLS on all other ports.`;
+    const message = `The mail server ${server} did not start the connection as expected. Nothing was sent. Check the port. Holdfast uses implicit TLS on port ${implicitTlsPort}. On other ports, it uses STARTTLS unless you turn on implicit TLS in the e-mail settings or with --smtp-implicit-tls.`;
     return new HoldfastError("unavailable", message, { cause: error });
   }
   return new HoldfastError("unavailable", `The mail server ${server} cannot be used: ${response}`, { cause: error });

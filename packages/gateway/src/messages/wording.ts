@@ -10,9 +10,15 @@ type Wording = Pick<Message, "channel" | "subject" | "text">;
 
 const listedNotificationsMax = 20;
 
-/** Returns the language of messages to a user: their choice, or else the language of their last sign-in. */
-export function languageOfRecipient(user: Pick<User, "chosenLanguage" | "browserLanguage">): Language {
-  return [user.chosenLanguage, user.browserLanguage].find(isLanguage) ?? defaultLanguage;
+/**
+ * Returns the language of messages to a user: their choice, or else the language of their last sign-in. If neither is
+ * known, it is the language of the request in which they asked for the message.
+ */
+export function languageOfRecipient(
+  user: Pick<User, "chosenLanguage" | "browserLanguage">,
+  requested: Language = defaultLanguage,
+): Language {
+  return [user.chosenLanguage, user.browserLanguage].find(isLanguage) ?? requested;
 }
 
 /** Returns the e-mail that invites a person. `name` is empty if the administrator did not enter one. */

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Gateway } from "../gateway.ts";
 import { header, refuseMethod, type Exchange, type ServerResponse } from "../http/exchange.ts";
@@ -85,7 +85,7 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
       // `authenticateApp` has already checked a user name that is an e-mail address. A user id such as "u7" is checked
       // here.
       if (!/^u[0-9]+$/.test(name) || name === appUserIdOf(caller)) return caller;
-      throw new HoldfastError("unauthenticated", "This app password belongs to another account.");
+      throw new HoldfastError("unauthenticated", phrase("This app password belongs to another account."));
     },
 
     async serve(exchange) {
@@ -98,7 +98,7 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
         return route.serve(gateway, exchange, decoded);
       }
       const methods = routesAt(exchange.sentPath).flatMap((other) => other.methods ?? []);
-      if (methods.length === 0) throw new HoldfastError("notFound", "There is nothing at this address.");
+      if (methods.length === 0) throw new HoldfastError("notFound", phrase("There is nothing at this address."));
       refuseMethod(exchange, methods);
     },
 

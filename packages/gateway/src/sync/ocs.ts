@@ -4,6 +4,7 @@
  */
 import { outsideError } from "../http/error-response.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
+import { languageOf, messageIn } from "../http/language.ts";
 import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 
 /** The data of an answer. In XML, each key becomes an element. Undefined values are omitted. */
@@ -30,7 +31,8 @@ export function sendOcs(response: ServerResponse, data: OcsValue): void {
  */
 export function sendOcsError(response: ServerResponse, status: number, thrown: unknown): void {
   const statuscode = status === 401 ? notSignedInCode : status;
-  send(response, status, { meta: { status: "failure", statuscode, message: outsideError(thrown).message }, data: [] });
+  const message = messageIn(languageOf(response.req), outsideError(thrown));
+  send(response, status, { meta: { status: "failure", statuscode, message }, data: [] });
 }
 
 function isVersionOne({ url = "" }: IncomingMessage): boolean {

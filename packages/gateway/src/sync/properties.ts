@@ -2,7 +2,7 @@
  * Defines the properties that Nextcloud and ownCloud add to WebDAV. If a property has no value, it is reported with
  * status 404 instead of as an empty element.
  */
-import { HoldfastError, sharedWithMeId } from "@holdfast/base";
+import { HoldfastError, phrase, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { clusterPartOf } from "../http/conditional.ts";
 import { contentTypeOf } from "../http/content-type.ts";
@@ -25,7 +25,7 @@ export function globalIdOf(entryId: bigint): string {
 /** Parses the entry id in a value of `oc:fileid` or `oc:id`. Errors: notFound. */
 export function entryIdOf(text: string): bigint {
   const digits = /^0*([1-9][0-9]{0,14})(?:oc\w*)?$/.exec(text)?.[1];
-  if (digits === undefined) throw new HoldfastError("notFound", "There is no file with this id.");
+  if (digits === undefined) throw new HoldfastError("notFound", phrase("There is no file with this id."));
   return BigInt(digits);
 }
 

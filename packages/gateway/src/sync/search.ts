@@ -2,7 +2,7 @@
  * Serves SEARCH requests, and the REPORT request that lists favourites. A response must never be incomplete, because
  * apps delete their local copy of any item that is missing from it.
  */
-import { HoldfastError, ignoringKinds, sharedWithMeId } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, phrase, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import { malformed, type XmlElement } from "../http/xml-parser.ts";
@@ -49,7 +49,7 @@ export async function search(request: DavRequest): Promise<void> {
     if (candidateCount > candidatesMax)
       throw new HoldfastError(
         "tooLarge",
-        "This search covers too many items. Narrow it by name, type, date or folder.",
+        phrase("This search covers too many items. Narrow it by name, type, date or folder."),
       );
     const match = { ...found, isStarred: starredIds.has(found.entry.entryId) };
     const isInScope = isFlat ? found.folderPath === place.path : isBelow(found, place);

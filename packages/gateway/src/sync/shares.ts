@@ -1,5 +1,5 @@
 /** Serves shares and public links in the format of the apps. Source: Nextcloud's developer manual, "OCS Share API". */
-import { HoldfastError, roles, shareNumberOf, sharedWithMeName } from "@holdfast/base";
+import { HoldfastError, phrase, roles, sharedWithMeName, shareNumberOf } from "@holdfast/base";
 import { Sharing } from "../auth/sharing.ts";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import type { Gateway } from "../gateway.ts";
@@ -56,7 +56,8 @@ export async function listShares(request: ShareRequest): Promise<OcsValue> {
     const { entryId, isShared, hasLink, role = roles.owner } = found.entry;
     if (role < roles.manager || !(isShared === true || hasLink === true)) continue;
     entryCount += 1;
-    if (entryCount > listedEntriesMax) throw new HoldfastError("tooLarge", "There are too many shares to list.");
+    if (entryCount > listedEntriesMax)
+      throw new HoldfastError("tooLarge", phrase("There are too many shares to list."));
     if (hasLink === true) shares.push(...(await sharing.links(entryId)).links.map((link) => describeLink(found, link)));
     if (isShared !== true) continue;
     const own = await sharing.shares(entryId);
@@ -114,7 +115,7 @@ export async function createShare(request: ShareRequest): Promise<OcsValue> {
   // Do not accept a user id here, because someone could try every id and so learn every user's e-mail address.
   const granteeId = (await sharing.granteeNamed(parameters.get("shareWith") ?? ""))?.id;
   if (granteeId === undefined)
-    throw new HoldfastError("notFound", "No other user has this e-mail address, and no group has this name.");
+    throw new HoldfastError("notFound", phrase("No other user has this e-mail address, and no group has this name."));
   await sharing.setShare(entryId, granteeId, role);
   return readShare(sharing, found, granteeId);
 }
@@ -171,6 +172,6 @@ async function locate(files: FileSystem, at: Ref): Promise<ListedEntry> {
 async function readShare(sharing: Sharing, found: ListedEntry, granteeId: bigint): Promise<OcsValue> {
   const { owner, shares } = await sharing.shares(found.entry.entryId);
   const share = shares.find(({ grantee }) => grantee?.id === granteeId);
-  if (share === undefined) throw new HoldfastError("notFound", "This share has just been removed.");
+  if (share === undefined) throw new HoldfastError("notFound", phrase("This share has just been removed."));
   return describeShare(found, share, owner);
 }

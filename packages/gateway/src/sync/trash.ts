@@ -2,7 +2,7 @@
  * Serves the trash below `/remote.php/dav/trashbin/ID/trash`. Items in the trash can have the same name, so each name
  * in a URL ends with ".d" and the entry id.
  */
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { pathOf } from "../fs/listed-entry.ts";
 import { escapeXml } from "../http/xml-text.ts";
@@ -58,7 +58,7 @@ export async function listTrash(request: DavRequest, groups: readonly string[]):
 export async function restoreFromTrash(request: DavRequest, groups: readonly string[]): Promise<void> {
   requireRestoreDestination(request, "trashbin");
   const entry = await trashedEntryAt(request, groups);
-  if (entry === undefined) throw new HoldfastError("denied", "Restore one file or folder at a time.");
+  if (entry === undefined) throw new HoldfastError("denied", phrase("Restore one file or folder at a time."));
   await request.files.trashed.restore(entry.entryId);
   request.exchange.response.writeHead(201, { "Content-Length": 0 }).end();
 }
@@ -82,7 +82,7 @@ async function trashedEntryAt(
 ): Promise<Entry | undefined> {
   requireOwnId(user, caller);
   if (below === "") return undefined;
-  const absent = new HoldfastError("notFound", "There is no such file or folder in the trash.");
+  const absent = new HoldfastError("notFound", phrase("There is no such file or folder in the trash."));
   const digits = /\.d([1-9][0-9]{0,14})$/.exec(below)?.[1];
   if (digits === undefined) throw absent;
   const { entry, ancestors } = await files.stat({ id: BigInt(digits) });

@@ -3,7 +3,7 @@
  * it with PUT, and then moves the folder's `.file` to the destination. The folder is a `NamedUpload`, and each chunk is
  * a piece of that upload (ADR 60).
  */
-import { HoldfastError, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, isHoldfastError, must, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { StoredPiece } from "@holdfast/proto/master/v1/uploads";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -14,7 +14,7 @@ import { destinationOf, hrefOf, namesOf } from "../webdav/addresses.ts";
 import { checkConditions, entryAt, rulesAsSeen } from "../webdav/conditions.ts";
 import { drainIfFull, uploadOf } from "../webdav/content.ts";
 import type { DavRequest, LiveProperty, Place } from "../webdav/dialect.ts";
-import { conditionFailed, DavError } from "../webdav/errors.ts";
+import { conditionFailed, DavError, withStatus } from "../webdav/errors.ts";
 import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
 import { etagOf, isFolder } from "../webdav/properties.ts";
 import { depthOf } from "../webdav/propfind.ts";
@@ -42,7 +42,7 @@ export async function serveUploads(request: DavRequest): Promise<void> {
   const { method = "" } = exchange.request;
   const [user = "", name, chunkName, deeper] = namesOf(exchange.sentPath).slice(3);
   requireOwnId(user, caller);
-  if (deeper !== undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
+  if (deeper !== undefined) throw new HoldfastError("notFound", phrase("There is nothing at this address."));
   if (name === undefined) {
     if (!collectionMethods.includes(method)) return refuseMethod(exchange, collectionMethods);
     return serveCollection(request, await uploadNames(request));
@@ -75,7 +75,7 @@ async function start(request: DavRequest, upload: NamedUpload): Promise<void> {
   const to = header(incoming, "destination") === undefined ? undefined : destinationOf(request).target;
   const planned = { to, rules: { onConflict: ConflictPolicy.REPLACE }, sizeBytes: totalBytesOf(incoming) };
   await upload.start(planned).catch((thrown: unknown) => {
-    throw isHoldfastError(thrown, "nameTaken") ? new DavError(405, thrown.message) : thrown;
+    throw isHoldfastError(thrown, "nameTaken") ? withStatus(405, thrown) : thrown;
   });
   response.writeHead(201, { "Content-Length": 0 }).end();
 }
@@ -141,7 +141,7 @@ async function finish(request: DavRequest, upload: NamedUpload): Promise<void> {
   const place = destinationOf(request);
   const present = await entryAt(request, place);
   if (place.target === undefined || (present !== undefined && isFolder(present)))
-    throw new DavError(409, "The destination is a folder. Nothing was stored.");
+    throw new DavError(409, phrase("The destination is a folder. Nothing was stored."));
   const { target } = place;
   const totalBytes = totalBytesOf(incoming);
   const file = {
@@ -181,7 +181,7 @@ async function recoverFromCommit(request: DavRequest, failed: FailedCommit, thro
     throw thrown.kind === "notFound" ? await explainMissingFolder(request, target, thrown) : conditionFailed();
   const stored = await entryAt(request, place);
   if (clientChecksums !== undefined && stored?.clientChecksums === clientChecksums) return stored;
-  throw new HoldfastError("notFound", "The upload does not exist or has expired. No file was stored.");
+  throw new HoldfastError("notFound", phrase("The upload does not exist or has expired. No file was stored."));
 }
 
 /**

@@ -1,5 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
-import { normalisedEmail } from "../auth/credentials.ts";
+import { HoldfastError, isSameEmail } from "@holdfast/base";
 import type { Caller } from "../fs/caller.ts";
 
 /**
@@ -13,7 +12,7 @@ export function appUserIdOf({ userId }: Pick<Caller, "userId">): string {
 /** Throws `denied` unless a decoded name from a URL is the caller's id or e-mail address. */
 export function requireOwnId(name: string, caller: Caller): void {
   const ownId = appUserIdOf(caller);
-  if ([ownId, caller.email].includes(normalisedEmail(name))) return;
+  if (name.trim().toLowerCase() === ownId || isSameEmail(name, caller.email)) return;
   const message = `This URL does not belong to your account. Your user id is ${ownId}. Nothing was changed.`;
   throw new HoldfastError("denied", message);
 }

@@ -1,5 +1,5 @@
 /** Serves the older versions of a file at `/remote.php/dav/versions/ID/versions/FILEID`. */
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, phrase } from "@holdfast/base";
 import type { Entry, Version } from "@holdfast/proto/model/v1/model";
 import { answerContent } from "../http/answer-content.ts";
 import { versionEtag } from "../http/conditional.ts";
@@ -90,5 +90,5 @@ async function versionsAt({ files, caller }: DavRequest, [user = "", fileId = ""
 }
 
 function refuseAbsent(): never {
-  throw new HoldfastError("notFound", "This version does not exist. It may have been deleted.");
+  throw new HoldfastError("notFound", phrase("This version does not exist. It may have been deleted."));
 }

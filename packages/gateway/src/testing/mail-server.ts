@@ -8,6 +8,8 @@ export interface ReceivedMail {
   /** Headers and body. */
   readonly text: string;
   readonly isEncrypted: boolean;
+  /** The name that the client sent with EHLO. */
+  readonly clientName: string;
   /** The SMTP user name, or empty if the client did not authenticate. */
   readonly user: string;
 }
@@ -43,6 +45,7 @@ export async function startMailServer(options: SMTPServerOptions = {}): Promise<
           to: rcptTo.map(({ address }) => address),
           text: Buffer.concat(parts).toString(),
           isEncrypted: session.secure,
+          clientName: session.hostNameAppearsAs,
           user: String(session.user ?? ""),
         });
         done();

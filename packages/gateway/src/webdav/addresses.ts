@@ -1,5 +1,5 @@
 /** Converts the URLs in requests to file paths, and builds the URLs in responses from file names. */
-import { HoldfastError, normaliseName } from "@holdfast/base";
+import { HoldfastError, normaliseName, phrase } from "@holdfast/base";
 import { header, type Exchange } from "../http/exchange.ts";
 import { pathInside } from "../http/public-address.ts";
 import type { DavRequest, Place } from "./dialect.ts";
@@ -38,7 +38,7 @@ function badAddress(reason: string): HoldfastError {
 /** Resolves the request's own URL. Throws `notFound` or any error of `namesOf`. */
 export function placeOf(request: DavRequest): Place {
   const place = placeAt(request, request.exchange.sentPath);
-  if (place === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
+  if (place === undefined) throw new HoldfastError("notFound", phrase("There is nothing at this address."));
   return place;
 }
 
@@ -130,5 +130,5 @@ export function destinationOf(request: DavRequest): Place {
   }
   const place = placeAt(request, sentPath);
   if (place !== undefined) return place;
-  throw new HoldfastError("denied", "The destination is outside your files. Nothing was changed.");
+  throw new HoldfastError("denied", phrase("The destination is outside your files. Nothing was changed."));
 }

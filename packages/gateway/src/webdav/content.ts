@@ -1,5 +1,5 @@
 /** Serves GET, HEAD and PUT, which read and write the content of files. */
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { exactly } from "../fs/incoming-bytes.ts";
@@ -106,7 +106,7 @@ export async function put(request: DavRequest, place: Place): Promise<void> {
 }
 
 function notAFile(): DavError {
-  return new DavError(405, "This URL refers to a folder, not a file. Nothing was stored.");
+  return new DavError(405, phrase("This URL refers to a folder, not a file. Nothing was stored."));
 }
 
 /**

@@ -1,6 +1,7 @@
-import { HoldfastError, type ErrorKind } from "@holdfast/base";
+import { HoldfastError, phrase, type ErrorKind, type Phrase } from "@holdfast/base";
 import { outsideError, removeContentHeaders, statusByKind } from "../http/error-response.ts";
 import type { ServerResponse } from "../http/exchange.ts";
+import { languageOf, messageIn } from "../http/language.ts";
 import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 import type { Dialect, ErrorAnswer } from "./dialect.ts";
 
@@ -9,7 +10,7 @@ export class DavError extends HoldfastError {
   readonly answer: ErrorAnswer;
 
   /** See `ErrorAnswer` for `detail`. */
-  constructor(status: number, message: string, detail = "") {
+  constructor(status: number, message: Phrase | string, detail = "") {
     super("invalidArgument", message);
     this.answer = { status, detail };
   }
@@ -28,6 +29,11 @@ const statuses: Readonly<Record<ErrorKind, number>> = {
   deadline: 503,
 };
 
+/** Returns an error with the message of `error`, which can still be translated, and a different status. */
+export function withStatus(status: number, error: HoldfastError, detail = ""): DavError {
+  return new DavError(status, error.phrase ?? error.message, detail);
+}
+
 /** Chooses the status for an error, and sets the headers that go with it. */
 export function prepareErrorAnswer(response: ServerResponse, thrown: unknown, dialect?: Dialect): ErrorAnswer {
   const error = outsideError(thrown);
@@ -45,7 +51,8 @@ export function prepareErrorAnswer(response: ServerResponse, thrown: unknown, di
  */
 export function sendDavError(response: ServerResponse, thrown: unknown, dialect?: Dialect): void {
   const { status, detail } = prepareErrorAnswer(response, thrown, dialect);
-  const message = `<s:message>${escapeXml(outsideError(thrown).message)}</s:message>`;
+  const text = messageIn(languageOf(response.req), outsideError(thrown));
+  const message = `<s:message>${escapeXml(text)}</s:message>`;
   sendXml(response, status, `<d:error xmlns:d="DAV:" xmlns:s="http://sabredav.org/ns">${detail}${message}</d:error>`);
 }
 
@@ -62,6 +69,6 @@ export function sendXml(response: ServerResponse, status: number, rootElement: s
 
 /** Returns the error for a request condition that is not met. */
 export function conditionFailed(): HoldfastError {
-  const message = "The file or folder does not match the request's conditions. Nothing was changed.";
+  const message = phrase("The file or folder does not match the request's conditions. Nothing was changed.");
   return new HoldfastError("versionConflict", message);
 }

@@ -6,7 +6,7 @@ import { malformed } from "../http/xml-parser.ts";
 import { destinationOf } from "./addresses.ts";
 import { checkConditions, nearestResource } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
-import { DavError, sendXml } from "./errors.ts";
+import { DavError, sendXml, withStatus } from "./errors.ts";
 import { isBareToken } from "./if-header.ts";
 import { activeLockXml, lockRootOf } from "./lock-discovery.ts";
 import { depthOf } from "./propfind.ts";
@@ -35,7 +35,7 @@ export async function lock(request: DavRequest, place: Place): Promise<void> {
   const ownerXml = owner === undefined ? "" : contentXmlOf(owner);
   const wanted = { isShared, isDeep: depth > 0, ownerXml, timeoutSeconds: timeoutSecondsOf(request) };
   const granted = await files.locks.lock({ path: place.path }, wanted).catch(async (thrown: unknown) => {
-    if (isHoldfastError(thrown, "locked")) throw new DavError(423, thrown.message, "<d:no-conflicting-lock/>");
+    if (isHoldfastError(thrown, "locked")) throw withStatus(423, thrown, "<d:no-conflicting-lock/>");
     throw place.target === undefined ? thrown : await explainMissingFolder(request, place.target, thrown);
   });
   exchange.response.setHeader("Lock-Token", `<${granted.lock.token}>`);
@@ -48,7 +48,7 @@ async function refresh(request: DavRequest, place: Place): Promise<void> {
   await checkConditions(request, place);
   const refreshing = request.files.locks.refresh({ path: place.path }, timeoutSecondsOf(request));
   const granted = await refreshing.catch((thrown: unknown) => {
-    throw isFailedPrecondition(thrown, "NoSuchLock") ? new DavError(412, thrown.message, wrongToken) : thrown;
+    throw isFailedPrecondition(thrown, "NoSuchLock") ? withStatus(412, thrown, wrongToken) : thrown;
   });
   sendLock(request, granted, lockRootOf(await nearestResource(request, place), granted.lock));
 }
@@ -70,7 +70,7 @@ export async function unlock({ exchange, files }: DavRequest, { path }: Place): 
   const token = header(exchange.request, "lock-token")?.replace(/^<(.*)>$/, "$1") ?? "";
   if (token === "") throw new DavError(400, "UNLOCK needs a Lock-Token. Nothing was changed.");
   await files.locks.unlock({ path }, token).catch((thrown: unknown) => {
-    throw isFailedPrecondition(thrown, "NoSuchLock") ? new DavError(409, thrown.message, wrongToken) : thrown;
+    throw isFailedPrecondition(thrown, "NoSuchLock") ? withStatus(409, thrown, wrongToken) : thrown;
   });
   exchange.response.writeHead(204).end();
 }
@@ -79,7 +79,7 @@ export async function unlock({ exchange, files }: DavRequest, { path }: Place): 
  * Returns the error for a change that was blocked by a lock. The error normally names the root of the lock. If the
  * locked item is inside a folder that the request tried to change, the error names that folder instead.
  */
-export async function explainLocked(request: DavRequest, place: Place, { message }: HoldfastError): Promise<DavError> {
+export async function explainLocked(request: DavRequest, place: Place, error: HoldfastError): Promise<DavError> {
   const { method } = request.exchange.request;
   const changed = method === "COPY" ? [] : [place];
   if (method === "COPY" || method === "MOVE") changed.push(destinationOf(request));
@@ -88,5 +88,5 @@ export async function explainLocked(request: DavRequest, place: Place, { message
     activeLocks(resource.entry, resource.ancestors).map((held) => lockRootOf(resource, held)),
   );
   const href = roots[0] ?? resources[0]?.href ?? place.href;
-  return new DavError(423, message, `<d:lock-token-submitted><d:href>${href}</d:href></d:lock-token-submitted>`);
+  return withStatus(423, error, `<d:lock-token-submitted><d:href>${href}</d:href></d:lock-token-submitted>`);
 }

@@ -3,7 +3,7 @@
  * Source: RFC 4918 section 9.1.
  */
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import { EntryKind, EntrySchema, Role, type Entry } from "@holdfast/proto/model/v1/model";
 import type { ListingPage } from "../fs/listing.ts";
 import { header, type Exchange } from "../http/exchange.ts";
@@ -43,7 +43,7 @@ export async function propfind(request: DavRequest, place: Place): Promise<void>
     } catch (cause) {
       if (!isHoldfastError(cause, "versionConflict")) throw cause;
       if (attempt === attemptsMax || request.exchange.response.headersSent)
-        throw new HoldfastError("tooBusy", "The folder changed while it was listed. List it again.", { cause });
+        throw new HoldfastError("tooBusy", phrase("The folder changed while it was listed. List it again."), { cause });
     }
   }
 }

@@ -1,5 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
-import { normalisedEmail } from "../auth/credentials.ts";
+import { emailKey, HoldfastError, phrase } from "@holdfast/base";
 import type { Permission } from "../auth/policy.ts";
 import type { Sessions } from "../auth/sessions.ts";
 import { plainAppPassword } from "../auth/token.ts";
@@ -36,14 +35,15 @@ export async function authenticateApp(
   const authorization = header(request, "authorization");
   const token = credentialOf(authorization);
   if (token === undefined || plainAppPassword(token) === undefined) {
-    const message =
-      "Sign in with your e-mail address and an app password, which you can create on the Security page of the web app. Your account password does not work here.";
+    const message = phrase(
+      "Sign in with your e-mail address and an app password, which you can create on the Security page of the web app. Your account password does not work here.",
+    );
     throw new HoldfastError("unauthenticated", message);
   }
   const caller = await sessions.authorise({ token, ip: info.ip, permission }, scope);
   // Compare the user name only if it is an e-mail address, because some clients send a user id instead. Windows puts a
   // domain and a backslash before the address.
-  const name = normalisedEmail(userNameOf(authorization));
-  if (!name.includes("@") || name === caller.email || name.endsWith(`\\${caller.email}`)) return caller;
-  throw new HoldfastError("unauthenticated", "This app password belongs to another e-mail address.");
+  const [name, own] = [emailKey(userNameOf(authorization)), emailKey(caller.email)];
+  if (!name.includes("@") || name === own || name.endsWith(`\\${own}`)) return caller;
+  throw new HoldfastError("unauthenticated", phrase("This app password belongs to another e-mail address."));
 }

@@ -1,14 +1,14 @@
 /**
  * Serves MKCOL, DELETE, COPY and MOVE, which change the folder tree. Source: RFC 4918 sections 9.3, 9.6, 9.8 and 9.9.
  */
-import { HoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, isHoldfastError, joinSentences, phrase, type Phrase } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Target, TransferRules } from "../fs/refs.ts";
 import { allowSilence, header, readBody } from "../http/exchange.ts";
 import { destinationOf } from "./addresses.ts";
 import { checkConditions, entryAt, etagAsSeen, type Seen } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
-import { conditionFailed, DavError } from "./errors.ts";
+import { conditionFailed, DavError, withStatus } from "./errors.ts";
 import { etagOf, isFolder } from "./properties.ts";
 import { depthOf } from "./propfind.ts";
 import { hasBody } from "./xml.ts";
@@ -17,7 +17,7 @@ import { hasBody } from "./xml.ts";
  * This error is created only once, because capturing a stack trace is slow and rclone triggers the error for every
  * file.
  */
-const existsAlready = new DavError(405, "A file or folder already exists at this URL. Nothing was changed.");
+const existsAlready = new DavError(405, phrase("A file or folder already exists at this URL. Nothing was changed."));
 
 /** Serves MKCOL, which creates a folder. */
 export async function mkcol(request: DavRequest, place: Place): Promise<void> {
@@ -40,7 +40,7 @@ export async function explainMissingFolder({ files }: DavRequest, to: Target, th
   if (thrown instanceof DavError || !isHoldfastError(thrown, "notFound", "invalidArgument")) return thrown;
   const parent = await files.stat(to.parent).catch(ignoringKinds("notFound"));
   if (parent !== undefined && isFolder(parent.entry)) return thrown;
-  return new DavError(409, "The parent folder does not exist. Nothing was changed. Create the folder first.");
+  return new DavError(409, phrase("The parent folder does not exist. Nothing was changed. Create the folder first."));
 }
 
 /**
@@ -49,7 +49,7 @@ export async function explainMissingFolder({ files }: DavRequest, to: Target, th
  */
 export async function remove(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, isSaving } = request;
-  if (place.target === undefined) throw refusal("The top folder can't be deleted.");
+  if (place.target === undefined) throw refusal(phrase("The top folder cannot be deleted."));
   if (depthOf(exchange) !== Infinity) refuseDepthForFolder(await entryAt(request, place));
   const seen = await checkConditions(request, place);
   const bypassesTrash = header(exchange.request, "x-nc-skip-trashbin")?.toLowerCase() === "true";
@@ -71,7 +71,7 @@ function refuseDepthForFolder(entry: Entry | undefined): void {
  * copied. The default status, 412, would wrongly suggest that a conditional header had failed.
  */
 function explainCopying(thrown: unknown): unknown {
-  return isHoldfastError(thrown, "precondition") ? new DavError(409, thrown.message) : thrown;
+  return isHoldfastError(thrown, "precondition") ? withStatus(409, thrown) : thrown;
 }
 
 /** Serves COPY and MOVE. The response is sent only after all items have arrived at the destination. */
@@ -85,10 +85,10 @@ export async function transfer(request: DavRequest, from: Place): Promise<void> 
   const source = { path: from.path };
   const { entry } = await files.stat(source);
   if (from.target === undefined || target === undefined)
-    throw refusal("The top folder cannot be moved, copied or replaced.");
+    throw refusal(phrase("The top folder cannot be moved, copied or replaced."));
   if (depth === 1 || (depth === 0 && isMove)) refuseDepthForFolder(entry);
-  if (from.path === to.path) throw refusal("The source and the destination are the same.");
-  if (overwrites && from.path.startsWith(`${to.path}/`)) throw refusal("The destination contains the source.");
+  if (from.path === to.path) throw refusal(phrase("The source and the destination are the same."));
+  if (overwrites && from.path.startsWith(`${to.path}/`)) throw refusal(phrase("The destination contains the source."));
   const seen = await checkConditions(request, from);
   const onTarget = overwrites ? overwritingAsSeen(seen, to) : {};
   const asked = { ...onTarget, isSaving, ifEtag: etagAsSeen(seen, from) };
@@ -124,8 +124,8 @@ export function mayOverwriteOf({ exchange }: DavRequest): boolean {
   return text === "T";
 }
 
-function refusal(reason: string): HoldfastError {
-  return new HoldfastError("denied", `${reason} Nothing was changed.`);
+function refusal(reason: Phrase): HoldfastError {
+  return new HoldfastError("denied", joinSentences(reason, phrase("Nothing was changed.")));
 }
 
 function answerWith(request: DavRequest, entry: Entry, status: 201 | 204): void {

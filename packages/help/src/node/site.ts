@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import { must } from "@holdfast/base";
 import { build } from "rolldown";
 import { navigationOf, renderDocument } from "../layout.ts";
-import { renderPage, type Page } from "../render-page.ts";
+import { escapeHtml, renderPage, type Page } from "../render-page.ts";
 import type { Section } from "../search.ts";
 import { filesOutsideDocs, htmlFileOf, sitePathOf } from "../site-paths.ts";
 
@@ -37,6 +37,30 @@ export function searchedSectionsOf({ pages }: Site): readonly Section[] {
   return pages.filter(({ sitePath }) => !excluded.test(sitePath)).flatMap(({ sections }) => sections);
 }
 
+/**
+ * Returns the pages that have no Markdown file. They are the page that gateways send for an unknown URL, and a list of
+ * contents for each folder without a README.
+ */
+export function generatedPagesOf({ pages }: Site): readonly Page[] {
+  const pageOf = (sitePath: string, markdown: string): Page => renderPage("docs/README.md", sitePath, markdown);
+  const byFolder = Map.groupBy(pages, ({ sitePath }) => path.posix.dirname(sitePath));
+  const lists = [...byFolder]
+    .filter(([folder]) => folder !== "." && !pages.some(({ sitePath }) => [folder, `${folder}/`].includes(sitePath)))
+    .map(([folder, children]) => {
+      const title = path.posix.basename(folder).replace(/^./, (letter) => letter.toUpperCase());
+      const page = pageOf(`${folder}/`, `# ${title}\n`);
+      const items = children.map(
+        (child) => `<li><a href="/help/${child.sitePath}">${escapeHtml(child.title)}</a></li>`,
+      );
+      return { ...page, html: `${page.html}<ul>${items.join("")}</ul>` };
+    });
+  const advice = "It may have moved. Use the search box, or start from [the contents](README.md).";
+  return [
+    ...lists,
+    pageOf("not-found", `# Page not found\n\nThe documentation has no page at this address. ${advice}\n`),
+  ];
+}
+
 /** Writes the site for the repository at `root` into the folder `output`. */
 export async function writeSite(root: string, output: string): Promise<void> {
   const site = await readSite(root);
@@ -47,7 +71,7 @@ export async function writeSite(root: string, output: string): Promise<void> {
     await mkdir(path.dirname(file), { recursive: true });
     return file;
   };
-  for (const page of site.pages)
+  for (const page of [...site.pages, ...generatedPagesOf(site)])
     await writeFile(await prepare(htmlFileOf(page.sitePath)), renderDocument(page, navigation));
   for (const name of site.attachments) await copyFile(path.join(root, "docs", name), await prepare(name));
 

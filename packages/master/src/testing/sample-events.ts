@@ -354,6 +354,7 @@ export const sampleEvents: readonly DomainEvent[] = [
     user: "files",
     sender: "files@example.org",
     sealedPassword: Uint8Array.of(1, 2, 3),
+    isImplicitTls: false,
   },
   { kind: "mailServerRemoved" },
 ];

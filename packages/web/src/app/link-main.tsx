@@ -11,6 +11,7 @@ import { createRoot } from "react-dom/client";
 import { LinkPage } from "../features/link/link-page.tsx";
 import { followLink } from "../features/link/visit.ts";
 import { basePath } from "../lib/base-path.ts";
+import { tolerateBrowserTranslation } from "../lib/browser-translation.ts";
 
 const root = createRootRoute({
   component: LinkPage,
@@ -22,6 +23,7 @@ const root = createRootRoute({
 const routes = ["/", "/f/$folderId"].map((path) => createRoute({ getParentRoute: () => root, path }));
 const router = createRouter({ routeTree: root.addChildren(routes), basepath: basePath, scrollRestoration: false });
 
+tolerateBrowserTranslation();
 followLink(router.history);
 
 // Make the icon's URL absolute. Otherwise the browser would resolve it again after every navigation.

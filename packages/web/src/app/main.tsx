@@ -8,6 +8,7 @@ import { forgetSession, loadSession } from "../features/auth/session.ts";
 import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive } from "../features/files/drive-store.ts";
 import { gatewayUrl } from "../lib/base-path.ts";
+import { tolerateBrowserTranslation } from "../lib/browser-translation.ts";
 import { onPasswordNeeded, onSignedOut } from "../lib/rpc.ts";
 import { router } from "./router.tsx";
 import { isAdminPath, loadAdmin } from "./shell.tsx";
@@ -22,6 +23,8 @@ onSignedOut(() => {
     .navigate({ to: "/signin", search: { next: href, ended: true }, replace: true })
     .catch(() => location.assign(gatewayUrl("signin")));
 });
+
+tolerateBrowserTranslation();
 
 onPasswordNeeded(async () => (await import("../ui/password-question.ts")).askForPassword());
 

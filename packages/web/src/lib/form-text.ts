@@ -13,3 +13,14 @@ export function formText(form: FormData, name: string): string {
   const value = form.get(name);
   return typeof value === "string" ? value : "";
 }
+
+/**
+ * The attributes of a field for an e-mail address. The input type for e-mail is not used, because browsers then refuse
+ * or rewrite international addresses.
+ */
+export const emailInput = {
+  inputMode: "email",
+  autoCapitalize: "none",
+  autoCorrect: "off",
+  spellCheck: false,
+} as const;

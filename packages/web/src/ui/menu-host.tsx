@@ -25,6 +25,7 @@ export function MenuHost(): ReactNode {
           <Menu.Popup
             className={styles["menu"] ?? ""}
             aria-label={menu.label}
+            lang={returnTo?.closest<HTMLElement>("[lang]")?.lang}
             finalFocus={() => (isDialogOpen(returnTo) ? false : (returnTo ?? true))}
           >
             {menu.heading !== undefined && (

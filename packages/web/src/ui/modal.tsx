@@ -8,6 +8,8 @@ import styles from "./overlay.module.css";
 interface ModalProps {
   readonly title: string;
   readonly text?: string;
+  /** The language of the dialog, if it differs from the language of the page. */
+  readonly lang?: string;
   readonly isWide?: boolean;
   readonly onClose: () => void;
   readonly initialFocus?: RefObject<HTMLElement | null>;
@@ -29,6 +31,7 @@ export function Modal(props: ModalProps): ReactNode {
       <Dialog.Portal>
         <Dialog.Backdrop forceRender className={styles["backdrop"] ?? ""} />
         <Dialog.Popup
+          lang={props.lang}
           className={`${styles["dialog"]} ${isWide ? styles["wide"] : ""}`}
           {...(initialFocus === undefined ? {} : { initialFocus })}
           {...(returnTo === undefined ? {} : { finalFocus: () => returnTo })}

@@ -5,6 +5,8 @@ export interface Toast {
   readonly id: number;
   readonly text: string;
   readonly detail: string;
+  /** The language of the text, if it differs from the language of the page. */
+  readonly lang: string | undefined;
   readonly isError: boolean;
   /** Whether it reports work in progress. Like an error, such a toast does not close by itself. */
   readonly isBusy: boolean;
@@ -41,6 +43,7 @@ export function showToast(
   text: string,
   options: {
     readonly detail?: string;
+    readonly lang?: string;
     readonly isError?: boolean;
     readonly isBusy?: boolean;
     readonly undo?: () => Promise<void>;
@@ -51,6 +54,7 @@ export function showToast(
     id: nextId++,
     text,
     detail: options.detail ?? "",
+    lang: options.lang,
     isError: options.isError ?? false,
     isBusy: options.isBusy ?? false,
     undo: options.undo,

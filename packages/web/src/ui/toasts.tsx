@@ -37,7 +37,7 @@ function ToastCard({ toast }: { readonly toast: Toast }): ReactNode {
       onBlur={() => setHeld(false)}
     >
       <Mark size={18} className={styles["mark"]} aria-hidden />
-      <div className={styles["words"]}>
+      <div className={styles["words"]} lang={toast.lang}>
         {toast.text}
         {toast.detail !== "" && <p>{toast.detail}</p>}
       </div>

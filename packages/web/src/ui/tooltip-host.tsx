@@ -24,7 +24,9 @@ export function TooltipHost(): ReactNode {
           collisionPadding={8}
           style={{ zIndex: tooltipZIndex, pointerEvents: "none" }}
         >
-          <Tooltip.Popup className={styles["tooltip"] ?? ""}>{text}</Tooltip.Popup>
+          <Tooltip.Popup lang={target.closest<HTMLElement>("[lang]")?.lang} className={styles["tooltip"] ?? ""}>
+            {text}
+          </Tooltip.Popup>
         </Tooltip.Positioner>
       </Tooltip.Portal>
     </Tooltip.Root>

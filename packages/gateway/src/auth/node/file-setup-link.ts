@@ -1,8 +1,8 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { normaliseEmail } from "@holdfast/base";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import type { AccountRecovery, SetupLink } from "../first-accounts.ts";
-import { normalisedEmail } from "../credentials.ts";
 
 /**
  * Writes the setup link to `<runDirectory>/setup-url`, which only the file's owner can read. The file is deleted when
@@ -19,7 +19,7 @@ export function createFileSetupLink(runDirectory: string, origin: string): Setup
 /** Writes an account's recovery link to `<runDirectory>/recovery-url`, which only the file's owner can read. */
 export function createFileRecovery(runDirectory: string, origin: string, email: string): AccountRecovery {
   return {
-    email: normalisedEmail(email),
+    email: normaliseEmail(email),
     publish: (token) => writeFileDurably(join(runDirectory, "recovery-url"), `${origin}/reset#${token}\n`),
   };
 }

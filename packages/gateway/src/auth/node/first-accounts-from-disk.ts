@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
-import { englishOf, errorCodeOf, HoldfastError } from "@holdfast/base";
+import { englishOf, errorCodeOf, HoldfastError, normaliseEmail } from "@holdfast/base";
 import { wrongSetting } from "../../node/settings-files.ts";
 import type { FirstAccounts } from "../first-accounts.ts";
-import { checkEmail, normalisedEmail, checkPassword } from "../credentials.ts";
+import { checkEmail, checkPassword } from "../credentials.ts";
 import { parseUserStore, type ImportedAccount } from "../user-store.ts";
 
 /** The settings from which the first accounts are read. An empty string means that a setting is not set. */
@@ -45,7 +45,7 @@ function defaultUserOf(defaultUserEmail: string, defaultUserPassword: string): F
   const problem = checkEmail(defaultUserEmail) ?? checkPassword(defaultUserPassword);
   if (problem !== undefined)
     throw wrongSetting(`DFS_DEFAULT_USER_EMAIL or DFS_DEFAULT_USER_PASSWORD is not valid: ${englishOf(problem)}`);
-  return { email: normalisedEmail(defaultUserEmail), password: defaultUserPassword };
+  return { email: normaliseEmail(defaultUserEmail), password: defaultUserPassword };
 }
 
 async function readUserStore(path: string): Promise<readonly ImportedAccount[]> {

@@ -45,3 +45,13 @@ describe("a person whom the provider has authenticated", () => {
     expect([isAdmin("", { ...ann, isAdmin: true }), isAdmin("", undefined)]).toEqual([true, false]);
   });
 });
+
+test("an address with a character that only looks like a letter does not count as verified", () => {
+  const isVerified = (email: string) =>
+    identityOf({ sub: "1", email, email_verified: true }, { issuer: "", groupsClaim: "" }).isEmailVerified;
+  expect(["\u212aai@example.org", "jörg@example.org", "jo\u0308rg@example.org"].map(isVerified)).toEqual([
+    false,
+    true,
+    true,
+  ]);
+});

@@ -1,3 +1,5 @@
+import { normaliseEmail } from "@holdfast/base";
+
 /** The information that the provider supplies about a person who has signed in. */
 export interface ProviderIdentity {
   readonly issuer: string;
@@ -27,15 +29,25 @@ export function identityOf(
   const claim = groupsClaim === "" ? undefined : claims[groupsClaim];
   const groups: readonly unknown[] | undefined =
     typeof claim === "string" || Array.isArray(claim) ? [claim].flat() : undefined;
+  const email = textOf(claims["email"]);
+  const isVerified = claims["email_verified"] === true || claims["email_verified"] === "true";
   return {
     issuer,
     subject: textOf(claims["sub"]),
-    email: textOf(claims["email"]).trim().toLowerCase(),
-    isEmailVerified: claims["email_verified"] === true || claims["email_verified"] === "true",
+    email: normaliseEmail(email),
+    isEmailVerified: isVerified && !hasLookalike(email),
     name: textOf(claims["name"]) || textOf(claims["preferred_username"]),
     groups: groups?.filter((group) => typeof group === "string").map((group) => group.replace(/^\//, "")),
     providerSession: textOf(claims["sid"]),
   };
+}
+
+/**
+ * Whether an address has a character that Unicode replaces with another, such as the kelvin sign for "K". The provider
+ * may have verified a different mailbox than the one that the normalised address names.
+ */
+function hasLookalike(email: string): boolean {
+  return Array.from(email).some((character) => character.normalize("NFC") !== character);
 }
 
 function textOf(claim: unknown): string {

@@ -3,16 +3,18 @@ import type { Timers } from "@holdfast/runtime";
 import { readSettingsFile, wrongSetting } from "../../node/settings-files.ts";
 import type { MessageTransport } from "../messages.ts";
 import { createSmsTransport } from "../sms-transport.ts";
-import { createSmtpTransport } from "../smtp-transport.ts";
+import { createSmtpTransport, type SmtpSettings } from "../smtp-transport.ts";
 
 /** The settings for e-mail and SMS. An empty string means that a setting is not set. */
 export interface MessageSettings {
   readonly smtpHost: string;
   readonly smtpPort: number;
+  readonly smtpImplicitTls: boolean;
   readonly smtpUser: string;
   readonly smtpPasswordFile: string;
   readonly smtpAuthorityFile: string;
   readonly mailFrom: string;
+  readonly publicUrl: string;
   readonly smsUrl: string;
   readonly smsHeadersFile: string;
   readonly smsBody: string;
@@ -34,7 +36,8 @@ export async function openMessageTransports(
 
 /** Returns the gateway's ports for messages: the transports from startup flags, and a way to reach a stored mail server. */
 export async function openMessagePorts(settings: MessageSettings, timers: Timers) {
-  return { messageTransports: await openMessageTransports(settings, timers), createMailTransport: createSmtpTransport };
+  const createMailTransport = (smtp: SmtpSettings) => createSmtpTransport({ ...smtp, publicUrl: settings.publicUrl });
+  return { messageTransports: await openMessageTransports(settings, timers), createMailTransport };
 }
 
 async function openSmtp(settings: MessageSettings): Promise<MessageTransport> {
@@ -46,6 +49,8 @@ async function openSmtp(settings: MessageSettings): Promise<MessageTransport> {
   return createSmtpTransport({
     host: smtpHost,
     port: smtpPort,
+    isImplicitTls: settings.smtpImplicitTls,
+    publicUrl: settings.publicUrl,
     login: smtpUser === "" ? undefined : { user: smtpUser, password: await readSettingsFile(smtpPasswordFile) },
     from,
     authority: smtpAuthorityFile === "" ? undefined : await readSettingsFile(smtpAuthorityFile),

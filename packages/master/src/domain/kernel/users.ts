@@ -1,8 +1,16 @@
-import { concatBytes, encodeUtf8, normaliseGranteeName } from "@holdfast/base";
+import {
+  concatBytes,
+  decodeUtf8,
+  emailKey,
+  encodeUtf8,
+  matchEmail,
+  normaliseEmail,
+  normaliseGranteeName,
+} from "@holdfast/base";
 import { idPart, textPart } from "../store/key-codec.ts";
-import { idsIn, orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
+import { idsIn, orderedFamily, orderedPage, orderedRank, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
-import { idKey } from "../store/time-key.ts";
+import { idAtEnd, idKey } from "../store/time-key.ts";
 import { flag, later, listOf, optionalFlag, optionalUint, record, text, uint } from "../store/value-codec.ts";
 import { accessEpochField, isExemptFromSuspension, isSuspended, type Credential } from "./suspension.ts";
 
@@ -129,12 +137,39 @@ export interface Account {
   readonly user: UserRecord;
 }
 
-/** Returns the account with a normalised e-mail address. */
+/** Returns the account with any spelling of an e-mail address, or undefined if there is none or it is ambiguous. */
 export function accountByEmail(tables: TableReader, email: string): Account | undefined {
-  const userId = tables.get(userByEmailTable, [email])?.userId;
-  if (userId === undefined) return undefined;
-  const user = tables.get(usersTable, [userId]);
-  return user === undefined ? undefined : { userId, user };
+  const accounts = accountsByEmail(tables, email);
+  return accounts.length === 1 ? accounts[0] : undefined;
+}
+
+/** Returns the accounts that an untrusted e-mail address refers to. See `matchEmail` for when there are several. */
+export function accountsByEmail(tables: TableReader, email: string): readonly Account[] {
+  // A table key cannot contain these characters, so no account has such an address.
+  if (email.includes("\0") || !email.isWellFormed()) return [];
+  const exactId = tables.get(userByEmailTable, [normaliseEmail(email)])?.userId;
+  const userIds =
+    exactId === undefined ? matchEmail(possibleSpellings(tables, email), email).map(({ userId }) => userId) : [exactId];
+  return userIds.flatMap((userId) => {
+    const user = tables.get(usersTable, [userId]);
+    return user === undefined ? [] : [{ userId, user }];
+  });
+}
+
+/**
+ * Returns the stored addresses that could be other spellings of `email`. All spellings begin with the same ASCII
+ * characters, so they are close together in `usersSet`.
+ */
+function possibleSpellings(tables: TableReader, email: string): readonly { email: string; userId: number }[] {
+  const prefix = encodeUtf8(/^[!-?A-~]*@?/.exec(emailKey(email))?.[0] ?? "");
+  const offset = orderedRank(tables, usersSet, prefix);
+  // No UTF-8 text contains the byte 0xff, so this key sorts after every address with the prefix.
+  const end = orderedRank(tables, usersSet, concatBytes([prefix, Uint8Array.of(0xff)]));
+  if (end === offset) return [];
+  return orderedPage(tables, usersSet, { offset, limit: end - offset }).map((stored) => ({
+    email: decodeUtf8(stored.subarray(0, stored.indexOf(0))),
+    userId: idAtEnd(stored),
+  }));
 }
 
 /** The set of all accounts, ordered by e-mail address. Its keys are created with `userKey`. */

@@ -2,8 +2,8 @@ import type { ReactNode } from "react";
 import { useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
-import { showToast } from "../../ui/toast-store.ts";
 import { admin } from "./admin-client.ts";
+import { showAdminToast } from "./admin-toast.ts";
 import styles from "./local-nodes.module.css";
 import type { Cluster } from "./model/cluster.ts";
 import { idleProcesses, type IdleProcess, type LocalNode } from "./model/local-nodes.ts";
@@ -44,7 +44,7 @@ export function IdleLocalNodes({ processes, cluster }: IdleLocalNodesProps): Rea
 async function startOrStop({ name, nodeName, kind }: IdleProcess): Promise<void> {
   if (kind === "stopped") await admin.startLocalNode({ name });
   else await admin.stopLocalNode({ name });
-  showToast(kind === "stopped" ? `${nodeName} was started` : `The removed node in the folder ${name} was stopped`);
+  showAdminToast(kind === "stopped" ? `${nodeName} was started` : `The removed node in the folder ${name} was stopped`);
 }
 
 function IdleText({ process: { name, nodeName, kind } }: { readonly process: IdleProcess }): ReactNode {

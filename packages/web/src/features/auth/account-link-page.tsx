@@ -3,7 +3,7 @@ import { useState, type ReactNode } from "react";
 import type { OpenAccountLinkResponse } from "@holdfast/proto/drive/v1/drive";
 import { basePath } from "../../lib/base-path.ts";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
-import { formText, submitHandler } from "../../lib/form-text.ts";
+import { emailInput, formText, submitHandler } from "../../lib/form-text.ts";
 import { t, tRich } from "../../lib/i18n.ts";
 import { useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
@@ -71,7 +71,7 @@ function PasswordForm({ token, account }: PasswordFormProps): ReactNode {
         {isInvited && <NameField name={name} />}
         <div className={styles["field"]}>
           <label htmlFor="email">{t("E-mail")}</label>
-          <input id="email" name="email" type="email" autoComplete="username" value={email} readOnly />
+          <input id="email" name="email" {...emailInput} autoComplete="username" value={email} readOnly />
         </div>
         <NewPasswordField label={isInvited ? t("Password") : t("New password")} hasFocus={!isInvited || name !== ""} />
         {error !== null && <AuthFailure failure={explainFailure(error)} />}

@@ -1,7 +1,7 @@
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
-import { formText, submitHandler } from "../../lib/form-text.ts";
+import { emailInput, formText, submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
 import { useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
@@ -43,7 +43,7 @@ export function ForgottenPage(): ReactNode {
       <form className={styles["form"]} onSubmit={submit}>
         <div className={styles["field"]}>
           <label htmlFor="email">{t("E-mail")}</label>
-          <input id="email" name="email" type="email" autoComplete="username" required autoFocus />
+          <input id="email" name="email" {...emailInput} autoComplete="username" required autoFocus />
         </div>
         {error !== null && <AuthFailure failure={explainFailure(error)} />}
         <Button type="submit" look="primary" size="large" disabled={isPending}>

@@ -1,7 +1,7 @@
 import { useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
-import { formText, submitHandler } from "../../lib/form-text.ts";
+import { emailInput, formText, submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
 import { useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
@@ -41,7 +41,7 @@ export function SetUpPage(): ReactNode {
         <NameField />
         <div className={styles["field"]}>
           <label htmlFor="email">{t("E-mail")}</label>
-          <input id="email" name="email" type="email" autoComplete="username" required />
+          <input id="email" name="email" {...emailInput} autoComplete="username" required />
         </div>
         <NewPasswordField label={t("Password")} />
         {error !== null && <AuthFailure failure={explainFailure(error)} />}

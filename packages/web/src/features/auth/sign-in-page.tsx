@@ -4,7 +4,7 @@ import type { SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { t, tRich } from "../../lib/i18n.ts";
 import { isOwnPath } from "../../lib/own-path.ts";
-import { formText, submitHandler } from "../../lib/form-text.ts";
+import { emailInput, formText, submitHandler } from "../../lib/form-text.ts";
 import { useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
@@ -92,7 +92,7 @@ export function SignInPage(): ReactNode {
       <form className={styles["form"]} onSubmit={submitHandler(mutate)}>
         <div className={styles["field"]}>
           <label htmlFor="email">{t("E-mail")}</label>
-          <input id="email" name="email" type="email" autoComplete="username webauthn" required autoFocus />
+          <input id="email" name="email" {...emailInput} autoComplete="username webauthn" required autoFocus />
         </div>
         <div className={styles["field"]}>
           <label htmlFor="password">{t("Password")}</label>

@@ -9,7 +9,7 @@ import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { accessEpochField, currentEpoch, isSuspended, type Credential } from "../../kernel/suspension.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
-import { blob, record, text, uint } from "../../store/value-codec.ts";
+import { blob, flag, later, record, text, uint } from "../../store/value-codec.ts";
 
 type MailServer = Omit<EventOf<"mailServerSet">, "kind">;
 
@@ -25,6 +25,7 @@ export const mailServerTable = defineTable({
     sender: text,
     sealedPassword: blob,
     accessEpoch: accessEpochField,
+    isImplicitTls: later(flag),
   }),
 });
 
@@ -61,7 +62,7 @@ function decideSetMailServer(tables: TableReader, command: CommandOf<"setMailSer
   return decideStore(server);
 }
 
-function decideStore({ host, port, user, sender, sealedPassword }: MailServer): DecideResult {
+function decideStore({ host, port, user, sender, sealedPassword, isImplicitTls }: MailServer): DecideResult {
   if (![host, user, sender].every(isShortLine))
     return invalid(`The server, user name and sender must each be one line of at most ${textLengthMax} characters.`);
   if (!hostPattern.test(host))
@@ -69,7 +70,7 @@ function decideStore({ host, port, user, sender, sealedPassword }: MailServer): 
   if (port < 1 || port > portMax) return invalid(`The port must be a number from 1 to ${portMax}.`);
   if (!senderPattern.test(sender)) return invalid("The sender must be an e-mail address, such as files@example.org.");
   if (sealedPassword.length > encryptedBytesMax) return invalid("The password is too long.");
-  return decided({ kind: "mailServerSet", host, port, user, sender, sealedPassword });
+  return decided({ kind: "mailServerSet", host, port, user, sender, sealedPassword, isImplicitTls });
 }
 
 function isShortLine(line: string): boolean {
@@ -83,7 +84,7 @@ export const mailServerFeature = [
     onFullDisk: "allow",
     // The encrypted password is not part of the request's identity, because its bytes differ when the request is
     // retried.
-    identify: ({ server }) => [server?.host, server?.port, server?.user, server?.sender],
+    identify: ({ server }) => [server?.host, server?.port, server?.user, server?.sender, server?.isImplicitTls],
     access: permittedByGateway,
     decide: decideSetMailServer,
   }),

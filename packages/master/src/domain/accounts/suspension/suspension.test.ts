@@ -174,7 +174,14 @@ test("a manager's link is not stopped permanently while their share is suspended
 
 test("a restored mail server is not used until an administrator saves it again or the suspension is lifted", () => {
   const sealedPassword = Uint8Array.of(1);
-  const server = { host: "old.example.org", port: 587, user: "files", sender: "files@example.org", sealedPassword };
+  const server = {
+    host: "old.example.org",
+    port: 587,
+    user: "files",
+    sender: "files@example.org",
+    sealedPassword,
+    isImplicitTls: false,
+  };
   const hostInUse = () => world.ask({ kind: "cluster" }, "getMailServer", {}).server?.host;
   world.must({ kind: "setMailServer", server });
   suspend();

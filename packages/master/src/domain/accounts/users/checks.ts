@@ -1,11 +1,6 @@
 import { isContactChannel, isPhoneNumber, phrase, utf8Length, type Phrase } from "@holdfast/base";
 import { isSha256 } from "../../store/key-codec.ts";
 
-/** Returns an e-mail address in its stored form, which is trimmed and in lower case. */
-export function normaliseEmail(email: string): string {
-  return email.trim().toLowerCase();
-}
-
 /** The maximum length of an e-mail address, in bytes. */
 const emailBytesMax = 254;
 const passwordHashLengthMax = 512;

@@ -1,4 +1,4 @@
-import { ok } from "@holdfast/base";
+import { normaliseEmail, ok } from "@holdfast/base";
 import { trashCount } from "../../files/changes/purge.ts";
 import { entryTable } from "../../files/tree/entries.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -6,10 +6,10 @@ import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound, notInitialised, refuse, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
-import { accountByEmail, personOf, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import { accountsByEmail, personOf, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { checkEmail, checkPersonName, normaliseEmail } from "./checks.ts";
+import { checkEmail, checkPersonName } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { checkLink } from "./links.ts";
 
@@ -27,8 +27,8 @@ export function decideInviteUser(
   const name = command.name.trim();
   const problem = checkEmail(email) ?? checkPersonName(name) ?? checkLink(command);
   if (problem !== undefined) return invalid(problem);
-  const present = accountByEmail(tables, email);
-  if (present !== undefined && isInUse(tables, present.userId, present.user))
+  const [present, another] = accountsByEmail(tables, email);
+  if (present !== undefined && (another !== undefined || isInUse(tables, present.userId, present.user)))
     return refuse("nameTaken", "There is already an account with this e-mail address.");
   const userId = present?.userId ?? nextId(tables, "user");
   const { isAdmin, quotaBytes, tokenSha256, lifetimeMs } = command;

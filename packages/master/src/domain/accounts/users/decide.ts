@@ -1,13 +1,13 @@
-import { dayMs, equalBytes, ok, phrase } from "@holdfast/base";
+import { dayMs, equalBytes, normaliseEmail, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { decided, invalid, notFound, notInitialised, refuse, refuseVerbatim } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
-import { accountByEmail, personOf, usersSet, type Account } from "../../kernel/users.ts";
+import { accountsByEmail, personOf, usersSet, type Account } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { checkContact, checkEmail, checkPasswordHash, checkPersonName, checkToken, normaliseEmail } from "./checks.ts";
+import { checkContact, checkEmail, checkPasswordHash, checkPersonName, checkToken } from "./checks.ts";
 import { checkLastAdministrator } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { endLinks } from "./links.ts";
@@ -37,8 +37,10 @@ export function decideCreateUser(
       "denied",
       phrase("This setup link is invalid, has expired or has already been used. Restart Holdfast to get a new link."),
     );
-  const present = accountByEmail(tables, email);
-  if (present !== undefined) return decidePresentUser(tables, command, present);
+  const [present, another] = accountsByEmail(tables, email);
+  // If the address is ambiguous, overwriting could hit the wrong account.
+  const isForced = command.isForced && another === undefined;
+  if (present !== undefined) return decidePresentUser(tables, { ...command, isForced }, present);
   const userId = nextId(tables, "user");
   const rootEntryId = nextId(tables, "entry");
   const { passwordHash, phone, channels } = command;

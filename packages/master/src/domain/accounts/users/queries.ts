@@ -45,7 +45,6 @@ import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
-import { normaliseEmail } from "./checks.ts";
 import { isInUse } from "./decide-people.ts";
 import { sessionsOf } from "./decide-sessions.ts";
 import { identitiesOf, userOfIdentity } from "./identities.ts";
@@ -80,8 +79,7 @@ function wantedUserId(tables: TableReader, request: GetUserRequest, read: QueryC
   if (tokenSha256.length > 0) return userOfLink(tables, { tokenSha256, atMs: read.nowMs });
   if (request.identity !== undefined) return userOfIdentity(tables, request.identity);
   if (email === "") return requestInteger(request.userId, "user_id");
-  // A table key cannot contain a NUL character, so an address with one cannot be looked up.
-  return email.includes("\0") ? undefined : accountByEmail(tables, normaliseEmail(email))?.userId;
+  return accountByEmail(tables, email)?.userId;
 }
 
 /** Lists up to `listedUsersMax` accounts, ordered by e-mail address. */

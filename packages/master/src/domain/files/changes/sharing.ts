@@ -17,7 +17,7 @@ import { groupIdsByName } from "../../kernel/groups.ts";
 import { profileName, profileOf } from "../../kernel/profiles.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { hasSharesOrLinks } from "../tree/entries.ts";
-import { userByEmailTable, usersTable } from "../../kernel/users.ts";
+import { accountByEmail, usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { hiddenFor, isShareSuspended, mayShare } from "../tree/held-shares.ts";
@@ -241,7 +241,7 @@ export function findGrantee(tables: TableReader, idOrName: number | string): Res
     return refuse("notFound", phrase("One of the people or groups does not exist."));
   }
   const name = normaliseGranteeName(idOrName).toLowerCase();
-  const person = name.includes("\0") ? undefined : tables.get(userByEmailTable, [name.slice(0, granteeNameLengthMax)]);
+  const person = accountByEmail(tables, idOrName.trim().slice(0, granteeNameLengthMax));
   const id = person?.userId ?? groupIdsByName(tables).get(name);
   if (id !== undefined) return ok(id);
   return refuse(

@@ -16,7 +16,7 @@ import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { groupsSet } from "../../kernel/groups.ts";
 import { profileOf } from "../../kernel/profiles.ts";
-import { usersSet } from "../../kernel/users.ts";
+import { accountByEmail, usersSet } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isSponsor } from "../changes/carried-shares.ts";
@@ -104,6 +104,7 @@ export function* listSharedWithMe(tables: TableReader, { account }: Asker): Slic
  */
 export function* findGrantees(tables: TableReader, text: string, { account }: Asker): Slices<FindGranteesResponse> {
   const wanted = fold(text.trim().slice(0, granteeNameLengthMax));
+  const namedId = accountByEmail(tables, text.trim().slice(0, granteeNameLengthMax))?.userId;
   const grantees = [];
   const ids = wanted === "" ? [] : [...idsIn(tables, groupsSet), ...idsIn(tables, usersSet)];
   for (const [position, id] of ids.entries()) {
@@ -111,7 +112,7 @@ export function* findGrantees(tables: TableReader, text: string, { account }: As
     const profile = id === account.userId ? undefined : profileOf(tables, id);
     if (profile === undefined || profile.isDisabled) continue;
     const isMatch = fold(profile.email).startsWith(wanted) || ` ${fold(profile.name)}`.includes(` ${wanted}`);
-    if (isMatch && grantees.push(profile) === suggestionsMax) break;
+    if ((isMatch || id === namedId) && grantees.push(profile) === suggestionsMax) break;
   }
   return messageOf(FindGranteesResponseSchema, { grantees });
 }

@@ -1,8 +1,8 @@
 import { HoldfastError, listFewWords } from "@holdfast/base";
 import type { ReactNode } from "react";
-import { showToast } from "../../../ui/toast-store.ts";
 import { fleetControl, type FleetCommand } from "../admin-client.ts";
 import type { HousekeepingChange } from "../admin-store.ts";
+import { showAdminToast } from "../admin-toast.ts";
 import type { ClusterNode } from "../model/cluster.ts";
 import type { Master } from "../model/masters.ts";
 import { CommandForm } from "./command-form.tsx";
@@ -64,7 +64,7 @@ export function ScrubForm({ nodes }: { readonly nodes: readonly ClusterNode[] })
     if (unreachedNodes.length === 0) return;
     const message = `${listFewWords(unreachedNodes)} could not be reached`;
     if (startedCount === 0) throw new HoldfastError("precondition", `${message}. No scrub was started.`);
-    showToast(message, { detail: "The scrub has started on the other nodes.", isError: true });
+    showAdminToast(message, { detail: "The scrub has started on the other nodes.", isError: true });
   };
   return (
     <CommandForm

@@ -3,9 +3,9 @@ import { problemOf, queryClient, useMutation } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
-import { showToast } from "../../../ui/toast-store.ts";
 import { admin, type FleetCommand, type FleetQuestion } from "../admin-client.ts";
 import { closeAdminDialog, useAdminDialog } from "../admin-store.ts";
+import { showAdminToast } from "../admin-toast.ts";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./form.module.css";
 import { TextField } from "./fields.tsx";
@@ -41,6 +41,7 @@ export function FormFrame({ title, text, button, children }: FormFrameProps): Re
     );
   return (
     <Modal
+      lang="en"
       title={title}
       text={text}
       isWide
@@ -104,7 +105,7 @@ export function CommandForm(props: CommandFormProps): ReactNode {
         await admin.changeFleet({ requestId: requestIdFor(command), command: { command } });
       await queryClient.refetchQueries({ queryKey: ["admin", "fleet"] });
       close();
-      showToast(props.done);
+      showAdminToast(props.done);
     },
   });
   const isReady = isAllowed && isTyped && !isPending && !isStale;

@@ -5,8 +5,8 @@ import { randomHex } from "../../../lib/random.ts";
 import { nowMs } from "../../../lib/time.ts";
 import { Button } from "../../../ui/button.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
-import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
+import { showAdminToast } from "../admin-toast.ts";
 import { momentText } from "../model/state-words.ts";
 import { NodeNames } from "../node-names.ts";
 import { Actions, Section } from "../parts/admin-sheet.tsx";
@@ -25,7 +25,7 @@ export function JoinTokens(): ReactNode {
       const command = { case: "revokeJoinToken", value: { joinTokenId, isAll: false } } as const;
       return admin.changeFleet({ requestId: randomHex(), command: { command } });
     },
-    onSuccess: () => showToast("The join token was revoked"),
+    onSuccess: () => showAdminToast("The join token was revoked"),
     onError: showFailure,
   });
   if (tokens.length === 0) return null;

@@ -5,10 +5,10 @@ import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { HelpLink } from "../../../ui/help-link.tsx";
-import { showToast } from "../../../ui/toast-store.ts";
 import form from "../actions/form.module.css";
 import { TextField } from "../actions/fields.tsx";
 import { Problem } from "../actions/problem.tsx";
+import { showAdminToast } from "../admin-toast.ts";
 import { ActionForm, Actions, Section } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { Shape } from "../parts/state-mark.tsx";
@@ -126,11 +126,12 @@ function Remedies({ findings, onChanged }: { readonly findings: Findings; readon
   // The check is repeated even if a remedy fails, because the remedy may have done part of its work.
   const ending = { onError: showFailure, onSettled: onChanged };
   const deletion = useMutation({
-    mutationFn: async () => showToast(`${formatItems(await giveUp(chosen, includeAway), "item")} deleted permanently`),
+    mutationFn: async () =>
+      showAdminToast(`${formatItems(await giveUp(chosen, includeAway), "item")} deleted permanently`),
     ...ending,
   });
   const freeing = useMutation({
-    mutationFn: async () => showToast(`${formatItems(await freeOrphans(findings, includeAway), "replica")} freed`),
+    mutationFn: async () => showAdminToast(`${formatItems(await freeOrphans(findings, includeAway), "replica")} freed`),
     ...ending,
   });
   if (unreadable.length + orphanChunkCount === 0 || status.checkingNodes.length > 0) return null;

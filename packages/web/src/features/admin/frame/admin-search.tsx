@@ -51,7 +51,7 @@ export function AdminSearch(): ReactNode {
   };
   return (
     <>
-      <div role="search" className={field["field"]}>
+      <div role="search" className={field["field"]} lang="en">
         <Search size={18} aria-hidden />
         <input
           ref={input}

@@ -9,10 +9,10 @@ import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
-import { showToast } from "../../../ui/toast-store.ts";
 import { useNow } from "../../../ui/use-now.ts";
 import form from "../actions/form.module.css";
 import { linkAdmin } from "../admin-client.ts";
+import { showAdminToast } from "../admin-toast.ts";
 import { Actions, AdminSheet, Section } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import styles from "./links.module.css";
@@ -132,7 +132,7 @@ function nameOf(profile: Profile | undefined): string {
 function askToRevoke({ linkId, entryName }: Link): void {
   const revoke = async () => {
     await linkAdmin.removeAnyLink({ requestId: randomHex(), linkId });
-    showToast("The link was revoked");
+    showAdminToast("The link was revoked");
   };
   openDialog({
     kind: "confirm",

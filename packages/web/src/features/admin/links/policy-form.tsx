@@ -4,9 +4,9 @@ import { useState, type FormEvent, type ReactNode } from "react";
 import { problemOf, useMutation } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
-import { showToast } from "../../../ui/toast-store.ts";
 import form from "../actions/form.module.css";
 import { linkAdmin } from "../admin-client.ts";
+import { showAdminToast } from "../admin-toast.ts";
 import { Actions } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { NumberField, Setting } from "../settings/setting.tsx";
@@ -36,7 +36,7 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
       await onSaved();
       setTicked({});
       setTypedDays(undefined);
-      showToast("The link policy was saved");
+      showAdminToast("The link policy was saved");
     },
   });
   const submit = (event: FormEvent) => {

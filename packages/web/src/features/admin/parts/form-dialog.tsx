@@ -4,9 +4,9 @@ import { formText } from "../../../lib/form-text.ts";
 import { problemOf, queryClient, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
-import { showToast } from "../../../ui/toast-store.ts";
 import form from "../actions/form.module.css";
 import { Problem } from "../actions/problem.tsx";
+import { showAdminToast } from "../admin-toast.ts";
 
 /**
  * Returns the text to show for an error. For some errors, the standard advice is about files and would be misleading
@@ -40,7 +40,7 @@ export function FormDialog(props: FormDialogProps): ReactNode {
     mutationFn: (data: FormData) => save((name) => formText(data, name).trim()),
     onSuccess: (done) => {
       onClose();
-      showToast(done);
+      showAdminToast(done);
     },
     onSettled: () => void queryClient.invalidateQueries({ queryKey: ["admin"] }),
   });
@@ -50,6 +50,7 @@ export function FormDialog(props: FormDialogProps): ReactNode {
   };
   return (
     <Modal
+      lang="en"
       title={title}
       {...(text === undefined ? {} : { text })}
       onClose={onClose}

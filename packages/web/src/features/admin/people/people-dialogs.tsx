@@ -1,14 +1,14 @@
 import { useId, useRef, useState, type FormEvent, type ReactNode } from "react";
-import { formText } from "../../../lib/form-text.ts";
+import { emailInput, formText } from "../../../lib/form-text.ts";
 import { formatCount, formatDate } from "../../../lib/format.ts";
 import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import { Modal } from "../../../ui/modal.tsx";
-import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
 import { Problem } from "../actions/problem.tsx";
 import styles from "../actions/form.module.css";
+import { showAdminToast } from "../admin-toast.ts";
 import { useCopy } from "../parts/use-copy.tsx";
 import { GroupsDialog } from "../teams/memberships.tsx";
 import { DisableDialog } from "./account-shares.tsx";
@@ -51,7 +51,7 @@ function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
       uploadsMax: BigInt(uploadsMax),
     });
     closePeopleDialog();
-    showToast(`The changes to ${shownName({ ...person, name })} were saved`);
+    showAdminToast(`The changes to ${shownName({ ...person, name })} were saved`);
     await reloadPeople();
   };
   return <PersonForm title={shownName(person)} person={person} verb="Save" onSave={save} />;
@@ -117,6 +117,7 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
   };
   return (
     <Modal
+      lang="en"
       title={title}
       {...(text === undefined ? {} : { text })}
       onClose={closePeopleDialog}
@@ -134,7 +135,7 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
         {person === undefined && (
           <label className={styles["field"]}>
             E-mail
-            <input ref={first} className={styles["input"]} name="email" type="email" autoComplete="off" required />
+            <input ref={first} className={styles["input"]} name="email" {...emailInput} autoComplete="off" required />
           </label>
         )}
         <label className={styles["field"]}>
@@ -183,6 +184,7 @@ function LinkDialog({ issued }: { readonly issued: IssuedLink }): ReactNode {
   const first = useRef<HTMLButtonElement>(null);
   return (
     <Modal
+      lang="en"
       title={isInvitation ? `Invitation for ${email}` : `Password reset link for ${email}`}
       text={`${isSent ? "This link is being sent to the user by e-mail." : "Send this link to the user."} It works once and expires on ${formatDate(expiresAtMs)}. It won’t be shown again.`}
       onClose={closePeopleDialog}

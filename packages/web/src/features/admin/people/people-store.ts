@@ -3,8 +3,8 @@ import { create } from "zustand";
 import { basePath } from "../../../lib/base-path.ts";
 import { queryClient, useQuery } from "../../../lib/query.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
-import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
+import { showAdminToast } from "../admin-toast.ts";
 import { peopleFromWire, type Person } from "./person.ts";
 
 /** A link that the server shows only once. */
@@ -56,7 +56,7 @@ export function closePeopleDialog(): void {
 export async function carryOut({ work, done }: { work: () => Promise<unknown>; done: string }): Promise<void> {
   try {
     await work();
-    showToast(done);
+    showAdminToast(done);
     await reloadPeople();
   } catch (thrown) {
     showFailure(thrown);

@@ -1,5 +1,6 @@
-import { formatBytes } from "@holdfast/base";
+import { findByEmail, formatBytes } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
+import { emailInput } from "../../../lib/form-text.ts";
 import { problemOf } from "../../../lib/query.ts";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import { Problem } from "../actions/problem.tsx";
@@ -16,7 +17,7 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
   const [newOwnerEmail, setNewOwnerEmail] = useState(useChrome.getState().email);
   const name = shownName(person);
   const needsNewOwner = person.standing !== "invited" || person.usedBytes > 0;
-  const newOwner = needsNewOwner ? others.find(({ email }) => email === newOwnerEmail.trim().toLowerCase()) : undefined;
+  const newOwner = needsNewOwner ? findByEmail(others, newOwnerEmail) : undefined;
   const save = async (field: (name: string) => string) => {
     const { folderName } = await admin.removeUser({
       userId: BigInt(person.userId),
@@ -40,7 +41,7 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
       {needsNewOwner && (
         <Field
           label={`Transfer the files (${formatBytes(person.usedBytes)}) to`}
-          type="email"
+          {...emailInput}
           required
           value={newOwnerEmail}
           suggestions={others.map((other) => ({ value: other.email, label: other.name }))}

@@ -4,17 +4,19 @@ import { submitHandler } from "../../../lib/form-text.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { HelpLink } from "../../../ui/help-link.tsx";
-import { showToast } from "../../../ui/toast-store.ts";
 import { useSession } from "../../auth/session.ts";
 import { TextField } from "../actions/fields.tsx";
+import form from "../actions/form.module.css";
 import { Problem } from "../actions/problem.tsx";
 import { admin } from "../admin-client.ts";
+import { showAdminToast } from "../admin-toast.ts";
 import { ActionForm } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { Setting } from "./setting.tsx";
 import styles from "./settings.module.css";
 
-const emptyFields = { host: "", port: "587", user: "", password: "", sender: "" };
+const implicitTlsPort = 465;
+const emptyFields = { host: "", port: "587", user: "", password: "", sender: "", isImplicitTls: false };
 type Fields = typeof emptyFields;
 
 /** The section of the Settings page in which an administrator configures and tests the mail server. */
@@ -52,7 +54,8 @@ export function MailSetting(): ReactNode {
 
 function fieldsOf(stored: MailSettings | undefined): Fields {
   if (stored === undefined) return emptyFields;
-  return { host: stored.host, port: String(stored.port), user: stored.user, password: "", sender: stored.sender };
+  const { host, port, user, sender, isImplicitTls } = stored;
+  return { host, port: String(port), user, password: "", sender, isImplicitTls };
 }
 
 interface ServerFormProps {
@@ -62,19 +65,19 @@ interface ServerFormProps {
 
 function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
   const [fields, setFields] = useState(fieldsOf(stored));
-  const { host, port, user, password, sender } = fields;
+  const { host, port, user, password, sender, isImplicitTls } = fields;
   const { mutate, error, isPending } = useMutation({
     mutationFn: (action: "save" | "remove") =>
       admin.setMailSettings(
-        action === "save" ? { settings: { host, port: Number(port), user, sender }, password } : {},
+        action === "save" ? { settings: { host, port: Number(port), user, sender, isImplicitTls }, password } : {},
       ),
     async onSuccess(_response, action) {
-      showToast(action === "save" ? "The mail server was saved" : "The mail server was removed");
+      showAdminToast(action === "save" ? "The mail server was saved" : "The mail server was removed");
       setFields((current) => ({ ...current, password: "" }));
       await onSaved();
     },
   });
-  const bind = (name: keyof Fields) => ({
+  const bind = (name: Exclude<keyof Fields, "isImplicitTls">) => ({
     value: fields[name],
     autoComplete: name === "password" ? "new-password" : "off",
     onChange: (text: string) => setFields({ ...fields, [name]: text }),
@@ -95,6 +98,17 @@ function ServerForm({ stored, onSaved }: ServerFormProps): ReactNode {
           {...bind("password")}
         />
       </div>
+      {/* Port 465 always uses implicit TLS. */}
+      {Number(port) !== implicitTlsPort && (
+        <label className={form["check"]}>
+          <input
+            type="checkbox"
+            checked={isImplicitTls}
+            onChange={({ target }) => setFields({ ...fields, isImplicitTls: target.checked })}
+          />
+          Use implicit TLS instead of STARTTLS
+        </label>
+      )}
       <Problem text={problemOf(error)} />
       <div className={styles["buttons"]}>
         {isChanged && (
@@ -126,11 +140,9 @@ function TestMessage(): ReactNode {
       {/* The error's own message is shown, because `problemOf` would hide what the mail server replied. */}
       <Problem text={error?.message ?? ""} />
       <p className={pages["small"]} role="status">
-        {/* React cannot remove bare text that the browser has translated, so each message has its own element. */}
-        {data?.isKept === true && (
-          <span>No server is set up for this message, so it was placed in the outbox on the People page.</span>
-        )}
-        {data?.isKept === false && <span>The test message was sent.</span>}
+        {data?.isKept === true &&
+          "No server is set up for this message, so it was placed in the outbox on the People page."}
+        {data?.isKept === false && "The test message was sent."}
       </p>
     </>
   );

@@ -2,6 +2,7 @@ import { formatBytes, HoldfastError, listWords } from "@holdfast/base";
 import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
+import { emailInput } from "../../../lib/form-text.ts";
 import { formatCount, formatItems } from "../../../lib/format.ts";
 import { nameOf } from "../../../lib/profile-words.ts";
 import { useQuery } from "../../../lib/query.ts";
@@ -149,7 +150,7 @@ function RemoveDialog({ team, onClose }: TeamDialogProps): ReactNode {
         <Field
           label={`Manager who receives the files (${held})`}
           name="heir"
-          type="email"
+          {...emailInput}
           required
           defaultValue={suggestions[0]?.value}
           suggestions={suggestions}

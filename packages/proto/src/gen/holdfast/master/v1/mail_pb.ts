@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/mail.proto.
  */
 export const file_holdfast_master_v1_mail: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9tYXN0ZXIvdjEvbWFpbC5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIl8KCk1haWxTZXJ2ZXISDAoEaG9zdBgBIAEoCRIMCgRwb3J0GAIgASgNEgwKBHVzZXIYAyABKAkSDgoGc2VuZGVyGAQgASgJEhcKD3NlYWxlZF9wYXNzd29yZBgFIAEoDCJ/Cg1TZXRNYWlsU2VydmVyEi4KBnNlcnZlchgBIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5NYWlsU2VydmVyEiMKFmZvcm1lcl9zZWFsZWRfcGFzc3dvcmQYAiABKAxIAIgBAUIZChdfZm9ybWVyX3NlYWxlZF9wYXNzd29yZCIuChRHZXRNYWlsU2VydmVyUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBCJHChVHZXRNYWlsU2VydmVyUmVzcG9uc2USLgoGc2VydmVyGAEgASgLMh4uaG9sZGZhc3QubWFzdGVyLnYxLk1haWxTZXJ2ZXJiBnByb3RvMw");
+  fileDesc("Ch1ob2xkZmFzdC9tYXN0ZXIvdjEvbWFpbC5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIngKCk1haWxTZXJ2ZXISDAoEaG9zdBgBIAEoCRIMCgRwb3J0GAIgASgNEgwKBHVzZXIYAyABKAkSDgoGc2VuZGVyGAQgASgJEhcKD3NlYWxlZF9wYXNzd29yZBgFIAEoDBIXCg9pc19pbXBsaWNpdF90bHMYBiABKAgifwoNU2V0TWFpbFNlcnZlchIuCgZzZXJ2ZXIYASABKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuTWFpbFNlcnZlchIjChZmb3JtZXJfc2VhbGVkX3Bhc3N3b3JkGAIgASgMSACIAQFCGQoXX2Zvcm1lcl9zZWFsZWRfcGFzc3dvcmQiLgoUR2V0TWFpbFNlcnZlclJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQiRwoVR2V0TWFpbFNlcnZlclJlc3BvbnNlEi4KBnNlcnZlchgBIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5NYWlsU2VydmVyYgZwcm90bzM");
 
 /**
  * @generated from message holdfast.master.v1.MailServer
@@ -50,6 +50,13 @@ export type MailServer = Message<"holdfast.master.v1.MailServer"> & {
    * @generated from field: bytes sealed_password = 5;
    */
   sealedPassword: Uint8Array;
+
+  /**
+   * Whether the connection begins with TLS instead of using STARTTLS. On port 465, it always does.
+   *
+   * @generated from field: bool is_implicit_tls = 6;
+   */
+  isImplicitTls: boolean;
 };
 
 /**
