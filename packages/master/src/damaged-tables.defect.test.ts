@@ -115,7 +115,7 @@ class Scene {
   }
 
   /** `holdfast master recover` for master 1. */
-  async recover(change: { readonly discardFrom?: number } = {}) {
+  async recover(change: { readonly discardFrom?: number; readonly isDryRun?: boolean } = {}) {
     const { process } = this.cluster.processOn("master-1");
     const { disk, clock, random } = process;
     const openStore = (path: string) => process.openStore(path);
@@ -259,6 +259,21 @@ describe("the only master", () => {
     await scene.expectAllFolders();
     expect(await scene.repaired()).toEqual(["master-1"]);
     expect((await scene.cluster.status()).clusterId).toBe(simClusterId);
+  });
+
+  test("a dry run of master recover reads the log without rewriting a damaged identity file", async () => {
+    const scene = await Scene.create(1, {});
+    scene.crashAll();
+    scene.disk().corrupt("/data/raft/identity", 20);
+    const readIdentity = () => {
+      const file = scene.disk().data.file("/data/raft/identity");
+      return [...file.read(0, file.sizeBytes)];
+    };
+    const damaged = readIdentity();
+    expect(await scene.recover({ isDryRun: true })).toMatchObject({ id: 1, logDamage: "" });
+    expect(readIdentity()).toEqual(damaged);
+    await scene.recover();
+    expect(readIdentity()).not.toEqual(damaged);
   });
 
   test("asks for master recover when the end of its log is unknown, and then continues from its tables", async () => {

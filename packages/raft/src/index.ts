@@ -20,6 +20,6 @@ export type { LogIndex, PeerId, Term } from "./core/types.ts";
 export { openRaftNode } from "./node/open-raft-node.ts";
 export { raftSettings, resolveSettings } from "./node/settings.ts";
 export type { RaftSettings, Setting } from "./node/settings.ts";
-export { findIdentity, restoreIdentity } from "./log-store/identity.ts";
+export { findIdentity, findLostIdentity, restoreIdentity } from "./log-store/identity.ts";
 export { openSurvivor } from "./node/membership/survivor.ts";
 export type { Survivor } from "./node/membership/survivor.ts";

@@ -14,5 +14,5 @@ export type { Timer, Timers } from "./ports/timers.ts";
 export { RecurringWork } from "./recurring-work.ts";
 export { Semaphore } from "./semaphore.ts";
 export { replaceFile } from "./replace-file.ts";
-export { SpareCopies, sparePathOf } from "./spare-copies.ts";
+export { decodeSpare, SpareCopies, sparePathOf } from "./spare-copies.ts";
 export type { Reconcile } from "./spare-copies.ts";

@@ -18,6 +18,12 @@ export function sparePathOf(path: string): string {
   return `${path}.spare`;
 }
 
+/** Returns the text in the content of a spare copy, or undefined if the copy is damaged. */
+export function decodeSpare(content: string): string | undefined {
+  const text = content.slice(content.indexOf("\n") + 1);
+  return content === withChecksum(text) ? text : undefined;
+}
+
 /**
  * Protects small, irreplaceable files that have no checksum of their own, such as keys and identities (ADR 37). Each
  * file gets a spare copy with a checksum, so if the two differ, it is always clear which is damaged. Errors from
@@ -63,9 +69,7 @@ export class SpareCopies {
   }
 
   async #readSpare(path: string): Promise<string | undefined> {
-    const content = (await this.#files.read(sparePathOf(path)).catch(ignoreDiskError)) ?? "";
-    const text = content.slice(content.indexOf("\n") + 1);
-    return content === withChecksum(text) ? text : undefined;
+    return decodeSpare((await this.#files.read(sparePathOf(path)).catch(ignoreDiskError)) ?? "");
   }
 
   /**

@@ -6,16 +6,17 @@ import {
   HoldfastError,
   ignoreMissingFile,
   ignoreSystemError,
+  ignoringCodes,
   isSystemError,
+  parseObject,
   splitAddress,
 } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
-import { sparePathOf } from "@holdfast/runtime";
+import { decodeSpare, sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";
 import { backupFile } from "./backups/backup-checksum.ts";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { describeRestore, type Restored } from "./describe-restore.ts";
-import { readNodeId } from "./join-files.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
 import { helpPages } from "./help-pages.ts";
 
@@ -156,11 +157,38 @@ function filesOf(header: BackupHeader, masters: number, oldPorts: readonly numbe
   };
 }
 
-async function requireSameCluster(dataPath: string, clusterId: string): Promise<void> {
-  const names = ["holdfast.json", ...(await joinedNodesIn(dataPath)).map((node) => `${node}/node.json`)];
-  for (const file of names.map((name) => path.join(dataPath, name)).filter(existsSync))
-    if (!(await readFile(file, "utf8")).includes(clusterId))
+/**
+ * Refuses a data directory that belongs to another cluster. A node with a damaged identity is accepted, because it
+ * refuses to start until the identity is repaired, and then checks the cluster itself.
+ */
+export async function requireSameCluster(dataPath: string, clusterId: string): Promise<void> {
+  const own = path.join(dataPath, "holdfast.json");
+  const nodes = (await joinedNodesIn(dataPath)).map((node) => path.join(dataPath, node, "node.json"));
+  for (const file of [own, ...nodes]) {
+    const found = await readClusterId(file);
+    if (found === undefined && file === own)
+      refuse(
+        `${file} is damaged, so its cluster is unknown. If the backup belongs to this cluster, move the file away.`,
+      );
+    if (found !== undefined && found !== "" && found !== clusterId)
       refuse(`${file} and this backup belong to different clusters.`);
+  }
+}
+
+/**
+ * Returns the cluster id in an identity file, preferably from its spare copy, which has a checksum. The id is empty if
+ * the file is missing or the node has not joined, and undefined if the file is damaged or unreadable.
+ */
+async function readClusterId(file: string): Promise<string | undefined> {
+  const spare = await readFile(sparePathOf(file), "utf8").catch(ignoreSystemError);
+  try {
+    const text = decodeSpare(spare ?? "") ?? (await readFile(file, "utf8").catch(ignoringCodes("ENOENT", "ENOTDIR")));
+    if (text === undefined) return spare === undefined ? "" : undefined;
+    const clusterId = parseObject(text)?.["clusterId"];
+    return typeof clusterId === "string" ? clusterId : undefined;
+  } catch (error) {
+    return ignoreSystemError(error);
+  }
 }
 
 /**
@@ -205,10 +233,11 @@ async function mayHoldData(folder: string): Promise<boolean> {
   }
 }
 
+/** Names of the folders of nodes that have joined a cluster. A node with a damaged identity is assumed to have joined. */
 async function joinedNodesIn(dataPath: string): Promise<readonly string[]> {
   const names = (await readdir(dataPath)).filter((name) => name.startsWith("node-"));
-  const nodeIds = await Promise.all(names.map((name) => readNodeId(dataPath, name)));
-  return names.filter((_name, position) => nodeIds[position] !== 0);
+  const clusterIds = await Promise.all(names.map((name) => readClusterId(path.join(dataPath, name, "node.json"))));
+  return names.filter((_name, position) => clusterIds[position] !== "");
 }
 
 function refuse(sentences: string): never {

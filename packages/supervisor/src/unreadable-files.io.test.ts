@@ -1,9 +1,9 @@
-import { mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { Backups } from "./backups/backups.ts";
-import { markRolledBack, restoreBackup } from "./restore.ts";
+import { markRolledBack, refuseLostMasters, requireSameCluster, restoreBackup } from "./restore.ts";
 
 let dataPath: string;
 beforeEach(async () => {
@@ -39,4 +39,28 @@ it("a backup key that cannot be read is reported as damaged", async () => {
   expect(await backups.condition()).toMatchObject({ isBackupKeyDamaged: false });
   await createUnreadable("backup.key");
   expect(await backups.condition()).toMatchObject({ isBackupKeyDamaged: true });
+});
+
+async function writeNodeIdentity(text: string): Promise<void> {
+  await mkdir(path.join(dataPath, "node-1"), { recursive: true });
+  await writeFile(path.join(dataPath, "node-1", "node.json"), text);
+}
+
+it("no new cluster is founded next to a node whose identity is damaged", async () => {
+  await writeNodeIdentity(JSON.stringify({ clusterId: "", nodeId: 0 }));
+  await writeFile(path.join(dataPath, "node-2.join"), "secret");
+  await refuseLostMasters(dataPath);
+  await writeNodeIdentity('{"clusterId": "ab');
+  await expect(refuseLostMasters(dataPath)).rejects.toThrow(/the folders of their masters are missing/);
+});
+
+it("a restore compares whole cluster ids, and does not call a damaged file another cluster", async () => {
+  await writeNodeIdentity(JSON.stringify({ clusterId: "home-2", nodeId: 1, name: "office" }));
+  await requireSameCluster(dataPath, "home-2");
+  for (const clusterId of ["home", "office"])
+    await expect(requireSameCluster(dataPath, clusterId)).rejects.toThrow(/different clusters/);
+  await writeNodeIdentity("damaged");
+  await requireSameCluster(dataPath, "home");
+  await writeFile(path.join(dataPath, "holdfast.json"), "damaged");
+  await expect(requireSameCluster(dataPath, "home")).rejects.toThrow(/holdfast\.json is damaged/);
 });

@@ -89,7 +89,10 @@ async function* filesBelow(
   try {
     for await (const child of childrenOf(download.session, entry.entryId, download.signal)) {
       const childPath = joinPath(path, child.name);
-      const childLocalPath = await placeIn(localPath, download.session, childPath, child.name);
+      const childLocalPath = await placeIn(localPath, download.session, childPath, child.name).catch(
+        (thrown: unknown) => download.report.failed({ path: childPath }, thrown),
+      );
+      if (childLocalPath === undefined) continue;
       const found = { entry: child, path: childPath, localPath: childLocalPath };
       if (!(await claimName(download, names, found))) continue;
       if (isFolder(child)) yield* filesBelow(download, found, folder);

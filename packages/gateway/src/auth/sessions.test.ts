@@ -115,6 +115,15 @@ test("changing the password signs out the account's other sessions", async () =>
   await expect(signIn()).rejects.toMatchObject({ kind: "unauthenticated" });
 });
 
+test("a correct current password does not count as a failed attempt", async () => {
+  const { gateway, world, token, scope, settle } = await signedIn();
+  const caller = await settle(gateway.sessions.authenticate(token, scope()));
+  const change = { oldPassword: ada.password, newPassword: ada.password };
+  const startedMs = world.nowMs();
+  for (let count = 0; count < 8; count++) await settle(gateway.sessions.changePassword(caller, change, scope()));
+  expect(world.nowMs() - startedMs).toBeLessThan(1000);
+});
+
 test("changing the password also fails a sign-in that is checking the old password at another gateway", async () => {
   const { masters, scope, signIn } = await signedIn();
   const { execute } = masters;

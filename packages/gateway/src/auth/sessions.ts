@@ -1,6 +1,11 @@
 import { create } from "@bufbuild/protobuf";
-import { accountClient, equalBytes, HoldfastError, phrase, toHex } from "@holdfast/base";
-import { ListSessionsRequestSchema, type AttemptKey, type Session } from "@holdfast/proto/master/v1/sign_in";
+import { accountClient, equalBytes, HoldfastError, phrase, taskActors, toHex } from "@holdfast/base";
+import {
+  ForgetAttemptsSchema,
+  ListSessionsRequestSchema,
+  type AttemptKey,
+  type Session,
+} from "@holdfast/proto/master/v1/sign_in";
 import { ListAccountHistoryRequestSchema, type AccountIncident } from "@holdfast/proto/master/v1/users";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
@@ -169,7 +174,11 @@ async function changePassword(
   const { masters, cache } = deps;
   const { caller } = change;
   requirePassword(change.newPassword, caller);
-  await requireOwnPassword(deps, { caller, password: change.oldPassword }, scope);
+  const keys = await requireOwnPassword(deps, { caller, password: change.oldPassword }, scope);
+  await masters.execute(
+    { case: "forgetAttempts", value: create(ForgetAttemptsSchema, { keys }) },
+    { signal: scope.signal, requestId: newRequestId(deps.random), actor: taskActors.signIn },
+  );
   const passwordHash = await deps.hasher.hash(change.newPassword, accountClient(caller.userId));
   const keepTokenSha256 = caller.tokenSha256;
   await new Requester(masters, caller, scope).execute("changePassword", { passwordHash, keepTokenSha256 });

@@ -1,5 +1,5 @@
 import { HoldfastError, isHoldfastError, type SuspensionReason } from "@holdfast/base";
-import { findIdentity, openSurvivor, restoreIdentity, type Survivor } from "@holdfast/raft";
+import { findIdentity, findLostIdentity, openSurvivor, restoreIdentity, type Survivor } from "@holdfast/raft";
 import { noteRepair } from "../application/stored-tables.ts";
 import { usageTable } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
@@ -31,10 +31,7 @@ export interface MasterKnowledge {
 }
 
 interface RecoveryRequest {
-  /**
-   * If true, the recovery only reports what data the master has, and neither applies nor discards any log entry. A
-   * missing or damaged identity file is still rebuilt, because the log cannot be opened without it.
-   */
+  /** If true, the recovery only reports what data the master has, and neither applies nor discards any log entry. */
   readonly isDryRun: boolean;
   /** The log entries from this index on are not applied. */
   readonly discardFrom?: number;
@@ -51,8 +48,8 @@ interface RecoveryRequest {
 export async function recoverMaster(options: RecoveryOptions, request: RecoveryRequest): Promise<MasterKnowledge> {
   const { isDryRun, discardFrom = Infinity, recorded } = request;
   const directory = `${options.data}/raft`;
-  await restoreIdentity(options.disk, directory);
-  const identity = await findIdentity(options.disk, directory);
+  const lostIdentity = await findLostIdentity(options.disk, directory);
+  const identity = lostIdentity ?? (await findIdentity(options.disk, directory));
   if (identity === undefined)
     throw new HoldfastError(
       "notFound",
@@ -60,11 +57,11 @@ export async function recoverMaster(options: RecoveryOptions, request: RecoveryR
     );
   await using cleanup = new AsyncDisposableStack();
   const state = await openState(options, cleanup);
-  const survivor = await openSurvivor({ ...identity, directory }, options, state.machine, discardFrom).catch(
-    (error: unknown) => {
-      throw isHoldfastError(error, "dataLoss") ? onlyRestoreHelps(options, error) : error;
-    },
-  );
+  if (!isDryRun) await restoreIdentity(options.disk, directory);
+  const place = { ...identity, directory, lostIdentity: isDryRun ? lostIdentity : undefined };
+  const survivor = await openSurvivor(place, options, state.machine, discardFrom).catch((error: unknown) => {
+    throw isHoldfastError(error, "dataLoss") ? onlyRestoreHelps(options, error) : error;
+  });
   cleanup.defer(() => survivor.close());
   if (knowsNothing(state, survivor))
     throw new HoldfastError(

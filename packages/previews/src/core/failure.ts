@@ -30,6 +30,8 @@ export function isFailureReason(word: string): word is FailureReason {
 
 /** Patterns in the error messages of libraries. The first match decides. */
 const reasonsByWords: readonly (readonly [FailureReason, RegExp])[] = [
+  // A program could not be started, for example because the machine had too many processes. The file is not at fault.
+  ["crashed", /^spawn( \S+)? E[A-Z]+$/],
   ["locked", /password|encrypted|security scheme/i],
   ["tooLarge", /pixel limit|too large|security limit/i],
   ["tooMuchMemory", /out of memory|allocat/i],

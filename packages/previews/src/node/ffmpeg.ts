@@ -3,8 +3,9 @@
  * files, such as playlists. A malicious file therefore cannot make the tools read the disk or reach the network.
  */
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { pipeline } from "node:stream/promises";
-import { handledElsewhere, parseObject } from "@holdfast/base";
+import { handledElsewhere, ignoringCodes, parseObject } from "@holdfast/base";
 
 /** The allowed containers and raw video streams. ffmpeg ignores names that it does not know. */
 const formats =
@@ -111,7 +112,7 @@ export async function probe(film: AsyncIterable<Uint8Array>, entries: string): P
 
 /**
  * Runs a program until `readOutput` returns, and then kills it. Returns the program's log, or undefined if the program
- * cannot be started.
+ * is not installed. Throws the system error if it cannot be started for another reason.
  */
 async function run(
   program: string,
@@ -120,10 +121,9 @@ async function run(
   readOutput: (stdout: AsyncIterable<Buffer>) => Promise<void>,
 ): Promise<string | undefined> {
   const child = spawn(program, options);
-  const isMissing = await new Promise<boolean>((resolve) => {
-    child.once("error", () => resolve(true)).once("spawn", () => resolve(false));
-  });
-  if (isMissing) return undefined;
+  // A missing program causes EACCES instead of ENOENT if PATH contains a folder that cannot be searched.
+  const started = await once(child, "spawn").catch(ignoringCodes("ENOENT", "EACCES"));
+  if (started === undefined) return undefined;
   let log = "";
   child.stderr.on("data", (text: Buffer) => {
     if (log.length < logLengthMax) log += text.toString();

@@ -59,15 +59,23 @@ export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIden
  * version wrote the file, and passes on disk errors.
  */
 export async function restoreIdentity(disk: Disk, directory: string): Promise<boolean> {
+  const identity = await findLostIdentity(disk, directory);
+  if (identity !== undefined) await writeIdentity(disk, directory, identity);
+  return identity !== undefined;
+}
+
+/**
+ * Returns the identity that `restoreIdentity` would write, without changing anything. Returns undefined if the identity
+ * file is intact, or if no segment header is readable.
+ */
+export async function findLostIdentity(disk: Disk, directory: string): Promise<LogIdentity | undefined> {
   const found = await findIdentity(disk, directory).catch(ignoringKinds("dataLoss"));
-  if (found !== undefined || (await disk.stat(directory)) === undefined) return false;
+  if (found !== undefined || (await disk.stat(directory)) === undefined) return undefined;
   for (const sequence of await listSegments(disk, directory)) {
     const header = decodeSegmentHeader(await disk.readFile(segmentPath(directory, sequence)));
-    if (header === undefined) continue;
-    await writeIdentity(disk, directory, header.identity);
-    return true;
+    if (header !== undefined) return header.identity;
   }
-  return false;
+  return undefined;
 }
 
 /** Creates a new identity in memory. */

@@ -24,6 +24,8 @@ export interface FileLogStoreOptions extends LogPlace {
    * instead of causing a `dataLoss` error.
    */
   readonly isRepairable?: boolean;
+  /** The result of `findLostIdentity`. If it is given, the identity file is neither read nor written. */
+  readonly lostIdentity?: LogIdentity | undefined;
   readonly onSynced?: NonNullable<FileLogStoreDeps["onSynced"]>;
 }
 
@@ -53,7 +55,7 @@ export async function openFileLogStore(options: FileLogStoreOptions): Promise<Op
   const lock = await options.disk.lockDirectory(options.directory);
   const unlock = (): Promise<void> => lock.release();
   try {
-    const found = await readIdentity(options.disk, options);
+    const found = options.lostIdentity ?? (await readIdentity(options.disk, options));
     const identity = found ?? (await createLog(options));
     const recovered = await recoverLog({ ...options, identity });
     const store = new FileLogStore({ ...options, identity, recovered, unlock });

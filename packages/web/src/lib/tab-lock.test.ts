@@ -22,3 +22,18 @@ it("releases the lease without starting the work if the signal aborts while the 
   expect(work).not.toHaveBeenCalled();
   expect(stored.size).toBe(0);
 });
+
+it("does the work without a lease if the storage is full", async () => {
+  vi.stubGlobal("navigator", {});
+  vi.stubGlobal("addEventListener", vi.fn());
+  vi.stubGlobal("localStorage", {
+    length: 1,
+    getItem: () => null,
+    setItem() {
+      throw new DOMException("The storage is full.", "QuotaExceededError");
+    },
+  });
+  const work = vi.fn(() => Promise.resolve());
+  await inOneTab("changes", new AbortController().signal, work);
+  expect(work).toHaveBeenCalledOnce();
+});

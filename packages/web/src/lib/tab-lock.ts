@@ -50,7 +50,8 @@ export async function inOneTab(
       await waitForLeaseChange(name, signal);
       continue;
     }
-    take(name, tab);
+    // If the storage is full, tabs cannot coordinate, so each of them does the work.
+    if (!take(name, tab)) return work(signal);
     await delay(settleMs, signal);
     if (signal.aborted) giveUp(name, tab);
     else if (read(name)?.tab === tab) await whileHeld({ name, tab, signal }, work);
@@ -136,8 +137,14 @@ function hasStorage(): boolean {
   return tryStorage(() => localStorage.length) !== undefined;
 }
 
-function take(name: string, tab: string): void {
-  localStorage.setItem(name, JSON.stringify({ tab, untilMs: nowMs() + leaseMs } satisfies Lease));
+/** Takes or renews the lease. Returns false if the storage is full. */
+function take(name: string, tab: string): boolean {
+  const text = JSON.stringify({ tab, untilMs: nowMs() + leaseMs } satisfies Lease);
+  const isStored = tryStorage(() => {
+    localStorage.setItem(name, text);
+    return true;
+  });
+  return isStored === true;
 }
 
 function giveUp(name: string, tab: string): void {

@@ -15,10 +15,10 @@ import { ada, startHttpGateway, type HttpGateway } from "../../testing/http-gate
 /** The provider's users, by their user names at the provider. */
 const people: Record<string, Readonly<Record<string, unknown>>> = {
   ada: { email: ada.email, email_verified: true, groups: ["/admins"] },
-  bob: { email: "bob@example.org", email_verified: true, groups: ["/staff"] },
+  bob: { name: "Bob Ross", email: "bob@example.org", email_verified: true, groups: ["/staff"] },
   impostor: { email: ada.email, email_verified: false },
   dan: { email: "dan@example.org", email_verified: true, groups: ["/admins"] },
-  eve: { email: "eve@example.org", email_verified: true },
+  eve: { name: "Eve".repeat(100), email: "eve@example.org", email_verified: true },
   fay: { email: ada.email, email_verified: true, groups: ["/staff"] },
 };
 const clientId = "holdfast";
@@ -43,7 +43,7 @@ beforeAll(async () => {
     clientId,
     clientSecret,
     clientAuthentication: "basic",
-    scopes: "openid email groups",
+    scopes: "openid email profile groups",
   } as const;
   const provider = createOpenidProvider({ ...settings, groupsClaim: "groups" }, silentLogger);
   edge = await startHttpGateway({
@@ -68,7 +68,7 @@ afterAll(async () => {
 function startProvider(redirectUri: string, key: JWK): ReturnType<Provider["callback"]> {
   const provider = new Provider(issuer, {
     clients: [{ client_id: clientId, client_secret: clientSecret, redirect_uris: [redirectUri] }],
-    claims: { openid: ["sub"], email: ["email", "email_verified"], groups: ["groups"] },
+    claims: { openid: ["sub"], email: ["email", "email_verified"], profile: ["name"], groups: ["groups"] },
     cookies: { keys: ["test"] },
     jwks: { keys: [{ ...key, use: "sig", alg: "RS256" }] },
     features: { devInteractions: { enabled: false } },
@@ -76,7 +76,7 @@ function startProvider(redirectUri: string, key: JWK): ReturnType<Provider["call
     interactions: { url: (_context, { uid }) => `/interaction/${uid}` },
     loadExistingGrant: async ({ oidc }) => {
       const grant = new provider.Grant({ clientId, accountId: oidc.session?.accountId ?? "" });
-      grant.addOIDCScope("openid email groups");
+      grant.addOIDCScope("openid email profile groups");
       await grant.save();
       return grant;
     },
@@ -140,7 +140,7 @@ describe("signing in with a provider", () => {
   test("creates an account or connects one by its verified e-mail address, and assigns roles by group", async () => {
     const [bob, adasBrowser] = [new Browser(), new Browser()];
     expect(await bob.signIn("bob", "/f/7")).toBe("/f/7");
-    expect(await bob.whoAmI()).toMatchObject({ email: "bob@example.org" });
+    expect(await bob.whoAmI()).toMatchObject({ email: "bob@example.org", name: "Bob Ross" });
     expect(await bob.whoAmI()).not.toHaveProperty("isAdmin");
     expect(await adasBrowser.signIn("ada", "//elsewhere.example")).toBe("/");
     expect(await adasBrowser.whoAmI()).toMatchObject({ email: ada.email, isAdmin: true });

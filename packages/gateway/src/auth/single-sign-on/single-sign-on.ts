@@ -236,6 +236,9 @@ async function admitUser(
     const { outcome } = await execute(deps, { case: "createUser", value }, scope);
     const { userId } = must(outcome, "a created account has an outcome");
     await connect(deps, { userId, identity }, scope);
+    // The name is set separately, so that a name that the masters refuse does not prevent the sign-in.
+    const named = create(ChangeUserSchema, { userId, name: identity.name });
+    await execute(deps, { case: "changeUser", value: named }, scope).catch(ignoringKinds("invalidArgument"));
     return userById(deps, userId, scope);
   }
   const { userId } = admission.account;

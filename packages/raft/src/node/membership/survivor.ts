@@ -48,7 +48,7 @@ export interface Survivor {
  * gap between the state and the log. May also throw the same errors as `openRaftNode`.
  */
 export async function openSurvivor(
-  place: LogPlace,
+  place: LogPlace & Pick<FileLogStoreOptions, "lostIdentity">,
   ports: Pick<RaftPorts, "clock" | "random" | "disk" | "logger">,
   stateMachine: StateMachine,
   discardedFromIndex = Infinity,

@@ -85,11 +85,18 @@ export function folderFailed(batch: UploadBatch, path: string): readonly number[
   return [...folder.heldItemIds.splice(0), ...below];
 }
 
-/** Allows a retry of a failed folder and its parents. */
+/** Allows a retry of a failed folder, together with all folders that failed with it, including empty ones. */
 export function reviveFolder(batch: UploadBatch, path: string): void {
   if (batch.folders.get(path)?.state !== "failed") return;
-  reviveFolder(batch, parentOf(path));
-  scheduleFolder(batch, path);
+  if (batch.folders.get(parentOf(path))?.state === "failed") return reviveFolder(batch, parentOf(path));
+  markWaiting(batch, path);
+  batch.creatable.push(path);
+}
+
+function markWaiting(batch: UploadBatch, path: string): void {
+  const folder = must(batch.folders.get(path), "a failed folder is known");
+  folder.state = "waiting";
+  for (const child of folder.heldPaths) markWaiting(batch, child);
 }
 
 /** Schedules a folder to be created as soon as its parent exists. If the parent has failed, the folder fails too. */
@@ -98,7 +105,7 @@ function scheduleFolder(batch: UploadBatch, path: string): void {
   const state = parent.state === "failed" ? "failed" : "waiting";
   batch.folders.set(path, { state, entryId: 0, heldItemIds: [], heldPaths: [] });
   if (parent.state === "ready") batch.creatable.push(path);
-  else if (parent.state === "waiting") parent.heldPaths.push(path);
+  else parent.heldPaths.push(path);
 }
 
 /** Returns "a/b" for "a/b/c", and the empty path for a top-level folder. */

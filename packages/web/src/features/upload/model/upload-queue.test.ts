@@ -293,6 +293,20 @@ describe("upload queue: folders and many files", () => {
     expect(drain()).toEqual(["putWhole deep.txt"]);
   });
 
+  test("a retry also creates the empty subfolders of a folder that had failed", () => {
+    const file = add("file.txt", 1, "a");
+    queue.addFolder(batch, "a/empty/deeper");
+    drain();
+    queue.folderRefused(batch, "a", "A file has that name.");
+    queue.addFolder(batch, "a/later");
+    queue.resume(file.id);
+    expect(drain()).toEqual(["makeFolder a in 1"]);
+    queue.folderCreated(batch, "a", 20);
+    expect(drain()).toEqual(["makeFolder a/empty in 20", "makeFolder a/later in 20", "putWhole file.txt"]);
+    queue.folderCreated(batch, "a/empty", 30);
+    expect(drain()).toEqual(["makeFolder a/empty/deeper in 30"]);
+  });
+
   test("a cancelled file stays cancelled if its folder cannot be created", () => {
     const [cleared, cancelled] = [add("cleared.txt", 1, "a"), add("cancelled.txt", 1, "a")];
     drain();
