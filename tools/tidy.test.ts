@@ -24,6 +24,10 @@ describe("tidy: each rule reports its violations", () => {
     expect(messages("packages/web/src/features/a.ts", "fetch(`/api/v1/files`);")[0]).toContain("use gatewayUrl");
     expect(messages("packages/web/src/features/a.ts", "fetch(gatewayUrl(`api/v1/files`));")).toEqual([]);
   });
+  it.each(["npx holdfast join", "npm start -- --port 1", "npm run build"])("refuses a message with %s", (command) => {
+    expect(messages("packages/cli/src/a.ts", `note("Run ${command}.");`)[0]).toContain("only in a checkout");
+    expect(messages("packages/cli/src/a.ts", `// ${command} calls this.`)).toEqual([]);
+  });
   it("refuses browser features that are only available over HTTPS", () => {
     const text = "const id = crypto.randomUUID();";
     expect(messages("packages/web/src/features/a.ts", text)[0]).toContain("only over HTTPS");

@@ -78,6 +78,11 @@ const bannedTexts: readonly BannedText[] = [
       isProduct(file) && file !== "packages/client/src/chunk-sender.ts" && !file.startsWith("packages/chunkserver/"),
   },
   {
+    pattern: /\bnpx holdfast\b|\bnpm (start|run)\b/,
+    message: "this command exists only in a checkout; write holdfast, or use packages/base/src/command-names.ts",
+    appliesTo: (file) => isProduct(file) && file.includes("/src/") && file !== "packages/base/src/command-names.ts",
+  },
+  {
     pattern: /\b(TODO|FIXME|XXX)\b/,
     message: "open an issue instead",
     appliesTo: (file) => !isTool(file),
@@ -143,7 +148,11 @@ export function projectFiles(root: string): readonly string[] {
     for (const entry of readdirSync(path.join(root, folder), { withFileTypes: true })) {
       const name = folder === "" ? entry.name : `${folder}/${entry.name}`;
       if (entry.isDirectory()) {
-        if (!["node_modules", ".git", "dist", "gen", "data", "testdata", "coverage", "shots"].includes(entry.name))
+        if (
+          !["node_modules", ".git", "dist", "gen", "data", "testdata", "coverage", "shots", ".holdfast"].includes(
+            entry.name,
+          )
+        )
           visit(name);
       } else if (/\.(ts|tsx|mjs|md|css)$/.test(entry.name)) found.push(name);
     }

@@ -34,7 +34,7 @@ export function describeOneDisk(replicaCount: number): Advice {
     cause: `If this disk fails, you will lose all files. ${protection}`,
     action:
       "Add two machines to protect your files. Until then, each user should download a copy of their files. This command downloads only your own files and the folders that are shared with you, including your team folders:",
-    command: 'npx holdfast get -r / ./copy && npx holdfast get -r "/Shared with me" ./shared',
+    command: 'holdfast get -r / ./copy && holdfast get -r "/Shared with me" ./shared',
     helpPage: "administration/add-machines",
   };
 }

@@ -1,7 +1,7 @@
 /** How Holdfast was installed: from a Git checkout, or from a release (a package, a tarball or a container image). */
 export type Installation = "checkout" | "release";
 
-/** What a user types to run Holdfast. Every message that suggests a command takes its first words from here. */
+/** What a user types to run Holdfast. */
 export interface CommandNames {
   /** The words before a command such as `admin status`. */
   readonly holdfast: string;
@@ -13,12 +13,25 @@ export interface CommandNames {
 
 /**
  * Returns the commands of an installation. A release must never suggest npx, which would download an unrelated package
- * from the npm registry. `program` is the name or path that runs a release.
+ * from the npm registry. `program` is the name or path of a program that runs this installation, if one is known.
  */
-export function commandNamesOf(installation: Installation, program = "holdfast"): CommandNames {
-  return installation === "checkout"
-    ? { holdfast: "npx holdfast", start: "npm start --", build: "npm run build" }
-    : { holdfast: program, start: `${program} start`, build: undefined };
+export function commandNamesOf(installation: Installation, program?: string): CommandNames {
+  const build = installation === "checkout" ? "npm run build" : undefined;
+  if (installation === "checkout" && program === undefined)
+    return { holdfast: "npx holdfast", start: "npm start --", build };
+  const holdfast = program ?? "holdfast";
+  return { holdfast, start: `${holdfast} start`, build };
+}
+
+/**
+ * Adapts the commands in a message to an installation. Servers and pure code write commands as "holdfast ...", and the
+ * program that shows the message calls this function. A command is recognised at the start of a line, and after a
+ * backtick, "run:" or "&&".
+ */
+export function withInstalledCommands(text: string, names: CommandNames): string {
+  return text.replace(/(?<=^ *|`|\brun: |&& )holdfast (start )?(?=[a-z-])/gm, (_, start?: string) =>
+    start === undefined ? `${names.holdfast} ` : `${names.start} `,
+  );
 }
 
 /** Quotes a word for a POSIX shell, unless it is safe without quotes. */

@@ -145,5 +145,5 @@ export { isPagePath, type PagePath } from "./page-paths.ts";
 export { inlineContentBytesMax, packedFileBytesMax, stagedContentBytesMax } from "./inline-content.ts";
 export { shareNumberOf } from "./share-number.ts";
 export { checkKey, isDeepKey, keyNames } from "./object-key.ts";
-export { commandNamesOf, quoteForShell } from "./command-names.ts";
+export { commandNamesOf, quoteForShell, withInstalledCommands } from "./command-names.ts";
 export type { CommandNames, Installation } from "./command-names.ts";

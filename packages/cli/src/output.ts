@@ -1,3 +1,6 @@
+import { withInstalledCommands } from "@holdfast/base";
+import { installedCommands } from "@holdfast/runtime/installation";
+
 /** Prints a command's output, either as text for people or, with `--json`, as JSON. */
 export interface Output {
   readonly isJson: boolean;
@@ -7,7 +10,7 @@ export interface Output {
   document(value: unknown): void;
   /** Prints a line of JSON Lines during long operations; ignored without `--json`. */
   record(value: unknown): void;
-  /** Prints a message to standard error, with or without `--json`. */
+  /** Prints a message to standard error, with or without `--json`. Commands in it are adapted to this installation. */
   note(text: string): void;
 }
 
@@ -23,7 +26,7 @@ export function createOutput(isJson: boolean): Output {
     },
     document: printJson,
     record: printJson,
-    note: (text) => void process.stderr.write(`${text}\n`),
+    note: (text) => void process.stderr.write(`${withInstalledCommands(text, installedCommands())}\n`),
   };
 }
 

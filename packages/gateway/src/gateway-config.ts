@@ -1,4 +1,4 @@
-import { inlineContentBytesMax, mebibyte } from "@holdfast/base";
+import { inlineContentBytesMax, mebibyte, type Installation } from "@holdfast/base";
 import type { FirstAccounts } from "./auth/first-accounts.ts";
 import type { SessionCacheLimits } from "./auth/session-cache.ts";
 import type { SignInPaceLimits } from "./auth/sign-in-pace.ts";
@@ -12,6 +12,8 @@ export interface GatewayConfig {
   readonly masterAddresses: readonly string[];
   /** SHA-256 of the authority's certificate, for join tokens. Undefined in a cluster without certificates. */
   readonly authorityFingerprint?: string | undefined;
+  /** How the gateway was installed. The default is a checkout. */
+  readonly installation?: Installation;
   /** The id of the cluster to connect to. If it is empty, any cluster is accepted. */
   readonly clusterId: string;
   readonly firstAccounts: FirstAccounts;

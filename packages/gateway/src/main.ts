@@ -14,6 +14,7 @@ import {
   readVersion,
   runMain,
   shownHost,
+  installation,
 } from "@holdfast/runtime/node";
 import { openThumbnails } from "@holdfast/previews/node";
 import type { Supervisor } from "./admin/local-nodes.ts";
@@ -53,6 +54,7 @@ async function gatewayConfigOf(
     masterAddresses: values.masters,
     clusterId: values.clusterId,
     authorityFingerprint: enrolment?.authorityFingerprint,
+    installation: installation(),
     firstAccounts: { ...(await readFirstAccounts(values)), ...recoveryOf(values, http) },
     pageUrl: pageUrlOf(values, http),
     passkeyDomain: values.passkeyDomain,

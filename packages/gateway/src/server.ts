@@ -150,6 +150,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     random,
     clock,
     authorityFingerprint: config.authorityFingerprint,
+    installation: config.installation ?? "checkout",
   });
   return {
     config,

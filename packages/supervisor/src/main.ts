@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import path from "node:path";
-import { HoldfastError, isHoldfastError, isSystemError, repeatedSignalMs } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, isSystemError, repeatedSignalMs, withInstalledCommands } from "@holdfast/base";
 import { openLogOutput } from "@holdfast/observability/node";
 import {
   type EnvironmentSettings,
@@ -34,7 +34,7 @@ const output = openLogOutput(1, describeLoss);
 const errorOutput = openLogOutput(2, describeLoss);
 
 function report(line: string): void {
-  errorOutput.write(`${line}\n`);
+  errorOutput.write(`${withInstalledCommands(line, installedCommands())}\n`);
 }
 
 /** Returns a signal that aborts when the cluster has to stop: at SIGINT or SIGTERM, or when the launcher has ended. */

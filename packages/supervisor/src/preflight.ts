@@ -51,6 +51,8 @@ export function findUnreadableFiles({ configured }: StartSettings): readonly str
  * missing disk is an empty folder, in which Holdfast would otherwise create a new, empty cluster.
  */
 export async function requireVolume(settings: StartSettings, dataPath: string, markerPath: string): Promise<void> {
+  // A folder that this user cannot open would look empty.
+  requireAccess(dataPath, constants.X_OK);
   if (!hasIdentity(dataPath) && !existsSync(path.join(dataPath, "holdfast.json.spare"))) {
     const unmounted = await findUnmounted(resolveLinks(dataPath));
     if (unmounted !== undefined)
@@ -70,7 +72,7 @@ export async function requireVolume(settings: StartSettings, dataPath: string, m
         "Check that the disk is mounted, or create the folder.",
       );
   }
-  requireWritable(dataPath);
+  requireAccess(dataPath, constants.W_OK);
 }
 
 /** Records in the marker file that this machine has data, for `requireVolume`. Returns a warning if that fails. */
@@ -84,16 +86,19 @@ export async function writeMarker(markerPath: string, dataPath: string): Promise
   );
 }
 
-function requireWritable(dataPath: string): void {
+function requireAccess(dataPath: string, mode: number): void {
   const existing = nearestExisting(dataPath);
   const cannot = (reason: string): string => `The data folder ${dataPath} cannot be written (${reason}).`;
   if (!statSync(existing).isDirectory())
     refuse(cannot(`${existing} is not a folder`), "Choose another folder with --data.");
   try {
-    accessSync(existing, constants.W_OK | constants.X_OK);
+    accessSync(existing, mode);
   } catch (error) {
     if (errorCodeOf(error) !== "EROFS")
-      refuse(cannot(errorMessageOf(error)), "Fix its permissions, or choose another folder with --data.");
+      refuse(
+        cannot(errorMessageOf(error)),
+        "If it belongs to the service's user, run this command with sudo. Otherwise fix its permissions, or choose another folder with --data.",
+      );
     // systemd sets this variable for its services.
     const isService = process.env["INVOCATION_ID"] !== undefined;
     const sandbox = ` If only the service cannot write there, run "systemctl edit holdfast" and add ReadWritePaths=${dataPath} under [Service].`;

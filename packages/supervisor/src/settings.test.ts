@@ -1,8 +1,9 @@
+import { commandNamesOf } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { clusterSettings, gatewayFlags, startHelp } from "./settings.ts";
 
 test("the help fits into 80 columns, and its examples are valid", () => {
-  const lines = startHelp().split("\n");
+  const lines = startHelp(commandNamesOf("checkout")).split("\n");
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
   const examples = lines.flatMap((line) => /^ {2}npm start -- ([^#]+)/.exec(line)?.[1]?.trim() ?? []);
   const kinds = examples.map((example) => clusterSettings.parse({ argv: example.split(" "), env: {} }).kind);

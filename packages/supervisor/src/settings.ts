@@ -341,7 +341,7 @@ For details, see /help/reference/settings in the web app.
 
 Examples:
   ${start} --port 8081 --data /srv/holdfast
-  ${start} --host 0.0.0.0 --advertise-host 192.168.1.20  # for your network`;
+  ${start} --host 0.0.0.0 --advertise-host 192.168.1.20`;
 }
 
 export type ClusterSettings = SettingsOf<typeof clusterSettings.table>;

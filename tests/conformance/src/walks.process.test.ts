@@ -158,7 +158,7 @@ describe("uploading and downloading folders", () => {
     const broken = await holdfast.run(["get", "-r", "/many", back], { interrupt: begun });
     expect(broken.code).toBe(130);
     expect((await readdir(back)).filter((name) => name.startsWith("."))).toEqual([]);
-    const next = /To resume, run: holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
+    const next = /To resume, run: npx holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
     await holdfast.ok(next);
     expect((await readdir(back)).length).toBe(301);
     expect((await stat(path.join(back, "large"))).size).toBe(40 * 1024 * 1024);
@@ -189,7 +189,7 @@ describe("uploading and downloading folders", () => {
 
     const broken = await holdfast.run(["put", source, "/film"], { environment, interrupt: held.promise });
     expect(broken.code).toBe(130);
-    const next = /To resume, run: holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
+    const next = /To resume, run: npx holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
     expect(next).toEqual(["put", source, "/film"]);
     // Requests of the interrupted command must not get through any more.
     proxy.closeAllConnections();

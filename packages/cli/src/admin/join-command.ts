@@ -1,5 +1,6 @@
-import { decodeJoinToken, isOnLoopback } from "@holdfast/base";
+import { commandNamesOf, decodeJoinToken, isOnLoopback } from "@holdfast/base";
 import type { CreateJoinTokenResponse } from "@holdfast/proto/drive/v1/drive";
+import { installation } from "@holdfast/runtime/installation";
 import type { CommandContext } from "../command.ts";
 import { formatTime } from "../output.ts";
 import { duration } from "../values.ts";
@@ -13,8 +14,13 @@ export function joinTokenDocument(issued: CreateJoinTokenResponse): Record<strin
 /** Prints the command for the new machine. Only the command goes to standard output, so that scripts can use it. */
 export function showJoinCommand(issued: CreateJoinTokenResponse, { output }: Pick<CommandContext, "output">): void {
   const until = formatTime(issued.expiresAtMs);
+  const { build } = commandNamesOf(installation());
+  const place =
+    build === undefined
+      ? "after you have installed the same version of Holdfast there (with sudo if you use the Debian package)"
+      : `in a checkout of Holdfast after \`${build}\``;
   output.note(
-    `Run this join command on the new machine, in a checkout of Holdfast after \`npm run build\`. You can use it once, and it expires on ${until}. It will not be shown again.`,
+    `Run this join command on the new machine, ${place}. You can use it once, and it expires on ${until}. It will not be shown again.`,
   );
   const token = decodeJoinToken(issued.joinToken);
   if (token.ok && isOnLoopback(token.value))

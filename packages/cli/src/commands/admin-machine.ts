@@ -1,3 +1,5 @@
+import { commandNamesOf } from "@holdfast/base";
+import { installation } from "@holdfast/runtime/installation";
 import { setTimeout as delay } from "node:timers/promises";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
 import { sendCommand } from "../admin/carry-out.ts";
@@ -31,7 +33,7 @@ export const adminMachineAdd = defineCommand({
   async run({ ttl, nodeOnly }, context) {
     const session = await openSession();
     const token = await session.admin.createJoinToken({ lifetimeMs: BigInt(ttl), givesKeys: !nodeOnly });
-    const issued = { ...token, command: `npx holdfast join ${token.joinToken}` };
+    const issued = { ...token, command: `${commandNamesOf(installation()).holdfast} join ${token.joinToken}` };
     context.output.document(joinTokenDocument(issued));
     showJoinCommand(issued, context);
   },

@@ -46,7 +46,9 @@ export const join = defineCommand({
     const token = given ?? process.env["HOLDFAST_JOIN"];
     const flags = words.filter((word) => word !== given);
     const hasJoined = ["holdfast.json", "machine.json"].some((name) => existsSync(path.join(data, name)));
-    if (!token && !hasJoined)
+    // The supervisor explains the problem if this user cannot look inside the folder.
+    const isClosed = existsSync(data) && !existsSync(`${data}/.`);
+    if (!token && !hasJoined && !isClosed)
       throw new UsageError(
         `${data} has not joined a cluster. Specify the correct data folder with --data, or get a join token from "Add a machine" on the Admin pages.`,
       );

@@ -1,8 +1,11 @@
 import { existsSync, statSync } from "node:fs";
+import { readdir } from "node:fs/promises";
 import path from "node:path";
 import { adviceText, describeSuspension, HoldfastError, type SuspensionReason } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
+import { localDataFolder } from "../local/data-folder.ts";
+import { locally } from "../local/local-failure.ts";
 import { formatTime } from "../output.ts";
 import { localFolder, wholeNumber, yesOption } from "../values.ts";
 
@@ -29,8 +32,7 @@ export const masterRecover = defineCommand({
   options: {
     data: {
       value: localFolder,
-      isRequired: true,
-      help: "the folder of the surviving master, such as data/master-1",
+      help: "the folder of the surviving master, such as data/master-1 (default: the only master in this machine's data folder)",
     },
     discardFrom: {
       value: wholeNumber(),
@@ -41,11 +43,11 @@ export const masterRecover = defineCommand({
   },
   examples: ["holdfast master recover --data data/master-1 --dry-run"],
   async run({ data: folder, discardFrom, dryRun, yes }, { output, terminal }) {
-    const data = path.resolve(folder);
+    const data = folder === undefined ? await findOnlyMaster() : path.resolve(folder);
     if (existsSync(data) && statSync(data).uid !== process.getuid?.())
       throw new HoldfastError(
         "denied",
-        `Run this command as the owner of ${data}. Otherwise Holdfast would not be able to read the new files.`,
+        `Run this command as the owner of ${data}, for example with "sudo -u holdfast". Otherwise Holdfast would not be able to read the new files.`,
       );
     // The module is imported on demand, so that other commands start faster.
     const { askScript } = await import("@holdfast/runtime/node");
@@ -69,6 +71,17 @@ export const masterRecover = defineCommand({
     if (advice !== undefined) output.line(adviceText(advice));
   },
 });
+
+/** Returns the folder of the only master in this machine's data folder. Errors: `UsageError`, `denied`, `notFound`. */
+async function findOnlyMaster(): Promise<string> {
+  const dataPath = await localDataFolder(undefined);
+  const names = await locally(dataPath, "read", () => readdir(dataPath));
+  const folders = names.filter((name) => /^master-\d+$/.test(name)).map((name) => path.join(dataPath, name));
+  const [only, ...others] = folders;
+  if (only !== undefined && others.length === 0) return only;
+  const found = only === undefined ? "no master" : `several masters (${folders.join(", ")})`;
+  throw new UsageError(`${dataPath} contains ${found}. Specify the folder of the surviving master with --data.`);
+}
 
 function describe(known: Knowledge): readonly string[] {
   const { id, otherIds, fileCount, lastChangeAtMs, lastTerm, lastIndex, unappliedCount, logDamage } = known;

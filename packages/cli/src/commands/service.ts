@@ -62,10 +62,10 @@ export const serviceInstall = defineCommand({
 });
 
 async function refuseOneTimeSettings(flags: readonly string[]): Promise<void> {
-  const { installedCommands, oneTimeSettings } = await import("@holdfast/runtime/node");
+  const { oneTimeSettings } = await import("@holdfast/runtime/node");
   if (flags.some((flag) => flag.includes("hfj_")))
     throw new UsageError(
-      `Do not put a join token in the unit file, because every user can read it. Run \`${installedCommands().holdfast} join TOKEN\` once, stop it, and then install the service without the token.`,
+      "Do not put a join token in the unit file, because every user can read it. Run `holdfast join TOKEN` once, stop it, and then install the service without the token.",
     );
   const once = flags.find((flag) => oneTimeSettings.some((name) => flag.split("=")[0] === `--${name}`));
   if (once !== undefined)

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeJoinToken, HoldfastError, hourMs, must, toHex } from "@holdfast/base";
+import { encodeJoinToken, HoldfastError, hourMs, must, toHex, commandNamesOf, type Installation } from "@holdfast/base";
 import {
   FleetCommandSchema,
   FleetOutcomeSchema,
@@ -59,6 +59,8 @@ export interface FleetDeps {
   readonly masterAddresses: () => readonly string[];
   /** Undefined in a cluster without certificates. */
   readonly authorityFingerprint: string | undefined;
+  /** Determines how the join command is written. */
+  readonly installation: Installation;
   readonly random: Random;
   readonly clock: Clock;
 }
@@ -69,7 +71,15 @@ const masterAddressesMax = 9;
 const joinSecretBytes = 16;
 
 /** Implements `Fleet` with the masters' services. */
-export function createFleet({ masters, masterAddresses, authorityFingerprint, random, clock }: FleetDeps): Fleet {
+export function createFleet({
+  masters,
+  masterAddresses,
+  authorityFingerprint,
+  installation,
+  random,
+  clock,
+}: FleetDeps): Fleet {
+  const { holdfast } = commandNamesOf(installation);
   const change: Fleet["change"] = async (caller, command, scope) => {
     requireAdmin(caller);
     if (command.command.case === undefined)
@@ -109,8 +119,8 @@ export function createFleet({ masters, masterAddresses, authorityFingerprint, ra
         joinTokenId: must(outcome.joinTokenId || undefined, "an issued join token has an id"),
         joinToken,
         command: value.givesKeys
-          ? `npx holdfast join ${joinToken}`
-          : `HOLDFAST_JOIN=${joinToken} npx holdfast node start --data ./holdfast-node`,
+          ? `${holdfast} join ${joinToken}`
+          : `HOLDFAST_JOIN=${joinToken} ${holdfast} node start --data ./holdfast-node`,
         expiresAtMs,
       };
     },

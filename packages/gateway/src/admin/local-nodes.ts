@@ -91,6 +91,6 @@ export function createLocalNodes(deps: LocalNodesDeps | undefined): LocalNodes {
 export function noLocalNodes(): HoldfastError {
   return new HoldfastError(
     "precondition",
-    "This gateway cannot start or stop nodes. Nothing was changed. Use the gateway of the machine that created the cluster with npm start, or add a node with a join command.",
+    "This gateway cannot start or stop nodes. Nothing was changed. Use the gateway of the machine that created the cluster, or add a node with a join command.",
   );
 }

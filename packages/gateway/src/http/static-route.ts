@@ -5,6 +5,7 @@ import { pipeline } from "node:stream/promises";
 import { HoldfastError, isPagePath } from "@holdfast/base";
 import { chooseLanguage } from "@holdfast/i18n";
 import type { Clock } from "@holdfast/runtime";
+import { installedCommands } from "@holdfast/runtime/node";
 import { isNotModified } from "./conditional.ts";
 import { unknownUrl } from "./error-response.ts";
 import { header, type Exchange } from "./exchange.ts";
@@ -101,10 +102,12 @@ function findHtml({ request, response }: Exchange, files: PageFiles, path: strin
 }
 
 function notBuilt(): HoldfastError {
-  return new HoldfastError(
-    "unavailable",
-    'The web app has not been built on this gateway. Run "npm run build". All other services are working.',
-  );
+  const { build } = installedCommands();
+  const problem =
+    build === undefined
+      ? "The files of the web app are missing on this gateway. Install Holdfast again."
+      : `The web app has not been built on this gateway. Run "${build}".`;
+  return new HoldfastError("unavailable", `${problem} All other services are working.`);
 }
 
 function decodedPath(path: string): string {

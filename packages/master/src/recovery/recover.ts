@@ -120,7 +120,7 @@ export async function repairLoneMaster(
   if (survivor.damage?.isLossless !== true || survivor.members.some((id) => id !== peer))
     throw new HoldfastError(
       "dataLoss",
-      `${failure.message}. Nothing was changed. This is the only master, and its newest changes may be lost. To see the time of its last known change and continue from there, run: npx holdfast master recover --data ${options.data}. If you have a newer backup: ${restoreSteps(options)}`,
+      `${failure.message}. Nothing was changed. This is the only master, and its newest changes may be lost. To see the time of its last known change and continue from there, run: holdfast master recover --data ${options.data}. If you have a newer backup: ${restoreSteps(options)}`,
     );
   await noteRepair(options, failure.message);
   await leadAlone(options, state, survivor, { members: survivor.members, judge: judgeLossless });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fileSystemIdFrom, type MountInfo } from "./file-system-id.ts";
+import { fileSystemIdFrom, type MountInfo, unmountedIn } from "./file-system-id.ts";
 
 const mounts = `22 28 0:21 / /proc rw - proc proc rw
 28 1 254:0 / / rw,relatime - ext4 /dev/vda1 rw
@@ -30,4 +30,16 @@ test("different file systems have different ids", () => {
   expect(idOf("/tmp/a", { device: 42 })).not.toBe(idOf("/tmp/a", { device: 43 }));
   expect(idOf("/srv/moreover")).toBe(idOf("/"));
   expect(idOf("/x", { mounts: "" })).toBe("m1:7");
+});
+
+test("a path is unmounted if /etc/fstab lists a mount point above it that the kernel does not", () => {
+  const fstab = `UUID=1 / ext4 defaults 0 1
+#/dev/sdd /srv ext4 defaults
+/dev/sdb /big\\040disk/ btrfs defaults
+/dev/sdc\t/mnt/my\\040disk ext4 nofail
+/swapfile none swap sw`;
+  const paths = ["/mnt/my disk", "/mnt/my disk/data", "/mnt/my disk 2", "/big disk/data", "/srv/data"];
+  const found = paths.map((path) => unmountedIn(path, { fstab, mounts }));
+  expect(found).toEqual(["/mnt/my disk", "/mnt/my disk", undefined, undefined, undefined]);
+  expect(unmountedIn("/mnt/my disk", { fstab, mounts: "" })).toBeUndefined();
 });

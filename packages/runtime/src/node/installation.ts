@@ -14,14 +14,18 @@ export function installation(): Installation {
 }
 
 /**
- * Returns the commands that run this copy of Holdfast on this machine. A release that is not in `PATH`, such as a
- * tarball that was only unpacked, is named by its full path.
+ * Returns the commands that run this copy of Holdfast on this machine. A copy that is in `PATH` is simply "holdfast".
+ * Otherwise a release, such as a tarball that was only unpacked, is named by its full path.
  */
 export function installedCommands(): CommandNames {
-  const first = (process.env["PATH"] ?? "")
+  const found = (process.env["PATH"] ?? "")
     .split(path.delimiter)
+    // npm and the launcher add these folders, but the user's shell does not have them.
+    .filter((folder) => !folder.includes("node_modules"))
     .map((folder) => path.join(folder, "holdfast"))
     .find((file) => existsSync(file));
-  const isInPath = first !== undefined && realpathSync(first) === releaseProgram;
-  return commandNamesOf(installation(), isInPath ? undefined : quoteForShell(releaseProgram));
+  const ownPrograms = [releaseProgram, path.join(root, "packages/cli/bin/holdfast.mjs")];
+  if (found !== undefined && ownPrograms.includes(realpathSync(found)))
+    return commandNamesOf(installation(), "holdfast");
+  return commandNamesOf(installation(), installation() === "release" ? quoteForShell(releaseProgram) : undefined);
 }

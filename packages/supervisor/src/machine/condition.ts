@@ -1,6 +1,6 @@
 import { statfs } from "node:fs/promises";
 import { newestFeatureLevel } from "@holdfast/base";
-import { readVersion } from "@holdfast/runtime/node";
+import { installation, readVersion } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
 import { readJoinedNode } from "../join-files.ts";
@@ -40,6 +40,7 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
   const { dataPath, files, roles, nodes, processes, backups, records } = deps;
   // The version is read only once, because `git pull` can change it on disk while the old version is still running.
   const version = readVersion();
+  const isCheckout = installation() === "checkout";
   const urls = gatewayUrls(settings);
   let certificate: { readonly endsAtMs: number | undefined; readonly seenAtMs: number } | undefined;
   let keyFiles = { open: [] as string[], checkedAtMs: -Infinity, changeCount: 0 };
@@ -72,6 +73,7 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
       condition: {
         ...(await files.remember("backups", backups.failure, () => backups.condition())),
         version,
+        isCheckout,
         featureLevel: newestFeatureLevel,
         diskUsedBytes: (blocks - bfree) * bsize,
         diskFreeBytes: bavail * bsize,

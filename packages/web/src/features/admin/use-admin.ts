@@ -1,4 +1,4 @@
-import { must } from "@holdfast/base";
+import { commandNamesOf, must, type CommandNames } from "@holdfast/base";
 import { createContext, use } from "react";
 import type { Fleet } from "./model/fleet.ts";
 import type { LocalNode } from "./model/local-nodes.ts";
@@ -20,4 +20,11 @@ export const AdminContext = createContext<AdminView | undefined>(undefined);
 /** Returns the state of the cluster on any page under `/admin`. The caller re-renders after every poll. */
 export function useAdmin(): AdminView {
   return must(use(AdminContext), "admin pages are inside the admin layout");
+}
+
+/** Returns the commands that run Holdfast on the cluster's machines, judging by the leader's installation. */
+export function useCommandNames(): CommandNames {
+  const { machines } = useAdmin().overview;
+  const { condition } = machines.find(({ masterRole }) => masterRole === "leader") ?? machines[0] ?? {};
+  return commandNamesOf(condition?.isCheckout === true ? "checkout" : "release");
 }

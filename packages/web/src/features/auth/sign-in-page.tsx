@@ -121,7 +121,7 @@ function NoAccountYet({ failure, children }: PropsWithChildren<{ readonly failur
   return (
     <AuthCard
       title={t("No account yet")}
-      lead={tRich("To create the first account, open the link that <code>npm start</code> printed.", { code })}
+      lead={t("To create the first account, open the link that Holdfast printed when it started.")}
     >
       <p className={styles["lead"]}>
         {tRich(

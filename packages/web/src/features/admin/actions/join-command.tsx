@@ -5,7 +5,7 @@ import { nowMs } from "../../../lib/time.ts";
 import { NodeNames } from "../node-names.ts";
 import { CommandBlock } from "../parts/command-block.tsx";
 import { Shape } from "../parts/state-mark.tsx";
-import { useAdmin } from "../use-admin.ts";
+import { useAdmin, useCommandNames } from "../use-admin.ts";
 import styles from "./form.module.css";
 
 /** The choices for how long a join token is valid. */
@@ -26,6 +26,8 @@ export interface IssuedToken {
 /** Shows the command to copy, and whether a node has joined with it. */
 export function JoinCommand({ issued }: { readonly issued: IssuedToken }): ReactNode {
   const { fleet } = useAdmin();
+  const isRelease = useCommandNames().build === undefined;
+  const place = isRelease ? "after you have installed Holdfast there" : "in a clone of the Holdfast repository";
   const nameOf = useContext(NodeNames);
   const token = fleet?.joinTokens.find(({ joinTokenId }) => joinTokenId === issued.joinTokenId);
   // The id is 0 until a node has used the token.
@@ -33,8 +35,7 @@ export function JoinCommand({ issued }: { readonly issued: IssuedToken }): React
   return (
     <>
       <p className={styles["muted"]}>
-        Run this command on the new machine, in a clone of the Holdfast repository. It works once and won’t be shown
-        again.
+        Run this command on the new machine, {place}. It works once and won’t be shown again.
       </p>
       <CommandBlock command={issued.command} testId="join-command" />
       <p className={styles["waiting"]} role="status">

@@ -18,7 +18,7 @@ import { CommandBlock } from "../parts/command-block.tsx";
 import pages from "../parts/pages.module.css";
 import parts from "../parts/parts.module.css";
 import { Shape } from "../parts/state-mark.tsx";
-import { useAdmin } from "../use-admin.ts";
+import { useAdmin, useCommandNames } from "../use-admin.ts";
 import styles from "./add-machine.module.css";
 import { JoinProgress } from "./join-progress.tsx";
 import { JoinTokens } from "./join-tokens.tsx";
@@ -37,8 +37,8 @@ export function AddMachinePage(): ReactNode {
       <div className={styles["page"]} data-main-action>
         <div>
           <p className={pages["muted"]}>
-            You can add any computer that has a disk and Node.js. It automatically takes on the roles that the cluster
-            needs. <HelpLink page="administration/add-machines">Learn more</HelpLink>
+            You can add any computer that has a disk. It automatically takes on the roles that the cluster needs.{" "}
+            <HelpLink page="administration/add-machines">Learn more</HelpLink>
           </p>
           {isUnreachable(cluster) && !isHereOnly ? (
             <UnreachableNotice onSkip={() => setHereOnly(true)} />
@@ -63,6 +63,7 @@ export function AddMachinePage(): ReactNode {
  */
 function UnreachableNotice({ onSkip }: { readonly onSkip: () => void }): ReactNode {
   const guessed = guessOwnAddress(useAdmin().cluster);
+  const { start, build } = useCommandNames();
   const [typed, setTyped] = useState<string>();
   const text = typed ?? guessed ?? "";
   const address = text.trim();
@@ -88,13 +89,19 @@ function UnreachableNotice({ onSkip }: { readonly onSkip: () => void }): ReactNo
         <li>
           Start it again with this command, adding any flags that you used before. Holdfast remembers the address.
           {isValid ? (
-            <CommandBlock command={`npm start -- --advertise-host ${address}`} />
+            <CommandBlock command={`${start} --advertise-host ${address}`} />
           ) : (
             <Problem text="Enter this machine’s address above, for example 192.168.1.10." />
           )}
         </li>
         <li>Leave this page open. It continues automatically.</li>
       </ol>
+      {build === undefined && (
+        <p className={pages["small"]}>
+          If Holdfast runs as a service, set <code>advertise-host = {isValid ? address : "ADDRESS"}</code> in{" "}
+          <code>/etc/holdfast/holdfast.conf</code> instead, and run <code>sudo systemctl restart holdfast</code>.
+        </p>
+      )}
       <button type="button" className={parts["textButton"]} onClick={onSkip}>
         Continue with this machine only
       </button>
@@ -194,12 +201,14 @@ function IssuedCommand({
   readonly zone: string;
 }): ReactNode {
   const { cluster, fleet } = useAdmin();
+  const { holdfast, build } = useCommandNames();
+  const isRelease = build === undefined;
   const [way, setWay] = useState<(typeof ways)[number]["value"]>("Shell");
   const { joinToken, joinTokenId, expiresAtMs } = issued;
   const variables = [`HOLDFAST_JOIN=${joinToken}`, ...(zone === "" ? [] : [`HOLDFAST_ZONE=${zone}`])];
   const commands = {
-    Shell: `npx holdfast join ${joinToken}${zone === "" ? "" : ` --zone ${zone}`}`,
-    Docker: `docker build -t holdfast:local . && docker run -d --restart unless-stopped --stop-timeout 90 --network host -v holdfast:/data -e ${variables.join(" -e ")} holdfast:local`,
+    Shell: `${holdfast} join ${joinToken}${zone === "" ? "" : ` --zone ${zone}`}`,
+    Docker: `${isRelease ? "" : "docker build -t holdfast:local . && "}docker run -d --restart unless-stopped --stop-timeout 90 --network host -v holdfast:/data -e ${variables.join(" -e ")} holdfast:local`,
     Compose: `${variables.join(" ")} docker compose -f compose/machine.yaml up -d`,
   };
   const isUsed =
@@ -214,6 +223,18 @@ function IssuedCommand({
           ? "This command has been used."
           : `This command works once and expires at ${expiry}. Anyone who has it can join the cluster.`}
       </p>
+      {isRelease && way === "Shell" && (
+        <p className={pages["small"]}>
+          With the Debian package, run it with <code>sudo</code>. When the machine has joined, press Ctrl+C and run{" "}
+          <code>sudo systemctl enable --now holdfast</code>.
+        </p>
+      )}
+      {isRelease && way !== "Shell" && (
+        <p className={pages["small"]}>
+          The new machine needs the <HelpLink page="administration/install">container image</HelpLink>
+          {way === "Compose" && " and the folder “compose” from Holdfast’s source code"}.
+        </p>
+      )}
       {isUnreachable(cluster) && (
         <p className={pages["small"]}>
           The command works only on this machine. Add <code>--data ANOTHER-FOLDER</code> when you run it.

@@ -1,11 +1,12 @@
 import { formatBytes, listFewWords, measureDisks, sumDisks } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
+import { HelpLink } from "../../../ui/help-link.tsx";
 import { isUnreachable } from "../model/reach.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import { CommandBlock } from "../parts/command-block.tsx";
 import { DiskBar } from "../parts/disk-bar.tsx";
 import pages from "../parts/pages.module.css";
-import { useAdmin } from "../use-admin.ts";
+import { useAdmin, useCommandNames } from "../use-admin.ts";
 import styles from "./add-machine.module.css";
 
 const zonesShownMax = 8;
@@ -14,21 +15,30 @@ const zonesShownMax = 8;
 export function Requirements(): ReactNode {
   const { cluster, overview } = useAdmin();
   const version = overview.machines.find(({ masterRole }) => masterRole === "leader")?.condition?.version;
+  const wanted = version === undefined ? "the cluster’s version" : `version ${version}`;
+  const { build } = useCommandNames();
   const addresses = cluster.masters.map(({ address }) => address);
   return (
     <section className={styles["card"]} aria-labelledby="needs">
       <h2 id="needs">Requirements for the new machine</h2>
-      <ol className={styles["needs"]}>
-        <li>Install Git and Node.js 20 or newer, or Docker.</li>
-        <li>
-          Clone the Holdfast repository and check out{" "}
-          {version === undefined ? "the cluster’s version" : `version ${version}`}.
-        </li>
-        <li>
-          Build Holdfast once, then run the join command in the same folder.
-          <CommandBlock command="npm run build" />
-        </li>
-      </ol>
+      {build === undefined ? (
+        <ol className={styles["needs"]}>
+          <li>Use a machine with 64-bit Linux.</li>
+          <li>
+            <HelpLink page="administration/install">Install Holdfast</HelpLink> from the package, the tarball or the
+            container image. Use {wanted}.
+          </li>
+        </ol>
+      ) : (
+        <ol className={styles["needs"]}>
+          <li>Install Git and Node.js 20 or newer, or Docker.</li>
+          <li>Clone the Holdfast repository and check out {wanted}.</li>
+          <li>
+            Build Holdfast once, then run the join command in the same folder.
+            <CommandBlock command={build} />
+          </li>
+        </ol>
+      )}
       <details className={pages["small"]}>
         <summary>If the machine doesn’t join</summary>
         Check the output on the new machine for errors. The most common cause is a firewall. The new machine must be

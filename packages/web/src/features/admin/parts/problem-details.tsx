@@ -1,6 +1,8 @@
+import { withInstalledCommands } from "@holdfast/base";
 import type { Problem } from "@holdfast/proto/machines/v1/machines";
 import type { ReactNode } from "react";
 import { HelpLink } from "../../../ui/help-link.tsx";
+import { useCommandNames } from "../use-admin.ts";
 import { CommandBlock } from "./command-block.tsx";
 import styles from "./parts.module.css";
 
@@ -13,10 +15,11 @@ interface ProblemDetailsProps {
 /** Shows a problem's cause and remedy, with its command and a link to its documentation. */
 export function ProblemDetails({ problem, children }: ProblemDetailsProps): ReactNode {
   const { cause, action, command, helpPage } = problem;
+  const names = useCommandNames();
   return (
     <>
-      <p className={styles["advice"]}>{withInlineCode(`${cause} ${action}`)}</p>
-      {command !== "" && <CommandBlock command={command} />}
+      <p className={styles["advice"]}>{withInlineCode(withInstalledCommands(`${cause} ${action}`, names))}</p>
+      {command !== "" && <CommandBlock command={withInstalledCommands(command, names)} />}
       <div className={styles["adviceLinks"]}>
         {children}
         {helpPage !== "" && <HelpLink page={helpPage}>Learn more</HelpLink>}

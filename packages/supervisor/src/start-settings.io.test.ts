@@ -1,0 +1,94 @@
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import type { EnvironmentSettings } from "@holdfast/runtime/node";
+import { afterEach, assert, beforeEach, describe, expect, it } from "vitest";
+import { findUnreadableFiles, requireVolume, writeMarker } from "./preflight.ts";
+import { readStartSettings } from "./start-settings.ts";
+
+let folder: string;
+beforeEach(async () => {
+  folder = await mkdtemp(path.join(tmpdir(), "holdfast-settings-"));
+});
+afterEach(() => rm(folder, { recursive: true }));
+
+async function read(content: string, argv: readonly string[] = [], env: EnvironmentSettings = {}) {
+  await writeFile(path.join(folder, "a.conf"), content);
+  return readStartSettings(["--config", "a.conf", ...argv], env, folder);
+}
+
+async function settingsOf(...parameters: Parameters<typeof read>) {
+  const outcome = await read(...parameters);
+  assert(outcome.kind === "settings", JSON.stringify(outcome));
+  return outcome;
+}
+
+describe("the configuration file", () => {
+  it("gives way to the environment, which gives way to flags", async () => {
+    const environment = { HOLDFAST_PORT: "2", HOLDFAST_ZONE: "environment" };
+    const { values, given } = await settingsOf("port = 1\nzone = file\nname = file", ["--port", "3"], environment);
+    expect(given).toEqual({ config: "a.conf", port: 3, zone: "environment", name: "file" });
+    expect(values).toMatchObject({ ...given, host: "127.0.0.1" });
+  });
+
+  it.each([
+    ["prot = 1", 'prot: no such setting. Did you mean "port"?'],
+    ["HOLDFAST_PUBLIC_URL=x", 'HOLDFAST_PUBLIC_URL: no such setting. Did you mean "public-url"?'],
+    ["port = 0", 'port: must be a whole number of TCP port from 1 to 65535, not "0"'],
+    ["more-data = /a,b", 'more-data: must be an absolute path, not "/a,b"'],
+    ["check = true", "check: can only be given on the command line"],
+    [
+      "restore = /a",
+      "restore: must be used only once, but the file would repeat it at every start. Pass --restore instead.",
+    ],
+  ])("refuses %s, even if a flag overrides it", async (line, problem) => {
+    const problems = [`${folder}/a.conf, line 2: ${problem}`];
+    expect(await read(`\n${line}`, ["--port", "1"])).toEqual({ kind: "problems", problems });
+  });
+
+  it("must exist if it is named", () => {
+    const problems = [expect.stringContaining(`${folder}/none: the configuration file cannot be read (ENOENT`)];
+    expect(readStartSettings([], { HOLDFAST_CONFIG: "none" }, folder)).toEqual({ kind: "problems", problems });
+  });
+
+  it("must name files that can be read", async () => {
+    const settings = await settingsOf(`tls-key = ${folder}/none\nmarker-file = ${folder}/none`);
+    expect(findUnreadableFiles(settings)).toEqual([expect.stringContaining(`line 1: ${folder}/none cannot be read`)]);
+  });
+
+  it("applies its marker only to its own data folder", async () => {
+    const markerWith = async (data: string) =>
+      (await settingsOf("data = /a\nmarker-file = /m", ["--data", data])).values.markerFile;
+    expect([await markerWith("/a"), await markerWith("/b")]).toEqual(["/m", ""]);
+  });
+
+  it("of the Debian package is valid with all its examples", async () => {
+    const content = await readFile(path.join(import.meta.dirname, "../../../deploy/debian/holdfast.conf"), "utf8");
+    const { given } = await settingsOf(content.replace(/^#(?=\w)/gm, ""));
+    expect(given).toMatchObject({ data: "/var/lib/holdfast", host: "0.0.0.0" });
+    const unit = await readFile(path.join(import.meta.dirname, "../../../deploy/debian/holdfast.service"), "utf8");
+    expect(unit).toContain(`HOLDFAST_MARKER_FILE=${given.markerFile}\n`);
+  });
+});
+
+describe("the data folder", () => {
+  it("may be empty only until the machine has run, or for a restore", async () => {
+    const [data, marker] = [path.join(folder, "data"), path.join(folder, "marker")];
+    const check = async (...argv: string[]) => requireVolume(await settingsOf(`data = ${data}`, argv), data, marker);
+    await mkdir(data);
+    await check();
+    expect(await writeMarker(marker, data)).toBeUndefined();
+    await expect(check()).rejects.toThrow(`this machine has run before, with its data in ${data}. Nothing was changed`);
+    await check("--restore", "monday");
+    expect(await readdir(data)).toEqual([]);
+    await writeFile(path.join(data, "holdfast.json"), "");
+    await check();
+  });
+
+  it("needs an existing parent if the configuration file names it", async () => {
+    const data = path.join(folder, "disk/data");
+    await expect(requireVolume(await settingsOf(`data = ${data}`), data, "")).rejects.toThrow("the disk is mounted");
+    await requireVolume(await settingsOf("", ["--data", data]), data, "");
+    expect(await readdir(folder)).toEqual(["a.conf"]);
+  });
+});
