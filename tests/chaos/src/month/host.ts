@@ -111,10 +111,10 @@ export class Host {
     return runCommand(this.#lan.inside(this.name, ["ip", ...words]));
   }
 
-  /** Starts a command without npm or npx, because all hosts share one checkout. */
+  /** Starts a command without the launcher, because all hosts share one checkout. */
   #type(line: string): Started {
-    const script = path.join(this.checkout, "packages", line.startsWith("npm") ? "supervisor" : "cli", "src/main.ts");
-    const typed = line.replace(/^(npm start --|npx holdfast) /, "").replace(/ +# .*/, "");
+    const script = path.join(this.checkout, "packages/cli/src/main.ts");
+    const typed = line.replace(/^holdfast /, "").replace(/ +# .*/, "");
     const words = Array.from(typed.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word);
     const [program = "", ...parameters] = this.#lan.inside(this.name, [process.execPath, script, ...words]);
     const cwd = this.disk.path;

@@ -6,7 +6,7 @@ import type { Site } from "./site.ts";
 import type { Experience } from "./users.ts";
 
 const remove = (site: Site, { name }: Host) =>
-  site.admin("npx holdfast admin machine remove slip --force --yes", { slip: name });
+  site.admin("holdfast admin machine remove slip --force --yes", { slip: name });
 
 export function cutPowerInTurn(site: Site): Promise<Experience> {
   return site.users.during(async () => {
@@ -27,9 +27,9 @@ export function loseOneMachine(site: Site): Promise<Experience> {
     await cellar.cutPower();
     await cellar.lose(/./);
     await site.users.goOn();
-    assert.match((await laptop.run("npx holdfast whoami")).output, /is not responding\. Continuing with/);
-    assert.match(await site.admin("npx holdfast admin fsck"), /No files have missing chunks/);
-    assert.match(await site.admin("npx holdfast admin fsck --give-up"), /Nothing was deleted/);
+    assert.match((await laptop.run("holdfast whoami")).output, /is not responding\. Continuing with/);
+    assert.match(await site.admin("holdfast admin fsck"), /No files have missing chunks/);
+    assert.match(await site.admin("holdfast admin fsck --give-up"), /Nothing was deleted/);
     await remove(site, cellar);
     await site.join(cellar);
     await site.untilAnyCanFail();
@@ -43,7 +43,7 @@ export async function loseTwoMachines(site: Site): Promise<undefined> {
   for (const host of [cellar, attic]) await host.lose(/./);
   await slip.stop();
   const survivor = (await readdir(slip.path("data"))).find((name) => name.startsWith("master-"));
-  await slip.run(site.line("npx holdfast master recover --data data/master-1", { "master-1": `${survivor} --yes` }));
+  await slip.run(site.line("holdfast master recover --data data/master-1", { "master-1": `${survivor} --yes` }));
   await site.restart(slip, "--gateway yes", "Starting slip");
   await site.signInWhenPossible(slip);
   await site.untilProblem("machine_away");
@@ -56,11 +56,11 @@ export async function loseTwoMachines(site: Site): Promise<undefined> {
 export async function loseAllMasters(site: Site): Promise<undefined> {
   const { attic, laptop } = site.hosts;
   await site.signIn(site.hosts.cellar);
-  await site.admin("npx holdfast admin backup monday --key-file holdfast.key");
+  await site.admin("holdfast admin backup monday --key-file holdfast.key");
   await cp(laptop.path("monday"), attic.path("monday"), { recursive: true });
   await site.users.write(9_000_000);
   await site.users.write(100);
-  await restore(site, site.line("npm start -- --restore monday --restore-key-file holdfast.key"));
+  await restore(site, site.line("holdfast start --restore monday --restore-key-file holdfast.key"));
   assert.match(attic.output, /Files found on the nodes: 2\./);
   await site.signInWhenPossible(attic);
   await site.untilAnyCanFail();
@@ -70,7 +70,7 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
   const { attic } = site.hosts;
   await restore(
     site,
-    site.line("npm start -- --restore data/node-1 --restore-key-file holdfast.key --recover-account ada@example.org"),
+    site.line("holdfast start --restore data/node-1 --restore-key-file holdfast.key --recover-account ada@example.org"),
   );
   const token = /\/reset#(?:token=)?(\S+)/.exec(attic.output)?.[1];
   const body = JSON.stringify({ token, password: testUser.password });
@@ -80,7 +80,7 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
     body,
   });
   await site.signIn(attic);
-  await site.admin("npx holdfast admin health --wait");
+  await site.admin("holdfast admin health --wait");
   await site.untilAnyCanFail();
 }
 
@@ -90,35 +90,35 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
  */
 export async function rollBackAllMachines(site: Site): Promise<undefined> {
   const { cellar, attic, slip, laptop } = site.hosts;
-  await site.admin("npx holdfast get -r / ./copy                    # only your own files");
+  await site.admin("holdfast get -r / ./copy                    # only your own files");
   await site.admin(
-    'npx holdfast get -r "/Shared with me" ./shared  # your team folders, and what others share with you',
+    'holdfast get -r "/Shared with me" ./shared  # your team folders, and what others share with you',
   );
   await rm(laptop.path("copy"), { recursive: true });
-  await laptop.run("npx holdfast mkdir /linked");
-  const url = (await laptop.run("npx holdfast share link /linked")).stdout.trim();
+  await laptop.run("holdfast mkdir /linked");
+  const url = (await laptop.run("holdfast share link /linked")).stdout.trim();
 
   await Promise.all(site.servers.map((host) => host.stop()));
   for (const host of site.servers) await cp(host.path("data"), host.path("snapshot"), { recursive: true });
   await Promise.all(site.servers.map((host) => site.restart(host)));
-  await laptop.run(`npx holdfast share links rm ${url}`);
+  await laptop.run(`holdfast share links rm ${url}`);
 
   await Promise.all(site.servers.map((host) => host.stop()));
   for (const host of site.servers) {
     await rm(host.path("data"), { recursive: true });
     await rename(host.path("snapshot"), host.path("data"));
   }
-  const joining = site.line("npx holdfast join --data /srv/holdfast --rolled-back  # on a machine that joined", {
+  const joining = site.line("holdfast join --data /srv/holdfast --rolled-back  # on a machine that joined", {
     "/srv/holdfast": "data --host 0.0.0.0",
   });
-  const starting = `${site.line("npm start -- --rolled-back")} --host 0.0.0.0`;
+  const starting = `${site.line("holdfast start --rolled-back")} --host 0.0.0.0`;
   await Promise.all([cellar.start(starting), attic.start(joining), slip.start(joining)]);
   await site.signInWhenPossible(cellar);
 
-  const linkId = /link-\d+/.exec(await site.admin("npx holdfast suspended ls"))?.[0];
+  const linkId = /link-\d+/.exec(await site.admin("holdfast suspended ls"))?.[0];
   assert(linkId !== undefined, "the revoked link is suspended");
-  await site.admin("npx holdfast suspended confirm link-12", { "link-12": linkId });
-  assert.doesNotMatch(await site.admin("npx holdfast suspended ls"), /link-\d+/);
+  await site.admin("holdfast suspended confirm link-12", { "link-12": linkId });
+  assert.doesNotMatch(await site.admin("holdfast suspended ls"), /link-\d+/);
   await site.untilAnyCanFail();
 }
 

@@ -16,7 +16,7 @@ export async function buildThreeMachines(site: Site): Promise<Experience> {
   };
   await cellar.start(
     site.line(
-      "npm start -- --name cellar --advertise-host 192.168.1.10 --host 0.0.0.0 --base-port 7300 --masters 1 --chunkservers 1 --preset production",
+      "holdfast start --name cellar --advertise-host 192.168.1.10 --host 0.0.0.0 --base-port 7300 --masters 1 --chunkservers 1 --preset production",
       // Use the demo preset, because with the production preset a repair would start only after ten minutes.
       { "192.168.1.10": cellar.address, production: "demo" },
     ),
@@ -31,15 +31,15 @@ export async function buildThreeMachines(site: Site): Promise<Experience> {
     await site.until("a standby", ({ machines }) => machines[1]?.masterRole === "standby");
     await site.join(slip);
     await site.untilAnyCanFail();
-    await site.admin("npx holdfast admin machine ls");
+    await site.admin("holdfast admin machine ls");
   });
 }
 
 export async function changeMasters(site: Site): Promise<Experience> {
   const { loft, shelf } = site.hosts;
-  const take = (name: string) => site.admin("npx holdfast admin machine set slip --master no", { slip: name });
+  const take = (name: string) => site.admin("holdfast admin machine set slip --master no", { slip: name });
   const give = (name: string) =>
-    site.admin("npx holdfast admin machine set slip --master yes --gateway yes", { slip: name });
+    site.admin("holdfast admin machine set slip --master yes --gateway yes", { slip: name });
   const untilVoters = (count: number) =>
     site.until(
       `${count} voters`,
@@ -57,7 +57,7 @@ export async function changeMasters(site: Site): Promise<Experience> {
   });
   for (const host of [loft, shelf]) {
     await site.untilAnyCanFail();
-    await site.admin("npx holdfast admin machine remove slip --force --yes", { slip: host.name });
+    await site.admin("holdfast admin machine remove slip --force --yes", { slip: host.name });
     await site.until(`${host.name} to hear of its removal`, () => host.output.includes("removed this machine"));
   }
   await site.untilAnyCanFail();
@@ -83,7 +83,7 @@ export async function moveAllAddresses(site: Site): Promise<undefined> {
     moves.push(`${address}=${host.address}`);
   }
   const example = "192.168.1.10=192.168.1.20,192.168.1.12=192.168.1.22";
-  const line = site.line(`npx holdfast join --moved ${example}`, { [example]: `${moves.join()} --host 0.0.0.0` });
+  const line = site.line(`holdfast join --moved ${example}`, { [example]: `${moves.join()} --host 0.0.0.0` });
   await Promise.all(site.servers.map((host) => host.start(line)));
   await site.signIn(site.hosts.cellar);
   await site.untilAnyCanFail();
@@ -94,7 +94,7 @@ export function fillDisk(site: Site): Promise<Experience> {
   return site.users.during(async () => {
     await slip.disk.fill();
     await site.untilProblem("disk_filling");
-    assert.match(await site.admin("npx holdfast admin health --strict", {}, 12), /The disk of slip/);
+    assert.match(await site.admin("holdfast admin health --strict", {}, 12), /The disk of slip/);
     await site.users.goOn();
     await slip.disk.free();
     await site.untilAnyCanFail();
@@ -157,7 +157,7 @@ export async function upgrade(site: Site): Promise<Experience> {
     for (const host of site.servers) {
       await host.stop();
       host.checkout = next;
-      assert.match((await host.run(site.line("npx holdfast --version"))).stdout, /^holdfast 99\./);
+      assert.match((await host.run(site.line("holdfast --version"))).stdout, /^holdfast 99\./);
       await site.restart(host);
       if (host === site.servers[0]) await site.untilProblem("versions_mixed");
       await site.untilAnyCanFail();
@@ -170,7 +170,7 @@ export async function upgrade(site: Site): Promise<Experience> {
     });
     await cellar.stop();
     cellar.checkout = repository;
-    assert.match((await cellar.run("npx holdfast join", 1)).output, /written by a newer version/);
+    assert.match((await cellar.run("holdfast join", 1)).output, /written by a newer version/);
     cellar.checkout = next;
     await site.restart(cellar);
     await site.untilAnyCanFail();
@@ -182,7 +182,7 @@ export async function upgrade(site: Site): Promise<Experience> {
  */
 export async function monitor(site: Site): Promise<undefined> {
   const { attic, laptop } = site.hosts;
-  const token = await site.admin("npx holdfast admin metrics-token");
+  const token = await site.admin("holdfast admin metrics-token");
   const ask = (path: string, bearer: string) =>
     fetch(`http://${attic.address}:8080${path}`, { headers: { Authorization: `Bearer ${bearer}` } });
   assert.equal((await ask("/api/v1/metrics", `${token}0`)).status, 401);
@@ -195,7 +195,7 @@ export async function monitor(site: Site): Promise<undefined> {
   await cp(`${repository}/docs/administration/monitoring`, laptop.disk.path, { recursive: true });
   await writeFile(laptop.path("holdfast.token"), token);
   await runCommand(["promtool", "check", "config", laptop.path("prometheus.yml")]);
-  assert.match(await site.admin("npx holdfast admin events --cluster"), /Machine slip joined/);
-  assert.doesNotMatch(await site.admin("npx holdfast admin events --machine attic --kind failure"), /joined/);
-  assert.match(await site.admin("npx holdfast service install --print"), /^UMask=0077$/m);
+  assert.match(await site.admin("holdfast admin events --cluster"), /Machine slip joined/);
+  assert.doesNotMatch(await site.admin("holdfast admin events --machine attic --kind failure"), /joined/);
+  assert.match(await site.admin("holdfast service install --print"), /^UMask=0077$/m);
 }

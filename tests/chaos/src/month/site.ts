@@ -30,7 +30,7 @@ const pages = [
 /** The commands on these pages, except for sudo and git commands. */
 export const documentedLines: readonly string[] = pages.flatMap(
   (page) =>
-    readFileSync(path.join(repository, `docs/administration/${page}.md`), "utf8").match(/(?<=^ *)np[mx] .*$/gm) ?? [],
+    readFileSync(path.join(repository, `docs/administration/${page}.md`), "utf8").match(/(?<=^ *)(np[mx]|holdfast) .*$/gm) ?? [],
 );
 
 /** Five servers, the administrator's laptop, and the people who use them. */
@@ -73,7 +73,7 @@ export class Site {
   }
 
   async signIn({ address }: Host): Promise<void> {
-    await this.admin("npx holdfast login --server 192.168.1.10:8080", {
+    await this.admin("holdfast login --server 192.168.1.10:8080", {
       "192.168.1.10:8080": `${address}:8080 --email ${testUser.email} --password-stdin`,
     });
     this.users.session = await signIn(`http://${address}:8080`);
@@ -91,13 +91,13 @@ export class Site {
   }
 
   async join(host: Host): Promise<void> {
-    const token = (await this.admin("npx holdfast admin machine add")).replace("npx holdfast join ", "");
-    await host.start(this.line("npx holdfast join TOKEN --name attic", { attic: host.name, TOKEN: token }));
+    const token = (await this.admin("holdfast admin machine add")).replace(/.* join /, "");
+    await host.start(this.line("holdfast join TOKEN --name attic", { attic: host.name, TOKEN: token }));
   }
 
   /** Starts a host that has run before. */
   restart(host: Host, flags = "", words?: string): Promise<void> {
-    return host.start(`${this.line("npx holdfast join")} --host 0.0.0.0 ${flags}`.trim(), words);
+    return host.start(`${this.line("holdfast join")} --host 0.0.0.0 ${flags}`.trim(), words);
   }
 
   async until(what: string, condition: (overview: GetOverviewResponse) => boolean): Promise<void> {
@@ -132,7 +132,7 @@ export class Site {
   /** Downloads all files with the CLI, and checks the content of every acknowledged file. */
   async checkFiles(): Promise<void> {
     const { laptop } = this.hosts;
-    await laptop.run("npx holdfast get -r / copy");
+    await laptop.run("holdfast get -r / copy");
     const found = new Map<string, string>();
     for (const entry of await readdir(laptop.path("copy"), { recursive: true, withFileTypes: true }))
       if (entry.isFile())
