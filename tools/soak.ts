@@ -57,6 +57,7 @@ const parts: readonly Step[] = [
   chaos("chaos", "process"),
   chaos("containers", "container"),
   tests("compose", "--network", "compose.soak"),
+  tests("package", "--network", "package.soak"),
   chaos("one-process", "machine"),
   script("bit-rot", "tests/chaos/src/main.ts", "--bit-rot", "--seed", seed),
   script("restarts", "tests/chaos/src/main.ts", "--rolling-restarts", "1", "--seed", seed),
