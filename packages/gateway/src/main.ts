@@ -31,7 +31,10 @@ import { defaultHttpConfig, type HttpConfig } from "./http/http-config.ts";
 import { startHttpServer, type HttpHandler, type HttpServer } from "./http/http-server.ts";
 import { linkTo, parsePublicUrl } from "./http/public-address.ts";
 import { parseS3PublicUrl, type S3Listener } from "./http/s3-endpoint.ts";
+import { createFileSource } from "./http/tls/file-source.ts";
 import { openTls } from "./http/tls/open-tls.ts";
+import { planTls } from "./http/tls/tls-settings.ts";
+import { TrustedProxies } from "./http/trusted-proxies.ts";
 import { openMessagePorts } from "./messages/node/message-transports.ts";
 import { createHttpHandlers } from "./mounts.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
@@ -124,6 +127,14 @@ async function stopServers(servers: readonly HttpServer[], gateway: Gateway): Pr
   await Promise.all(servers.map((server) => server.stop()));
 }
 
+/** Runs the steps of a start that validate settings, and discards their results. */
+async function checkSettings(values: GatewaySettings, logger: Logger): Promise<void> {
+  void new TrustedProxies(httpConfigOf(values).trustedProxies);
+  if (planTls(values)?.source === "files") await createFileSource(values.tlsCertificate, values.tlsKey).next(undefined);
+  await openMessagePorts(values, createNodeTimers());
+  await openSignInProvider(values, logger);
+}
+
 /** The gateway program. Unless `--processes` is set, it runs inside the supervisor's process. */
 export const program = defineProgram({
   name: "holdfast-gateway",
@@ -136,6 +147,7 @@ export const program = defineProgram({
       fields: { role: "gateway", node: values.name },
       bufferedEvents: ["http.request"],
     }),
+  checkSettings,
   start: async (values, logger) => {
     await using cleanup = new AsyncDisposableStack();
     const metrics = createMetrics();

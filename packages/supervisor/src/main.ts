@@ -17,7 +17,7 @@ import { type LocalCluster, startCluster } from "./cluster.ts";
 import { explainFullDisk } from "./full-disk.ts";
 import { MachineHealth } from "./health/machine-health.ts";
 import { crashOnUncaught, restartReasonOf } from "./launcher.ts";
-import { becomeDataOwner, findUnreadableFiles, requireVolume } from "./preflight.ts";
+import { becomeDataOwner, findGatewayProblems, findUnreadableFiles, requireVolume } from "./preflight.ts";
 import { startHelp, missingTransports, type ClusterSettings } from "./settings.ts";
 import { readStartSettings, type StartSettings } from "./start-settings.ts";
 import { traceProblemsOf, traceVariablesOf } from "./trace-settings.ts";
@@ -128,6 +128,9 @@ async function prepareStart(environment: EnvironmentSettings, directory: string)
     if (becomeDataOwner(read, dataPath) && !check) report(`Running as the user that owns ${dataPath}.`);
     const unreadable = findUnreadableFiles(read);
     if (unreadable.length > 0) return refuseSettings(unreadable);
+    const isStrict = check || read.configFile !== undefined;
+    const objections = isStrict ? await findGatewayProblems(read, { root, directory }) : [];
+    if (objections.length > 0) return refuseSettings(objections);
     await requireVolume(read, dataPath, markerFile && path.resolve(directory, markerFile));
   } catch (thrown) {
     report(`Holdfast cannot start. ${explainFailure(thrown, dataPath).message}`);

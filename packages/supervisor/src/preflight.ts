@@ -1,12 +1,20 @@
-// The checks that run before a start writes anything: the data folder's disk is present and writable, and the files
-// that the configuration file names can be read.
+// The checks that run before a start writes anything: the data folder's disk is present and writable, the files
+// that the configuration file names can be read, and the gateway accepts its settings.
 import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError } from "@holdfast/base";
-import { findUnmounted, installation, writeFileDurably } from "@holdfast/runtime/node";
+import { pathToFileURL } from "node:url";
+import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
+import {
+  findUnmounted,
+  installation,
+  writeFileDurably,
+  type MainLogger,
+  type MainProgram,
+  type SettingsTable,
+} from "@holdfast/runtime/node";
 import { hasIdentity } from "./data-directory.ts";
-import { isPathSetting } from "./settings.ts";
+import { gatewayFlags, isGatewaySetting, isPathSetting } from "./settings.ts";
 import type { StartSettings } from "./start-settings.ts";
 
 /**
@@ -44,6 +52,34 @@ export function findUnreadableFiles({ configured }: StartSettings): readonly str
       return [`${place}: ${text} cannot be read (${errorMessageOf(error)})`];
     }
   });
+}
+
+/**
+ * Returns the gateway's objection to the settings, if it has one. The gateway would otherwise object only after the
+ * cluster has been created. It is not loaded unless one of its settings was given.
+ */
+export async function findGatewayProblems(
+  { values, given }: StartSettings,
+  { root, directory }: Readonly<Record<"root" | "directory", string>>,
+): Promise<readonly string[]> {
+  if (!Object.keys(given).some(isGatewaySetting)) return [];
+  const { program } = (await import(pathToFileURL(path.join(root, "packages/gateway/src/main.ts")).href)) as {
+    program: MainProgram<SettingsTable, MainLogger>;
+  };
+  const argv = [
+    ...["--masters", "", "--port", String(values.port), "--tls-directory", path.join(values.data, "tls")],
+    ...["--public-url", values.publicUrl, "--trusted-proxies", values.trustedProxies.join(",")],
+    ...gatewayFlags(values, directory),
+  ];
+  const parsed = program.settings.parse({ argv, env: {} });
+  if (parsed.kind !== "values") return parsed.kind === "problems" ? parsed.problems : [];
+  try {
+    await program.checkSettings?.(parsed.values, program.createLogger(parsed.values));
+    return [];
+  } catch (error) {
+    if (isHoldfastError(error, "invalidArgument")) return [error.message];
+    throw error;
+  }
 }
 
 /**

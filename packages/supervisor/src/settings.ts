@@ -351,6 +351,11 @@ export function isPathSetting(key: string): boolean {
   return /^(data|moreData|tls.*|.*File)$/.test(key);
 }
 
+/** Whether a setting has a value that only the gateway can validate. */
+export function isGatewaySetting(key: string): boolean {
+  return key in gatewaySettings || ["publicUrl", "s3PublicUrl", "trustedProxies"].includes(key);
+}
+
 /** Returns the flags to pass on to the gateway. Relative file paths are resolved from `directory`. */
 export function gatewayFlags(settings: ClusterSettings, directory: string): readonly string[] {
   const passed = Object.keys(gatewaySettings).flatMap((key) => {

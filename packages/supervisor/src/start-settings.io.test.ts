@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { EnvironmentSettings } from "@holdfast/runtime/node";
 import { afterEach, assert, beforeEach, describe, expect, it } from "vitest";
-import { findUnreadableFiles, requireVolume, writeMarker } from "./preflight.ts";
+import { findGatewayProblems, findUnreadableFiles, requireVolume, writeMarker } from "./preflight.ts";
 import { readStartSettings } from "./start-settings.ts";
 
 let folder: string;
@@ -54,6 +54,19 @@ describe("the configuration file", () => {
   it("must name files that can be read", async () => {
     const settings = await settingsOf(`tls-key = ${folder}/none\nmarker-file = ${folder}/none`);
     expect(findUnreadableFiles(settings)).toEqual([expect.stringContaining(`line 1: ${folder}/none cannot be read`)]);
+  });
+
+  it.each([
+    ["public-url = nonsense", "--public-url"],
+    ["trusted-proxies = proxy", '"proxy" is not an IP address'],
+    ["https = acme", "--https acme requires the URL"],
+    ["smtp-host = mail.example.org", "--smtp-host requires --mail-from"],
+    ["oidc-issuer = https://id.example.org", "--oidc-issuer requires --oidc-client-id"],
+    ["https = private\npublic-url = https://files.lan", undefined],
+  ])("is checked by the gateway: %j", async (content, problem) => {
+    const places = { root: path.resolve(import.meta.dirname, "../../.."), directory: folder };
+    const expected = problem === undefined ? [] : [expect.stringContaining(problem)];
+    expect(await findGatewayProblems(await settingsOf(content), places)).toEqual(expected);
   });
 
   it("applies its marker only to its own data folder", async () => {

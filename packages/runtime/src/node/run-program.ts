@@ -34,6 +34,8 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
    * because the supervisor may try again in the same process.
    */
   readonly start: (values: SettingsOf<T>, logger: L) => Promise<RunningProcess>;
+  /** Throws `invalidArgument` if `start` would refuse the settings. It writes nothing and opens no connection. */
+  readonly checkSettings?: (values: SettingsOf<T>, logger: L) => Promise<void>;
   /**
    * Returns the program's data folders. Before the program starts, other users' permissions are removed from these
    * folders.
