@@ -91,9 +91,7 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
 export async function rollBackAllMachines(site: Site): Promise<undefined> {
   const { cellar, attic, slip, laptop } = site.hosts;
   await site.admin("holdfast get -r / ./copy                    # only your own files");
-  await site.admin(
-    'holdfast get -r "/Shared with me" ./shared  # your team folders, and what others share with you',
-  );
+  await site.admin('holdfast get -r "/Shared with me" ./shared  # your team folders, and what others share with you');
   await rm(laptop.path("copy"), { recursive: true });
   await laptop.run("holdfast mkdir /linked");
   const url = (await laptop.run("holdfast share link /linked")).stdout.trim();

@@ -30,7 +30,9 @@ const pages = [
 /** The commands on these pages, except for sudo and git commands. */
 export const documentedLines: readonly string[] = pages.flatMap(
   (page) =>
-    readFileSync(path.join(repository, `docs/administration/${page}.md`), "utf8").match(/(?<=^ *)(np[mx]|holdfast) .*$/gm) ?? [],
+    readFileSync(path.join(repository, `docs/administration/${page}.md`), "utf8").match(
+      /(?<=^ *)(np[mx]|holdfast) .*$/gm,
+    ) ?? [],
 );
 
 /** Five servers, the administrator's laptop, and the people who use them. */
