@@ -54,6 +54,7 @@ const parts: readonly Step[] = [
   tests("s3", "--network", "s3-kills.soak"),
   tests("spread", "--network", "spread.soak"),
   tests("rolling", "--network", "rolling.soak"),
+  tests("memory", "--network", "small-memory.soak"),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   tests("compose", "--network", "compose.soak"),

@@ -11,12 +11,13 @@ import {
   createNodeTimers,
   defineProgram,
   followAddresses,
+  readMemoryLimit,
   readVersion,
   runMain,
   shownHost,
   installation,
 } from "@holdfast/runtime/node";
-import { openThumbnails } from "@holdfast/previews/node";
+import { MemoryGuard, openThumbnails } from "@holdfast/previews/node";
 import type { Supervisor } from "./admin/local-nodes.ts";
 import { createOutboxFile } from "./admin/node/outbox-file.ts";
 import { createArgon2PasswordHasher } from "./auth/node/argon2-password-hasher.ts";
@@ -44,6 +45,12 @@ import { openSearchIndex } from "./search/node/index-folder.ts";
 import { buildGateway } from "./server.ts";
 
 const clock = createNodeClock();
+const memoryLimit = readMemoryLimit();
+
+/** Reduces a memory limit in proportion if the machine has less than 2 GiB, but to no less than a quarter. */
+function fitted(defaultBytes: number): number {
+  return Math.floor(defaultBytes * Math.max(0.25, Math.min(1, memoryLimit.limitBytes / 2 ** 31)));
+}
 
 async function gatewayConfigOf(
   values: GatewaySettings,
@@ -64,12 +71,15 @@ async function gatewayConfigOf(
     signInPace: { ...defaultGatewayConfig.signInPace, perSecond: availableParallelism() / 2 },
     partSizeBytes: values.partSizeBytes,
     uploadsHeldBytesMax: values.uploadsHeldBytes,
+    downloadsHeldBytesMax: fitted(defaultGatewayConfig.downloadsHeldBytesMax),
   };
 }
 
 function httpConfigOf(values: GatewaySettings): HttpConfig {
+  const { memory } = defaultHttpConfig;
   return {
     ...defaultHttpConfig,
+    memory: { ...memory, bufferBytesMax: fitted(memory.bufferBytesMax), answerBytesMax: fitted(memory.answerBytesMax) },
     host: values.host,
     port: values.port,
     publicAddress: parsePublicUrl(values.publicUrl),
@@ -177,11 +187,13 @@ export const program = defineProgram({
     // The gateway and the thumbnail service depend on each other, so this placeholder is replaced once the gateway
     // exists.
     let isReceiving = (): boolean => false;
+    const memory = new MemoryGuard(ports, memoryLimit);
     const thumbnails =
       values.cacheDirectory === ""
         ? undefined
         : openThumbnails({
             ...ports,
+            memory,
             directory: resolve(values.cacheDirectory),
             cacheBytesMax: values.cacheBytes,
             isOcrOff: values.ocr === "off",
@@ -192,7 +204,7 @@ export const program = defineProgram({
     const gateway = await buildGateway(config, {
       ...ports,
       thumbnails,
-      searchIndex: await openSearchIndex({ ...ports, directory, bytesMax }),
+      searchIndex: await openSearchIndex({ ...ports, memory, directory, bytesMax }),
       network,
       busyMs: () => performance.eventLoopUtilization().active,
       addresses: () => addresses,

@@ -1,12 +1,15 @@
 import { once } from "node:events";
-import { readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { accountClient } from "@holdfast/base";
+import { createMetrics, silentLogger } from "@holdfast/observability";
 import sharp from "sharp";
 import { afterEach, expect, inject, test } from "vitest";
 import { quadrants, seen } from "./testing/quadrants.ts";
 import { sourceOf } from "./testing/source-of.ts";
 import { openThumbnailsForTest, type ThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
+import { MemoryGuard } from "./node/memory-guard.ts";
 import type { ThumbnailsOptions } from "./node/open-thumbnails.ts";
 import type { ThumbnailSource } from "./thumbnails.ts";
 
@@ -28,19 +31,57 @@ async function largePicture(): Promise<Uint8Array> {
   return sharp(tile).resize(6000, 6000, { kernel: "nearest" }).jpeg({ progressive: true }).toBuffer();
 }
 
+/** The memory guard of a container with this limit. `statFile` says how much of the container's memory is in use. */
+function guardOf(limitMebibytes: number, statFile?: string): MemoryGuard {
+  const ports = { logger: silentLogger, metrics: createMetrics() };
+  return new MemoryGuard(ports, { limitBytes: limitMebibytes * mebibyte, statFile });
+}
+
 test("a file that needs too much memory or time does not affect other files", async () => {
   const bytes = await largePicture();
-  for (const [limits, reason] of [
-    [{ residentBytesMax: 150 * mebibyte }, "tooMuchMemory"],
-    [{ cpuMsMax: 250 }, "tookTooLong"],
+  for (const [options, reason] of [
+    [{ memory: guardOf(256) }, "notEnoughMemory"],
+    [{ limits: { cpuMsMax: 250 } }, "tookTooLong"],
   ] as const) {
-    const thumbnails = await open({ limits });
+    const thumbnails = await open(options);
     expect(await thumbnails.ask(sourceOf("large.jpg", bytes))).toMatchObject({ kind: "failed", reason });
     // A new process handles the next file, and its startup counts towards the same limits.
     expect(await thumbnails.ask(await photo())).toMatchObject({ kind: "made" });
     expect(thumbnails.metrics.render()).toContain(`holdfast_thumbnails_failed_total{reason="${reason}"} 1`);
     await thumbnails.stop();
   }
+});
+
+test("a job is refused while the container's memory is in use, and the refusal is not cached", async () => {
+  const directory = await mkdtemp(path.join(tmpdir(), "holdfast-thumbnails-"));
+  const statFile = path.join(directory, "memory.stat");
+  const thumbnails = await open({ directory, memory: guardOf(512, statFile) });
+  const source = await photo();
+  await writeFile(statFile, `anon ${400 * mebibyte}\nfile 0\nshmem ${100 * mebibyte}\n`);
+  await expect(thumbnails.ask(source)).rejects.toThrow("does not have enough free memory");
+  await writeFile(statFile, `anon ${200 * mebibyte}\nfile ${300 * mebibyte}\nshmem 0\n`);
+  expect((await thumbnails.ask(source)).kind).toBe("made");
+});
+
+test("with memory for one worker, a background job makes way for a user's job and then runs again", async () => {
+  const thumbnails = await open({ memory: guardOf(512) });
+  const source = await photo();
+  const [begun, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const stalled: ThumbnailSource = {
+    ...source,
+    contentKey: "ab",
+    async *read(range, signal) {
+      begun.resolve();
+      await Promise.race([released.promise, once(signal, "abort")]);
+      yield* source.read(range, signal);
+    },
+  };
+  const background = thumbnails.get(stalled, "small", new AbortController().signal, "background");
+  await begun.promise;
+  expect((await thumbnails.ask(source)).kind).toBe("made");
+  released.resolve();
+  expect((await background).kind).toBe("made");
+  expect(await workerPids()).toHaveLength(1);
 });
 
 test("a worker that is killed in the middle is replaced without an error", async () => {

@@ -28,20 +28,25 @@ async function nextFrame(): Promise<Frame<ToWorker>> {
 
 const readLock = new Semaphore(1);
 
-/** Reads one range at a time, because answers do not say which request they belong to. */
-function read(offsetBytes: number, lengthBytes: number): Promise<Uint8Array> {
-  return readLock.run(() => readNow(offsetBytes, lengthBytes));
+/**
+ * Returns `prefix` followed by a range of the file. Reads one range at a time, because answers do not say which request
+ * they belong to.
+ */
+function read(offsetBytes: number, lengthBytes: number, prefix: Uint8Array = new Uint8Array()): Promise<Uint8Array> {
+  return readLock.run(() => readNow(offsetBytes, lengthBytes, prefix));
 }
 
-async function readNow(offsetBytes: number, lengthBytes: number): Promise<Uint8Array> {
+async function readNow(offsetBytes: number, lengthBytes: number, prefix: Uint8Array): Promise<Uint8Array> {
   sendFrame(channel, { kind: "read", offsetBytes, lengthBytes });
-  const pieces: Uint8Array[] = [];
-  for (;;) {
+  // The pieces are copied as they arrive, so that a large file is in memory only once.
+  const range = Buffer.alloc(prefix.length + lengthBytes);
+  range.set(prefix);
+  for (let filledBytes = prefix.length; ;) {
     const { message, bytes } = await nextFrame();
-    if (message.kind !== "piece") break;
-    pieces.push(bytes);
+    if (message.kind !== "piece") return range.subarray(0, filledBytes);
+    range.set(bytes, filledBytes);
+    filledBytes += bytes.length;
   }
-  return pieces.length === 1 && pieces[0] !== undefined ? pieces[0] : Buffer.concat(pieces);
 }
 
 async function open(name: string, sizeBytes: number): Promise<SourceFile> {
@@ -55,7 +60,7 @@ async function open(name: string, sizeBytes: number): Promise<SourceFile> {
       if (endBytes <= head.length) return head.subarray(offsetBytes, endBytes);
       if (offsetBytes >= endBytes) return new Uint8Array();
       if (offsetBytes > 0) return read(offsetBytes, endBytes - offsetBytes);
-      return Buffer.concat([head, await read(head.length, endBytes - head.length)]);
+      return read(head.length, endBytes - head.length, head);
     },
   };
 }

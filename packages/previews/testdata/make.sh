@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes the files of this folder: the test picture (red, green, blue and yellow quarters) in formats that the tests don't
-# write themselves. Needs heif-enc, avifenc, cjxl, ffmpeg and ImageMagick; run it when a file has to change. All of it is ours.
+# write themselves. Needs heif-enc, pillow-heif, avifenc, cjxl, ffmpeg and ImageMagick; run it when a file has to change. All of it is ours.
 set -euo pipefail
 cd "$(dirname "$0")"
 made=$(mktemp -d)
@@ -17,6 +17,21 @@ node --input-type=module -e '
 
 # As an iPhone writes them: colours of Display P3, and a small picture inside.
 heif-enc --quality 60 --thumb 320 "$made/p3.jpg" --output photo.heic
+# As phones store photos: in tiles of 512 pixels. The second file is stored on its side.
+python3 - <<'PYTHON'
+import pillow_heif
+from PIL import Image
+pillow_heif.register_heif_opener()
+def quadrants(width, height):
+    image = Image.new("RGB", (2, 2))
+    image.putdata([(220, 30, 30), (30, 160, 60), (40, 70, 140), (230, 215, 60)])
+    return image.resize((width, height), Image.Resampling.NEAREST)
+options = dict(quality=50, tile_size=512, enc_params={"preset": "ultrafast"})
+quadrants(5712, 4284).save("phone.heic", **options)
+exif = Image.Exif()
+exif[274] = 6
+quadrants(1200, 900).rotate(90, expand=True).save("rotated-tiles.heic", exif=exif.tobytes(), **options)
+PYTHON
 cjxl --quiet --distance 1 "$made/p3.png" drawing.jxl
 # Names the colours of Display P3 by number, without a profile.
 convert "$made/p3.png" +profile icc "$made/numbers.png"

@@ -34,6 +34,8 @@ export interface LocalClusterOptions {
   /** Starts without an account, to test the setup link. */
   readonly isWithoutUser?: boolean;
   readonly environment?: Readonly<Record<string, string>>;
+  /** A command that replaces itself with the supervisor, whose command line is appended to it. */
+  readonly wrapper?: readonly string[];
 }
 
 /** A cluster that was started like `npm start`, but without the launcher: a killed supervisor is not restarted. */
@@ -155,9 +157,11 @@ export function runSupervisor(
   const s3 = { HOLDFAST_S3_PORT: String(options.s3Port ?? 0) };
   // Turn OCR off, or every test image would take seconds to process on machines that have tesseract.
   const ocr = { HOLDFAST_OCR: "off" };
+  const [program = "", ...wrapped] = [...(options.wrapper ?? []), process.execPath];
   const child = spawn(
-    process.execPath,
+    program,
     [
+      ...wrapped,
       ...bulkOptions.nodeFlags,
       path.join(root, "packages/supervisor/src/main.ts"),
       ...["--port", String(options.port), "--data", options.dataPath],

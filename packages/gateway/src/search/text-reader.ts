@@ -171,6 +171,9 @@ async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Resul
 function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {
   if (outcome.kind === "none") return {};
   if (outcome.kind === "failed") {
+    // The file is tried every day, because the machine may get more memory. Until then, the cached failure is returned.
+    if (outcome.reason === "notEnoughMemory")
+      return { next: { step: step === "scan" ? "scan" : "retry", dueAtMs: nowMs + retryMs } };
     const isFirst = step === "text" || step === "slow";
     const isWorthRetrying = isFirst && ["tookTooLong", "tooMuchMemory", "crashed"].includes(outcome.reason);
     return isWorthRetrying ? { next: { step: "retry", dueAtMs: nowMs + retryMs } } : {};

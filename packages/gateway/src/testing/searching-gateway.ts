@@ -8,6 +8,7 @@ import { IndexState, type SearchRequestSchema, type SearchResponse } from "@hold
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { createNodeTimers } from "@holdfast/runtime/node";
 import type { DocumentText, Thumbnails } from "@holdfast/previews";
+import { MemoryGuard } from "@holdfast/previews/node";
 import { once } from "../fs/incoming-bytes.ts";
 import type { Caller } from "../fs/caller.ts";
 import { openSearchIndex } from "../search/node/index-folder.ts";
@@ -53,7 +54,8 @@ export const scanMark = "SCAN:";
 /** Prepares a search index in a new folder, for the first two gateways of a test. Delete `directory` afterwards. */
 export async function prepareSearch(bytesMax = 1e9) {
   const directory = await mkdtemp(path.join(tmpdir(), "holdfast-search-"));
-  const options = { directory, bytesMax, timers, logger: silentLogger, metrics: createMetrics() };
+  const ports = { timers, logger: silentLogger, metrics: createMetrics() };
+  const options = { ...ports, directory, bytesMax, memory: new MemoryGuard(ports) };
   const indexes = [await openSearchIndex(options), await openSearchIndex(options)];
   const workers = { jobs: [] as string[], heldNames: new Set<string>(), slowNames: new Set<string>() };
   return { directory, workers, deps: { thumbnails: bytesAsText(workers), searchIndexOf: () => indexes.shift() } };

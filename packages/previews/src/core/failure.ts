@@ -3,9 +3,18 @@ import { dayMs, hourMs } from "@holdfast/base";
 /**
  * The reason why a file of a supported type cannot be read. `locked` means that the file is encrypted. `unknown` means
  * that the file may be intact, but no decoder supports this variant of the format. `damaged` means that the file does
- * not conform to its format.
+ * not conform to its format. `tooMuchMemory` means that no machine would give the file enough memory, whereas
+ * `notEnoughMemory` means that a machine with more memory might.
  */
-export type FailureReason = "locked" | "unknown" | "damaged" | "tooLarge" | "tookTooLong" | "tooMuchMemory" | "crashed";
+export type FailureReason =
+  | "locked"
+  | "unknown"
+  | "damaged"
+  | "tooLarge"
+  | "tookTooLong"
+  | "tooMuchMemory"
+  | "notEnoughMemory"
+  | "crashed";
 
 /**
  * How long a failure is cached, depending on its reason. Damage is permanent, whereas a job may have run out of time or
@@ -20,6 +29,8 @@ export const rememberedMsByReason: Readonly<Record<FailureReason | "none", numbe
   tooLarge: 7 * dayMs,
   tookTooLong: 6 * hourMs,
   tooMuchMemory: dayMs,
+  // This failure is also forgotten as soon as workers get more memory.
+  notEnoughMemory: 7 * dayMs,
   crashed: dayMs,
 };
 

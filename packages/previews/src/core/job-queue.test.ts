@@ -72,3 +72,27 @@ test("a flood drops only its own jobs, and cannot take over the job of another c
   expect(dropped.filter((job) => job !== undefined)).toEqual(["a1", "a2"]);
   expect(startAll(queue).toSorted()).toEqual(["a4", "wanted"]);
 });
+
+test("if only one job may run, the least important job is interrupted for a user's job and queued again", () => {
+  const queue = queueOf({ scan: "ocr" });
+  expect(queue.start(1, 1)).toBe("scan");
+  queue.add("index", "background", bob);
+  expect([queue.start(1, 1), queue.jobToInterrupt(1)]).toEqual([undefined, undefined]);
+  queue.add("photo", "pictures", bob);
+  expect([queue.start(1, 1), queue.jobToInterrupt(1)]).toEqual([undefined, "scan"]);
+  queue.requeue("scan");
+  expect(startAll(queue)).toEqual(["photo", "index", "scan"]);
+});
+
+test("a background job is not interrupted once a user waits for it, or if the user's job could not start anyway", () => {
+  const joined = queueOf({ early: "background" });
+  joined.start(1, 1);
+  joined.add("early", "pictures", ann);
+  joined.add("photo", "pictures", bob);
+  expect(joined.jobToInterrupt(1)).toBeUndefined();
+
+  const busy = queueOf({ first: "pictures", index: "background" });
+  expect(startAll(busy)).toEqual(["first", "index"]);
+  busy.add("second", "pictures", ann);
+  expect(busy.jobToInterrupt(1)).toBeUndefined();
+});

@@ -7,6 +7,19 @@ import { ClientTree, must, sumOf, type ClientId } from "@holdfast/base";
 const lanes = ["pictures", "documents", "conversions", "brief", "background", "ocr"] as const;
 export type Lane = (typeof lanes)[number];
 
+/** Whether a user is waiting for the jobs of a lane. */
+export function isForeground(lane: Lane): boolean {
+  return lanes.indexOf(lane) < lanes.indexOf("brief");
+}
+
+interface Place {
+  readonly lane: Lane;
+  readonly client: ClientId;
+  isRunning: boolean;
+  /** The lane in which a user requested the job after it had started. */
+  laneOfUser?: Lane;
+}
+
 /**
  * The number of extra workers reserved for clients that have no job running, so that these clients do not have to wait
  * behind other clients' long jobs. Two workers are reserved because an account and its links count as separate clients.
@@ -32,7 +45,8 @@ export class JobQueue<T> {
   readonly #waitingMax: number;
   readonly #pools: Readonly<Record<Lane, Pool<T>>>;
   /** Waiting and running jobs. */
-  readonly #jobs = new Map<T, { readonly lane: Lane; readonly client: ClientId; isRunning: boolean }>();
+  readonly #jobs = new Map<T, Place>();
+  readonly #runningJobs = new Set<T>();
 
   /** `waitingMax` applies to each pool of workers. */
   constructor(waitingMax: number) {
@@ -61,7 +75,10 @@ export class JobQueue<T> {
    */
   add(job: T, lane: Lane, client: ClientId): T | undefined {
     const known = this.#jobs.get(job);
-    if (known?.isRunning === true) return undefined;
+    if (known?.isRunning === true) {
+      if (isForeground(lane)) known.laneOfUser = lane;
+      return undefined;
+    }
     this.remove(job);
     const asked = { lane, client, isRunning: false };
     const chosen = known !== undefined && this.#isBetter(known, asked) ? known : asked;
@@ -80,17 +97,42 @@ export class JobQueue<T> {
     return known !== undefined && this.#pools[known.lane].waiting.delete(job) && this.#jobs.delete(job);
   }
 
-  /** Starts and returns the next job, or undefined if none may start. The job counts as running until `finish`. */
-  start(sharedWorkersMax: number): T | undefined {
+  /**
+   * Starts and returns the next job, or undefined if none may start. The job counts as running until `finish` or
+   * `requeue`. `runningMax` limits the jobs of all lanes together.
+   */
+  start(sharedWorkersMax: number, runningMax = Infinity): T | undefined {
+    if (this.#runningJobs.size >= runningMax) return undefined;
     for (const pool of this.#distinctPools()) {
       const job = this.#take(pool, pool === this.#pools.pictures ? sharedWorkersMax : 1);
       if (job === undefined) continue;
       const known = this.#known(job);
       known.isRunning = true;
+      this.#runningJobs.add(job);
       pool.running.set(job, known.client);
       return job;
     }
     return undefined;
+  }
+
+  /**
+   * Returns the least important running job that nobody is waiting for, if a user's job could start in its place. Call
+   * it after `start` has returned undefined.
+   */
+  jobToInterrupt(sharedWorkersMax: number): T | undefined {
+    const canStart = ({ waiting, running }: Pool<T>, workersMax: number) =>
+      waiting.weight > 0 && running.weight < workersMax;
+    if (!canStart(this.#pools.pictures, sharedWorkersMax) && !canStart(this.#pools.conversions, 1)) return undefined;
+    const rankOf = (job: T): number => lanes.indexOf(this.#known(job).laneOfUser ?? this.#known(job).lane);
+    const [least] = [...this.#runningJobs].toSorted((left, right) => rankOf(right) - rankOf(left));
+    return least !== undefined && rankOf(least) >= lanes.indexOf("brief") ? least : undefined;
+  }
+
+  /** Puts a running job back into the queue. Like `add`, it returns the job that a full queue has dropped. */
+  requeue(job: T): T | undefined {
+    const { lane, laneOfUser, client } = this.#known(job);
+    this.finish(job);
+    return this.add(job, laneOfUser ?? lane, client);
   }
 
   /** Returns the lane of a running job, or undefined if it is not running. */
@@ -101,6 +143,7 @@ export class JobQueue<T> {
 
   finish(job: T): void {
     this.#pools[this.#known(job).lane].running.delete(job);
+    this.#runningJobs.delete(job);
     this.#jobs.delete(job);
   }
 

@@ -26,6 +26,20 @@ declare module "libheif-js/wasm-bundle.js" {
       chroma: number,
       options: number,
     ): void;
+    _heif_image_handle_get_width(handle: number): number;
+    _heif_image_handle_get_height(handle: number): number;
+    _heif_image_handle_has_alpha_channel(handle: number): number;
+    _heif_image_handle_get_image_tiling(error: number, handle: number, isTransformed: number, tiling: number): void;
+    _heif_image_handle_decode_image_tile(
+      error: number,
+      handle: number,
+      image: number,
+      colourSpace: number,
+      chroma: number,
+      options: number,
+      column: number,
+      row: number,
+    ): void;
     _heif_image_get_plane_readonly(image: number, channel: number, stride: number): number;
     _heif_image_get_width(image: number, channel: number): number;
     _heif_image_get_height(image: number, channel: number): number;

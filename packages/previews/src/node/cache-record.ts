@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import type { Origin } from "../cached-origins.ts";
 import type { Outcome } from "../thumbnails.ts";
-import type { FailureReason } from "../core/failure.ts";
+import { rememberedMsByReason, type FailureReason } from "../core/failure.ts";
 
 /** The conditions under which a cached failure still applies. */
 interface Scope {
@@ -14,7 +14,12 @@ interface Scope {
 export type CacheRecord =
   | { readonly kind: "made"; readonly bytes: Uint8Array; readonly origin: Origin }
   | (Scope & { readonly kind: "none" })
-  | (Scope & { readonly kind: "failed"; readonly reason: FailureReason });
+  | (Scope & {
+      readonly kind: "failed";
+      readonly reason: FailureReason;
+      /** The memory that the worker was allowed to use. Records of release 0.1.0 lack it. */
+      readonly processBytesMax?: number;
+    });
 
 const checksumBytes = 4;
 const typeOfPicture = 1;
@@ -67,9 +72,37 @@ function encodeOrigin({ ownerId, entryId, versionId }: Origin): Uint8Array {
   return new Uint8Array(Float64Array.of(ownerId, entryId, versionId).buffer);
 }
 
-/** Returns the cached outcome. Returns undefined for a failure that has expired or was cached for another extension. */
-export function outcomeOfRecord(record: CacheRecord, extension: string, nowMs: number): Outcome | undefined {
+/** The conditions under which a job would run now. */
+export interface Conditions {
+  readonly extension: string;
+  readonly nowMs: number;
+  readonly processBytesMax: number;
+}
+
+/**
+ * Returns the cached outcome. Returns undefined for a failure that has expired, was cached for another extension, or
+ * was caused by a lower memory limit.
+ */
+export function outcomeOfRecord(
+  record: CacheRecord,
+  { extension, nowMs, processBytesMax }: Conditions,
+): Outcome | undefined {
   if (record.kind === "made") return { kind: "made", bytes: record.bytes };
   if (record.untilMs <= nowMs || record.extension !== extension) return undefined;
-  return record.kind === "none" ? { kind: "none" } : { kind: "failed", reason: record.reason };
+  if (record.kind === "none") return { kind: "none" };
+  const hasMoreMemory = processBytesMax > (record.processBytesMax ?? 0);
+  return record.reason === "notEnoughMemory" && hasMoreMemory ? undefined : { kind: "failed", reason: record.reason };
+}
+
+/** Returns the record to cache for an outcome, or undefined for an image that has no origin. */
+export function recordOf(
+  outcome: Outcome,
+  origin: Origin | undefined,
+  { extension, nowMs, processBytesMax }: Conditions,
+): CacheRecord | undefined {
+  if (outcome.kind === "made") return origin && { ...outcome, origin };
+  if (outcome.kind === "none") return { kind: "none", extension, untilMs: nowMs + rememberedMsByReason.none };
+  // `detail` is not stored, because a library's message may quote the file.
+  const { kind, reason } = outcome;
+  return { kind, reason, extension, processBytesMax, untilMs: nowMs + rememberedMsByReason[reason] };
 }

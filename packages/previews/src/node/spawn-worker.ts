@@ -28,7 +28,7 @@ const limitThenRun = 'ulimit -c 0; ulimit -t "$1" 2>/dev/null; ulimit -v "$2" 2>
  * worker read only its own program files and denies it network access. That model is not a sandbox: it does not
  * apply to the native libraries that the worker loads, or to the programs that it starts, such as ffmpeg.
  */
-export function spawnWorker(limits: KernelLimits): ChildProcess {
+export function spawnWorker(limits: KernelLimits, heapMebibytes: number): ChildProcess {
   const script = fileURLToPath(new URL("../main.ts", import.meta.url));
   const packages = path.resolve(script, "../../..");
   const installed = createRequire(import.meta.url)
@@ -47,7 +47,7 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
     "--allow-child-process",
     ...[packages, installed, ...forBundles].map((place) => `--allow-fs-read=${place}`),
     "--disable-warning=SecurityWarning",
-    "--max-old-space-size=512",
+    `--max-old-space-size=${heapMebibytes}`,
     // This is 1 GiB. Without a limit, the first WebAssembly library reserves nearly all address space and leaves too
     // little for the next library.
     "--wasm-max-mem-pages=16384",

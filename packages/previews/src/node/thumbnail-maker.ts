@@ -1,13 +1,13 @@
 import { extensionOf, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import { alignedInterval, type Clock, type Timer, type Timers } from "@holdfast/runtime";
+import { alignedInterval, linkAbort, type Clock, type Timer, type Timers } from "@holdfast/runtime";
 import { isDocumentJob, type Capabilities, type Wanted } from "../jobs.ts";
-import { outcomeOfRecord, type CacheRecord } from "./cache-record.ts";
-import { rememberedMsByReason } from "../core/failure.ts";
-import { JobQueue, reserveWorkers, type Lane } from "../core/job-queue.ts";
+import { outcomeOfRecord, recordOf, type Conditions } from "./cache-record.ts";
+import { isForeground, JobQueue, reserveWorkers, type Lane } from "../core/job-queue.ts";
 import type { Outcome, Priority, Thumbnails, ThumbnailSource } from "../thumbnails.ts";
 import type { DiskCache } from "./disk-cache.ts";
 import { findConversionObstacle } from "./libreoffice.ts";
+import type { MemoryGuard } from "./memory-guard.ts";
 import { findOcrLanguages } from "./tesseract.ts";
 import { ThumbnailMeter } from "./thumbnail-meter.ts";
 import { tooBusy, ThumbnailRequest } from "./thumbnail-request.ts";
@@ -37,6 +37,7 @@ export interface MakerDeps {
   readonly metrics: Metrics;
   readonly cache: DiskCache;
   readonly limits: MakerLimits;
+  readonly memory: MemoryGuard;
   /** Whether uploads are in progress, which have priority. */
   readonly isYielding: () => boolean;
   /** Turns off text recognition, even if tesseract is installed. */
@@ -61,6 +62,16 @@ const lastPagesMs = 60_000;
  * owner's files do not displace another's.
  */
 const lastPagesOwnersMax = 3;
+/** After memory has run short, jobs run one at a time for this long. */
+const oneAtATimeMs = 30_000;
+/** A job that loses its worker this often because memory runs short is refused. The refusal is not cached. */
+const displacedCountMax = 3;
+
+/**
+ * Why a job lost its worker through no fault of its file. "displaced" means that memory ran short. "postponed" means
+ * that a user's job needed the worker, or that the job has to be repeated in a new worker.
+ */
+type Interruption = { readonly kind: "displaced" } | { readonly kind: "postponed" };
 
 /**
  * Runs jobs in worker processes. Images, tags and all failures are cached on disk, but the content of documents is
@@ -75,6 +86,8 @@ export class ThumbnailMaker implements Thumbnails {
   readonly #requests = new Map<string, ThumbnailRequest>();
   readonly #idle: { readonly worker: Worker; readonly sinceMs: number }[] = [];
   readonly #working = new Set<Worker>();
+  /** Each running job that has a worker maps to a function that takes the worker away. */
+  readonly #preemptions = new Map<ThumbnailRequest, () => void>();
   readonly #stopping = new AbortController();
   readonly #upkeep: Timer;
   #capabilities: { readonly found: Promise<Capabilities>; readonly untilMs: number } | undefined;
@@ -84,6 +97,7 @@ export class ThumbnailMaker implements Thumbnails {
     { readonly key: string; readonly outcome: Outcome; readonly untilMs: number }
   >();
   #unavailableUntilMs = -Infinity;
+  #oneAtATimeUntilMs = -Infinity;
 
   constructor(deps: MakerDeps) {
     this.#deps = deps;
@@ -99,7 +113,7 @@ export class ThumbnailMaker implements Thumbnails {
     const lastPages = this.#lastPages.get(source.owner);
     if (lastPages?.key === key) return lastPages.outcome;
     const record = await this.#deps.cache.read(key, this.#deps.clock.wallMs());
-    const known = record && outcomeOfRecord(record, extensionOf(source.name), this.#deps.clock.wallMs());
+    const known = record && outcomeOfRecord(record, this.#conditionsOf(source));
     if (known !== undefined) return known;
     if (this.#deps.clock.monotonicMs() < this.#unavailableUntilMs) throw workersUnavailable();
     const request =
@@ -107,16 +121,11 @@ export class ThumbnailMaker implements Thumbnails {
       new ThumbnailRequest({ key, source, wanted, onAbandoned: () => this.#forget(request) });
     this.#requests.set(key, request);
     const lane = laneOf(wanted, priority);
-    const oldest = this.#queue.add(request, lane, source.client);
-    if (oldest !== undefined) {
-      this.#requests.delete(oldest.key);
-      oldest.reject(tooBusy());
-    }
+    this.#refuse(this.#queue.add(request, lane, source.client));
     const { timers, limits } = this.#deps;
-    const isPatient = lane === "brief" || lane === "background" || lane === "ocr";
     if (typeof priority === "object") void request.started.promise.then(priority.onStart);
     const answer = request.join(signal, (onExpired) =>
-      isPatient ? undefined : timers.after(limits.waitMsMax, onExpired),
+      isForeground(lane) ? timers.after(limits.waitMsMax, onExpired) : undefined,
     );
     this.#serve();
     return answer;
@@ -159,27 +168,55 @@ export class ThumbnailMaker implements Thumbnails {
     request.cancelling.abort();
   }
 
+  /** Rejects the request that a full queue has dropped, if there is one. */
+  #refuse(dropped: ThumbnailRequest | undefined): void {
+    if (dropped === undefined) return;
+    this.#requests.delete(dropped.key);
+    dropped.reject(tooBusy());
+  }
+
+  #conditionsOf({ name }: ThumbnailSource): Conditions {
+    const { clock, memory } = this.#deps;
+    return { extension: extensionOf(name), nowMs: clock.wallMs(), processBytesMax: memory.budget.processBytesMax };
+  }
+
   #serve(): void {
-    const workersMax = this.#deps.isYielding() ? 1 : this.#deps.limits.workersMax;
+    const { clock, limits, memory, isYielding } = this.#deps;
+    const workersMax = isYielding() ? 1 : limits.workersMax;
+    const runningMax = clock.monotonicMs() < this.#oneAtATimeUntilMs ? 1 : memory.budget.workersMax;
     for (;;) {
-      const request = this.#queue.start(workersMax);
+      const request = this.#queue.start(workersMax, runningMax);
       if (request === undefined) break;
-      void this.#fulfil(request).finally(() => {
-        this.#queue.finish(request);
-        if (!request.cancelling.signal.aborted) this.#requests.delete(request.key);
+      void this.#fulfil(request).then((isSettled) => {
+        const isCancelled = request.cancelling.signal.aborted;
+        if (isSettled || isCancelled) this.#queue.finish(request);
+        else this.#refuse(this.#queue.requeue(request));
+        if (isSettled && !isCancelled) this.#requests.delete(request.key);
         this.#serve();
       });
     }
+    const inTheWay = this.#queue.jobToInterrupt(workersMax);
+    if (inTheWay !== undefined) this.#preemptions.get(inTheWay)?.();
     this.#meter.waiting(this.#queue.waitingCount);
   }
 
-  /** Runs a request, caches its outcome, and settles its waiters. It never rejects. */
-  async #fulfil(request: ThumbnailRequest): Promise<void> {
+  /**
+   * Runs a request, caches its outcome, and settles its waiters. Returns false if the job was interrupted and has to
+   * run again. It never rejects.
+   */
+  async #fulfil(request: ThumbnailRequest): Promise<boolean> {
     const startedMs = this.#deps.clock.monotonicMs();
     try {
       let outcome = await this.#make(request);
       // The worker may have been killed for another reason, so try once more.
       if (outcome.kind === "failed" && outcome.reason === "crashed") outcome = await this.#make(request);
+      if (outcome.kind === "postponed") return false;
+      if (outcome.kind === "displaced") {
+        this.#oneAtATimeUntilMs = this.#deps.clock.monotonicMs() + oneAtATimeMs;
+        if (++request.displacedCount < displacedCountMax) return false;
+        this.#deps.logger.warn("thumbnails.short_of_memory", { wanted: request.wanted });
+        throw memoryInUse();
+      }
       if (outcome.kind === "failed") {
         const { reason, detail } = outcome;
         this.#deps.logger.info("thumbnails.failed", { reason, detail, wanted: request.wanted });
@@ -194,33 +231,53 @@ export class ThumbnailMaker implements Thumbnails {
         request.reject(workersUnavailable());
       } else request.reject(thrown);
     }
+    return true;
   }
 
   /** Caches an outcome. The content of documents is never written to disk, because it must not outlast its file. */
   async #remember({ key, source, wanted }: ThumbnailRequest, outcome: Outcome): Promise<void> {
-    const { cache, clock } = this.#deps;
+    const { cache, clock, memory } = this.#deps;
     const record =
-      isDocumentJob(wanted) && outcome.kind !== "failed" ? undefined : recordOf(outcome, source, clock.wallMs());
+      isDocumentJob(wanted) && outcome.kind !== "failed"
+        ? undefined
+        : recordOf(outcome, source.origin, this.#conditionsOf(source));
     if (record !== undefined) await cache.write(key, record, clock.wallMs());
     else if (wanted === "pages") {
       this.#lastPages.delete(source.owner);
       this.#lastPages.set(source.owner, { key, outcome, untilMs: clock.monotonicMs() + lastPagesMs });
-      for (const owner of [...this.#lastPages.keys()].slice(0, -lastPagesOwnersMax)) this.#lastPages.delete(owner);
+      const ownersMax = Math.min(lastPagesOwnersMax, memory.budget.workersMax);
+      for (const owner of [...this.#lastPages.keys()].slice(0, -ownersMax)) this.#lastPages.delete(owner);
     }
   }
 
-  async #make(request: ThumbnailRequest): Promise<Outcome> {
+  async #make(request: ThumbnailRequest): Promise<Outcome | Interruption> {
     const { signal } = request.cancelling;
-    const worker = await this.#readyWorker(request.source.owner);
+    const worker = await this.#readyWorker(request);
+    if (worker === undefined) return { kind: "displaced" };
+    worker.setActivity(isForeground(this.#queue.runningIn(request) ?? "background") ? "foreground" : "background");
+    // The attempt ends early if the request is cancelled, or if a user's job needs the worker.
+    const attempt = linkAbort(signal);
     const kill = (): void => worker.kill();
     try {
-      signal.addEventListener("abort", kill);
+      attempt.signal.addEventListener("abort", kill);
+      this.#preemptions.set(request, () => attempt.abort());
+      // A user's job may have arrived while the worker was starting.
+      this.#serve();
       request.started.resolve();
-      const outcome = signal.aborted ? undefined : await worker.make(request.source, request.wanted, signal);
-      if (outcome === undefined || signal.aborted) throw new HoldfastError("cancelled", "The request was cancelled.");
-      return outcome;
+      attempt.signal.throwIfAborted();
+      const outcome = await worker.make(request.source, request.wanted, attempt.signal);
+      attempt.signal.throwIfAborted();
+      if (outcome.kind !== "failed") return outcome;
+      request.needsNewWorker ||= worker.isWornOut;
+      if (worker.isWornOut) return { kind: "postponed" };
+      return worker.isDisplaced ? { kind: "displaced" } : outcome;
+    } catch (thrown) {
+      if (signal.aborted) throw new HoldfastError("cancelled", "The request was cancelled.");
+      if (attempt.signal.aborted) return { kind: "postponed" };
+      throw thrown;
     } finally {
-      signal.removeEventListener("abort", kill);
+      this.#preemptions.delete(request);
+      attempt.release();
       this.#working.delete(worker);
       if (worker.isUsable) this.#keepIdle(worker);
       else worker.kill();
@@ -233,6 +290,7 @@ export class ThumbnailMaker implements Thumbnails {
    */
   #keepIdle(worker: Worker): void {
     const { clock, limits } = this.#deps;
+    worker.setActivity("idle");
     this.#idle.push({ worker, sinceMs: clock.monotonicMs() });
     if (this.#idle.length <= limits.workersMax) return;
     const owners = this.#idle.map((idle) => idle.worker.owner);
@@ -241,22 +299,34 @@ export class ThumbnailMaker implements Thumbnails {
       this.#idle.splice(Math.max(0, duplicate), 1)[0]?.worker.kill();
   }
 
-  /** Returns a worker that is ready. Throws `precondition` if workers cannot start on this machine, or `cancelled`. */
-  async #readyWorker(owner: string): Promise<Worker> {
+  /**
+   * Returns a worker that is ready, or undefined if there was no memory to start one. Throws `precondition` if workers
+   * cannot start on this machine, or `cancelled`.
+   */
+  async #readyWorker({ source: { owner }, needsNewWorker }: ThumbnailRequest): Promise<Worker | undefined> {
     for (let attempt = 1; ; attempt++) {
       if (this.#stopping.signal.aborted)
         throw new HoldfastError("cancelled", phrase("The server is shutting down. Try again in a moment."));
-      const worker = this.#idleWorker(owner) ?? new Worker(owner, this.#deps.limits);
+      const worker = (needsNewWorker ? undefined : this.#idleWorker(owner)) ?? this.#newWorker(owner);
       this.#working.add(worker);
       try {
         await worker.ready();
         return worker;
       } catch (thrown) {
         this.#working.delete(worker);
+        if (worker.isDisplaced) return undefined;
         // The worker may have been killed during startup, so try once more.
         if (attempt === 2) throw thrown;
       }
     }
+  }
+
+  /** Starts a worker. Idle workers are stopped if the memory budget has no room for another worker. */
+  #newWorker(owner: string): Worker {
+    const { limits, memory } = this.#deps;
+    const surplus = this.#working.size + this.#idle.length + 1 - memory.budget.workersMax;
+    for (const { worker } of this.#idle.splice(0, Math.max(0, surplus))) worker.kill();
+    return new Worker(owner, limits, memory);
   }
 
   #idleWorker(owner: string): Worker | undefined {
@@ -282,13 +352,11 @@ function laneOf(wanted: Wanted, priority: Priority | undefined): Lane {
   return priority ?? (isDocumentJob(wanted) ? "documents" : "pictures");
 }
 
-function recordOf(outcome: Outcome, { name, origin }: ThumbnailSource, nowMs: number): CacheRecord | undefined {
-  if (outcome.kind === "made") return origin && { ...outcome, origin };
-  const extension = extensionOf(name);
-  if (outcome.kind === "none") return { kind: "none", extension, untilMs: nowMs + rememberedMsByReason.none };
-  // `detail` is not stored, because a library's message may quote the file.
-  const { kind, reason } = outcome;
-  return { kind, reason, extension, untilMs: nowMs + rememberedMsByReason[reason] };
+function memoryInUse(): HoldfastError {
+  return new HoldfastError(
+    "tooBusy",
+    phrase("The server does not have enough free memory for this preview right now. Try again later."),
+  );
 }
 
 function workersUnavailable(): HoldfastError {

@@ -26,6 +26,10 @@ export class ThumbnailRequest {
   readonly started = Promise.withResolvers<void>();
   /** This is aborted when nobody wants the result any more and the work should stop. */
   readonly cancelling = new AbortController();
+  /** How often the job has lost its worker because memory ran short. */
+  displacedCount = 0;
+  /** Whether the job must run in a worker that has handled no other file. */
+  needsNewWorker = false;
   readonly #onAbandoned: () => void;
   readonly #waiters = new Set<Waiter>();
 

@@ -4,16 +4,16 @@ import type { Duplex } from "node:stream";
 import { HoldfastError, ignoreSystemError, must } from "@holdfast/base";
 import { type FailureReason, isFailureReason } from "../core/failure.ts";
 import { clampRange, type ByteRange } from "../core/byte-plan.ts";
+import { heapMebibytesFor, reasonForExceeding, type Activity } from "../core/memory-budget.ts";
 import type { Wanted } from "../jobs.ts";
 import type { Outcome, ThumbnailSource } from "../thumbnails.ts";
 import { receiveFrames, sendFrame, type Frame, type FromWorker } from "./frames.ts";
 import { convertedBytesMax } from "./libreoffice.ts";
+import type { GuardedProcess, MemoryGuard } from "./memory-guard.ts";
 import { lowerPriority, spawnWorker, type KernelLimits } from "./spawn-worker.ts";
 
 /** A worker that exceeds a limit is killed. */
 export interface WorkerLimits extends KernelLimits {
-  /** The limit on the worker's resident memory. */
-  readonly residentBytesMax: number;
   /** The limit on the CPU time for one file. */
   readonly cpuMsMax: number;
   /** The wall-clock time limit for one file, excluding the time spent reading it. */
@@ -31,6 +31,8 @@ export class Worker {
   readonly owner: string;
   readonly #limits: WorkerLimits;
   readonly #child: ChildProcess;
+  readonly #guarded: GuardedProcess;
+  readonly #memoryFailure: FailureReason;
   readonly #channel: Duplex;
   readonly #frames: AsyncGenerator<Frame<FromWorker>>;
   /** Why this class killed the process. */
@@ -42,12 +44,16 @@ export class Worker {
   /** Whether the process's priority was lowered. A process cannot regain its priority, so it gets no more jobs. */
   #isDemoted = false;
   #errorOutput = "";
+  #isHeapFull = false;
+  #jobCount = 0;
 
   /** The worker receives only files that belong to `owner`. */
-  constructor(owner: string, limits: WorkerLimits) {
+  constructor(owner: string, limits: WorkerLimits, memory: MemoryGuard) {
     this.owner = owner;
     this.#limits = limits;
-    this.#child = spawnWorker(limits);
+    this.#child = spawnWorker(limits, heapMebibytesFor(memory.budget));
+    this.#guarded = memory.watch(this.#child.pid, "background");
+    this.#memoryFailure = reasonForExceeding(memory.budget);
     this.#channel = must(this.#child.stdio[3], "a worker has a channel") as Duplex;
     this.#frames = receiveFrames<FromWorker>(this.#channel, answerBytesMax);
     // Writes to a dead worker fail. The error is ignored, because the reading side detects that the worker has exited.
@@ -59,14 +65,38 @@ export class Worker {
       };
       this.#child.once("exit", end).once("error", end);
     });
+    void this.ended.then(() => this.#guarded.release());
     this.#child.stderr?.on("data", (text: Buffer) => {
+      // Node prints this message before it aborts.
+      this.#isHeapFull ||= text.includes("JavaScript heap out of memory");
       this.#errorOutput = (this.#errorOutput + text.toString()).slice(-errorOutputLengthMax);
     });
   }
 
   /** Whether it can decode another file. */
   get isUsable(): boolean {
-    return !this.#hasEnded && this.#killReason === undefined && !this.#isDemoted;
+    return (
+      !this.#hasEnded && this.#killReason === undefined && !this.#isDemoted && this.#guarded.verdict() === undefined
+    );
+  }
+
+  /** Whether the worker was killed because other processes needed its memory. */
+  get isDisplaced(): boolean {
+    return this.#guarded.verdict() === "displaced";
+  }
+
+  /** Whether the worker exceeded its memory limit after earlier files, which may have left memory in use. */
+  get isWornOut(): boolean {
+    return this.#hasExceededMemory && this.#jobCount > 1;
+  }
+
+  get #hasExceededMemory(): boolean {
+    return this.#isHeapFull || this.#guarded.verdict() === "overLimit";
+  }
+
+  /** Tells the memory guard how important the worker currently is. */
+  setActivity(activity: Activity): void {
+    this.#guarded.setActivity(activity);
   }
 
   /** Waits until the process has started. If it cannot start, throws `precondition` with the process's last output. */
@@ -87,9 +117,10 @@ export class Worker {
    */
   async make(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal): Promise<Outcome> {
     const { name, sizeBytes } = source;
+    this.#jobCount++;
     sendFrame(this.#channel, { kind: "make", wanted, name, sizeBytes });
-    const before = await usageOf(this.#child.pid);
-    const usage = setInterval(() => void this.#checkUsage(before.cpuMs), usageCheckIntervalMs);
+    const cpuMsBefore = await cpuMsOf(this.#child.pid);
+    const usage = setInterval(() => void this.#checkUsage(cpuMsBefore), usageCheckIntervalMs);
     try {
       let leftMs = this.#limits.workMsMax;
       for (;;) {
@@ -110,7 +141,10 @@ export class Worker {
     const message = frame?.message;
     if (message?.kind !== "made" && message?.kind !== "none" && message?.kind !== "failed") {
       this.kill();
-      return { kind: "failed", reason: this.#killReason ?? "crashed" };
+      return {
+        kind: "failed",
+        reason: this.#hasExceededMemory ? this.#memoryFailure : (this.#killReason ?? "crashed"),
+      };
     }
     if (message.isLast) this.kill();
     if (message.kind === "made") return { kind: "made", bytes: frame?.bytes ?? new Uint8Array() };
@@ -157,8 +191,7 @@ export class Worker {
   }
 
   async #checkUsage(cpuMsBefore: number): Promise<void> {
-    const { cpuMs, residentBytes } = await usageOf(this.#child.pid);
-    if (residentBytes > this.#limits.residentBytesMax) this.kill("tooMuchMemory");
+    const cpuMs = await cpuMsOf(this.#child.pid);
     if (cpuMs - cpuMsBefore > this.#limits.cpuMsMax) this.kill("tookTooLong");
     const { pid } = this.#child;
     if (cpuMs - cpuMsBefore <= longJob.cpuMs || !this.isUsable || pid === undefined) return;
@@ -182,17 +215,11 @@ export class Worker {
   }
 }
 
-/**
- * Reads CPU time and memory of a process on Linux. Returns zeros on other systems, where only the other limits apply.
- */
-async function usageOf(pid: number | undefined): Promise<{ readonly cpuMs: number; readonly residentBytes: number }> {
-  const read = (name: string) => readFile(`/proc/${pid}/${name}`, "utf8").catch(ignoreSystemError);
-  const [status = "", stat = ""] = await Promise.all([read("status"), read("stat")]);
+/** Reads the CPU time of a process on Linux. Returns zero on other systems, where only the other limits apply. */
+async function cpuMsOf(pid: number | undefined): Promise<number> {
+  const stat = (await readFile(`/proc/${pid}/stat`, "utf8").catch(ignoreSystemError)) ?? "";
   // Take the fields that follow the process name. Those at index 11 and 12 are the user time and the system time, in
   // hundredths of a second. See proc(5).
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  return {
-    cpuMs: (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) * 10,
-    residentBytes: Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1] ?? 0) * 1024,
-  };
+  return (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) * 10;
 }

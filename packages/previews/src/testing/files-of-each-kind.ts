@@ -36,6 +36,7 @@ export const filesOfEachKind: readonly ExampleFile[] = [
   { name: "fax.tif", make: () => quadrants(320, 120).tiff({ xres: 8, yres: 4 }).toBuffer(), ...little },
   { name: "old.bmp", make: bitmap, ...little },
   { name: "photo.heic", make: fixture("photo.heic"), small: "320x240", large: "1200x900" },
+  { name: "rotated tiles.heic", make: fixture("rotated-tiles.heic"), ...photo },
   { name: "drawing.jxl", make: fixture("drawing.jxl"), ...photo },
   { name: "layers.psd", make: fixture("layers.psd"), ...little },
   { name: "print.psd", make: photoshopForPrint, ...little },

@@ -4,6 +4,8 @@ export { lockNodeDirectory } from "./directory-lock.ts";
 export { sha256InThread } from "./transfer-threads.ts";
 export { isSendingResponse, tcpSocketOf } from "./socket-internals.ts";
 export { readOpenFilesMax } from "./open-files-limit.ts";
+export { readMemoryLimit } from "./memory-limit.ts";
+export type { MemoryLimit } from "./memory-limit.ts";
 export { toDiskError } from "./disk-errors.ts";
 export { createNodeRandom } from "./node-random.ts";
 export { createNodeTimers } from "./node-timers.ts";

@@ -1,8 +1,9 @@
 import { createSocket } from "node:dgram";
 import { existsSync } from "node:fs";
-import { hostname, totalmem } from "node:os";
+import { hostname } from "node:os";
 import path from "node:path";
 import { HoldfastError, splitAddress } from "@holdfast/base";
+import { readMemoryLimit } from "@holdfast/runtime/node";
 import { hasIdentity } from "../data-directory.ts";
 import { isOwnAddress } from "../ports.ts";
 import type { ClusterSettings } from "../settings.ts";
@@ -24,7 +25,7 @@ export const smallShape = { masters: "1", chunkservers: 1 } as const;
 
 /** Whether this machine, or its container, has less than 2 GB of memory. */
 export function hasLittleMemory(): boolean {
-  return Math.min(totalmem(), process.constrainedMemory() || Infinity) < smallBelowBytes;
+  return readMemoryLimit().limitBytes < smallBelowBytes;
 }
 
 /**

@@ -20,6 +20,9 @@ const messageByReason: Readonly<Record<FailureReason, Phrase>> = {
   tooLarge: phrase("This file is too large to preview."),
   tookTooLong: phrase("This file takes too long to preview."),
   tooMuchMemory: phrase("This file needs too much memory to preview."),
+  notEnoughMemory: phrase(
+    "The server has too little memory to preview this file. Download the file, or ask your administrator to add memory.",
+  ),
   crashed: phrase("An error occurred while the preview was being created."),
 };
 

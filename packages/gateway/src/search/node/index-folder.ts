@@ -10,6 +10,7 @@ import {
   type ClientId,
 } from "@holdfast/base";
 import type { Gauge, Logger, Metrics } from "@holdfast/observability";
+import type { MemoryGuard } from "@holdfast/previews/node";
 import type { Timers } from "@holdfast/runtime";
 import {
   resumeShare,
@@ -44,6 +45,8 @@ export interface IndexFolderOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** The memory budget that the index process shares with the preview workers. */
+  readonly memory: MemoryGuard;
 }
 
 /**
@@ -82,7 +85,7 @@ class IndexFolder implements SearchIndex {
 
   constructor(options: IndexFolderOptions) {
     this.#options = options;
-    this.#process = new IndexProcess(options.timers, options.logger);
+    this.#process = new IndexProcess(options.timers, options.logger, options.memory);
     this.#usedGauge = options.metrics.gauge({
       name: "holdfast_search_index_bytes",
       help: "Size of the search index on this gateway's disk.",

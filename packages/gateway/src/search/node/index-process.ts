@@ -2,6 +2,8 @@ import { fork, type ChildProcess } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { FairQueue, HoldfastError, ignoreSystemError, type ClientId } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
+import { heapMebibytesFor } from "@holdfast/previews";
+import type { MemoryGuard } from "@holdfast/previews/node";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { IndexChanges, IndexQueries } from "../search-index.ts";
 
@@ -42,6 +44,7 @@ const stderrLengthMax = 2000;
 export class IndexProcess {
   readonly #timers: Timers;
   readonly #logger: Logger;
+  readonly #memory: MemoryGuard;
   readonly #waiting = new FairQueue<PendingCall>(waitingLimits);
   /** The calls that were sent, by id. */
   readonly #calls = new Map<number, PendingCall>();
@@ -52,7 +55,8 @@ export class IndexProcess {
   #lastId = 0;
   #isStopped = false;
 
-  constructor(timers: Timers, logger: Logger) {
+  constructor(timers: Timers, logger: Logger, memory: MemoryGuard) {
+    this.#memory = memory;
     this.#timers = timers;
     this.#logger = logger;
   }
@@ -93,11 +97,16 @@ export class IndexProcess {
 
   #start(): { readonly child: ChildProcess; readonly ended: Promise<void> } {
     const child = fork(new URL("main.ts", import.meta.url), {
-      execArgv: ["--max-old-space-size=512", "--max-semi-space-size=4", "--disable-sigusr1"],
+      execArgv: [
+        `--max-old-space-size=${heapMebibytesFor(this.#memory.budget)}`,
+        "--max-semi-space-size=4",
+        "--disable-sigusr1",
+      ],
       env: { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] },
       serialization: "advanced",
       stdio: ["ignore", "ignore", "pipe", "ipc"],
     });
+    const guarded = this.#memory.watch(child.pid, "index");
     let stderr = "";
     child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       stderr = (stderr + text).slice(0, stderrLengthMax);
@@ -111,7 +120,8 @@ export class IndexProcess {
       this.#sendWaiting(child);
     });
     const ended = endOf(child).then((end) => {
-      const cause = this.#killCause ?? end;
+      guarded.release();
+      const cause = this.#killCause ?? (guarded.verdict() === undefined ? end : new Error("Not enough memory"));
       const isExpected = this.#isStopped || (child.killed && this.#killCause === undefined);
       if (!isExpected) this.#logger.warn("search.index_process_failed", { reason: cause.message, stderr });
       this.#killCause = undefined;

@@ -1,0 +1,73 @@
+/** How an image is divided into tiles. The tiles may extend beyond the image on every side. */
+export interface Tiling {
+  readonly columnCount: number;
+  readonly rowCount: number;
+  readonly tileWidthPx: number;
+  readonly tileHeightPx: number;
+  readonly widthPx: number;
+  readonly heightPx: number;
+  /** How far the first tile starts above the image. */
+  readonly topPx: number;
+  /** How far the first tile starts to the left of the image. */
+  readonly leftPx: number;
+}
+
+/** A decoded tile with four bytes per pixel (RGBA). */
+export interface Tile {
+  readonly pixels: Uint8Array;
+  readonly rowBytes: number;
+}
+
+const factors = [16, 8, 4, 2];
+
+/**
+ * Assembles an opaque image from its tiles and shrinks each tile as it arrives, so that the image is never in memory at
+ * its full size. Each pixel of the result is the average of a square block. Blocks that cross the image's edge are
+ * dropped.
+ */
+export class TileCanvas {
+  readonly widthPx: number;
+  readonly heightPx: number;
+  /** Three bytes per pixel (RGB). */
+  readonly pixels: Uint8Array;
+  readonly #tiling: Tiling;
+  /** The side of a block. It divides the sides of a tile, so that no block spans two tiles. */
+  readonly #factor: number;
+
+  /** The longer side of the result is at least `sidePx`, unless the image is smaller. */
+  constructor(tiling: Tiling, sidePx: number) {
+    const { widthPx, heightPx, tileWidthPx, tileHeightPx, leftPx, topPx } = tiling;
+    const fits = (factor: number): boolean =>
+      tileWidthPx % factor === 0 &&
+      tileHeightPx % factor === 0 &&
+      Math.max(widthPx, heightPx) >= (sidePx + 1) * factor &&
+      Math.min(widthPx, heightPx) >= 2 * factor;
+    const factor = factors.find(fits) ?? 1;
+    this.#tiling = tiling;
+    this.#factor = factor;
+    this.widthPx = Math.floor((leftPx + widthPx) / factor) - Math.ceil(leftPx / factor);
+    this.heightPx = Math.floor((topPx + heightPx) / factor) - Math.ceil(topPx / factor);
+    this.pixels = new Uint8Array(this.widthPx * this.heightPx * 3);
+  }
+
+  draw(column: number, row: number, { pixels, rowBytes }: Tile): void {
+    const { tileWidthPx, tileHeightPx, leftPx, topPx } = this.#tiling;
+    const factor = this.#factor;
+    const left = (column * tileWidthPx) / factor - Math.ceil(leftPx / factor);
+    const top = (row * tileHeightPx) / factor - Math.ceil(topPx / factor);
+    const right = Math.min(this.widthPx, left + tileWidthPx / factor);
+    const bottom = Math.min(this.heightPx, top + tileHeightPx / factor);
+    for (let y = Math.max(0, top); y < bottom; y++)
+      for (let x = Math.max(0, left); x < right; x++)
+        for (let channel = 0; channel < 3; channel++) {
+          const corner = ((y - top) * rowBytes + (x - left) * 4) * factor + channel;
+          this.pixels[(y * this.widthPx + x) * 3 + channel] = averageOfBlock(pixels, corner, rowBytes, factor);
+        }
+  }
+}
+
+function averageOfBlock(pixels: Uint8Array, corner: number, rowBytes: number, sidePx: number): number {
+  let sum = 0;
+  for (let y = 0; y < sidePx; y++) for (let x = 0; x < sidePx; x++) sum += pixels[corner + y * rowBytes + x * 4] ?? 0;
+  return Math.round(sum / (sidePx * sidePx));
+}
