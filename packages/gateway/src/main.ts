@@ -145,6 +145,15 @@ async function checkSettings(values: GatewaySettings, logger: Logger): Promise<v
   await openSignInProvider(values, logger);
 }
 
+/** Opens the thumbnail service. Returns undefined if the gateway has no cache folder. */
+function thumbnailsOf(
+  { cacheDirectory, cacheBytes: cacheBytesMax, ocr }: GatewaySettings,
+  ports: Omit<Parameters<typeof openThumbnails>[0], "directory" | "cacheBytesMax" | "isOcrOff">,
+): ReturnType<typeof openThumbnails> | undefined {
+  if (cacheDirectory === "") return undefined;
+  return openThumbnails({ ...ports, directory: resolve(cacheDirectory), cacheBytesMax, isOcrOff: ocr === "off" });
+}
+
 /** The gateway program. Unless `--processes` is set, it runs inside the supervisor's process. */
 export const program = defineProgram({
   name: "holdfast-gateway",
@@ -188,17 +197,7 @@ export const program = defineProgram({
     // exists.
     let isReceiving = (): boolean => false;
     const memory = new MemoryGuard(ports, memoryLimit);
-    const thumbnails =
-      values.cacheDirectory === ""
-        ? undefined
-        : openThumbnails({
-            ...ports,
-            memory,
-            directory: resolve(values.cacheDirectory),
-            cacheBytesMax: values.cacheBytes,
-            isOcrOff: values.ocr === "off",
-            isYielding: () => isReceiving(),
-          });
+    const thumbnails = thumbnailsOf(values, { ...ports, memory, isYielding: () => isReceiving() });
     const { cacheDirectory: directory, searchIndexBytes: bytesMax } = values;
     const signInProvider = await openSignInProvider(values, logger);
     const gateway = await buildGateway(config, {
