@@ -59,6 +59,7 @@ const parts: readonly Step[] = [
   chaos("containers", "container"),
   tests("compose", "--network", "compose.soak"),
   tests("package", "--network", "package.soak"),
+  tests("release", "--network", "release.soak"),
   chaos("one-process", "machine"),
   script("bit-rot", "tests/chaos/src/main.ts", "--bit-rot", "--seed", seed),
   script("restarts", "tests/chaos/src/main.ts", "--rolling-restarts", "1", "--seed", seed),

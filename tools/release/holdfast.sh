@@ -15,4 +15,11 @@ fi
 
 # The loader starts each program from its bundle. Child processes inherit it through this variable.
 export NODE_OPTIONS="${NODE_OPTIONS:+$NODE_OPTIONS }--require \"$top/app/tools/bundles.mjs\""
+
+# The CLI would only replace itself with the supervisor, so skipping it makes a machine start sooner.
+if [ "$1" = start ]; then
+  shift
+  export @SERVER_ENVIRONMENT@
+  exec "$top/lib/node" @SERVER_FLAGS@ "$top/app/packages/supervisor/src/main.ts" "$@"
+fi
 exec "$top/lib/node" "$top/app/packages/cli/src/main.ts" "$@"

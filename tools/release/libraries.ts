@@ -9,8 +9,7 @@ import { ReleaseError } from "./files.ts";
 export interface Manifest {
   readonly name: string;
   readonly version: string;
-  readonly license?: unknown;
-  readonly licenses?: unknown;
+  readonly license?: string;
   readonly author?: string | { readonly name?: string };
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;

@@ -88,6 +88,9 @@ async function main(): Promise<void> {
     if (chosenFormats.includes("tarball")) checksums.push(await save(`${top}.tar.gz`, tarballOf(tree, options.quick)));
     if (chosenFormats.includes("deb"))
       checksums.push(await save(path.join(output, packageNameOf(tree)), [await debianPackageOf(tree, options.quick)]));
+    if (!hasArchives) continue;
+    checksums.push(await save(`${top}.cdx.json`, [Buffer.from(tree.sbom)]));
+    checksums.push(await save(`${top}.notices.txt`, [Buffer.from(tree.notices)]));
   }
   if (hasArchives) await writeFile(checksumsFile, checksums.join(""));
 }

@@ -1,10 +1,15 @@
+import { readFileSync } from "node:fs";
 import path from "node:path";
+import { bulkOptions } from "../../packages/runtime/src/node/bulk-options.ts";
 import { root } from "../run-steps.ts";
 import { shellFiles } from "../shell-files.ts";
 import { appFiles } from "./app-files.ts";
+import { nodeComponent, packageComponent } from "./components.ts";
 import { type Architecture, findNode } from "./downloads.ts";
 import { below, copyOf, fileWith, modes, type ReleaseFile } from "./files.ts";
-import { DependencyGraph, type OwnPackage } from "./libraries.ts";
+import { DependencyGraph, type OwnPackage, withDependencies } from "./libraries.ts";
+import { noticesOf } from "./notices.ts";
+import { sbomOf } from "./sbom.ts";
 import type { Source } from "./source.ts";
 
 /** The folder in which the Debian package and the container image install the tree, relative to `/`. */
@@ -17,6 +22,10 @@ export interface ReleaseTree {
   readonly source: Source;
   readonly architecture: Architecture;
   readonly files: readonly ReleaseFile[];
+  /** The licence notices, which are also one of the files. */
+  readonly notices: string;
+  /** The software bill of materials, which is also one of the files. */
+  readonly sbom: string;
 }
 
 /** Returns the packages of the programs, together with the Holdfast packages that they depend on. */
@@ -31,20 +40,44 @@ function serverPackages(graph: DependencyGraph): readonly OwnPackage[] {
   return packages;
 }
 
+/** Returns `bin/holdfast`. Environment variables that the user has set take precedence over those of `bulkOptions`. */
+function startScript(): string {
+  const variables = Object.entries(bulkOptions.environment).map(([name, value]) => `${name}="\${${name}-${value}}"`);
+  return readFileSync(path.join(import.meta.dirname, "holdfast.sh"), "utf8")
+    .replace("@SERVER_ENVIRONMENT@", variables.join(" \\\n    "))
+    .replace("@SERVER_FLAGS@", bulkOptions.nodeFlags.join(" \\\n    "));
+}
+
 /** Lists the files of a release. The web app and the bundles must be up to date. Throws a `ReleaseError`. */
 export function planTree(source: Source, architecture: Architecture): ReleaseTree {
   const graph = new DependencyGraph(architecture);
   const packages = serverPackages(graph);
   const node = findNode(architecture);
   const { version, commit, isModified } = source;
+  const name = `holdfast-${version}-linux-${architecture}`;
+  const direct = [
+    ...[...packages, graph.ownPackage("web")].flatMap(({ libraries }) => [...libraries.values()]),
+    // The documentation site needs its other libraries only while it is built.
+    graph.installed("packages/help/node_modules/minisearch"),
+  ];
+  // pnpm installs a version more than once if it is used with different peer dependencies.
+  const libraries = new Map(withDependencies(direct).map((library) => [library.integrity, library]));
+  const components = [nodeComponent(node), ...[...libraries.values()].map(packageComponent)];
+  const notices = noticesOf(name, components);
+  const directReferences = [node, ...direct].map((each) => `${each.name}@${each.version}`);
+  const sbom = sbomOf({ name, source }, components, directReferences);
   const files = [
-    copyOf(path.join(import.meta.dirname, "holdfast.sh"), "bin/holdfast", modes.executable),
+    fileWith(startScript(), "bin/holdfast", modes.executable),
     copyOf(path.join(node.folder, "bin/node"), "lib/node", modes.executable),
     fileWith(`${JSON.stringify({ version, commit, ...(isModified && { isModified }) })}\n`, "app/release.json"),
     ...below("app", appFiles(packages, architecture)),
     copyOf(path.join(root, "LICENSE"), "share/doc/LICENSE"),
+    fileWith(notices, "share/doc/THIRD-PARTY-NOTICES.txt"),
+    // Minifying removes the notices from the web app's scripts, so gateways serve them beside the scripts.
+    fileWith(notices, "app/packages/web/dist/third-party-notices.txt"),
+    fileWith(sbom, "share/doc/sbom.cdx.json"),
     copyOf(path.join(root, "deploy/debian/holdfast.conf"), "share/doc/holdfast.conf"),
     ...Object.entries(shellFiles()).map(([name, text]) => fileWith(text, `share/${name}`)),
   ];
-  return { name: `holdfast-${version}-linux-${architecture}`, source, architecture, files };
+  return { name, source, architecture, files, notices, sbom };
 }

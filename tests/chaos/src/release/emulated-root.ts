@@ -1,0 +1,43 @@
+// Runs arm64 programs on another processor, in a minimal Debian that has neither Node.js nor git.
+import { existsSync } from "node:fs";
+import { readdir } from "node:fs/promises";
+import path from "node:path";
+import { hasCommand, runCommand } from "../cluster/run-command.ts";
+
+/** The rule that tells the kernel to run arm64 programs with QEMU. It comes with qemu-user-static. */
+const ruleFile = "/usr/lib/binfmt.d/qemu-aarch64.conf";
+
+/** Since Linux 6.7, a user namespace can have its own rules, so the rules of this machine stay unchanged. */
+const inNamespaces = ["unshare", "--map-root-user", "--mount", "--pid", "--kill-child", "sh", "-ec"];
+const mountRules = "mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc";
+
+/** Returns the reason why this machine cannot emulate arm64, or undefined if it can. */
+export async function emulationMissing(): Promise<string | undefined> {
+  if (process.getuid?.() !== 0) return "needs root";
+  if (!existsSync(ruleFile)) return "needs qemu-user-static";
+  if (!(await hasCommand(["debootstrap", "--version"]))) return "needs debootstrap";
+  return (await hasCommand([...inNamespaces, mountRules])) ? undefined : "needs Linux 6.7 with binfmt_misc";
+}
+
+/** Unpacks Debian for arm64 and a package into `folder`. No installation scripts run, because they are slow to emulate. */
+export async function unpackDebian(folder: string, packageFile: string): Promise<void> {
+  const options = ["--foreign", "--arch=arm64", "--variant=minbase", "--include=libatomic1,fonts-liberation2"];
+  await runCommand(["debootstrap", ...options, "bookworm", folder]);
+  const archives = path.join(folder, "var/cache/apt/archives");
+  // debootstrap downloads these packages, but unpacks only the essential ones.
+  const needed = (await readdir(archives)).filter((name) => /^(libatomic1|libstdc\+\+6|fonts-liberation2)_/.test(name));
+  for (const file of [...needed.map((name) => path.join(archives, name)), packageFile])
+    await runCommand(["dpkg-deb", "--extract", file, folder]);
+}
+
+/** Returns a command that runs `command` in that folder. Killing it ends all of its processes and removes its mounts. */
+export function emulated(folder: string, command: readonly string[]): readonly string[] {
+  const script = [
+    mountRules,
+    `cat ${ruleFile} > /proc/sys/fs/binfmt_misc/register`,
+    'mount -t proc proc "$0/proc"',
+    'mount --rbind /dev "$0/dev"',
+    'exec chroot "$0" "$@"',
+  ];
+  return [...inNamespaces, script.join("\n"), folder, ...command];
+}

@@ -1,0 +1,85 @@
+import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { runCommand } from "../cluster/run-command.ts";
+import { emulated, emulationMissing, unpackDebian } from "./emulated-root.ts";
+import { buildInFreshClone, root } from "./fresh-build.ts";
+import { startRelease, tryRelease } from "./try-release.ts";
+
+const timeout = 3_600_000;
+const isLinux = process.platform === "linux";
+if (!isLinux) process.stdout.write("skipped: the release tests need Linux\n");
+const cannotEmulate = await emulationMissing();
+if (cannotEmulate !== undefined) process.stdout.write(`skipped: the arm64 release under QEMU ${cannotEmulate}\n`);
+
+const { version } = JSON.parse(await readFile(path.join(root, "package.json"), "utf8")) as { version: string };
+/** Set this variable to test the files of an earlier `npm run release`, instead of building the current commit. */
+const givenFolder = process.env["HOLDFAST_RELEASE_FOLDER"];
+
+let scratch = "";
+let dist = "";
+let fullVersion = "";
+/** A symbolic link to `bin/holdfast` in the unpacked tarball. */
+let program = "";
+
+beforeAll(async () => {
+  if (!isLinux) return;
+  scratch = await mkdtemp(path.join(tmpdir(), "holdfast-release-"));
+  await chmod(scratch, 0o755);
+  dist = givenFolder ?? (await buildInFreshClone({ home: path.join(scratch, "first"), umask: "022", environment: {} }));
+  const name = `holdfast-${version}-linux-${process.arch}`;
+  const sbom = await readFile(path.join(dist, `${name}.cdx.json`), "utf8");
+  const commit = givenFolder === undefined ? await runCommand(["git", "-C", root, "rev-parse", "HEAD"]) : sbom;
+  fullVersion = `${version}+${/\b[\da-f]{40}\b/.exec(commit)?.[0].slice(0, 8)}`;
+  const folder = path.join(scratch, "a folder #1");
+  await mkdir(folder);
+  await runCommand(["tar", "-xzf", path.join(dist, `${name}.tar.gz`), "-C", folder]);
+  program = path.join(scratch, "holdfast");
+  await symlink(path.join(folder, name, "bin/holdfast"), program);
+}, timeout);
+
+afterAll(async () => {
+  if (scratch !== "") await rm(scratch, { recursive: true, force: true });
+}, timeout);
+
+test.runIf(isLinux)("a release has all files and their checksums, and each package has at most 110 MB", async () => {
+  const packages = ["amd64", "arm64"].map((architecture) => `holdfast_${version}_${architecture}.deb`);
+  const others = ["x64", "arm64"].flatMap((architecture) =>
+    ["tar.gz", "cdx.json", "notices.txt"].map((suffix) => `holdfast-${version}-linux-${architecture}.${suffix}`),
+  );
+  expect((await readdir(dist)).sort()).toEqual([...packages, ...others, "SHA256SUMS"].sort());
+  const verified = await runCommand(["env", "-C", dist, "LC_ALL=C", "sha256sum", "--check", "SHA256SUMS"]);
+  expect(verified.trim().split("\n").sort()).toEqual([...packages, ...others].map((name) => `${name}: OK`).sort());
+  for (const name of packages) expect((await stat(path.join(dist, name))).size).toBeLessThanOrEqual(110_000_000);
+});
+
+test.runIf(isLinux)("the tarball serves files, previews and search", { timeout }, async () => {
+  expect(await runCommand(["env", "-i", "PATH=/usr/bin:/bin", program, "--version"])).toBe(`holdfast ${fullVersion}\n`);
+  await tryRelease(await startRelease([program, "start", "--data", path.join(scratch, "data")]), fullVersion);
+});
+
+test.runIf(isLinux)("the first start is ready within 3 seconds of processor time", async () => {
+  const { pid } = await startRelease([program, "start", "--data", path.join(scratch, "new")], { hasAccount: false });
+  // These fields are the user and system times of the process and its children, in hundredths of a second.
+  const times = (await readFile(`/proc/${pid}/stat`, "utf8")).replace(/.*\) /, "").split(" ").slice(11, 15);
+  const seconds = times.reduce((sum, time) => sum + Number(time), 0) / 100;
+  process.stdout.write(`The release was ready after ${seconds} s of processor time.\n`);
+  expect(seconds).toBeLessThanOrEqual(3);
+});
+
+test.runIf(cannotEmulate === undefined)("the arm64 package does the same work under QEMU", { timeout }, async () => {
+  const folder = path.join(scratch, "arm64");
+  await unpackDebian(folder, path.join(dist, `holdfast_${version}_arm64.deb`));
+  expect(await runCommand(emulated(folder, ["/usr/lib/holdfast/lib/node", "-p", "process.arch"]))).toBe("arm64\n");
+  const start = ["holdfast", "start", "--data", "/srv/holdfast", "--masters", "1", "--chunkservers", "1"];
+  await tryRelease(await startRelease(emulated(folder, [...start, "--replication", "1"])), fullVersion);
+});
+
+test.runIf(isLinux)("a later build in another folder gives the same bytes", { timeout }, async () => {
+  const home = path.join(scratch, "second/and somewhat deeper");
+  const environment = { TZ: "Pacific/Chatham", LC_ALL: "tr_TR.UTF-8" };
+  const second = await buildInFreshClone({ home, umask: "077", environment });
+  const checksumsIn = (folder: string) => readFile(path.join(folder, "SHA256SUMS"), "utf8");
+  expect(await checksumsIn(second)).toBe(await checksumsIn(dist));
+});
