@@ -14,7 +14,10 @@ const cannotEmulate = await emulationMissing();
 if (cannotEmulate !== undefined) process.stdout.write(`skipped: the arm64 release under QEMU ${cannotEmulate}\n`);
 
 const { version } = JSON.parse(await readFile(path.join(root, "package.json"), "utf8")) as { version: string };
-/** Set this variable to test the files of an earlier `npm run release`, instead of building the current commit. */
+/**
+ * Set this variable to test the files of an earlier `npm run release`, instead of building the current commit.
+ * If they are from another commit, name that in `HOLDFAST_RELEASE_COMMIT`.
+ */
 const givenFolder = process.env["HOLDFAST_RELEASE_FOLDER"];
 
 let scratch = "";
@@ -29,9 +32,8 @@ beforeAll(async () => {
   await chmod(scratch, 0o755);
   dist = givenFolder ?? (await buildInFreshClone({ home: path.join(scratch, "first"), umask: "022", environment: {} }));
   const name = `holdfast-${version}-linux-${process.arch}`;
-  const sbom = await readFile(path.join(dist, `${name}.cdx.json`), "utf8");
-  const commit = givenFolder === undefined ? await runCommand(["git", "-C", root, "rev-parse", "HEAD"]) : sbom;
-  fullVersion = `${version}+${/\b[\da-f]{40}\b/.exec(commit)?.[0].slice(0, 8)}`;
+  const commit = process.env["HOLDFAST_RELEASE_COMMIT"] ?? (await runCommand(["git", "-C", root, "rev-parse", "HEAD"]));
+  fullVersion = `${version}+${commit.slice(0, 8)}`;
   const folder = path.join(scratch, "a folder #1");
   await mkdir(folder);
   await runCommand(["tar", "-xzf", path.join(dist, `${name}.tar.gz`), "-C", folder]);
@@ -76,10 +78,14 @@ test.runIf(cannotEmulate === undefined)("the arm64 package does the same work un
   await tryRelease(await startRelease(emulated(folder, [...start, "--replication", "1"])), fullVersion);
 });
 
-test.runIf(isLinux)("a later build in another folder gives the same bytes", { timeout }, async () => {
-  const home = path.join(scratch, "second/and somewhat deeper");
-  const environment = { TZ: "Pacific/Chatham", LC_ALL: "tr_TR.UTF-8" };
-  const second = await buildInFreshClone({ home, umask: "077", environment });
-  const checksumsIn = (folder: string) => readFile(path.join(folder, "SHA256SUMS"), "utf8");
-  expect(await checksumsIn(second)).toBe(await checksumsIn(dist));
-});
+test.runIf(isLinux && givenFolder === undefined)(
+  "a later build in another folder gives the same bytes",
+  { timeout },
+  async () => {
+    const home = path.join(scratch, "second/and somewhat deeper");
+    const environment = { TZ: "Pacific/Chatham", LC_ALL: "tr_TR.UTF-8" };
+    const second = await buildInFreshClone({ home, umask: "077", environment });
+    const checksumsIn = (folder: string) => readFile(path.join(folder, "SHA256SUMS"), "utf8");
+    expect(await checksumsIn(second)).toBe(await checksumsIn(dist));
+  },
+);
