@@ -66,7 +66,8 @@ describe.skipIf(missing !== undefined)("three machines behind a load balancer", 
   beforeAll(async () => {
     pods = await Pods.create(names);
     for (const name of names) pods.start(name);
-    await expect.poll(() => pods.readiness("pod-0"), { timeout }).toMatch(/holdfast init/);
+    const isWaiting = async () => (await pods.readiness("pod-0")).includes("init");
+    await waitFor("/readyz to ask for holdfast init", isWaiting, 300_000);
     expect(await pods.init()).toBe(0);
     await Promise.all(names.map(untilReady));
   }, timeout);
