@@ -15,7 +15,11 @@ export const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const isRelease = fs.existsSync(path.join(root, "release.json"));
 
 const roles = ["master", "chunkserver", "gateway"];
-const otherSources = { recovery: "master/src/recovery/main.ts", "try-out": "supervisor/src/try-out.ts" };
+const otherSources = {
+  recovery: "master/src/recovery/main.ts",
+  init: "supervisor/src/seeds/main.ts",
+  "try-out": "supervisor/src/try-out.ts",
+};
 const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${name}/src/main.ts`);
 
 /**
@@ -24,7 +28,7 @@ const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${
  * `leavesLibraries`, the libraries of the program's package are not bundled, and stay beside their native code and
  * WebAssembly.
  */
-export const programs = [...roles, "cli", "supervisor", "recovery", "previews", "try-out"].map((name) => ({
+export const programs = [...roles, "cli", "supervisor", "recovery", "previews", "init", "try-out"].map((name) => ({
   source: sourceOf(name),
   leavesLibraries: name === "previews",
   embedded: name === "supervisor" ? roles.map(sourceOf) : [],

@@ -106,7 +106,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   "gateway/fs": [".", "write", "uploads", "watch", "archive", "bucket.ts", "file-system.ts", "file-hasher.ts"],
   "gateway/auth": [".", "single-sign-on", "node"],
   "gateway/search": ["core", ".", "node"],
-  supervisor: ["backups", "machine", "health"],
+  supervisor: ["backups", "machine", "health", "seeds"],
   previews: ["core", "node", "decoders", "readers"],
   web: ["lib", "ui", "features", "app"],
   cli: ["local", "transfer", "admin", "commands"],

@@ -43,6 +43,7 @@ import {
   groupRename,
   groupShow,
 } from "./commands/group.ts";
+import { init } from "./commands/init.ts";
 import { join } from "./commands/join.ts";
 import { locksBreak, locksLs } from "./commands/locks.ts";
 import { login } from "./commands/login.ts";
@@ -118,7 +119,7 @@ export const commandGroups: readonly CommandGroup[] = [
     title: "Public links",
     commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksTakeOver, shareLinksRevoke, shareLinksVisits],
   },
-  { title: "On this machine", commands: [start, join, serviceInstall, nodeStart, masterRecover, completion] },
+  { title: "On this machine", commands: [start, init, join, serviceInstall, nodeStart, masterRecover, completion] },
   {
     title: "Accounts",
     isForAdministrators: true,

@@ -49,9 +49,11 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   const openReason = await closeToOthers(data.path);
   if (openReason !== undefined) options.report(openReason);
   for (const link of ["setup-url", "recovery-url"]) await rm(path.join(data.runPath, link), { force: true });
-  const isFirstStart = (await readMachineState(data.path)) === undefined && data.settings.restore === "";
+  const isFirstStart =
+    (await readMachineState(data.path)) === undefined && data.settings.restore === "" && data.seeds === undefined;
   const machine = await startMachine(data.settings, data, options, cleanup);
   options.onStarted(machine);
+  if (data.seeds !== undefined) cleanup.defer(data.seeds.machine.watch(() => machine.reporter.trouble !== undefined));
   const openKeyFiles = await findOpenKeyFiles(data.path);
   if (openKeyFiles.length > 0) options.report(`Warning: ${adviceText(describeOpenKeyFiles(openKeyFiles))}`);
   const urls = gatewayUrls(data.settings);

@@ -88,6 +88,16 @@ export async function claimDataDirectory(
   }
 }
 
+/**
+ * Throws `precondition` if an existing folder could not become a data directory, because it is not writable or contains
+ * other files. The folder is left as it was.
+ */
+export async function requireClaimable(dataPath: string): Promise<void> {
+  if (!existsSync(dataPath)) return;
+  await ensureWritable(dataPath);
+  await refuseForeign(dataPath);
+}
+
 /** Whether Holdfast has used this directory before. */
 export function hasIdentity(dataPath: string): boolean {
   return existsSync(path.join(dataPath, identityName));

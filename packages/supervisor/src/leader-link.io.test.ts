@@ -29,6 +29,7 @@ it("fetches records from the master that responded to the report, even if the li
       yield create(FetchLabelsResponseSchema, { throughVersionId: 7n });
     },
     fetchBackup: () => expect.unreachable(),
+    inviteMachine: () => expect.unreachable(),
     awaitRevocation: () => expect.unreachable(),
     announceStop: () => expect.unreachable(),
   });

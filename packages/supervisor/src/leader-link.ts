@@ -6,6 +6,7 @@ import {
   FetchBackupRequestSchema,
   FetchLabelsRequestSchema,
   type FetchLabelsResponse,
+  InviteMachineRequestSchema,
   MachineService,
   ReportRequestSchema,
   type ReportResponse,
@@ -26,6 +27,12 @@ export interface RecoveryPosition {
 /** A supervisor's calls to the leading master. Errors: those of `MachineService`, `unavailable`, `cancelled`. */
 export interface LeaderLink {
   report(report: MachineReport, signal: AbortSignal): Promise<ReportResponse>;
+  /** Has the leader issue a join token for a new machine. It gives up after a few seconds without a leader. */
+  invite(invitation: {
+    readonly credential: string;
+    readonly tokenSha256: Uint8Array;
+    readonly name: string;
+  }): Promise<void>;
   /** This method and the next two call the master that responded to the last report. */
   fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
   fetchLabels(after: RecoveryPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
@@ -48,6 +55,8 @@ export interface LeaderLink {
 const awaitRevocationTimeoutMs = 70_000;
 /** Long enough to skip one master that is offline. A machine's stop takes this much longer if there is no leader. */
 const announceStopTimeoutMs = 2500;
+/** Long enough to try a dead master first, and then find the leader. */
+const inviteTimeoutMs = 5000;
 
 /**
  * Connects to the masters. The machine's secret is sent to a master only if its certificate was issued by `authority`,
@@ -72,6 +81,12 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
       responding = caller.leaderAddress();
       if (waiting?.address !== responding) waiting?.cancel.abort();
       return answer;
+    },
+    async invite({ credential, tokenSha256, name }) {
+      const request = create(InviteMachineRequestSchema, { secret, credential, tokenSha256, name });
+      await caller.call(MachineService, (client, options) => client.inviteMachine(request, options), {
+        timeoutMs: inviteTimeoutMs,
+      });
     },
     async *fetchBackup(signal, isWithoutRows = false) {
       const client = network.client(MachineService, leaderAddress());

@@ -33,7 +33,12 @@ test("a leftover gateway is killed before its port is checked, but not while its
   const argv = ["--data", dataPath, "--host", "127.0.0.1", "--port", port, "--masters", "3"];
   const parsed = clusterSettings.parse({ argv, env: {} });
   if (parsed.kind !== "values") throw new Error("The settings are invalid.");
-  const options = { callerDirectory: dataPath, report, signal: new AbortController().signal };
+  const options = {
+    callerDirectory: dataPath,
+    report,
+    onWaiting: () => undefined,
+    signal: new AbortController().signal,
+  };
   await (await openData({ values: parsed.values, given: { masters: parsed.values.masters } }, options)).release();
   expect(await isOurProcess(pid, dataPath)).toBe(false);
 });

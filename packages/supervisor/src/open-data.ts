@@ -1,9 +1,11 @@
+import { existsSync } from "node:fs";
 import path from "node:path";
-import { HoldfastError, ignoreSystemError } from "@holdfast/base";
-import { claimDataDirectory, type DataDirectory, hasIdentity } from "./data-directory.ts";
+import { encodeJoinToken, HoldfastError, ignoreSystemError, type JoinToken } from "@holdfast/base";
+import { claimDataDirectory, type DataDirectory, hasIdentity, requireClaimable } from "./data-directory.ts";
 import { makeRoomToStart } from "./full-disk.ts";
+import { readNodeId } from "./join-files.ts";
 import { killLeftovers } from "./leftovers.ts";
-import { joinCluster, tokenOf } from "./machine/join.ts";
+import { joinCluster, tokenOf, type JoinWishes } from "./machine/join.ts";
 import { readMachineState } from "./machine/machine-file.ts";
 import { resolveSettings, type GivenSettings } from "./machine/resolve-settings.ts";
 import type { ClusterOptions } from "./machine/start-machine.ts";
@@ -11,19 +13,53 @@ import { chooseS3Port, requireOwnAddress, requirePort } from "./ports.ts";
 import { repairFiles } from "./protected-files.ts";
 import { markRolledBack, refuseLostMasters, restoreBackup } from "./restore.ts";
 import { refuseRunning } from "./run-lock.ts";
+import { openSeeds, type OpenSeeds } from "./seeds/open-seeds.ts";
+import { untilOwnAddress } from "./seeds/own-address.ts";
 import type { ClusterSettings } from "./settings.ts";
 
-/** Validates the settings and ports, locks the data directory, and then joins or restores a cluster if requested. */
-export async function openData(
-  asked: GivenSettings,
-  { callerDirectory, report, signal }: Pick<ClusterOptions, "callerDirectory" | "report" | "signal">,
-): Promise<DataDirectory & { readonly settings: ClusterSettings }> {
+type OpenOptions = Pick<ClusterOptions, "callerDirectory" | "report" | "signal" | "onWaiting">;
+
+export interface OpenData extends DataDirectory {
+  readonly settings: ClusterSettings;
+  /** Undefined without `--seeds`. */
+  readonly seeds: OpenSeeds | undefined;
+}
+
+/**
+ * Validates the settings and ports, locks the data directory, and then joins or restores a cluster if requested. A new
+ * machine with seeds first waits until they have a cluster, or until `holdfast init` asks it to create one.
+ */
+export async function openData(asked: GivenSettings, options: OpenOptions): Promise<OpenData> {
+  const { callerDirectory, report } = options;
   const dataPath = path.resolve(callerDirectory, asked.values.data);
   await refuseRunning(dataPath);
   if (hasIdentity(dataPath)) await makeRoomToStart(dataPath, report);
   // Leftover processes still use the ports and the data, so they must end before either is checked or changed.
   await killLeftovers(dataPath, report);
   await repairFiles(dataPath, report);
+  let lastReason = "";
+  const onWaiting = (reason: string): void => {
+    if (reason !== lastReason) report(reason);
+    lastReason = reason;
+    options.onWaiting(reason);
+  };
+  await using cleanup = new AsyncDisposableStack();
+  const seeds = cleanup.use(await openSeeds(asked, dataPath, { ...options, onWaiting }));
+  if (seeds === undefined && asked.given.advertiseHost !== undefined)
+    await untilOwnAddress(asked.given.advertiseHost, { ...options, onWaiting });
+  const data = await claimAndJoin(seeds?.asked ?? asked, dataPath, seeds, options);
+  seeds?.machine.becomeMember(data.identity.clusterId);
+  cleanup.defer(() => data.release());
+  const open = cleanup.move();
+  return { ...data, seeds, release: () => open.disposeAsync() };
+}
+
+async function claimAndJoin(
+  asked: GivenSettings,
+  dataPath: string,
+  seeds: OpenSeeds | undefined,
+  { callerDirectory, report, signal }: OpenOptions,
+): Promise<Omit<OpenData, "seeds">> {
   const settings = await resolveSettings(asked, dataPath);
   const token = tokenOf(settings);
   if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
@@ -31,15 +67,24 @@ export async function openData(
       "invalidArgument",
       "--name must consist of up to 63 letters, digits, dots, dashes and underscores.",
     );
-  const wantsGateway = token === undefined || asked.given.port !== undefined;
+  const wantsGateway = (token === undefined && seeds === undefined) || asked.given.port !== undefined;
   if ((await readMachineState(dataPath))?.hasGateway ?? wantsGateway) await requirePort(settings.port, settings.host);
   if (settings.httpPort !== 0 || settings.https === "acme")
     await requirePort(settings.httpPort || 80, settings.host, "--http-port");
   const s3Port = await chooseS3Port(settings, asked.given.s3Port !== undefined);
   await requireOwnAddress(settings.advertiseHost);
+  const isInvitationNeeded =
+    seeds !== undefined && token === undefined && settings.restore === "" && (await needsInvitation(dataPath));
+  let invitation = isInvitationNeeded ? await seeds.machine.untilInvited() : undefined;
+  const join = (given: JoinToken, wishes?: JoinWishes) =>
+    joinCluster(dataPath, given, { ...asked, values: settings }, signal, wishes);
   const masters = Number(settings.masters);
   const data = await claimDataDirectory(dataPath, { masters, chunkSizeBytes: settings.chunkSizeBytes }, async () => {
-    if (token !== undefined) await joinCluster(dataPath, token, { ...asked, values: settings }, signal);
+    if (token !== undefined) await join(token);
+    if (seeds !== undefined && invitation !== undefined) {
+      const wishes = { wantsMaster: seeds.mayBecomeMaster ? undefined : false, wantsGateway: true, mayReplace: true };
+      invitation = await seeds.machine.join(invitation, (given) => join(given, wishes));
+    }
     if (settings.rolledBack) await markRolledBack(dataPath, report);
     if (settings.restore === "") return refuseLostMasters(dataPath);
     const backupPath = path.resolve(callerDirectory, settings.restore);
@@ -48,11 +93,26 @@ export async function openData(
   });
   try {
     // Joining stores defaults for this machine, so the settings have to be resolved again.
-    const resolved = token === undefined ? settings : await resolveSettings(asked, dataPath);
-    return { ...data, settings: { ...resolved, s3Port } };
+    const resolved = (token ?? invitation) === undefined ? settings : await resolveSettings(asked, dataPath);
+    // The machine's first node joins with the same token.
+    return { ...data, settings: { ...resolved, s3Port, ...(invitation && { join: encodeJoinToken(invitation) }) } };
   } catch (error) {
     // A failure to release the lock must not hide the reason why the start failed.
     await data.release().catch(ignoreSystemError);
     throw error;
   }
+}
+
+/**
+ * Whether a machine with seeds needs a join token: either it is new, or it was stopped before its node could join. Throws
+ * `precondition` if a new machine's folder is unusable or already contains nodes.
+ */
+async function needsInvitation(dataPath: string): Promise<boolean> {
+  if (hasIdentity(dataPath)) {
+    const hasJoined = (await readMachineState(dataPath)) !== undefined;
+    return hasJoined && !existsSync(path.join(dataPath, "join.secret")) && (await readNodeId(dataPath, "node-1")) === 0;
+  }
+  await requireClaimable(dataPath);
+  if (existsSync(dataPath)) await refuseLostMasters(dataPath);
+  return true;
 }

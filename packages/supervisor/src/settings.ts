@@ -236,6 +236,17 @@ export const clusterSettings = defineSettings({
     valueName: "TOKEN",
     help: "the join token of the cluster to join",
   },
+  seeds: {
+    type: "list",
+    default: [],
+    valueName: "HOST[:PORT],...",
+    help: "find the cluster through these machines, on port 7300 by default; holdfast init creates the cluster",
+  },
+  joinSecretFile: {
+    type: "text",
+    default: "",
+    help: "the file with the secret that all machines with --seeds share",
+  },
   master: { ...role, help: "whether a joining machine runs a master; auto adds one if the cluster needs it" },
   gateway: { ...role, help: "whether a joining machine runs a gateway; auto adds one if the cluster needs it" },
   moved: {

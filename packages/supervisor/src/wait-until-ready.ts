@@ -7,7 +7,7 @@ import { helpPages } from "./help-pages.ts";
 
 /** The message for the operator of a machine that was removed. */
 export const removedMessage =
-  "An administrator removed this machine from the cluster. To add it again, delete its data folder and join with a new token.";
+  "An administrator removed this machine from the cluster, or a new machine has replaced it. To add it again, delete its data folder, and start it with its seeds or a new join token.";
 
 const readyTimeoutMs = 80_000;
 const pollMs = 100;
@@ -39,7 +39,7 @@ export async function waitUntilReady(
       return reason === undefined ? [] : [{ name: plan.name, reason }];
     });
     const reason = explainNotReady({ runPath, ended, leaderTrouble: reporter.trouble, gateway });
-    const isStandalone = roles.isAlone && roles.state.host === "127.0.0.1";
+    const isStandalone = roles.isAlone && roles.state.isFirst && roles.state.host === "127.0.0.1";
     if (isStandalone && performance.now() > untilMs)
       throw new HoldfastError(
         "unavailable",

@@ -4,6 +4,7 @@ import {
   AnnounceStopResponseSchema,
   AwaitRevocationResponseSchema,
   FetchBackupResponseSchema,
+  InviteMachineResponseSchema,
   LogPositionSchema,
   MachineService,
   ReportRequestSchema,
@@ -12,10 +13,12 @@ import { plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Submitter } from "../application/submission.ts";
 import { compareRecords, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
+import { decideInvitation } from "../domain/cluster/machines/decide-invitation.ts";
 import { decideReport, findMachine } from "../domain/cluster/machines/decide-report.ts";
 import { backupKeyTable } from "../domain/cluster/machines/state.ts";
 import { decideNodesDown } from "../domain/cluster/nodes/decide.ts";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";
+import type { DecideResult } from "../domain/kernel/decision.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { idFloorCounter, readCounter, replicationOf } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
@@ -42,7 +45,7 @@ const reportBytesMax = 64 << 10;
 
 /** Creates the service that the supervisors of all machines call. */
 export function createMachineService(options: MachineServiceOptions): ServedService {
-  const { store, submitter, leadership, gate, machines, members, clock } = options;
+  const { store, leadership, gate, machines, members } = options;
   const tables = readerOf(store);
   const streamCounts = new Map<number, number>();
   const listings = new RecentListings();
@@ -54,12 +57,9 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       const secretSha256 = hashSecret(report.secret);
       const proof = options.joinGate(report.credential);
       const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
-      const decide = (state: TableReader, { atMs }: { readonly atMs: number }) =>
-        decideReport(state, report, { secretSha256, proof, atMs, isAway, memberIds: members().map(({ id }) => id) });
-      // The report is first decided without committing it, so that unknown machines cannot cause work for Raft.
-      const decided = decide(tables, { atMs: clock.wallMs() });
-      if (!decided.ok) throw new HoldfastError(decided.error.kind, decided.error.message);
-      if (decided.value.events.length > 0) await submitter.submit({ actor: taskActors.supervisor, decide });
+      await submitIfChanged(options, (state, { atMs }) =>
+        decideReport(state, report, { secretSha256, proof, atMs, isAway, memberIds: members().map(({ id }) => id) }),
+      );
       // The supervisor stops any master that the response does not list, so a deposed leader must not respond.
       await gate.pass({ atLeastIndex: 0, signal });
       const row = must(findMachine(tables, secretSha256), "an admitted machine is in the tables");
@@ -73,6 +73,12 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
     },
 
     announceStop: ({ secret }) => recordStop(options, hashSecret(secret)),
+    async inviteMachine({ secret, credential, tokenSha256, name }) {
+      requireLeader(leadership);
+      const invitation = { secretSha256: hashSecret(secret), proof: options.joinGate(credential), tokenSha256, name };
+      await submitIfChanged(options, (state, context) => decideInvitation(state, invitation, context));
+      return create(InviteMachineResponseSchema);
+    },
 
     async *fetchLabels(request, { signal }) {
       using _stream = openStream(tables, request.secret, streamCounts);
@@ -117,6 +123,19 @@ async function recordStop({ store, submitter, leadership }: MachineServiceOption
     },
   });
   return create(AnnounceStopResponseSchema);
+}
+
+/**
+ * Commits a decision, or throws its refusal. It is first decided without committing it, so that unknown machines cannot
+ * cause work for Raft.
+ */
+async function submitIfChanged(
+  { store, submitter, clock }: MachineServiceOptions,
+  decide: (tables: TableReader, context: { readonly atMs: number }) => DecideResult,
+): Promise<void> {
+  const decided = decide(readerOf(store), { atMs: clock.wallMs() });
+  if (!decided.ok) throw new HoldfastError(decided.error.kind, decided.error.message);
+  if (decided.value.events.length > 0) await submitter.submit({ actor: taskActors.supervisor, decide });
 }
 
 /**

@@ -5,7 +5,7 @@ import { serve, type ServedService } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CommitTimes } from "../application/commit-times.ts";
 import type { CopySetSource } from "../application/copy-set-index.ts";
-import { listAllMachines } from "../domain/cluster/machines/state.ts";
+import { hasLeft, listAllMachines } from "../domain/cluster/machines/state.ts";
 import { rollbackTable } from "../domain/cluster/setup/rollback.ts";
 import { suspensionTable } from "../domain/kernel/suspension.ts";
 import { readerOf } from "../domain/store/tables.ts";
@@ -42,7 +42,7 @@ export async function readOverviewInput(
 ): Promise<OverviewInput & Pick<CapacityInput, "sets">> {
   const { clusterStatus, raft, store, copySets, clusterClock } = options;
   const status = await clusterStatus(signal);
-  const rows = listAllMachines(readerOf(store)).filter(({ isRemoved, masters }) => !isRemoved || masters.length > 0);
+  const rows = listAllMachines(readerOf(store)).filter((row) => !hasLeft(readerOf(store), row));
   return {
     status,
     machines: groupByMachine(status, rows, options.machines),

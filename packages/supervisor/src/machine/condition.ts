@@ -69,7 +69,8 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
     return {
       nodeUuids: joined.flatMap((node) => node?.nodeUuid ?? []),
       gatewayUrl: gateway === undefined ? "" : (URL.parse(urls.shown)?.href.replace(/\/$/, "") ?? ""),
-      replicationGoal: roles.state.isFirst && settings.chunkservers === 1 ? settings.replication : 0,
+      replicationGoal:
+        (roles.state.isFirst || settings.seeds.length > 0) && settings.chunkservers === 1 ? settings.replication : 0,
       condition: {
         ...(await files.remember("backups", backups.failure, () => backups.condition())),
         version,

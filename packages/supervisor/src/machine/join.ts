@@ -8,7 +8,7 @@ import { hasIdentity, readClusterId, writeJoinedIdentity } from "../data-directo
 import { choosePorts, requireOwnAddress } from "../ports.ts";
 import { saveSecretFile } from "../secret-file.ts";
 import type { ClusterSettings } from "../settings.ts";
-import { openLeaderLink } from "../leader-link.ts";
+import { openLeaderLink, type MachineReport } from "../leader-link.ts";
 import { withPreset, writeAddresses, writeMachineState } from "./machine-file.ts";
 import { addressTowards, smallShape, type GivenSettings } from "./resolve-settings.ts";
 
@@ -27,6 +27,9 @@ export function tokenOf({ join }: ClusterSettings): JoinToken | undefined {
   throw new HoldfastError("invalidArgument", `${token.error} Nothing was changed.`);
 }
 
+/** What a machine with seeds asks for when it joins, unless its settings say otherwise. */
+export type JoinWishes = Pick<MachineReport, "wantsMaster" | "wantsGateway" | "mayReplace">;
+
 /**
  * Makes this machine a member of the token's cluster, unless it already is one. The data directory must be locked. The
  * identity file is written last, so the join can be repeated with the same token after a crash. Errors: `denied`,
@@ -37,6 +40,7 @@ export async function joinCluster(
   token: JoinToken,
   { values, given }: GivenSettings,
   signal: AbortSignal,
+  wishes: JoinWishes = {},
 ): Promise<void> {
   const inData = (name: string): string => path.join(dataPath, name);
   if (hasIdentity(dataPath)) {
@@ -62,7 +66,11 @@ export async function joinCluster(
   });
   const secret = await saveSecretFile(inData("run/joining.secret"));
   const link = openLeaderLink(authority, secret, () => token.masterAddresses);
-  const roles = { wantsMaster: wishByChoice[values.master], wantsGateway: wishByChoice[values.gateway] };
+  const roles = {
+    wantsMaster: wishByChoice[values.master] ?? wishes.wantsMaster,
+    wantsGateway: wishByChoice[values.gateway] ?? wishes.wantsGateway,
+    mayReplace: wishes.mayReplace ?? false,
+  };
   const answer = await link
     .report({ ...roles, credential: token.secret, name: values.name, host }, signal)
     .finally(() => link.close());
@@ -84,7 +92,10 @@ export async function joinCluster(
     masterIds: [],
     hasGateway: false,
     isGatewayOpen: given.host === undefined && answer.gatewayUrls.some((url) => url.startsWith("http:")),
-    ...withPreset({ ...smallShape, port, basePort: given.basePort ?? (isOnLoopback(token) ? 0 : basePort) }, preset),
+    ...withPreset(
+      { ...smallShape, port: given.port ?? port, basePort: given.basePort ?? (isOnLoopback(token) ? 0 : basePort) },
+      preset,
+    ),
   });
   const clusterId = clusterOfAuthority(authority);
   await writeJoinedIdentity(dataPath, { clusterId, chunkSizeBytes: answer.chunkSizeBytes });

@@ -8,7 +8,7 @@ import type { ClusterSettings } from "../settings.ts";
 export interface MachineState {
   /** The secret that identifies this machine to the leader. */
   readonly secret: string;
-  /** Whether this machine founded its cluster, as opposed to joining it. */
+  /** Whether this machine founded its cluster, as opposed to joining it. It is false if it did so with seeds. */
   readonly isFirst: boolean;
   readonly name: string;
   /** The address at which other machines last reached this one. */

@@ -60,6 +60,14 @@ export interface RunningMachine {
   readonly healthOriginOf: (name: string) => string;
 }
 
+/** What the roles need to know about the seeds. */
+interface Seeds {
+  /** The port on which this machine answers other machines. */
+  readonly port: number;
+  /** Has the masters that the other seeds know. */
+  readonly machine: { readonly masterAddresses: readonly string[] };
+}
+
 const littleMemoryUploadsHeldBytes = 64 * 1024 * 1024;
 
 /**
@@ -68,7 +76,7 @@ const littleMemoryUploadsHeldBytes = 64 * 1024 * 1024;
  */
 export async function startMachine(
   settings: ClusterSettings,
-  data: DataDirectory,
+  data: DataDirectory & { readonly seeds: Seeds | undefined },
   options: ClusterOptions,
   cleanup: AsyncDisposableStack,
 ): Promise<RunningMachine> {
@@ -78,7 +86,8 @@ export async function startMachine(
   // Restrict the umask only now, because other users of the machine may need to read the built web app.
   makeFilesPrivate();
   const state = await stateOf(settings, dataPath, callerDirectory);
-  if (state.isFirst && data.identity.masters === 0)
+  const isFounding = state.isFirst || (await readMachineState(dataPath)) === undefined;
+  if (isFounding && data.identity.masters === 0)
     throw new HoldfastError(
       "precondition",
       `machine.json is missing from ${dataPath}. Remove this machine from the cluster, and join again with an empty data folder.`,
@@ -91,12 +100,12 @@ export async function startMachine(
     basePort: settings.basePort === 0 ? undefined : settings.basePort,
     hosts: [...new Set(["127.0.0.1", settings.advertiseHost])],
     // Nothing listens on the gateway's ports yet, so they must be excluded explicitly.
-    reserved: [settings.port, settings.s3Port, settings.httpPort, settings.healthPort],
+    reserved: [settings.port, settings.s3Port, settings.httpPort, settings.healthPort, data.seeds?.port ?? 0],
     published: Object.fromEntries(own.map(({ id, address }) => [`master-${id}`, splitAddress(address).port])),
   });
-  const hasAuthority = state.isFirst || existsSync(path.join(dataPath, "authority.pem"));
+  const hasAuthority = isFounding || existsSync(path.join(dataPath, "authority.pem"));
   const authority = hasAuthority ? await loadOrCreateAuthority(data) : undefined;
-  if (state.isFirst) await saveSecretFile(path.join(dataPath, "join.secret"));
+  if (isFounding) await saveSecretFile(path.join(dataPath, "join.secret"));
   // The masters take their ports first, so that master-1 gets the base port.
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
   const supervisorAddress = state.isFirst ? `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}` : "";
@@ -130,7 +139,7 @@ export async function startMachine(
     ...nodeProcesses.values(),
     ...(roles.gateway ? [roles.gateway] : []),
   ];
-  const parts = { dataPath, roles, nodes, processes, crashes, report };
+  const parts = { dataPath, roles, nodes, processes, crashes, report, seeds: data.seeds };
   const healthOriginOf = (name: string): string => healthOrigin(settings, portRegistry.portOf(portNamesOf(name)[1]));
   return { roles, processes, healthOriginOf, reporter: await followLeader(settings, parts, moves, cleanup) };
 }
@@ -148,7 +157,8 @@ function crashesAtStart({ hasCrashed }: DataDirectory, { environment }: ClusterO
 
 async function followLeader(
   settings: ClusterSettings,
-  deps: Omit<MachineParts, "backups" | "records" | "files"> & Pick<ReporterOptions, "crashes" | "report">,
+  deps: Omit<MachineParts, "backups" | "records" | "files"> &
+    Pick<ReporterOptions, "crashes" | "report"> & { readonly seeds: Seeds | undefined },
   moves: PendingMoves,
   cleanup: AsyncDisposableStack,
 ): Promise<Reporter> {
@@ -158,7 +168,9 @@ async function followLeader(
   // The addresses in a new join token let a machine reconnect if every master it knew about was replaced while the
   // machine was offline.
   const tokenAddresses = tokenOf(settings)?.masterAddresses ?? [];
-  const addresses = () => [...new Set([...roles.masterAddresses, ...tokenAddresses])];
+  const addresses = () => [
+    ...new Set([...roles.masterAddresses, ...tokenAddresses, ...(deps.seeds?.machine.masterAddresses ?? [])]),
+  ];
   const link = openLeaderLink(certificate, roles.state.secret, addresses);
   const intervalMs = settings.backupIntervalSeconds * secondMs;
   const backups = new Backups({
@@ -202,7 +214,8 @@ async function stateOf(settings: ClusterSettings, dataPath: string, callerDirect
   const { name, masters, chunkservers, basePort, preset, advertiseHost: host } = settings;
   const state = (await readMachineState(dataPath)) ?? {
     secret: newSecret(),
-    isFirst: true,
+    // The machine that creates a cluster with seeds is like all others from then on.
+    isFirst: settings.seeds.length === 0,
     name,
     host,
     masterIds: Array.from({ length: Number(masters) }, (_, position) => position + 1),
@@ -238,9 +251,9 @@ function shapeOf(
     joinedName: state.isFirst ? "" : state.name,
     moreData: state.defaults.moreData ?? [],
     noLeaderLease: settings.noLeaderLease,
-    // A single node can hold only one replica. The leader raises the factor as nodes join.
-    replication: settings.chunkservers === 1 ? 1 : settings.replication,
     gatewayDrainMs: (settings.stopDelaySeconds + settings.stopGraceSeconds) * secondMs,
+    // A node holds only one replica of a chunk. The leader raises the factor as more nodes join.
+    replication: Math.min(settings.replication, settings.chunkservers === 1 ? settings.seeds.length || 1 : Infinity),
     gatewayFlags: [
       ...["--stop-delay-seconds", String(settings.stopDelaySeconds)],
       ...["--stop-grace-seconds", String(settings.stopGraceSeconds)],

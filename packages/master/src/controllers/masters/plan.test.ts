@@ -106,3 +106,17 @@ it("never loses the majority and reaches the requested roles, for any requests a
     { numRuns: 1000 },
   );
 });
+
+it("keeps two voters while the master that replaces the third is starting", () => {
+  const members = [6, 7].map((id) => ({ id, isVoter: true, isReady: true }));
+  const machines = (isAway: boolean) =>
+    [6, 7, 8].map((id) => ({
+      machineId: id,
+      wantsMaster: true,
+      isAway: id === 8 && isAway,
+      masters: [{ id, address: id === 8 ? "" : "a:1", isLeaving: false }],
+    }));
+  expect(planMasters({ leaderId: 6, members, machines: machines(false) })).toBeUndefined();
+  expect(planMasters({ leaderId: 6, members, machines: machines(true) })).toEqual({ kind: "demote", ids: [7] });
+  expect(areMastersSettled({ leaderId: 6, members, machines: machines(false) })).toBe(false);
+});

@@ -52,7 +52,8 @@ export function planMasters(view: MastersView): MastersStep | undefined {
  * machines came online.
  */
 export function areMastersSettled({ leaderId, members, machines }: MastersView): boolean {
-  if (machines.some(({ masters }) => masters.some(({ isLeaving }) => isLeaving))) return false;
+  if (machines.some(({ masters }) => masters.some(({ isLeaving, address }) => isLeaving || address === "")))
+    return false;
   const atBest = {
     leaderId,
     members: members.map((member) => ({ ...member, isReady: true })),
@@ -130,6 +131,11 @@ function retireSurplus({ members, machines, leaderId }: MastersView): MastersSte
     const masterId = ids.findLast((id) => !readyIds.includes(id)) ?? Math.max(...ids);
     return { kind: "retire", machineId: crowded.machineId, masterId };
   }
-  if (isPair && readyIds.length === 2) return { kind: "demote", ids: readyIds.filter((id) => id !== leaderId) };
+  // While a third master is starting, both voters are kept, so that every change is still stored twice.
+  const isThirdStarting = machines.some(
+    ({ isAway, masters }) => !isAway && masters.some(({ address }) => address === ""),
+  );
+  if (isPair && readyIds.length === 2 && !isThirdStarting)
+    return { kind: "demote", ids: readyIds.filter((id) => id !== leaderId) };
   return undefined;
 }

@@ -11,6 +11,7 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../../application/fold-entry.ts";
 import {
   backupKeyTable,
+  hasLeft,
   isReachableUrl,
   listAllMachines,
   type MachineRow,
@@ -32,8 +33,8 @@ export function answerTo(
   { store, members, backup, preset, clock }: AnswerSources,
 ): ReportResponse {
   const { name, hasGateway } = row;
-  if (row.isRemoved && row.masters.length === 0) return create(ReportResponseSchema, { name, isRemoved: true });
   const tables = readerOf(store);
+  if (hasLeft(tables, row)) return create(ReportResponseSchema, { name, isRemoved: true });
   const machines = listAllMachines(tables);
   const started = machines.flatMap(({ masters }) => masters).filter(({ address }) => address !== "");
   // An address that a machine has reported takes precedence, because it is newer than the address that Raft uses.

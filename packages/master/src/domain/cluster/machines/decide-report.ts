@@ -1,4 +1,4 @@
-import { equalBytes, listWords, ok, type Result } from "@holdfast/base";
+import { equalBytes, listWords, ok, splitAddress, type Result } from "@holdfast/base";
 import { CrashSchema, type ReportRequest } from "@holdfast/proto/machines/v1/machines";
 import { plainOf } from "@holdfast/proto/plain";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
@@ -8,28 +8,22 @@ import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { admitByToken, type JoinProof } from "../nodes/decide-admission.ts";
 import { joinTokenTable } from "../nodes/join-tokens.ts";
-import {
-  nodeByNameTable,
-  nodeByUuidTable,
-  nodeNameLengthMax,
-  nodeNamePattern,
-  nodeUuidPattern,
-} from "../nodes/tables.ts";
+import { nodeByNameTable, nodeByUuidTable, nodeNamePattern, nodeTable, nodeUuidPattern } from "../nodes/tables.ts";
 import { eventsOfCrashes } from "../operations/feature.ts";
+import { findPredecessor, replacedEvent } from "./predecessor.ts";
 import {
   backupKeyTable,
   foundingMasterIdMax,
   listAllMachines,
   listMachines,
   machineChanged,
+  numberedName,
   type MachineRow,
 } from "./state.ts";
 
 /** The number of machines that must have each role for the cluster to survive the failure of any one machine. */
 export const machinesWanted = { master: 3, gateway: 2 } as const;
 const nodesOfMachineMax = 256;
-/** A name is cut to this length before a number is appended, which leaves space for a dash and four digits. */
-const numberedNameLengthMax = nodeNameLengthMax - 5;
 
 export interface ReportContext {
   readonly secretSha256: Uint8Array;
@@ -48,7 +42,7 @@ export function findMachine(tables: TableReader, secretSha256: Uint8Array): Mach
 
 /**
  * Lets a new machine join, or records the changes that a known machine reports. Most reports produce no event. Errors:
- * `denied`, `invalidArgument`, `unavailable`.
+ * `denied`, `invalidArgument`, `unavailable`, `precondition` (the machine that it would replace may still be running).
  */
 export function decideReport(tables: TableReader, report: ReportRequest, context: ReportContext): DecideResult {
   const cluster = tables.get(clusterTable, []);
@@ -56,15 +50,17 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
   const flaw = flawOf(report);
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   const known = findMachine(tables, context.secretSha256);
-  const before = known === undefined ? admit(tables, report, context) : ok(known);
-  if (!before.ok) return before;
-  const row = withReport(tables, before.value, report, context);
+  const admitted = known === undefined ? admit(tables, report, context) : ok<Admitted>({ row: known });
+  if (!admitted.ok) return admitted;
+  const { row: before, predecessor } = admitted.value;
+  const row = withReport(tables, before, report, context);
   if (row.isRemoved) return unchanged;
   const change = known === undefined ? `joined at ${row.host}` : describeChange(known, row);
-  const events: DomainEvent[] = change === undefined ? [] : [machineChanged(row, change)];
+  const events: DomainEvent[] = predecessor === undefined ? [] : [replacedEvent(predecessor)];
+  if (change !== undefined) events.push(machineChanged(row, change));
   const crashes = report.crashes.map((crash) => plainOf(CrashSchema, crash));
   events.push(...eventsOfCrashes(tables, row.machineId, crashes));
-  events.push(...raiseReplication(tables, cluster.replication, row.nodeIds.length - before.value.nodeIds.length));
+  events.push(...raiseReplication(tables, cluster.replication, row.nodeIds.length - before.nodeIds.length));
   const recipient = context.proof.isAdmitted ? report.backupRecipient : "";
   if (recipient !== "" && recipient !== tables.get(backupKeyTable, [])?.recipient)
     events.push({ kind: "backupKeyChanged", recipient });
@@ -83,7 +79,13 @@ function raiseReplication(tables: TableReader, current: number, addedNodeCount: 
   return current === nodeCount && replication > nodeCount ? [{ kind: "replicationChanged", replication }] : [];
 }
 
-function admit(tables: TableReader, report: ReportRequest, context: ReportContext): Result<MachineRow, Refusal> {
+/** The row of a machine before its report is applied, and the machine that it replaces. */
+interface Admitted {
+  readonly row: MachineRow;
+  readonly predecessor?: MachineRow | undefined;
+}
+
+function admit(tables: TableReader, report: ReportRequest, context: ReportContext): Result<Admitted, Refusal> {
   const { proof, secretSha256, isAway } = context;
   if (!proof.isAdmitted && proof.credentialSha256 === undefined)
     return refuse("denied", "The cluster does not know this machine. Run `holdfast join` with a new token.");
@@ -92,7 +94,7 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const former = listMachines(tables).find(({ nodeIds }) =>
     nodeIdsOf(tables, report).some((nodeId) => nodeIds.includes(nodeId)),
   );
-  if (proof.isAdmitted && former !== undefined) return ok({ ...former, secretSha256 });
+  if (proof.isAdmitted && former !== undefined) return ok({ row: { ...former, secretSha256 } });
   const admission = proof.isAdmitted ? ok(0) : admitByToken(tables, { clusterId: "" }, context);
   if (!admission.ok) return admission;
   const joinTokenId = admission.value;
@@ -107,38 +109,47 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
       "denied",
       "This join token is for storage only, so the machine can't have the master or gateway role.",
     );
+  const replaced = givesKeys && report.mayReplace ? findPredecessor(tables, report, isAway) : ok(undefined);
+  if (!replaced.ok) return replaced;
+  const predecessor = replaced.value;
   const present = listMachines(tables).filter(({ machineId }) => !isAway(machineId));
   const lacksMaster = present.filter((row) => row.wantsMaster).length < machinesWanted.master;
   const lacksGateway = present.filter((row) => row.hasGateway).length < machinesWanted.gateway;
   // A machine that is already running was missing from a restored backup, so it keeps the roles that it has.
   const hasRun = report.condition !== undefined;
-  const machineId = nextId(tables, "machine");
-  return ok({
-    machineId,
-    name: freeName(tables, report),
+  const wantsMaster = report.wantsMaster ?? (givesKeys && (hasRun ? report.masters.length > 0 : lacksMaster));
+  const row: MachineRow = {
+    machineId: nextId(tables, "machine"),
+    name: predecessor?.name ?? freeName(tables, report),
     secretSha256,
     joinTokenId,
     host: report.host,
-    wantsMaster: report.wantsMaster ?? (givesKeys && (hasRun ? report.masters.length > 0 : lacksMaster)),
+    wantsMaster: predecessor?.wantsMaster ?? wantsMaster,
     masters: [],
     hasGateway: report.wantsGateway ?? (givesKeys && (hasRun ? report.gatewayUrl !== "" : lacksGateway)),
     gatewayUrl: "",
     nodeIds: [],
     isRemoved: false,
-    replicationGoal: proof.isAdmitted ? report.replicationGoal : 0,
-  });
+    replicationGoal: proof.isAdmitted ? report.replicationGoal : (predecessor?.replicationGoal ?? 0),
+  };
+  return ok({ row, predecessor });
 }
 
 /**
  * Returns a unique name for a new machine. Node names are avoided too, because the machine's node gets the same name.
  */
 function freeName(tables: TableReader, report: ReportRequest): string {
-  const requestedName = report.name;
   const nodeIds = nodeIdsOf(tables, report);
+  // The node of a machine that founds the cluster can join before the machine has reported it.
+  const isOwn = (nodeId: number): boolean =>
+    nodeIds.includes(nodeId) ||
+    (report.masters.length > 0 &&
+      splitAddress(tables.get(nodeTable, [nodeId])?.address ?? "").host === report.host &&
+      listAllMachines(tables).length === 0);
   for (let number = 1; ; number++) {
-    const name = number === 1 ? requestedName : `${requestedName.slice(0, numberedNameLengthMax)}-${number}`;
+    const name = numberedName(report.name, number);
     const node = tables.get(nodeByNameTable, [name]);
-    if (node !== undefined && !nodeIds.includes(node.nodeId)) continue;
+    if (node !== undefined && !isOwn(node.nodeId)) continue;
     if (listMachines(tables).every((row) => row.name !== name)) return name;
   }
 }

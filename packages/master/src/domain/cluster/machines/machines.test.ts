@@ -1,12 +1,17 @@
 import { create } from "@bufbuild/protobuf";
 import { MachineConditionSchema, ReportRequestSchema, type ReportRequest } from "@holdfast/proto/machines/v1/machines";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { chunkTable } from "../chunks/tables.ts";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { clusterTable } from "../../kernel/state.ts";
-import { decideRemoveMachine, decideSetRoles } from "./decide-commands.ts";
+import { decideRetire } from "../nodes/decide-replacement.ts";
+import { decideIntroduction } from "../nodes/decide.ts";
+import { listNodes } from "../nodes/tables.ts";
+import { decideAssignment, decideRemoveMachine, decideSetRoles } from "./decide-commands.ts";
+import { decideInvitation } from "./decide-invitation.ts";
 import { decideReport } from "./decide-report.ts";
-import { backupKeyTable, listMachines } from "./state.ts";
+import { backupKeyTable, hasLeft, listAllMachines, listMachines } from "./state.ts";
 
 const hashOf = (number: number) => new Uint8Array(32).fill(number);
 const uuids = (...nodeIds: number[]) => nodeIds.map((nodeId) => `${nodeId}`.padStart(32, "0"));
@@ -145,4 +150,103 @@ it("keeps the roles of a machine that joined after the backup", () => {
   report(2, { condition, masters: [{ ...founder, id: 7 }] }, 1);
   report(3, { condition, gatewayUrl: "http://attic" }, 1);
   expect(roles().slice(1)).toEqual(["box-2 master", "box-3 gateway"]);
+});
+
+it("does not number the founder's name if its node joined before its first report", () => {
+  expect(founded({ name: "node-1", host: "127.0.0.1", nodeUuids: [] }).roles()).toEqual(["node-1 master gateway"]);
+});
+
+it("lets only a member that has the keys and a role invite a machine", () => {
+  const { world, report, apply } = founded();
+  const invite = (seed: number, isAdmitted: boolean) => {
+    const proof = { isAdmitted, credentialSha256: hashOf(1) };
+    return apply(
+      decideInvitation(
+        world.tables,
+        { secretSha256: hashOf(seed), proof, tokenSha256: hashOf(7), name: "attic" },
+        { atMs: 0 },
+      ),
+    );
+  };
+  report(5);
+  report(2);
+  apply(decideRemoveMachine(world.tables, { machineId: 3, isForced: true }));
+  for (const refusal of [invite(1, false), invite(9, true), invite(5, true), invite(2, true)])
+    expect(refusal).toContain("Only a member");
+  expect([invite(1, true), invite(1, true), report(7, { wantsMaster: true })]).toEqual([1, 0, 1]);
+});
+
+describe("a new machine with the name and address of an earlier one", () => {
+  const same = { host: "host-1", mayReplace: true };
+  function withDeadFounder(nodeIds: readonly number[]) {
+    const cluster = founded({ nodeUuids: uuids(...nodeIds) });
+    const { world, awayIds, apply } = cluster;
+    const fail = (): void => {
+      awayIds.push(1);
+      for (const nodeId of nodeIds) world.fold({ kind: "nodeDown", nodeId, reason: "", drillId: 0 });
+    };
+    const joinNode = (name: string, address: string) => {
+      const node = { nodeUuid: "a".repeat(32), clusterId: "", name, address, ip: "", mac: "", zone: "", rack: "" };
+      const proof = { isAdmitted: true, credentialSha256: undefined };
+      return apply(decideIntroduction(world.tables, { ...node, capacityBytes: 1 }, { proof, atMs: 0 }));
+    };
+    return { ...cluster, fail, joinNode, names: () => listNodes(world.tables).map(({ name }) => name) };
+  }
+
+  it("waits while the old machine reports or one of its nodes is online", () => {
+    const { world, report, awayIds, roles } = withDeadFounder([1]);
+    awayIds.push(1);
+    expect(report(2, same)).toContain("already has a machine called box at host-1");
+    awayIds.pop();
+    world.fold({ kind: "nodeDown", nodeId: 1, reason: "", drillId: 0 });
+    expect(report(2, same)).toContain("already has a machine called box at host-1");
+    expect(roles()).toEqual(["box master gateway"]);
+  });
+
+  it("takes its name and its master role, while the old master leaves", () => {
+    const { world, report, roles, fail } = withDeadFounder([1]);
+    fail();
+    report(2, { ...same, wantsMaster: false });
+    expect(roles()).toEqual(["box master gateway"]);
+    expect(listAllMachines(world.tables)).toMatchObject([
+      { isRemoved: true, wantsMaster: false, masters: [{ id: 1, isLeaving: true }] },
+      { isRemoved: false, masters: [] },
+    ]);
+    // The old data folder comes back, and can't take its place back.
+    expect(report(1, { masters: [founder], nodeUuids: uuids(1), wantsGateway: true })).toBe(0);
+  });
+
+  it("replaces nothing without asking for it, with a token for storage only, or from another address", () => {
+    const { report, roles, fail } = withDeadFounder([1]);
+    fail();
+    report(2, { host: "host-1" });
+    report(5, same);
+    report(3, { mayReplace: true });
+    expect(roles().map((role) => role.split(" ")[0])).toEqual(["box", "box-2", "box-3", "box-4"]);
+  });
+
+  it("replaces a machine whose name was numbered", () => {
+    const { report, roles, awayIds } = founded();
+    report(2);
+    awayIds.push(2);
+    report(3, { host: "host-2", mayReplace: true });
+    expect(roles()).toEqual(["box master gateway", "box-2 master gateway"]);
+  });
+
+  it("takes over from all old nodes, which are removed only when they hold nothing that is needed", () => {
+    const { world, report, apply, fail, joinNode, names } = withDeadFounder([1, 2, 3, 4, 5]);
+    const holderIds = world.tables.get(chunkTable, [world.store()])?.confirmedNodeIds ?? [];
+    fail();
+    report(2, same);
+    expect(joinNode("node-1", "elsewhere:7301")).toContain("Another node is called");
+    joinNode("node-1", "host-1:7301");
+    expect(names()).toEqual([...[1, 2, 3, 4, 5].map((nodeId) => `node-${nodeId}.old`), "node-1"]);
+    world.fold(...decideRetire(world.tables).events);
+    apply(decideAssignment(world.tables, { kind: "release", machineId: 1, masterId: 1 }, []));
+    expect(names()).toEqual([
+      ...holderIds.toSorted((left, right) => left - right).map((nodeId) => `node-${nodeId}.old`),
+      "node-1",
+    ]);
+    expect(listAllMachines(world.tables).map((row) => hasLeft(world.tables, row))).toEqual([false, false]);
+  });
 });

@@ -2,6 +2,7 @@ import { splitAddress } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { blob, flag, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
+import { nodeIntent, nodeNameLengthMax, nodeTable, type NodeRow } from "../nodes/tables.ts";
 
 /** A machine. The fields are explained at `MachineChanged` in events.proto. */
 export type MachineRow = Omit<EventOf<"machineChanged">, "kind" | "change">;
@@ -59,6 +60,28 @@ export function listAllMachines(tables: TableReader): readonly MachineRow[] {
 /** Returns the machines that have not been removed. */
 export function listMachines(tables: TableReader): readonly MachineRow[] {
   return listAllMachines(tables).filter(({ isRemoved }) => !isRemoved);
+}
+
+/**
+ * Returns the nodes of a machine that have not been removed. A machine that was replaced keeps its nodes until all
+ * their replicas have been rebuilt.
+ */
+export function remainingNodesOf(tables: TableReader, { nodeIds }: MachineRow): readonly NodeRow[] {
+  const rows = nodeIds.flatMap((nodeId) => tables.get(nodeTable, [nodeId]) ?? []);
+  return rows.filter(({ intent }) => intent !== nodeIntent.removed);
+}
+
+/** Whether a machine was removed or replaced, and the cluster no longer needs any of its masters or nodes. */
+export function hasLeft(tables: TableReader, row: MachineRow): boolean {
+  return row.isRemoved && row.masters.length === 0 && remainingNodesOf(tables, row).length === 0;
+}
+
+/** A name is cut to this length before a number is appended, which leaves space for a dash and four digits. */
+const numberedNameLengthMax = nodeNameLengthMax - 5;
+
+/** Returns the name of the first, second or later machine that asks for the same name, such as "attic-2". */
+export function numberedName(requestedName: string, number: number): string {
+  return number === 1 ? requestedName : `${requestedName.slice(0, numberedNameLengthMax)}-${number}`;
 }
 
 /** Whether other machines can reach a gateway at this URL. */

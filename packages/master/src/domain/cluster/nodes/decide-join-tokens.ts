@@ -20,7 +20,7 @@ const lifetimeMsMax = 7 * dayMs;
 export function decideIssueJoinToken(
   tables: TableReader,
   request: AdminCommandOf<"issueJoinToken">,
-  context: DecideContext,
+  context: Pick<DecideContext, "atMs">,
 ): DecideResult {
   const { tokenSha256, lifetimeMs, label, replacesNodeId, givesKeys } = request;
   if (!isSha256(tokenSha256)) return refuse("invalidArgument", "The hash of a join token must be a SHA-256.");

@@ -1,10 +1,11 @@
-import type { Result } from "@holdfast/base";
+import { splitAddress, type Result } from "@holdfast/base";
 import type { Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { refuse } from "../../kernel/refusals.ts";
 import { replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { countHeldReplicas } from "../chunks/node-copy-sets.ts";
+import { listAllMachines, remainingNodesOf } from "../machines/state.ts";
 import { outJoinTokenIds } from "./join-tokens.ts";
 import { countLosses } from "./losses.ts";
 import { findNode } from "./refusals.ts";
@@ -63,9 +64,30 @@ export function takePlace(
   const place = { name, zone, rack };
   const isGone = row.intent === nodeIntent.removed || tables.get(replacementTable, [nodeId]) !== undefined;
   if (isGone) return { place, events: [] };
+  return { place, events: [nodeReplaced(tables, row, byNodeId)] };
+}
+
+/**
+ * Handles the first node that joins from the host of a replaced machine, which takes over from all of that machine's
+ * nodes. Returns undefined if there are no such nodes. The new node inherits the labels, unless it has its own.
+ */
+export function takePlaceOfMachine(
+  tables: TableReader,
+  { byNodeId, own }: { readonly byNodeId: number; readonly own: Place & { readonly address: string } },
+): { readonly place: Place; readonly events: readonly DomainEvent[] } | undefined {
+  const rows = listAllMachines(tables)
+    .filter(({ isRemoved, host }) => isRemoved && host === splitAddress(own.address).host)
+    .flatMap((machine) => remainingNodesOf(tables, machine))
+    .filter(({ nodeId }) => tables.get(replacementTable, [nodeId]) === undefined);
+  const [first] = rows;
+  if (first === undefined) return undefined;
+  const place = { name: own.name, zone: own.zone || first.zone, rack: own.rack || first.rack };
+  return { place, events: rows.map((row) => nodeReplaced(tables, row, byNodeId)) };
+}
+
+function nodeReplaced(tables: TableReader, { nodeId, name }: NodeRow, byNodeId: number): DomainEvent {
   const retiredName = retiredNameOf(tables, name);
-  const copiesTotal = countHeldReplicas(tables, nodeId);
-  return { place, events: [{ kind: "nodeReplaced", nodeId, byNodeId, retiredName, copiesTotal }] };
+  return { kind: "nodeReplaced", nodeId, byNodeId, retiredName, copiesTotal: countHeldReplicas(tables, nodeId) };
 }
 
 /**

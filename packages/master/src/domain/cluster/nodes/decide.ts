@@ -6,7 +6,7 @@ import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { mayNodesReturn } from "../setup/recovery.ts";
 import { admitByToken, type JoinProof, type NodeIntroduction } from "./decide-admission.ts";
-import { takePlace } from "./decide-replacement.ts";
+import { takePlace, takePlaceOfMachine } from "./decide-replacement.ts";
 import { drillBehindSilence } from "./drills.ts";
 import { explainRemoval } from "./replacements.ts";
 import {
@@ -91,8 +91,12 @@ function decideJoin(
   if (!admission.ok) return admission;
   const nodeId = nextId(tables, "node");
   const joinTokenId = admission.value;
-  const { place, events } = takePlace(tables, { joinTokenId, byNodeId: nodeId, own });
-  if (events.length === 0 && tables.get(nodeByNameTable, [place.name]) !== undefined) {
+  const byToken = takePlace(tables, { joinTokenId, byNodeId: nodeId, own });
+  const byHost = byToken.events.length === 0 ? takePlaceOfMachine(tables, { byNodeId: nodeId, own }) : undefined;
+  const { place, events } = byHost ?? byToken;
+  const namesakeId = tables.get(nodeByNameTable, [place.name])?.nodeId;
+  const isNameFreed = events.some((event) => event.kind === "nodeReplaced" && event.nodeId === namesakeId);
+  if (namesakeId !== undefined && !isNameFreed) {
     return refuseVerbatim(
       "nameTaken",
       `Another node is called "${place.name}". Choose a different name, or use that node's data folder.`,

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEi9wMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb25CDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSJDChFSZWFkaW5lc3NRdWVzdGlvbhISCgpub2RlX3V1aWRzGAEgAygJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJIChBSZWFkaW5lc3NWZXJkaWN0EhgKEG5vdF9yZWFkeV9yZWFzb24YASABKAkSGgoSZmlyc3RfbmV3X2NodW5rX2lkGAIgASgEImwKBUNyYXNoEhAKCGNyYXNoX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEg0KBWNvdW50GAQgASgNEhQKDGlzX3Jlc3RhcnRlZBgFIAEoCBIOCgZhZ2VfbXMYBiABKAQiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIqAEChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcxIVCg1mZWF0dXJlX2xldmVsGAwgASgNEhcKDm9wZW5fa2V5X2ZpbGVzGIQCIAMoCRIeChVpc19iYWNrdXBfa2V5X2RhbWFnZWQYrAIgASgIEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESACIAQESQgoXZWFybGllcl9sYWJlbHNfcG9zaXRpb24YfSABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbkIcChpfZWFybGllcl9sYWJlbHNfdmVyc2lvbl9pZCIuCg5GYWlsaW5nUHJvY2VzcxIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCSLzAwoOUmVwb3J0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRISCgppc19yZW1vdmVkGAIgASgIEhIKCm1hc3Rlcl9pZHMYAyADKA0SEwoLaGFzX2dhdGV3YXkYBCABKAgSNAoHbWFzdGVycxgFIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hc3RlckFkZHJlc3MSFAoMZ2F0ZXdheV91cmxzGAYgAygJEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDgoGcHJlc2V0GAggASgJEh4KEGlzX3ByZXNldF9jaG9zZW4YhAIgASgISACIAQESGAoQYmFja3VwX3JlY2lwaWVudBgJIAEoCRITCgtqb2luX3NlY3JldBgKIAEoCRIRCglhdXRob3JpdHkYCyABKAkSFAoMc2VhbGluZ19rZXlzGAwgASgJEg0KBWluZGV4GA0gASgEEhAKCGlkX2Zsb29yGA4gASgEEjYKCHJvbGxiYWNrGA8gASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuUm9sbGJhY2tOb3RpY2USOgoJcmVhZGluZXNzGIAKIAEoCzImLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlYWRpbmVzc1ZlcmRpY3RCEwoRX2lzX3ByZXNldF9jaG9zZW4iQAoOUm9sbGJhY2tOb3RpY2USDQoFaW5kZXgYASABKAQSDgoGYWdlX21zGAIgASgEEg8KB21lc3NhZ2UYAyABKAkiXQoWQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSMwoIcmVjb3JkZWQYAiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbiIZChdBd2FpdFJldm9jYXRpb25SZXNwb25zZSIlChNBbm5vdW5jZVN0b3BSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCSIWChRBbm5vdW5jZVN0b3BSZXNwb25zZSI9ChJGZXRjaEJhY2t1cFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhcKD2lzX3dpdGhvdXRfcm93cxgCIAEoCCIjChNGZXRjaEJhY2t1cFJlc3BvbnNlEgwKBGRhdGEYASABKAwieAoSRmV0Y2hMYWJlbHNSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIYChBhZnRlcl92ZXJzaW9uX2lkGAIgASgEEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAyABKARIAIgBAUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciKrAQoTRmV0Y2hMYWJlbHNSZXNwb25zZRIMCgRkYXRhGAEgASgMEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIiChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKARIAIgBARIaChJuZWVkc19mdWxsX2xpc3RpbmcYBCABKAgSEAoIaGFzX3Jvd3MYBSABKAhCGAoWX3Rocm91Z2hfY2hhbmdlX251bWJlciI1CgZMYWJlbHMSKwoGbGFiZWxzGAEgAygLMhsuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWwixAcKBUxhYmVsEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSEwoLb3duZXJfZW1haWwYAyABKAkSFgoOaXNfb3duZXJfYWRtaW4YBCABKAgSGQoRaXNfb3duZXJfZGlzYWJsZWQYBSABKAgSDwoHZm9sZGVycxgGIAMoCRIMCgRuYW1lGAcgASgJEhIKCnNpemVfYnl0ZXMYCCABKAQSDgoGc2hhMjU2GAkgASgMEhYKDmlubGluZV9jb250ZW50GAogASgMEhYKDm1vZGlmaWVkX2F0X21zGAsgASgEEhIKBWNyYzMyGAwgASgHSACIAQESMwoGY2h1bmtzGA0gAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRDaHVuaxIZCgxvZmZzZXRfYnl0ZXMYDiABKA1IAYgBARIVCg1jb21wYWN0aW9uX2lkGA8gASgEEhAKCHJldmlzaW9uGBAgASgEEhEKCXBhcmVudF9pZBgRIAEoBBIQCghvd25lcl9pZBgSIAEoBBIRCglpc19mb2xkZXIYEyABKAgSEgoKaXNfdHJhc2hlZBgUIAEoCBITCgtpc19pbl90cmFzaBgVIAEoCBIZChFvbGRlcl92ZXJzaW9uX2lkcxgWIAMoBBISCgppc19kZWxldGVkGBcgASgIEhgKEGlzX3RyYXNoX2VtcHRpZWQYGCABKAgSNQoLbGlzdGluZ19lbmQYGSABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0aW5nRW5kEhcKCXRlYW1fbmFtZRizAyABKAlIAogBARIXCglpc19oaWRkZW4YoAYgASgISAOIAQESLgoDcm93GBogASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRSb3cSEwoLdmVyc2lvbl9yb3cYGyABKAwSGAoQaXNfb2xkZXJfdmVyc2lvbhgcIAEoCBIVCghzcGVsbGluZxgdIAEoCUgEiAEBEhcKCmlzX2Zyb21fczMYHiABKAhIBYgBARIXCgppc19pbXBsaWVkGB8gASgISAaIAQESHAoPb2JqZWN0X21ldGFkYXRhGCAgASgMSAeIAQFCCAoGX2NyYzMyQg8KDV9vZmZzZXRfYnl0ZXNCDAoKX3RlYW1fbmFtZUIMCgpfaXNfaGlkZGVuQgsKCV9zcGVsbGluZ0INCgtfaXNfZnJvbV9zM0INCgtfaXNfaW1wbGllZEISChBfb2JqZWN0X21ldGFkYXRhIo0BCgpMaXN0aW5nRW5kEhAKCGlkX2Zsb29yGAEgASgEEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIhChljb21wbGV0ZV90aHJvdWdoX2VudHJ5X2lkGAMgASgEEi4KBHJvd3MYBCABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0ZWRSb3dzIjgKC0xhYmVsbGVkUm93EgsKA2tleRgBIAEoDBISCgV2YWx1ZRgCIAEoDEgAiAEBQggKBl92YWx1ZSKeAQoKTGlzdGVkUm93cxIRCglyb3dfY291bnQYASABKA0SIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgCIAEoBEgAiAEBEh0KFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBBINCgVhdF9tcxgEIAEoBBIVCg1mZWF0dXJlX2xldmVsGAUgASgNQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIjYKC0xvZ1Bvc2l0aW9uEhAKCGlkX2Zsb29yGAEgASgEEhUKDWNoYW5nZV9udW1iZXIYAiABKAQiWwoNTGFiZWxsZWRDaHVuaxIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwiKgoSR2V0T3ZlcnZpZXdSZXF1ZXN0EhQKC3dpdGhfc3RhdHVzGKwCIAEoCCKWAwoTR2V0T3ZlcnZpZXdSZXNwb25zZRIvCghtYWNoaW5lcxgBIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmUSMgoJdG9sZXJhbmNlGAIgASgLMh8uaG9sZGZhc3QubWFjaGluZXMudjEuVG9sZXJhbmNlEi8KCHByb2JsZW1zGAMgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuUHJvYmxlbRI5Cg1mZWF0dXJlX2xldmVsGAQgASgLMiIuaG9sZGZhc3QubWFjaGluZXMudjEuRmVhdHVyZUxldmVsEj0KBnN0YXR1cxisAiABKAsyLC5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0Q2x1c3RlclN0YXR1c1Jlc3BvbnNlEjEKCGNhcGFjaXR5GK0CIAEoCzIeLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNhcGFjaXR5EjwKDmNvbW1pdF9sYXRlbmN5GLYCIAEoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNvbW1pdExhdGVuY3kiQAoNQ29tbWl0TGF0ZW5jeRIXCg9tZWRpYW5fdGVudGhfbXMYASABKA0SFgoOd29yc3RfdGVudGhfbXMYAiABKA0i7gIKCENhcGFjaXR5EhIKCmRpc2tfY291bnQYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBISCgpmaWxlX2J5dGVzGAMgASgEEhUKDXJlcGxpY2FfYnl0ZXMYBCABKAQSEwoLdHJhc2hfYnl0ZXMYBSABKAQSFAoMdXBsb2FkX2J5dGVzGAYgASgEEhUKDWRlbGV0ZWRfYnl0ZXMYByABKAQSEwoLb3RoZXJfYnl0ZXMYCCABKAQSEgoKZnJlZV9ieXRlcxgJIAEoBBIUCgxzaWxlbnRfYnl0ZXMYCiABKAQSFwoKcm9vbV9ieXRlcxgLIAEoBEgAiAEBEhwKD3pvbmVfcm9vbV9ieXRlcxgMIAEoBEgBiAEBEhcKD2ZpcnN0X2Z1bGxfem9uZRgNIAEoCRIbChJ0cmFzaGVkX2ZpbGVfY291bnQYwAIgASgEQg0KC19yb29tX2J5dGVzQhIKEF96b25lX3Jvb21fYnl0ZXMiWgoMRmVhdHVyZUxldmVsEg0KBWxldmVsGAEgASgNEhQKDG5ld2VzdF9sZXZlbBgCIAEoDRITCgt3YWl0aW5nX2ZvchgDIAMoCRIQCghzZW50ZW5jZRgEIAEoCSL3AgoHTWFjaGluZRISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDAoEaG9zdBgDIAEoCRIQCghsaXZlbmVzcxgEIAEoCRIMCgR6b25lGAUgASgJEhAKCG5vZGVfaWRzGAYgAygNEhIKCm1hc3Rlcl9pZHMYByADKA0SEwoLbWFzdGVyX3JvbGUYCCABKAkSFAoMd2FudHNfbWFzdGVyGAkgASgIEhMKC2hhc19nYXRld2F5GAogASgIEhMKC2dhdGV3YXlfdXJsGAsgASgJEjkKCWNvbmRpdGlvbhgMIAEoCzImLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmVDb25kaXRpb24SGAoQbXVzdF9zdGF5X3JlYXNvbhgNIAEoCRIVCg1qb2luX3Rva2VuX2lkGA4gASgNEhYKDWRlYWRfc2luY2VfbXMYrAIgASgEEh0KFGlzX3N1cGVydmlzb3Jfc2lsZW50GMACIAEoCCKhAQoJVG9sZXJhbmNlEhQKDGNhbl9sb3NlX2FueRgBIAEoCBIQCghzZW50ZW5jZRgCIAEoCRIRCgluZXh0X3N0ZXAYAyABKAkSDgoGYWN0aW9uGAQgASgJEhIKCm1hY2hpbmVfaWQYBSABKA0SDwoGZGV0YWlsGKwCIAEoCRIQCgdub2RlX2lkGLYCIAEoDRISCglpc191cmdlbnQYtwIgASgIIqEBCgdQcm9ibGVtEgwKBGtpbmQYASABKAkSEAoIc2V2ZXJpdHkYAiABKAkSDwoHc3ViamVjdBgDIAEoCRINCgV0aXRsZRgEIAEoCRINCgVjYXVzZRgFIAEoCRIOCgZhY3Rpb24YBiABKAkSEQoIc2luY2VfbXMYrAIgASgEEhAKB2NvbW1hbmQYwAIgASgJEhIKCWhlbHBfcGFnZRjBAiABKAkyiAQKDk1hY2hpbmVTZXJ2aWNlElMKBlJlcG9ydBIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlcXVlc3QaJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwARJkCgtGZXRjaExhYmVscxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVzcG9uc2UwARJuCg9Bd2FpdFJldm9jYXRpb24SLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bd2FpdFJldm9jYXRpb25SZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVzcG9uc2USZQoMQW5ub3VuY2VTdG9wEikuaG9sZGZhc3QubWFjaGluZXMudjEuQW5ub3VuY2VTdG9wUmVxdWVzdBoqLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkFubm91bmNlU3RvcFJlc3BvbnNlMnUKD092ZXJ2aWV3U2VydmljZRJiCgtHZXRPdmVydmlldxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_status]);
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEijAQKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb24SEwoLbWF5X3JlcGxhY2UYDiABKAhCDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSJDChFSZWFkaW5lc3NRdWVzdGlvbhISCgpub2RlX3V1aWRzGAEgAygJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJIChBSZWFkaW5lc3NWZXJkaWN0EhgKEG5vdF9yZWFkeV9yZWFzb24YASABKAkSGgoSZmlyc3RfbmV3X2NodW5rX2lkGAIgASgEIl4KFEludml0ZU1hY2hpbmVSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRISCgpjcmVkZW50aWFsGAIgASgJEhQKDHRva2VuX3NoYTI1NhgDIAEoDBIMCgRuYW1lGAQgASgJIhcKFUludml0ZU1hY2hpbmVSZXNwb25zZSJsCgVDcmFzaBIQCghjcmFzaF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEg4KBnJlYXNvbhgDIAEoCRINCgVjb3VudBgEIAEoDRIUCgxpc19yZXN0YXJ0ZWQYBSABKAgSDgoGYWdlX21zGAYgASgEIiwKDU1hc3RlckFkZHJlc3MSCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSK2BAoQTWFjaGluZUNvbmRpdGlvbhIPCgd2ZXJzaW9uGAEgASgJEhcKD2Rpc2tfdXNlZF9ieXRlcxgCIAEoBBIXCg9kaXNrX2ZyZWVfYnl0ZXMYAyABKAQSGgoSaXNfZ2F0ZXdheV9ydW5uaW5nGAQgASgIEhgKEGdhdGV3YXlfZmVhdHVyZXMYBSADKAkSHgoWY2VydGlmaWNhdGVfZW5kc19hdF9tcxgGIAEoBBIUCgxiYWNrdXBfYXRfbXMYByABKAQSGgoSYmFja3VwX2ludGVydmFsX21zGAggASgEEhYKDmJhY2t1cF9mYWlsdXJlGAkgASgJEhcKD2JhY2t1cF9rZXlfZmlsZRgKIAEoCRI1CgdmYWlsaW5nGAsgAygLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuRmFpbGluZ1Byb2Nlc3MSFQoNZmVhdHVyZV9sZXZlbBgMIAEoDRIXCg5vcGVuX2tleV9maWxlcxiEAiADKAkSHgoVaXNfYmFja3VwX2tleV9kYW1hZ2VkGKwCIAEoCBInChllYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkGI4CIAEoBEgAiAEBEkIKF2VhcmxpZXJfbGFiZWxzX3Bvc2l0aW9uGH0gASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTG9nUG9zaXRpb24SFAoLaXNfY2hlY2tvdXQY1AIgASgIQhwKGl9lYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkIi4KDkZhaWxpbmdQcm9jZXNzEgwKBG5hbWUYASABKAkSDgoGcmVhc29uGAIgASgJIvMDCg5SZXBvcnRSZXNwb25zZRIMCgRuYW1lGAEgASgJEhIKCmlzX3JlbW92ZWQYAiABKAgSEgoKbWFzdGVyX2lkcxgDIAMoDRITCgtoYXNfZ2F0ZXdheRgEIAEoCBI0CgdtYXN0ZXJzGAUgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxIUCgxnYXRld2F5X3VybHMYBiADKAkSGAoQY2h1bmtfc2l6ZV9ieXRlcxgHIAEoDRIOCgZwcmVzZXQYCCABKAkSHgoQaXNfcHJlc2V0X2Nob3NlbhiEAiABKAhIAIgBARIYChBiYWNrdXBfcmVjaXBpZW50GAkgASgJEhMKC2pvaW5fc2VjcmV0GAogASgJEhEKCWF1dGhvcml0eRgLIAEoCRIUCgxzZWFsaW5nX2tleXMYDCABKAkSDQoFaW5kZXgYDSABKAQSEAoIaWRfZmxvb3IYDiABKAQSNgoIcm9sbGJhY2sYDyABKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Sb2xsYmFja05vdGljZRI6CglyZWFkaW5lc3MYgAogASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzVmVyZGljdEITChFfaXNfcHJlc2V0X2Nob3NlbiJACg5Sb2xsYmFja05vdGljZRINCgVpbmRleBgBIAEoBBIOCgZhZ2VfbXMYAiABKAQSDwoHbWVzc2FnZRgDIAEoCSJdChZBd2FpdFJldm9jYXRpb25SZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIzCghyZWNvcmRlZBgCIAEoCzIhLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxvZ1Bvc2l0aW9uIhkKF0F3YWl0UmV2b2NhdGlvblJlc3BvbnNlIiUKE0Fubm91bmNlU3RvcFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJIhYKFEFubm91bmNlU3RvcFJlc3BvbnNlIj0KEkZldGNoQmFja3VwUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFwoPaXNfd2l0aG91dF9yb3dzGAIgASgIIiMKE0ZldGNoQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJ4ChJGZXRjaExhYmVsc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhgKEGFmdGVyX3ZlcnNpb25faWQYAiABKAQSIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIqsBChNGZXRjaExhYmVsc1Jlc3BvbnNlEgwKBGRhdGEYASABKAwSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiIKFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBEhoKEm5lZWRzX2Z1bGxfbGlzdGluZxgEIAEoCBIQCghoYXNfcm93cxgFIAEoCEIYChZfdGhyb3VnaF9jaGFuZ2VfbnVtYmVyIjUKBkxhYmVscxIrCgZsYWJlbHMYASADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbCLEBwoFTGFiZWwSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBITCgtvd25lcl9lbWFpbBgDIAEoCRIWCg5pc19vd25lcl9hZG1pbhgEIAEoCBIZChFpc19vd25lcl9kaXNhYmxlZBgFIAEoCBIPCgdmb2xkZXJzGAYgAygJEgwKBG5hbWUYByABKAkSEgoKc2l6ZV9ieXRlcxgIIAEoBBIOCgZzaGEyNTYYCSABKAwSFgoOaW5saW5lX2NvbnRlbnQYCiABKAwSFgoObW9kaWZpZWRfYXRfbXMYCyABKAQSEgoFY3JjMzIYDCABKAdIAIgBARIzCgZjaHVua3MYDSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZENodW5rEhkKDG9mZnNldF9ieXRlcxgOIAEoDUgBiAEBEhUKDWNvbXBhY3Rpb25faWQYDyABKAQSEAoIcmV2aXNpb24YECABKAQSEQoJcGFyZW50X2lkGBEgASgEEhAKCG93bmVyX2lkGBIgASgEEhEKCWlzX2ZvbGRlchgTIAEoCBISCgppc190cmFzaGVkGBQgASgIEhMKC2lzX2luX3RyYXNoGBUgASgIEhkKEW9sZGVyX3ZlcnNpb25faWRzGBYgAygEEhIKCmlzX2RlbGV0ZWQYFyABKAgSGAoQaXNfdHJhc2hfZW1wdGllZBgYIAEoCBI1CgtsaXN0aW5nX2VuZBgZIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RpbmdFbmQSFwoJdGVhbV9uYW1lGLMDIAEoCUgCiAEBEhcKCWlzX2hpZGRlbhigBiABKAhIA4gBARIuCgNyb3cYGiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZFJvdxITCgt2ZXJzaW9uX3JvdxgbIAEoDBIYChBpc19vbGRlcl92ZXJzaW9uGBwgASgIEhUKCHNwZWxsaW5nGB0gASgJSASIAQESFwoKaXNfZnJvbV9zMxgeIAEoCEgFiAEBEhcKCmlzX2ltcGxpZWQYHyABKAhIBogBARIcCg9vYmplY3RfbWV0YWRhdGEYICABKAxIB4gBAUIICgZfY3JjMzJCDwoNX29mZnNldF9ieXRlc0IMCgpfdGVhbV9uYW1lQgwKCl9pc19oaWRkZW5CCwoJX3NwZWxsaW5nQg0KC19pc19mcm9tX3MzQg0KC19pc19pbXBsaWVkQhIKEF9vYmplY3RfbWV0YWRhdGEijQEKCkxpc3RpbmdFbmQSEAoIaWRfZmxvb3IYASABKAQSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiEKGWNvbXBsZXRlX3Rocm91Z2hfZW50cnlfaWQYAyABKAQSLgoEcm93cxgEIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RlZFJvd3MiOAoLTGFiZWxsZWRSb3cSCwoDa2V5GAEgASgMEhIKBXZhbHVlGAIgASgMSACIAQFCCAoGX3ZhbHVlIp4BCgpMaXN0ZWRSb3dzEhEKCXJvd19jb3VudBgBIAEoDRIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAIgASgESACIAQESHQoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgEEg0KBWF0X21zGAQgASgEEhUKDWZlYXR1cmVfbGV2ZWwYBSABKA1CFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiNgoLTG9nUG9zaXRpb24SEAoIaWRfZmxvb3IYASABKAQSFQoNY2hhbmdlX251bWJlchgCIAEoBCJbCg1MYWJlbGxlZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDCIqChJHZXRPdmVydmlld1JlcXVlc3QSFAoLd2l0aF9zdGF0dXMYrAIgASgIIpYDChNHZXRPdmVydmlld1Jlc3BvbnNlEi8KCG1hY2hpbmVzGAEgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZRIyCgl0b2xlcmFuY2UYAiABKAsyHy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Ub2xlcmFuY2USLwoIcHJvYmxlbXMYAyADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Qcm9ibGVtEjkKDWZlYXR1cmVfbGV2ZWwYBCABKAsyIi5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZWF0dXJlTGV2ZWwSPQoGc3RhdHVzGKwCIAEoCzIsLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDbHVzdGVyU3RhdHVzUmVzcG9uc2USMQoIY2FwYWNpdHkYrQIgASgLMh4uaG9sZGZhc3QubWFjaGluZXMudjEuQ2FwYWNpdHkSPAoOY29tbWl0X2xhdGVuY3kYtgIgASgLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuQ29tbWl0TGF0ZW5jeSJACg1Db21taXRMYXRlbmN5EhcKD21lZGlhbl90ZW50aF9tcxgBIAEoDRIWCg53b3JzdF90ZW50aF9tcxgCIAEoDSLuAgoIQ2FwYWNpdHkSEgoKZGlza19jb3VudBgBIAEoDRISCgpzaXplX2J5dGVzGAIgASgEEhIKCmZpbGVfYnl0ZXMYAyABKAQSFQoNcmVwbGljYV9ieXRlcxgEIAEoBBITCgt0cmFzaF9ieXRlcxgFIAEoBBIUCgx1cGxvYWRfYnl0ZXMYBiABKAQSFQoNZGVsZXRlZF9ieXRlcxgHIAEoBBITCgtvdGhlcl9ieXRlcxgIIAEoBBISCgpmcmVlX2J5dGVzGAkgASgEEhQKDHNpbGVudF9ieXRlcxgKIAEoBBIXCgpyb29tX2J5dGVzGAsgASgESACIAQESHAoPem9uZV9yb29tX2J5dGVzGAwgASgESAGIAQESFwoPZmlyc3RfZnVsbF96b25lGA0gASgJEhsKEnRyYXNoZWRfZmlsZV9jb3VudBjAAiABKARCDQoLX3Jvb21fYnl0ZXNCEgoQX3pvbmVfcm9vbV9ieXRlcyJaCgxGZWF0dXJlTGV2ZWwSDQoFbGV2ZWwYASABKA0SFAoMbmV3ZXN0X2xldmVsGAIgASgNEhMKC3dhaXRpbmdfZm9yGAMgAygJEhAKCHNlbnRlbmNlGAQgASgJIvcCCgdNYWNoaW5lEhIKCm1hY2hpbmVfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIMCgRob3N0GAMgASgJEhAKCGxpdmVuZXNzGAQgASgJEgwKBHpvbmUYBSABKAkSEAoIbm9kZV9pZHMYBiADKA0SEgoKbWFzdGVyX2lkcxgHIAMoDRITCgttYXN0ZXJfcm9sZRgIIAEoCRIUCgx3YW50c19tYXN0ZXIYCSABKAgSEwoLaGFzX2dhdGV3YXkYCiABKAgSEwoLZ2F0ZXdheV91cmwYCyABKAkSOQoJY29uZGl0aW9uGAwgASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZUNvbmRpdGlvbhIYChBtdXN0X3N0YXlfcmVhc29uGA0gASgJEhUKDWpvaW5fdG9rZW5faWQYDiABKA0SFgoNZGVhZF9zaW5jZV9tcxisAiABKAQSHQoUaXNfc3VwZXJ2aXNvcl9zaWxlbnQYwAIgASgIIqEBCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDRIPCgZkZXRhaWwYrAIgASgJEhAKB25vZGVfaWQYtgIgASgNEhIKCWlzX3VyZ2VudBi3AiABKAgioQEKB1Byb2JsZW0SDAoEa2luZBgBIAEoCRIQCghzZXZlcml0eRgCIAEoCRIPCgdzdWJqZWN0GAMgASgJEg0KBXRpdGxlGAQgASgJEg0KBWNhdXNlGAUgASgJEg4KBmFjdGlvbhgGIAEoCRIRCghzaW5jZV9tcxisAiABKAQSEAoHY29tbWFuZBjAAiABKAkSEgoJaGVscF9wYWdlGMECIAEoCTLyBAoOTWFjaGluZVNlcnZpY2USUwoGUmVwb3J0EiMuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVxdWVzdBokLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlc3BvbnNlEmgKDUludml0ZU1hY2hpbmUSKi5ob2xkZmFzdC5tYWNoaW5lcy52MS5JbnZpdGVNYWNoaW5lUmVxdWVzdBorLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkludml0ZU1hY2hpbmVSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwARJkCgtGZXRjaExhYmVscxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVzcG9uc2UwARJuCg9Bd2FpdFJldm9jYXRpb24SLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bd2FpdFJldm9jYXRpb25SZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVzcG9uc2USZQoMQW5ub3VuY2VTdG9wEikuaG9sZGZhc3QubWFjaGluZXMudjEuQW5ub3VuY2VTdG9wUmVxdWVzdBoqLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkFubm91bmNlU3RvcFJlc3BvbnNlMnUKD092ZXJ2aWV3U2VydmljZRJiCgtHZXRPdmVydmlldxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_status]);
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -121,6 +121,14 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
    * @generated from field: holdfast.machines.v1.ReadinessQuestion readiness = 1280;
    */
   readiness?: ReadinessQuestion | undefined;
+
+  /**
+   * Whether a joining machine replaces an earlier machine that has the same name and host. While that machine may still
+   * be running, the report is refused with precondition.
+   *
+   * @generated from field: bool may_replace = 14;
+   */
+  mayReplace: boolean;
 };
 
 /**
@@ -186,6 +194,59 @@ export const ReadinessVerdictSchema: GenMessage<ReadinessVerdict> = /*@__PURE__*
   messageDesc(file_holdfast_machines_v1_machines, 2);
 
 /**
+ * @generated from message holdfast.machines.v1.InviteMachineRequest
+ */
+export type InviteMachineRequest = Message<"holdfast.machines.v1.InviteMachineRequest"> & {
+  /**
+   * The caller's secret; see ReportRequest.
+   *
+   * @generated from field: string secret = 1;
+   */
+  secret: string;
+
+  /**
+   * The join secret.
+   *
+   * @generated from field: string credential = 2;
+   */
+  credential: string;
+
+  /**
+   * The hash of the token's secret.
+   *
+   * @generated from field: bytes token_sha256 = 3;
+   */
+  tokenSha256: Uint8Array;
+
+  /**
+   * The name that the new machine asks for.
+   *
+   * @generated from field: string name = 4;
+   */
+  name: string;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.InviteMachineRequest.
+ * Use `create(InviteMachineRequestSchema)` to create a new message.
+ */
+export const InviteMachineRequestSchema: GenMessage<InviteMachineRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 3);
+
+/**
+ * @generated from message holdfast.machines.v1.InviteMachineResponse
+ */
+export type InviteMachineResponse = Message<"holdfast.machines.v1.InviteMachineResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.machines.v1.InviteMachineResponse.
+ * Use `create(InviteMachineResponseSchema)` to create a new message.
+ */
+export const InviteMachineResponseSchema: GenMessage<InviteMachineResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 4);
+
+/**
  * A master, node or gateway exited unexpectedly.
  *
  * @generated from message holdfast.machines.v1.Crash
@@ -237,7 +298,7 @@ export type Crash = Message<"holdfast.machines.v1.Crash"> & {
  * Use `create(CrashSchema)` to create a new message.
  */
 export const CrashSchema: GenMessage<Crash> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 3);
+  messageDesc(file_holdfast_machines_v1_machines, 5);
 
 /**
  * @generated from message holdfast.machines.v1.MasterAddress
@@ -261,7 +322,7 @@ export type MasterAddress = Message<"holdfast.machines.v1.MasterAddress"> & {
  * Use `create(MasterAddressSchema)` to create a new message.
  */
 export const MasterAddressSchema: GenMessage<MasterAddress> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 4);
+  messageDesc(file_holdfast_machines_v1_machines, 6);
 
 /**
  * The state of a machine that the leader keeps only in memory. Times are in ms since 1970; 0 = none.
@@ -376,6 +437,13 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
    * @generated from field: holdfast.machines.v1.LogPosition earlier_labels_position = 125;
    */
   earlierLabelsPosition?: LogPosition | undefined;
+
+  /**
+   * Whether the machine runs from a Git checkout instead of a release. The Admin pages show commands accordingly.
+   *
+   * @generated from field: bool is_checkout = 340;
+   */
+  isCheckout: boolean;
 };
 
 /**
@@ -383,7 +451,7 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
  * Use `create(MachineConditionSchema)` to create a new message.
  */
 export const MachineConditionSchema: GenMessage<MachineCondition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 5);
+  messageDesc(file_holdfast_machines_v1_machines, 7);
 
 /**
  * @generated from message holdfast.machines.v1.FailingProcess
@@ -407,7 +475,7 @@ export type FailingProcess = Message<"holdfast.machines.v1.FailingProcess"> & {
  * Use `create(FailingProcessSchema)` to create a new message.
  */
 export const FailingProcessSchema: GenMessage<FailingProcess> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 6);
+  messageDesc(file_holdfast_machines_v1_machines, 8);
 
 /**
  * @generated from message holdfast.machines.v1.ReportResponse
@@ -532,7 +600,7 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
  * Use `create(ReportResponseSchema)` to create a new message.
  */
 export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 7);
+  messageDesc(file_holdfast_machines_v1_machines, 9);
 
 /**
  * @generated from message holdfast.machines.v1.RollbackNotice
@@ -565,7 +633,7 @@ export type RollbackNotice = Message<"holdfast.machines.v1.RollbackNotice"> & {
  * Use `create(RollbackNoticeSchema)` to create a new message.
  */
 export const RollbackNoticeSchema: GenMessage<RollbackNotice> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 8);
+  messageDesc(file_holdfast_machines_v1_machines, 10);
 
 /**
  * @generated from message holdfast.machines.v1.AwaitRevocationRequest
@@ -591,7 +659,7 @@ export type AwaitRevocationRequest = Message<"holdfast.machines.v1.AwaitRevocati
  * Use `create(AwaitRevocationRequestSchema)` to create a new message.
  */
 export const AwaitRevocationRequestSchema: GenMessage<AwaitRevocationRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 9);
+  messageDesc(file_holdfast_machines_v1_machines, 11);
 
 /**
  * @generated from message holdfast.machines.v1.AwaitRevocationResponse
@@ -604,7 +672,7 @@ export type AwaitRevocationResponse = Message<"holdfast.machines.v1.AwaitRevocat
  * Use `create(AwaitRevocationResponseSchema)` to create a new message.
  */
 export const AwaitRevocationResponseSchema: GenMessage<AwaitRevocationResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 10);
+  messageDesc(file_holdfast_machines_v1_machines, 12);
 
 /**
  * @generated from message holdfast.machines.v1.AnnounceStopRequest
@@ -623,7 +691,7 @@ export type AnnounceStopRequest = Message<"holdfast.machines.v1.AnnounceStopRequ
  * Use `create(AnnounceStopRequestSchema)` to create a new message.
  */
 export const AnnounceStopRequestSchema: GenMessage<AnnounceStopRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 11);
+  messageDesc(file_holdfast_machines_v1_machines, 13);
 
 /**
  * @generated from message holdfast.machines.v1.AnnounceStopResponse
@@ -636,7 +704,7 @@ export type AnnounceStopResponse = Message<"holdfast.machines.v1.AnnounceStopRes
  * Use `create(AnnounceStopResponseSchema)` to create a new message.
  */
 export const AnnounceStopResponseSchema: GenMessage<AnnounceStopResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 12);
+  messageDesc(file_holdfast_machines_v1_machines, 14);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupRequest
@@ -662,7 +730,7 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
  * Use `create(FetchBackupRequestSchema)` to create a new message.
  */
 export const FetchBackupRequestSchema: GenMessage<FetchBackupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 13);
+  messageDesc(file_holdfast_machines_v1_machines, 15);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupResponse
@@ -681,7 +749,7 @@ export type FetchBackupResponse = Message<"holdfast.machines.v1.FetchBackupRespo
  * Use `create(FetchBackupResponseSchema)` to create a new message.
  */
 export const FetchBackupResponseSchema: GenMessage<FetchBackupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 14);
+  messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsRequest
@@ -715,7 +783,7 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
  * Use `create(FetchLabelsRequestSchema)` to create a new message.
  */
 export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 15);
+  messageDesc(file_holdfast_machines_v1_machines, 17);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsResponse
@@ -764,7 +832,7 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
  * Use `create(FetchLabelsResponseSchema)` to create a new message.
  */
 export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 16);
+  messageDesc(file_holdfast_machines_v1_machines, 18);
 
 /**
  * The decrypted content of one record in the file of recovery records.
@@ -783,7 +851,7 @@ export type Labels = Message<"holdfast.machines.v1.Labels"> & {
  * Use `create(LabelsSchema)` to create a new message.
  */
 export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 17);
+  messageDesc(file_holdfast_machines_v1_machines, 19);
 
 /**
  * A recovery record. Most records contain everything that is needed to rebuild a file from its chunks.
@@ -1009,7 +1077,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
  * Use `create(LabelSchema)` to create a new message.
  */
 export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 18);
+  messageDesc(file_holdfast_machines_v1_machines, 20);
 
 /**
  * What a listing of recovery records covers.
@@ -1052,7 +1120,7 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
  * Use `create(ListingEndSchema)` to create a new message.
  */
 export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 19);
+  messageDesc(file_holdfast_machines_v1_machines, 21);
 
 /**
  * A row as in docs/reference/formats/projections.md.
@@ -1078,7 +1146,7 @@ export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
  * Use `create(LabelledRowSchema)` to create a new message.
  */
 export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 20);
+  messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
  * Describes the table rows in a listing, so that a reader can detect whether any are missing.
@@ -1124,7 +1192,7 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
  * Use `create(ListedRowsSchema)` to create a new message.
  */
 export const ListedRowsSchema: GenMessage<ListedRows> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 21);
+  messageDesc(file_holdfast_machines_v1_machines, 23);
 
 /**
  * A point in the history of a cluster.
@@ -1152,7 +1220,7 @@ export type LogPosition = Message<"holdfast.machines.v1.LogPosition"> & {
  * Use `create(LogPositionSchema)` to create a new message.
  */
 export const LogPositionSchema: GenMessage<LogPosition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 22);
+  messageDesc(file_holdfast_machines_v1_machines, 24);
 
 /**
  * @generated from message holdfast.machines.v1.LabelledChunk
@@ -1184,7 +1252,7 @@ export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
  * Use `create(LabelledChunkSchema)` to create a new message.
  */
 export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 23);
+  messageDesc(file_holdfast_machines_v1_machines, 25);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
@@ -1201,7 +1269,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 24);
+  messageDesc(file_holdfast_machines_v1_machines, 26);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -1254,7 +1322,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 25);
+  messageDesc(file_holdfast_machines_v1_machines, 27);
 
 /**
  * How long the leader's last 100 log entries took from being proposed to being committed and applied.
@@ -1278,7 +1346,7 @@ export type CommitLatency = Message<"holdfast.machines.v1.CommitLatency"> & {
  * Use `create(CommitLatencySchema)` to create a new message.
  */
 export const CommitLatencySchema: GenMessage<CommitLatency> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 26);
+  messageDesc(file_holdfast_machines_v1_machines, 28);
 
 /**
  * The disk space of the nodes that are reporting. A shared disk is counted once. The fields from file_bytes to
@@ -1388,7 +1456,7 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
  * Use `create(CapacitySchema)` to create a new message.
  */
 export const CapacitySchema: GenMessage<Capacity> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 27);
+  messageDesc(file_holdfast_machines_v1_machines, 29);
 
 /**
  * Which kinds of events the cluster writes (ADR 26).
@@ -1429,7 +1497,7 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
  * Use `create(FeatureLevelSchema)` to create a new message.
  */
 export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 28);
+  messageDesc(file_holdfast_machines_v1_machines, 30);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -1545,7 +1613,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 29);
+  messageDesc(file_holdfast_machines_v1_machines, 31);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -1614,7 +1682,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 30);
+  messageDesc(file_holdfast_machines_v1_machines, 32);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -1689,7 +1757,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 31);
+  messageDesc(file_holdfast_machines_v1_machines, 33);
 
 /**
  * The service that supervisors call. A supervisor verifies the master's certificate, and authenticates itself with a
@@ -1708,6 +1776,18 @@ export const MachineService: GenService<{
     methodKind: "unary";
     input: typeof ReportRequestSchema;
     output: typeof ReportResponseSchema;
+  },
+  /**
+   * Issues a join token for a machine that has proved to the caller that it knows the secret of the seeds (ADR 87). The
+   * caller must be a member and have the join secret. Repeating the call has no effect. Errors: denied, invalidArgument,
+   * tooBusy.
+   *
+   * @generated from rpc holdfast.machines.v1.MachineService.InviteMachine
+   */
+  inviteMachine: {
+    methodKind: "unary";
+    input: typeof InviteMachineRequestSchema;
+    output: typeof InviteMachineResponseSchema;
   },
   /**
    * Streams a backup that is encrypted with the cluster's backup key. Errors: denied, precondition (the cluster has no

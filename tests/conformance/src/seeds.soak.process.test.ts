@@ -1,0 +1,168 @@
+import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { signIn, type EdgeClient } from "./edge-client.ts";
+import { isComplete, prepareSeededMachines, untilShown, type SeededMachines } from "./seeded-machines.ts";
+
+const ready = "Holdfast is ready";
+const three = ["m1", "m2", "m3"];
+const timeout = 900_000;
+
+async function startThree(machines: SeededMachines): Promise<EdgeClient> {
+  for (const number of [1, 2, 3]) machines.start(number);
+  const codes = (await Promise.all([machines.init(), machines.init(), machines.init()])).map(({ code }) => code);
+  expect(codes.toSorted((left, right) => left - right)).toEqual([0, 4, 4]);
+  for (const number of [1, 2, 3]) await machines.untilPrinted(number, ready);
+  const client = await signIn(machines.origin(1));
+  await untilShown(client, "three machines", (overview) => isComplete(three, overview));
+  return client;
+}
+
+/** Uploads a file, and returns a function that checks it through the gateway at an origin. */
+async function upload(client: EdgeClient): Promise<(origin: string) => Promise<void>> {
+  const bytes = randomBytes(5_000_000);
+  expect((await client.put("file", bytes)).status).toBe(201);
+  const { entry } = await client.drive.getEntry({ path: "/file" });
+  return async (origin) => {
+    const headers = { Authorization: `Bearer ${client.token}` };
+    const response = await fetch(`${origin}/api/v1/files/${entry?.entryId}/content`, { headers });
+    expect(bytes.equals(new Uint8Array(await response.arrayBuffer()))).toBe(true);
+  };
+}
+
+async function loseVolume(machines: SeededMachines, number: number): Promise<string> {
+  await machines.kill(number);
+  const oldPath = path.join(machines.folder, `old-${number}`);
+  await rename(machines.dataPath(number), oldPath);
+  return oldPath;
+}
+
+test("every machine in turn loses its volume and is replaced", { timeout }, async () => {
+  const machines = await prepareSeededMachines(3);
+  const client = await startThree(machines);
+  const check = await upload(client);
+  for (const number of [1, 2, 3]) {
+    await loseVolume(machines, number);
+    machines.start(number);
+    expect((await machines.init("--if-needed", "--json")).json()).toMatchObject({ isCreated: false });
+    await machines.untilPrinted(number, ready);
+    const origin = machines.origin(number);
+    await untilShown({ ...client, origin }, `a new m${number}`, (overview) => isComplete(three, overview));
+    await check(origin);
+  }
+
+  // The old volume turns up again, in place of the new one.
+  await machines.kill(1);
+  const old = machines.start(1, { HOLDFAST_DATA: path.join(machines.folder, "old-1") });
+  expect(await old.exited).toBe(2);
+  expect(old.output()).toContain("a new machine has replaced it");
+  machines.start(1);
+  await untilShown(client, "the same three machines", (overview) => isComplete(three, overview));
+
+  const secret = (await readFile(machines.secretFile, "utf8")).trim();
+  const files = await readdir(machines.dataPath(2), { recursive: true, withFileTypes: true });
+  for (const file of files.filter((each) => each.isFile() && !each.name.startsWith("ballast"))) {
+    const content = await readFile(path.join(file.parentPath, file.name)).catch(() => Buffer.alloc(0));
+    expect(content.includes(secret), file.name).toBe(false);
+  }
+
+  // Two volumes are lost at the same time, and one of them is found again.
+  await rm(path.join(machines.folder, "old-1"), { recursive: true });
+  await rm(path.join(machines.folder, "old-2"), { recursive: true });
+  await machines.kill(2);
+  await loseVolume(machines, 1);
+  const found = await loseVolume(machines, 2);
+  for (const number of [1, 2]) machines.start(number);
+  for (const number of [1, 2, 3]) await machines.untilPrinted(number, "lost the majority of its masters");
+  expect((await machines.init()).code).toBe(4);
+  await machines.kill(3);
+  expect((await machines.init("--if-needed", "--timeout", "2s")).code).toBe(7);
+  expect([1, 2].map((number) => existsSync(machines.dataPath(number)))).toEqual([false, false]);
+  await machines.kill(2);
+  await rename(found, machines.dataPath(2));
+  for (const number of [2, 3]) machines.start(number);
+  await untilShown(client, "the recovered cluster", (overview) => isComplete(three, overview));
+  await check(machines.origin(1));
+});
+
+test("a machine is added, removed, and joins again under its name with a new secret", { timeout }, async () => {
+  const machines = await prepareSeededMachines(3);
+  const client = await startThree(machines);
+  await upload(client);
+  await machines.kill(1);
+  machines.start(4);
+  await machines.untilPrinted(4, ready);
+  machines.start(1);
+  const four = await untilShown(client, "four machines", (overview) => isComplete([...three, "m4"], overview));
+  expect(four.machines.find(({ name }) => name === "m4")).toMatchObject({ wantsMaster: false, hasGateway: true });
+
+  const environment = { HOLDFAST_SERVER: client.origin, HOLDFAST_TOKEN: client.token };
+  await machines.commandLine.ok(["admin", "machine", "remove", "m4", "--force", "--yes"], { environment });
+  await machines.untilPrinted(4, "An administrator removed this machine");
+  await machines.kill(4);
+  expect(await machines.start(4).exited).toBe(2);
+
+  await rm(machines.dataPath(4), { recursive: true });
+  const oldSecretFile = path.join(machines.folder, "old-secret");
+  await rename(machines.secretFile, oldSecretFile);
+  await writeFile(machines.secretFile, randomBytes(32).toString("hex"));
+  const refused = machines.start(4, { HOLDFAST_JOIN_SECRET_FILE: oldSecretFile });
+  expect([await refused.exited, existsSync(machines.dataPath(4))]).toEqual([1, false]);
+  expect(refused.output()).toContain("The secret in --join-secret-file was rejected");
+  machines.start(4);
+  await untilShown(client, "m4 again", (overview) => isComplete([...three, "m4"], overview));
+});
+
+test("an old volume that holds the last replicas is still used after its replacement", { timeout }, async () => {
+  const machines = await prepareSeededMachines(3);
+  const client = await startThree(machines);
+  const environment = { HOLDFAST_SERVER: client.origin, HOLDFAST_TOKEN: client.token };
+  await machines.commandLine.ok(["admin", "replication", "1", "--yes"], { environment });
+  const check = await upload(client);
+  const { status } = await untilShown(
+    client,
+    "the replicas",
+    (overview) =>
+      isComplete(three, overview) && (overview.status?.nodes ?? []).some(({ chunkCount }) => chunkCount > 0n),
+  );
+  const number = Number(status?.nodes.find(({ chunkCount }) => chunkCount > 0n)?.name.slice(1));
+  const oldPath = await loseVolume(machines, number);
+  machines.start(number);
+  await machines.untilPrinted(number, ready);
+  await untilShown(
+    client,
+    "missing chunks",
+    (overview) => (overview.status?.chunks?.missing ?? 0n) > 0n && overview.status?.nodes.length === 4,
+  );
+
+  const old = machines.start(5, { HOLDFAST_DATA: oldPath });
+  expect(await old.exited).toBe(2);
+  await untilShown(client, "the rescued chunks", (overview) => isComplete(three, overview));
+  await check(client.origin);
+});
+
+test(
+  "a cluster that was created without seeds adopts them, and its first machine is replaced",
+  { timeout },
+  async () => {
+    const machines = await prepareSeededMachines(3);
+    machines.start(1, {
+      HOLDFAST_SEEDS: "",
+      HOLDFAST_JOIN_SECRET_FILE: "",
+      HOLDFAST_CHUNKSERVERS: "2",
+      HOLDFAST_MASTERS: "1",
+    });
+    await machines.untilPrinted(1, ready);
+    const client = await signIn(machines.origin(1));
+    const check = await upload(client);
+    await machines.kill(1);
+    for (const number of [1, 2, 3]) machines.start(number);
+    await untilShown(client, "three machines", ({ tolerance }) => tolerance?.canLoseAny === true);
+    await loseVolume(machines, 1);
+    machines.start(1);
+    await untilShown(client, "a new m1", (overview) => isComplete(three, overview));
+    await check(client.origin);
+  },
+);
