@@ -114,15 +114,23 @@ function leaving(tables: TableReader, entryId: number): readonly Touch[] {
 /** Returns a refusal if a lock forbids a change. Otherwise it appends the locks that the change removes to `ended`. */
 function judgeTouch(tables: TableReader, touch: Touch, asker: Asker, ended: PlacedLock[]): Refused | undefined {
   const belowIds = touch.isLeaving === true ? lockedBelow(tables, touch.entryId) : [];
-  for (const entryId of [touch.entryId, ...belowIds]) {
-    // An entry that this decision creates does not exist yet. Its parent folder is checked separately.
-    const found = locate(tables, entryId);
-    if (found === undefined || found.isInTrash) continue;
+  // An entry that this decision creates does not exist yet. Its parent folder is checked separately.
+  const examined = [...new Set([touch.entryId, ...belowIds])]
+    .flatMap((entryId) => locate(tables, entryId) ?? [])
+    .filter(({ isInTrash }) => !isInTrash);
+  const examinedByParent = Map.groupBy(examined, ({ entry }) => entry.parentId);
+  // If there are several shared locks, the token of any one of them is enough.
+  const firstUnlessPresented = (locks: readonly PlacedLock[]) =>
+    locks.some((lock) => isPresented(lock, asker.principal)) ? undefined : locks[0];
+  for (const found of examined) {
+    const { entryId, entry } = found;
     const locks = locksCovering(tables, found);
     const active = locks.filter((lock) => isActive(tables, lock, asker.atMs));
-    // If there are several shared locks, the token of any one of them is enough.
-    if (active[0] !== undefined && !active.some((lock) => isPresented(lock, asker.principal)))
-      return lockedRefusal(tables, active[0], { ...asker, entryId });
+    // Children without locks of their own leave with the folder, and only its deep locks cover them.
+    const takesOthers = touch.isLeaving === true && entry.childCount > (examinedByParent.get(entryId)?.length ?? 0);
+    const onOthers = takesOthers ? active.filter(({ isDeep }) => isDeep) : [];
+    const obstacle = firstUnlessPresented(active) ?? firstUnlessPresented(onOthers);
+    if (obstacle !== undefined) return lockedRefusal(tables, obstacle, { ...asker, entryId });
     const isOver = (lock: PlacedLock) => !active.includes(lock) && !isPresented(lock, asker.principal);
     ended.push(...locks.filter((lock) => isOver(lock) || (touch.isLeaving === true && lock.entryId === entryId)));
   }

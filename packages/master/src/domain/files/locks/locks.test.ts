@@ -288,6 +288,14 @@ test("an exclusive lock allows no other lock, and the token of any one shared lo
   expect([run(ann, locking(spareId, shared)), run(ann, locking(ann))]).toEqual(["locked", "done"]);
 });
 
+test("a shared lock on a folder alone does not let its holder move contents that someone else has locked", () => {
+  const token = lock(ann, docsId, { isShared: true, isDeep: false });
+  lock(bob, docsId, { isShared: true, isDeep: true });
+  const moving = moveEntry({ entryId: aboveId, targetName: "Renamed" });
+  expect(run(ann, moving, token)).toBe("locked");
+  expect(run(ann, moving, token, lock(ann, fileId, { isShared: true }))).toBe("done");
+});
+
 test("locking a free name creates an empty file in the same step, if at least one byte is free", () => {
   const free = (name: string) => locking(0, { path: `/Shared with me/Docs/${name}` });
   const made = attempt(bob, free("new"));
