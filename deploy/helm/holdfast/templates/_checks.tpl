@@ -1,0 +1,37 @@
+{{/* Refuses combinations of values that values.schema.json cannot explain clearly. */}}
+{{- define "holdfast.checkValues" -}}
+{{- $managed := list "data" "name" "port" "s3-port" "base-port" "health-port" "advertise-host" "seeds" "join" "join-secret-file" "masters" "gateway" "stop-delay-seconds" "stop-grace-seconds" -}}
+{{- range $name := concat (keys .Values.settings) (keys .Values.secretFiles) -}}
+{{- if has $name $managed -}}
+{{- fail (printf "The chart manages the setting %s. Remove it from settings and secretFiles." $name) -}}
+{{- else if has $name (list "restore" "restore-key-file") -}}
+{{- fail (printf "The setting %s would apply to every pod at every start. To restore a backup, see docs/administration/maintain-on-kubernetes.md." $name) -}}
+{{- else if and (hasKey $.Values.settings $name) (hasKey $.Values.secretFiles $name) -}}
+{{- fail (printf "%s is in both settings and secretFiles. Remove one of them." $name) -}}
+{{- end -}}
+{{- end -}}
+{{- if ne (empty .Values.admin.email) (empty .Values.admin.existingSecret) -}}
+{{- fail "Set both admin.email and admin.existingSecret, or neither of them." -}}
+{{- end -}}
+{{- if and .Values.ingress.enabled (not .Values.ingress.host) -}}
+{{- fail "Set ingress.host to the host name of the web app, such as drive.example.org." -}}
+{{- end -}}
+{{- if and .Values.ingress.enabled .Values.ingress.s3Host (eq .Values.ingress.host .Values.ingress.s3Host) -}}
+{{- fail "S3 needs its own host name. Set ingress.s3Host to a name that differs from ingress.host." -}}
+{{- end -}}
+{{- if and .Values.ingress.enabled .Values.ingress.s3Host (not .Values.s3.enabled) -}}
+{{- fail "ingress.s3Host is set, but S3 is turned off. Remove the host name, or set s3.enabled to true." -}}
+{{- end -}}
+{{- end }}
+
+{{/*
+Refuses an upgrade that changes the volumes. Kubernetes would refuse it too, but without advice, and only after Helm has
+changed the other resources.
+*/}}
+{{- define "holdfast.checkPersistence" -}}
+{{- $name := include "holdfast.fullname" . -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "metadata" "annotations" "holdfast/persistence" "" -}}
+{{- if and $installed (ne $installed (toJson .Values.persistence)) -}}
+{{- fail (printf "Kubernetes cannot change the volumes of the StatefulSet %s, so nothing was changed. Keep persistence at %s, or follow \"Enlarge the volumes\" in docs/administration/maintain-on-kubernetes.md." $name $installed) -}}
+{{- end -}}
+{{- end }}

@@ -1,0 +1,81 @@
+{{/* The name of the StatefulSet. It is short enough for the suffixes that the chart and Kubernetes add. */}}
+{{- define "holdfast.fullname" -}}
+{{- $name := ternary .Release.Name (printf "%s-holdfast" .Release.Name) (contains "holdfast" .Release.Name) -}}
+{{- .Values.fullnameOverride | default $name | replace "." "-" | trunc 48 | trimSuffix "-" -}}
+{{- end }}
+
+{{/* The labels that all pods of this release have. Selectors are immutable, so these must never change. */}}
+{{- define "holdfast.releaseLabels" -}}
+app.kubernetes.io/name: holdfast
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* The labels that select the machines, but not the pod of the init Job. */}}
+{{- define "holdfast.machineLabels" -}}
+{{ include "holdfast.releaseLabels" . }}
+app.kubernetes.io/component: machine
+{{- end }}
+
+{{- define "holdfast.labels" -}}
+{{ include "holdfast.releaseLabels" . }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimSuffix "-" }}
+{{- end }}
+
+{{- define "holdfast.image" -}}
+{{- $repository := required "Set image.repository to the Holdfast image in your registry. See docs/administration/run-on-kubernetes.md." .Values.image.repository -}}
+{{- if .Values.image.digest -}}
+{{ $repository }}@{{ .Values.image.digest }}
+{{- else -}}
+{{ $repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- end -}}
+{{- end }}
+
+{{/* The DNS domain in which each pod has a name that survives its restarts. */}}
+{{- define "holdfast.peerDomain" -}}
+{{ include "holdfast.fullname" . }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* The DNS names of the first pods, separated by commas. It takes a list of the root context and a count. */}}
+{{- define "holdfast.peerNames" -}}
+{{- $root := first . -}}
+{{- $names := list -}}
+{{- range until (int (last .)) -}}
+{{- $names = append $names (printf "%s-%d.%s" (include "holdfast.fullname" $root) . (include "holdfast.peerDomain" $root)) -}}
+{{- end -}}
+{{- join "," $names -}}
+{{- end }}
+
+{{/* The URL of a host name of the Ingress. It takes a list of the root context and the host name. */}}
+{{- define "holdfast.ingressUrl" -}}
+{{ ternary "https" "http" (first .).Values.ingress.tls.enabled }}://{{ last . }}
+{{- end }}
+
+{{- define "holdfast.joinSecretName" -}}
+{{ .Values.joinSecret.existingSecret | default (printf "%s-join" (include "holdfast.fullname" .)) }}
+{{- end }}
+
+{{/* The source of a projected volume that provides the join secret. */}}
+{{- define "holdfast.joinSecretSource" -}}
+secret:
+  name: {{ include "holdfast.joinSecretName" . }}
+  items: [{ key: {{ .Values.joinSecret.key | quote }}, path: join-secret }]
+{{- end }}
+
+{{/* The value of a setting as Holdfast reads it. Without toJson, Helm would write a large number as 4e+09. */}}
+{{- define "holdfast.settingText" -}}
+{{- if kindIs "slice" . }}{{ join "," . }}{{ else if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end -}}
+{{- end }}
+
+{{/* The fields that the pods of the machines and of the init Job have in common. */}}
+{{- define "holdfast.podFields" -}}
+automountServiceAccountToken: false
+# A Service named "holdfast" would otherwise set HOLDFAST_PORT to a URL.
+enableServiceLinks: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- range $field := list "imagePullSecrets" "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" }}
+{{- with get $.Values $field }}
+{{ $field }}: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- end }}
