@@ -131,8 +131,6 @@ export async function followSetUp(
 }
 
 async function issueSetupToken(deps: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
-  // A new token invalidates any setup link that another gateway has published. A token is therefore issued only if this
-  // gateway can publish a link of its own.
   if (deps.setupLink.publish === undefined) return;
   const token = newToken(deps.random);
   const value = create(IssueSetupTokenSchema, {

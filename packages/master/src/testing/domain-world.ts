@@ -46,7 +46,7 @@ export class DomainWorld {
     return {
       atMs: this.atMs,
       term: 1,
-      actor: "test",
+      actor: this.actor,
       writeCopiesMin: 2,
       nodes: new Map([1, 2, 3].map((nodeId) => [nodeId, observed(nodeId)])),
     };

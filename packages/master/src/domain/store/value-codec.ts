@@ -113,17 +113,21 @@ export function listOf<T>(item: Field<T>): Field<readonly T[]> {
   };
 }
 
-/** Encodes an optional list of ids. An empty list is read back as undefined. */
-export const optionalIds: Field<readonly number[] | undefined> = {
-  write: (ids, writer) => idList.write(ids ?? [], writer),
-  read: (reader) => {
-    const ids = idList.read(reader);
-    return ids.length === 0 ? undefined : ids;
-  },
-  absent: undefined,
-};
+/** Encodes an optional list. An empty list is read back as undefined. */
+export function optionalListOf<T>(item: Field<T>): Field<readonly T[] | undefined> {
+  const list = listOf(item);
+  return {
+    write: (values, writer) => list.write(values ?? [], writer),
+    read: (reader) => {
+      const values = list.read(reader);
+      return values.length === 0 ? undefined : values;
+    },
+    absent: undefined,
+  };
+}
 
-const idList = listOf(uint);
+/** Encodes an optional list of ids. */
+export const optionalIds = optionalListOf(uint);
 
 // All records are written in one reused buffer.
 const recordWriter = new ByteWriter(4096);

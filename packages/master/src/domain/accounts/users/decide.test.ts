@@ -84,6 +84,17 @@ describe("createUser", () => {
     expect(world.run({ kind: "issueSetupToken", tokenSha256, lifetimeMs: 1000 })).toBe("precondition");
   });
 
+  it("accepts the newest setup token of each gateway", () => {
+    const tokens = ["cellar", "attic", "slip", "attic"].map((gateway) => {
+      const tokenSha256 = world.token();
+      world.actor = `gateway:${gateway}`;
+      world.must({ kind: "issueSetupToken", tokenSha256, lifetimeMs: 1000 });
+      return tokenSha256;
+    });
+    const accepted = tokens.map((setupTokenSha256) => world.decide(createUser({ setupTokenSha256 })).ok);
+    expect(accepted).toEqual([true, false, true, true]);
+  });
+
   it("refuses malformed setup tokens", () => {
     expect(world.run({ kind: "issueSetupToken", tokenSha256: new Uint8Array(31), lifetimeMs: 1000 })).toBe(
       "invalidArgument",

@@ -2,6 +2,7 @@ import { dayMs, equalBytes, normaliseEmail, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, notFound, notInitialised, refuse, refuseVerbatim } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
 import { accountsByEmail, personOf, usersSet, type Account } from "../../kernel/users.ts";
@@ -11,7 +12,7 @@ import { checkContact, checkEmail, checkPasswordHash, checkPersonName, checkToke
 import { checkLastAdministrator } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { endLinks } from "./links.ts";
-import { setupTable } from "./state.ts";
+import { setupLinks } from "./state.ts";
 
 /**
  * Creates an account. The request comes from an administrator, from the setup link, or from a gateway at startup.
@@ -72,9 +73,8 @@ function decidePresentUser(
 }
 
 function isValidSetupToken(tables: TableReader, tokenSha256: Uint8Array, { atMs }: DecideContext): boolean {
-  const setup = tables.get(setupTable, []);
-  if (setup === undefined || setup.expiresAtMs <= atMs) return false;
-  return orderedCount(tables, usersSet) === 0 && equalBytes(setup.tokenSha256, tokenSha256);
+  if (orderedCount(tables, usersSet) > 0) return false;
+  return setupLinks(tables).some((link) => link.expiresAtMs > atMs && equalBytes(link.tokenSha256, tokenSha256));
 }
 
 /** Changes a password, revokes the account's password links, and ends all its sessions except the caller's. */
@@ -92,7 +92,10 @@ export function decideChangePassword(tables: TableReader, command: CommandOf<"ch
 
 const setupLifetimeMsMax = 30 * dayMs;
 
-/** Issues the setup link, which is used to create the first account. Any previous setup link is replaced. */
+/**
+ * Issues a setup link, which is used to create the first account. The links of other gateways stay valid, because
+ * machines that start together each print their own link.
+ */
 export function decideIssueSetupToken(
   tables: TableReader,
   command: CommandOf<"issueSetupToken">,
@@ -111,5 +114,6 @@ export function decideIssueSetupToken(
       "AlreadySetUp",
     );
   }
-  return decided({ kind: "setupTokenIssued", tokenSha256, expiresAtMs: context.atMs + lifetimeMs });
+  const issuer = hasLevel(tables, featureLevels.isolation) ? context.actor : undefined;
+  return decided({ kind: "setupTokenIssued", tokenSha256, expiresAtMs: context.atMs + lifetimeMs, issuer });
 }

@@ -10,7 +10,7 @@ import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { newestFirstKey, oldestFirstKey } from "../../store/time-key.ts";
 import { indexProviderSession, unindexProviderSession } from "./provider-sessions.ts";
-import { sessionExpirySet, sessionsSet, sessionTable, setupTable, type SessionRecord } from "./state.ts";
+import { sessionExpirySet, sessionsSet, sessionTable, setupLinks, setupTable, type SessionRecord } from "./state.ts";
 
 /** Stores an account with its root folder, and invalidates the setup link. */
 export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">, context: EvolveContext): void {
@@ -57,9 +57,15 @@ function changeUser(tables: Tables, userId: number, change: Partial<UserRecord>)
   tables.set(usersTable, [userId], { ...user, ...change, accessEpoch });
 }
 
-/** Stores the link with which the first account is created. */
+const setupLinksMax = 32;
+
+/** Stores a link with which the first account is created. It replaces the earlier link of the same gateway. */
 export function evolveSetupTokenIssued(tables: Tables, event: EventOf<"setupTokenIssued">): void {
-  tables.set(setupTable, [], { tokenSha256: event.tokenSha256, expiresAtMs: event.expiresAtMs });
+  const { tokenSha256, expiresAtMs, issuer = "" } = event;
+  const others = setupLinks(tables)
+    .filter((link) => link.issuer !== issuer)
+    .slice(0, setupLinksMax - 1);
+  tables.set(setupTable, [], { tokenSha256, expiresAtMs, issuer, others: others.length > 0 ? others : undefined });
 }
 
 /** Stores a session and adds it to its indexes. */

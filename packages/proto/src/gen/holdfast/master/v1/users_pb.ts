@@ -462,8 +462,8 @@ export const IdentitySchema: GenMessage<Identity> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_users, 10);
 
 /**
- * Issues the token for creating the first account. An earlier token becomes invalid. Errors: precondition (there is an
- * account).
+ * Issues the token for creating the first account. The same gateway's earlier token becomes invalid. Errors:
+ * precondition (there is an account).
  *
  * @generated from message holdfast.master.v1.IssueSetupToken
  */
