@@ -60,6 +60,7 @@ const parts: readonly Step[] = [
   tests("compose", "--network", "compose.soak"),
   tests("package", "--network", "package.soak"),
   tests("release", "--network", "release.soak"),
+  script("kubernetes", "tests/chaos/src/kubernetes/main.ts"),
   chaos("one-process", "machine"),
   script("bit-rot", "tests/chaos/src/main.ts", "--bit-rot", "--seed", seed),
   script("restarts", "tests/chaos/src/main.ts", "--rolling-restarts", "1", "--seed", seed),

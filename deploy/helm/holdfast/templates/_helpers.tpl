@@ -36,12 +36,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{ include "holdfast.fullname" . }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
-{{/* The DNS names of the first pods, separated by commas. It takes a list of the root context and a count. */}}
-{{- define "holdfast.peerNames" -}}
-{{- $root := first . -}}
+{{/* The DNS names of the first three pods. Further pods are not seeds, so adding them restarts no other pod. */}}
+{{- define "holdfast.seeds" -}}
 {{- $names := list -}}
-{{- range until (int (last .)) -}}
-{{- $names = append $names (printf "%s-%d.%s" (include "holdfast.fullname" $root) . (include "holdfast.peerDomain" $root)) -}}
+{{- range until (int (min 3 (.Values.replicaCount | default 3))) -}}
+{{- $names = append $names (printf "%s-%d.%s" (include "holdfast.fullname" $) . (include "holdfast.peerDomain" $)) -}}
 {{- end -}}
 {{- join "," $names -}}
 {{- end }}

@@ -21,9 +21,8 @@ spec:
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       args: [init, --if-needed]
       env:
-        # The Job asks every machine, so that it creates no cluster while any of them still belongs to one.
         - name: HOLDFAST_SEEDS
-          value: {{ include "holdfast.peerNames" (list . .Values.replicaCount) }}
+          value: {{ include "holdfast.seeds" . }}
         - { name: HOLDFAST_JOIN_SECRET_FILE, value: /run/holdfast/join-secret }
       resources: {{- toYaml .Values.init.resources | nindent 8 }}
       securityContext: {{- toYaml .Values.securityContext | nindent 8 }}

@@ -36,5 +36,5 @@ spec:
   selector: {{- include "holdfast.machineLabels" . | nindent 4 }}
   ports:
     - { name: http, port: 8080, targetPort: http }
-    - { name: cluster, port: 7300, targetPort: cluster }
+    - { name: seeds, port: 7300, targetPort: seeds }
     - { name: health, port: 7400, targetPort: health }

@@ -91,19 +91,14 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: HOLDFAST_ADVERTISE_HOST
               value: $(HOLDFAST_NAME).{{ include "holdfast.peerDomain" . }}
-            # The seeds do not depend on replicaCount, so that scaling does not restart the existing pods.
             - name: HOLDFAST_SEEDS
-              value: {{ include "holdfast.peerNames" (list . 3) }}
+              value: {{ include "holdfast.seeds" . }}
             - { name: HOLDFAST_JOIN_SECRET_FILE, value: /run/holdfast/join-secret }
             - { name: HOLDFAST_DATA, value: /data }
             - { name: HOLDFAST_HOST, value: 0.0.0.0 }
             - { name: HOLDFAST_PORT, value: "8080" }
             - { name: HOLDFAST_S3_PORT, value: {{ ternary "9000" "0" .Values.s3.enabled | quote }} }
-            - { name: HOLDFAST_BASE_PORT, value: "7300" }
             - { name: HOLDFAST_HEALTH_PORT, value: "7400" }
-            - { name: HOLDFAST_MASTERS, value: "1" }
-            - { name: HOLDFAST_CHUNKSERVERS, value: "1" }
-            - { name: HOLDFAST_PRESET, value: production }
             # The Service sends requests to every pod.
             - { name: HOLDFAST_GATEWAY, value: "yes" }
             - { name: HOLDFAST_STOP_DELAY_SECONDS, value: {{ .Values.stopDelaySeconds | quote }} }
@@ -133,7 +128,7 @@ spec:
             {{- if .Values.s3.enabled }}
             - { name: s3, containerPort: 9000 }
             {{- end }}
-            - { name: cluster, containerPort: 7300 }
+            - { name: seeds, containerPort: 7300 }
             - { name: health, containerPort: 7400 }
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext: {{- toYaml .Values.securityContext | nindent 12 }}
