@@ -16,8 +16,8 @@ import { readSource } from "./source.ts";
 import { installationFolder, planTree } from "./tree.ts";
 
 const userId = 7300;
-/** The programs that `bin/holdfast` needs. */
-const programs = ["/bin/sh", "/bin/readlink"];
+/** The programs that `bin/holdfast` needs, and those that the Kubernetes guides run in a pod. */
+const programs = ["sh", "readlink", "cat", "ls", "mkdir", "mv", "rm", "sleep", "tar"].map((name) => `/bin/${name}`);
 
 /** Returns the operating system for `files`: the shared libraries that they link to, a shell, fonts and a user. */
 function systemFiles(files: readonly ReleaseFile[]): readonly ReleaseFile[] {
