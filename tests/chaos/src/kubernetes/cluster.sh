@@ -71,6 +71,8 @@ create_cgroups() {
     [ -d "$parent" ] || continue
     mkdir "$parent/holdfast-kubernetes-$$"
     echo "$parent/holdfast-kubernetes-$$" >>"$folder/cgroups"
+    # With the default weight, the whole cluster would get the processor time of a single process on a busy machine.
+    if [ -e "$parent/cpu.shares" ]; then echo 8192 >"$parent/holdfast-kubernetes-$$/cpu.shares"; fi
     if [ "$controllers" = cpuset ]; then
       for file in cpuset.cpus cpuset.mems; do cat "$parent/$file" >"$parent/holdfast-kubernetes-$$/$file"; done
     fi

@@ -69,7 +69,7 @@ export class Installation {
   /** Changes values and applies them. Returns when all pods are ready. */
   async upgrade(changes: Readonly<Record<string, unknown>>): Promise<void> {
     await this.setValues(changes);
-    await this.follow("helm upgrade holdfast deploy/helm/holdfast --values values.yaml --wait");
+    await this.follow("helm upgrade holdfast deploy/helm/holdfast --values values.yaml --wait --timeout 30m");
   }
 
   /** Signs in the command line of the first pod. */

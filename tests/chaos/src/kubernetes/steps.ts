@@ -10,7 +10,7 @@ import { type EdgeClient, signIn, testUser, waitFor } from "@holdfast/tests-conf
 import { imageRepository, type Installation, newBuild, repository } from "./installation.ts";
 
 const settleTimeoutMs = 300_000;
-const helmInstall = "helm install holdfast deploy/helm/holdfast --values values.yaml --wait";
+const helmInstall = "helm install holdfast deploy/helm/holdfast --values values.yaml --wait --timeout 30m";
 const deletePods = "kubectl delete pod --selector app.kubernetes.io/instance=holdfast";
 const rolloutStatus = "kubectl rollout status statefulset/holdfast";
 
