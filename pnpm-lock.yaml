@@ -418,6 +418,9 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@holdfast/observability':
+        specifier: workspace:*
+        version: link:../observability
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../proto

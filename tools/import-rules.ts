@@ -18,7 +18,7 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
   previews: ["base", "runtime", "observability", "text"],
   gateway: ["base", "proto", "runtime", "observability", "rpc", "client", "trust", "previews", "i18n"],
   web: ["base", "proto", "text", "i18n"],
-  cli: ["base", "proto", "runtime"],
+  cli: ["base", "proto", "runtime", "observability"],
   supervisor: ["base", "proto", "runtime", "observability", "rpc", "trust"],
 };
 

@@ -1,5 +1,6 @@
 import { logout, userCreate, whoami } from "./commands/account.ts";
 import { activity, notifications } from "./commands/activity.ts";
+import { adminSupportBundle } from "./commands/admin-support-bundle.ts";
 import { adminBackup } from "./commands/admin-backup.ts";
 import { adminNewEncryptionKey } from "./commands/admin-encryption-key.ts";
 import { adminEvents } from "./commands/admin-events.ts";
@@ -158,6 +159,7 @@ export const commandGroups: readonly CommandGroup[] = [
     isForAdministrators: true,
     commands: [
       adminBackup,
+      adminSupportBundle,
       adminFsck,
       adminRepair,
       adminBalance,

@@ -5,6 +5,7 @@ import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { HistoryService } from "@holdfast/proto/history/v1/history";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { SupportService } from "@holdfast/proto/support/v1/support";
 import { BackupRequestSchema, BackupService } from "@holdfast/proto/master/v1/backup";
 import { CommandService, ExecuteGroupRequestSchema, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -70,6 +71,7 @@ export interface MasterClient {
   readonly history: ServiceClient<typeof HistoryService>;
   readonly fsck: ServiceClient<typeof FsckService>;
   readonly overview: ServiceClient<typeof OverviewService>;
+  readonly support: ServiceClient<typeof SupportService>;
   /**
    * Streams the changes after `fromIndex`. The stream ends when another master becomes the leader, and throws if the
    * connection breaks. In both cases, the next call connects to a different master.
@@ -136,6 +138,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     history: leaderQueries(HistoryService, caller, timeoutMs),
     fsck: leaderQueries(FsckService, caller, timeoutMs),
     overview: leaderQueries(OverviewService, caller, timeoutMs),
+    support: leaderQueries(SupportService, caller, timeoutMs),
     watch: (fromIndex, signal) => watchFrom({ caller, network: options.network, fromIndex, signal }),
     async *backup(recipient, signal) {
       const client = options.network.client(BackupService, caller.leaderAddress());

@@ -43,6 +43,8 @@ import { createJoinGate, type JoinGate } from "./services/fleet/join-gate.ts";
 import { createFsckService } from "./services/fsck-service.ts";
 import { createJoinService } from "./services/join-service.ts";
 import { ListingSnapshots } from "./services/listing-snapshots.ts";
+import { DiagnosticsRequests } from "./services/machines/diagnostics-requests.ts";
+import { createSupportService } from "./services/support-service.ts";
 import { createMachineService } from "./services/machine-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 
@@ -144,6 +146,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
   const members = () => listMembers(config, raft);
   const backups = { backup: ports.backup, snapshots: stateMachine.snapshots, gate, members, clock: clusterClock };
   const listings = new ListingSnapshots({ ...ports, store });
+  const diagnostics = new DiagnosticsRequests(timers);
   const services = [
     createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
@@ -151,8 +154,10 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     createFleetControlService({ masters: views.masters, raft, store, leadership, sendCommand }),
     createFsckService({ store, copySets, search, machines, submitter, leadership, gate, timers }),
     createBackupService(backups),
+    createSupportService(leadership, diagnostics),
     createMachineService({
       ...backups,
+      diagnostics,
       store,
       preset,
       submitter,

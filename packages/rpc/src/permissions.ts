@@ -14,6 +14,7 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.history.v1.HistoryService": ["gateway", "master"],
   "holdfast.fsck.v1.FsckService": ["gateway"],
   "holdfast.machines.v1.OverviewService": ["gateway"],
+  "holdfast.support.v1.SupportService": ["gateway"],
   "holdfast.chunk.v1.ChunkDataService": ["gateway", "master", "node"],
   "holdfast.chunk.v1.ChunkControlService": ["gateway", "master", "node"],
   "holdfast.chunk.v1.ChunkFileService": ["gateway"],

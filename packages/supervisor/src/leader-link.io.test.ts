@@ -32,6 +32,7 @@ it("fetches records from the master that responded to the report, even if the li
     inviteMachine: () => expect.unreachable(),
     awaitRevocation: () => expect.unreachable(),
     announceStop: () => expect.unreachable(),
+    sendDiagnostics: () => expect.unreachable(),
   });
   const leader = await network.listen("127.0.0.1:0", [service]);
   cleanup.defer(() => leader.close(0));

@@ -10,6 +10,7 @@ import {
   MachineService,
   ReportRequestSchema,
   type ReportResponse,
+  SendDiagnosticsRequestSchema,
 } from "@holdfast/proto/machines/v1/machines";
 import { createLeaderCaller } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
@@ -33,9 +34,10 @@ export interface LeaderLink {
     readonly tokenSha256: Uint8Array;
     readonly name: string;
   }): Promise<void>;
-  /** This method and the next two call the master that responded to the last report. */
+  /** This method and the next three call the master that responded to the last report. */
   fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
   fetchLabels(after: RecoveryPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
+  sendDiagnostics(pseudonymKey: Uint8Array, files: Uint8Array, signal: AbortSignal): Promise<void>;
   /**
    * Resolves when the leader may have a revocation that is newer than the `recorded` position. The call is cancelled if
    * a different master responds to a report.
@@ -57,6 +59,7 @@ const awaitRevocationTimeoutMs = 70_000;
 const announceStopTimeoutMs = 2500;
 /** Long enough to try a dead master first, and then find the leader. */
 const inviteTimeoutMs = 5000;
+const diagnosticsTimeoutMs = 20_000;
 
 /**
  * Connects to the masters. The machine's secret is sent to a master only if its certificate was issued by `authority`,
@@ -100,6 +103,12 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
         afterChangeNumber: changeNumber === undefined ? undefined : BigInt(changeNumber),
       });
       return network.client(MachineService, leaderAddress()).fetchLabels(request, { signal });
+    },
+    async sendDiagnostics(pseudonymKey, files, signal) {
+      const request = create(SendDiagnosticsRequestSchema, { secret, pseudonymKey, files });
+      await network
+        .client(MachineService, leaderAddress())
+        .sendDiagnostics(request, { signal, timeoutMs: diagnosticsTimeoutMs });
     },
     async awaitRevocation({ idFloor, changeNumber }, signal) {
       const recorded = { idFloor: BigInt(idFloor), changeNumber: BigInt(changeNumber) };

@@ -99,6 +99,10 @@ test("changing the mail server requires the administrator's password again", () 
   );
 });
 
+test("only administrators may collect the machines' diagnostics", () => {
+  expect(permissionOfMethod("/holdfast.support.v1.SupportService/CollectDiagnostics", undefined)).toBe("administrator");
+});
+
 test("giving up lost files and freeing orphaned chunks require the password again", () => {
   const needs = ["GiveUp", "FreeOrphans"].map((name) =>
     permissionOfMethod(`/holdfast.fsck.v1.FsckService/${name}`, undefined),

@@ -1,6 +1,7 @@
 import type { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import type { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import type { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import type { SupportService } from "@holdfast/proto/support/v1/support";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import { actorOf } from "../fs/requester.ts";
 import type { Call, Handlers } from "./call.ts";
@@ -44,6 +45,11 @@ export const fsckHandlers: Handlers<typeof FsckService> = {
     handle: (request, { gateway, caller, scope }) =>
       gateway.masters.fsck.freeOrphans({ ...request, actor: actorOf(caller) }, scope),
   },
+};
+
+/** Handles the collection of diagnostics for a support bundle. */
+export const supportHandlers: Handlers<typeof SupportService> = {
+  collectDiagnostics: forAdministrators(({ support }) => support.collectDiagnostics),
 };
 
 /** Handles the overview of machines and their problems. */

@@ -5,6 +5,7 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { SupportService } from "@holdfast/proto/support/v1/support";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
@@ -14,7 +15,13 @@ import type { Permission } from "../auth/policy.ts";
 import { activityHandlers } from "./activity-service.ts";
 import { adminHandlers } from "./admin-service.ts";
 import type { Call, Handlers } from "./call.ts";
-import { fleetControlHandlers, fleetQueryHandlers, fsckHandlers, overviewHandlers } from "./cluster-services.ts";
+import {
+  fleetControlHandlers,
+  fleetQueryHandlers,
+  fsckHandlers,
+  overviewHandlers,
+  supportHandlers,
+} from "./cluster-services.ts";
 import { deviceHandlers } from "./device-service.ts";
 import { driveHandlers } from "./drive-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
@@ -64,6 +71,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(FleetControlService, fleetControlHandlers),
   ...methodsOf(FsckService, fsckHandlers),
   ...methodsOf(OverviewService, overviewHandlers),
+  ...methodsOf(SupportService, supportHandlers),
 ];
 
 /** The served methods by their URL paths. */

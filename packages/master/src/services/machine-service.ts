@@ -8,6 +8,7 @@ import {
   LogPositionSchema,
   MachineService,
   ReportRequestSchema,
+  SendDiagnosticsResponseSchema,
 } from "@holdfast/proto/machines/v1/machines";
 import { plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService } from "@holdfast/rpc";
@@ -31,6 +32,7 @@ import type { JoinGate } from "./fleet/join-gate.ts";
 import { hashSecret, openStream } from "./machines/admit-machine.ts";
 import { answerTo, type AnswerSources } from "./machines/answer-report.ts";
 import { judgeReadiness, type ReadinessSources } from "./machines/readiness/judge-readiness.ts";
+import type { DiagnosticsRequests } from "./machines/diagnostics-requests.ts";
 import { streamRecoveryRecords, type RecoveryRecordSources } from "./machines/stream-recovery-records.ts";
 
 export interface MachineServiceOptions extends AnswerSources, RecoveryRecordSources, ReadinessSources {
@@ -38,6 +40,7 @@ export interface MachineServiceOptions extends AnswerSources, RecoveryRecordSour
   readonly leadership: Leadership;
   readonly joinGate: JoinGate;
   readonly machines: MachineObserver;
+  readonly diagnostics: DiagnosticsRequests;
   readonly revocations: Pick<RevocationTracker, "awaitRevocation">;
 }
 
@@ -69,6 +72,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       const answer = answerTo(row, report.needsKeys, options);
       if (report.readiness !== undefined)
         answer.readiness = await judgeReadiness(options, row.machineId, report.readiness);
+      if (!row.isRemoved) answer.diagnosticsRequest = options.diagnostics.pendingFor(row.machineId);
       return answer;
     },
 
@@ -78,6 +82,12 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       const invitation = { secretSha256: hashSecret(secret), proof: options.joinGate(credential), tokenSha256, name };
       await submitIfChanged(options, (state, context) => decideInvitation(state, invitation, context));
       return create(InviteMachineResponseSchema);
+    },
+
+    async sendDiagnostics({ secret, pseudonymKey, files }) {
+      using stream = openStream(tables, secret, streamCounts);
+      options.diagnostics.answer(stream.machineId, pseudonymKey, files);
+      return create(SendDiagnosticsResponseSchema);
     },
 
     async *fetchLabels(request, { signal }) {

@@ -4,6 +4,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { errorMessageOf, ignoringCodes, isHoldfastError } from "@holdfast/base";
 import type { ReadinessVerdict, ReportResponse } from "@holdfast/proto/machines/v1/machines";
+import type { DiagnosticsRequest } from "@holdfast/proto/support/v1/support";
 import { untilNextMultipleMs } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
@@ -39,6 +40,7 @@ export interface ReporterOptions {
   readonly describe: () => Promise<MachineReport>;
   /** See `listRunningNodes`. It is undefined if nobody needs to know whether this machine is ready. */
   readonly runningNodes: (() => Promise<readonly (string | undefined)[]>) | undefined;
+  readonly onDiagnosticsRequest: (request: DiagnosticsRequest, signal: AbortSignal) => void;
   readonly report: (line: string) => void;
 }
 
@@ -123,6 +125,7 @@ export class Reporter {
     const report = { ...(await this.#buildReport(state, shape)), crashes: unreported.crashes, readiness: question };
     let answer = await link.report(report, signal);
     unreported.confirm();
+    if (answer.diagnosticsRequest !== undefined) this.#options.onDiagnosticsRequest(answer.diagnosticsRequest, signal);
     if (missingKeys(dataPath, answer).length > 0) {
       answer = await link.report({ ...report, needsKeys: true }, signal);
       await saveKeys(dataPath, answer);

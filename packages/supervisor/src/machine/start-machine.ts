@@ -22,6 +22,7 @@ import { WatchedFiles } from "../watched-files.ts";
 import { announceStop } from "./announce-stop.ts";
 import { describeMachine, listRunningNodes, type MachineParts } from "./condition.ts";
 import { gatewayUrls } from "./gateway-urls.ts";
+import { answerDiagnostics } from "./diagnostics.ts";
 import { tokenOf } from "./join.ts";
 import { openLeaderLink } from "../leader-link.ts";
 import { readKnownAddresses, readMachineState, withPreset, type MachineState } from "./machine-file.ts";
@@ -185,8 +186,9 @@ async function followLeader(
   const files = cleanup.use(new WatchedFiles(() => folderNames().map((name) => path.join(dataPath, name))));
   const describe = describeMachine(settings, { ...deps, files, backups, records });
   const wantsGateway = settings.gateway === "yes";
+  const onDiagnosticsRequest = answerDiagnostics(settings, { dataPath, link, report });
   const runningNodes = settings.healthPort === 0 ? undefined : () => listRunningNodes(deps);
-  const parts = { ...deps, files, link, moves, records, backups };
+  const parts = { ...deps, files, link, moves, records, backups, onDiagnosticsRequest };
   const reporter = new Reporter({ ...parts, tokenSecret, describe, wantsGateway, runningNodes });
   cleanup.defer(() => link.close());
   cleanup.defer(() => backups.settled());

@@ -8,13 +8,15 @@ import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegen
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import type { GetClusterStatusResponse } from "../../master/v1/status_pb.ts";
 import { file_holdfast_master_v1_status } from "../../master/v1/status_pb.ts";
+import type { DiagnosticsRequest } from "../../support/v1/support_pb.ts";
+import { file_holdfast_support_v1_support } from "../../support/v1/support_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEijAQKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb24SEwoLbWF5X3JlcGxhY2UYDiABKAhCDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSJDChFSZWFkaW5lc3NRdWVzdGlvbhISCgpub2RlX3V1aWRzGAEgAygJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJIChBSZWFkaW5lc3NWZXJkaWN0EhgKEG5vdF9yZWFkeV9yZWFzb24YASABKAkSGgoSZmlyc3RfbmV3X2NodW5rX2lkGAIgASgEIl4KFEludml0ZU1hY2hpbmVSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRISCgpjcmVkZW50aWFsGAIgASgJEhQKDHRva2VuX3NoYTI1NhgDIAEoDBIMCgRuYW1lGAQgASgJIhcKFUludml0ZU1hY2hpbmVSZXNwb25zZSJsCgVDcmFzaBIQCghjcmFzaF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEg4KBnJlYXNvbhgDIAEoCRINCgVjb3VudBgEIAEoDRIUCgxpc19yZXN0YXJ0ZWQYBSABKAgSDgoGYWdlX21zGAYgASgEIiwKDU1hc3RlckFkZHJlc3MSCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSK2BAoQTWFjaGluZUNvbmRpdGlvbhIPCgd2ZXJzaW9uGAEgASgJEhcKD2Rpc2tfdXNlZF9ieXRlcxgCIAEoBBIXCg9kaXNrX2ZyZWVfYnl0ZXMYAyABKAQSGgoSaXNfZ2F0ZXdheV9ydW5uaW5nGAQgASgIEhgKEGdhdGV3YXlfZmVhdHVyZXMYBSADKAkSHgoWY2VydGlmaWNhdGVfZW5kc19hdF9tcxgGIAEoBBIUCgxiYWNrdXBfYXRfbXMYByABKAQSGgoSYmFja3VwX2ludGVydmFsX21zGAggASgEEhYKDmJhY2t1cF9mYWlsdXJlGAkgASgJEhcKD2JhY2t1cF9rZXlfZmlsZRgKIAEoCRI1CgdmYWlsaW5nGAsgAygLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuRmFpbGluZ1Byb2Nlc3MSFQoNZmVhdHVyZV9sZXZlbBgMIAEoDRIXCg5vcGVuX2tleV9maWxlcxiEAiADKAkSHgoVaXNfYmFja3VwX2tleV9kYW1hZ2VkGKwCIAEoCBInChllYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkGI4CIAEoBEgAiAEBEkIKF2VhcmxpZXJfbGFiZWxzX3Bvc2l0aW9uGH0gASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTG9nUG9zaXRpb24SFAoLaXNfY2hlY2tvdXQY1AIgASgIQhwKGl9lYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkIi4KDkZhaWxpbmdQcm9jZXNzEgwKBG5hbWUYASABKAkSDgoGcmVhc29uGAIgASgJIvMDCg5SZXBvcnRSZXNwb25zZRIMCgRuYW1lGAEgASgJEhIKCmlzX3JlbW92ZWQYAiABKAgSEgoKbWFzdGVyX2lkcxgDIAMoDRITCgtoYXNfZ2F0ZXdheRgEIAEoCBI0CgdtYXN0ZXJzGAUgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxIUCgxnYXRld2F5X3VybHMYBiADKAkSGAoQY2h1bmtfc2l6ZV9ieXRlcxgHIAEoDRIOCgZwcmVzZXQYCCABKAkSHgoQaXNfcHJlc2V0X2Nob3NlbhiEAiABKAhIAIgBARIYChBiYWNrdXBfcmVjaXBpZW50GAkgASgJEhMKC2pvaW5fc2VjcmV0GAogASgJEhEKCWF1dGhvcml0eRgLIAEoCRIUCgxzZWFsaW5nX2tleXMYDCABKAkSDQoFaW5kZXgYDSABKAQSEAoIaWRfZmxvb3IYDiABKAQSNgoIcm9sbGJhY2sYDyABKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Sb2xsYmFja05vdGljZRI6CglyZWFkaW5lc3MYgAogASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzVmVyZGljdEITChFfaXNfcHJlc2V0X2Nob3NlbiJACg5Sb2xsYmFja05vdGljZRINCgVpbmRleBgBIAEoBBIOCgZhZ2VfbXMYAiABKAQSDwoHbWVzc2FnZRgDIAEoCSJdChZBd2FpdFJldm9jYXRpb25SZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIzCghyZWNvcmRlZBgCIAEoCzIhLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxvZ1Bvc2l0aW9uIhkKF0F3YWl0UmV2b2NhdGlvblJlc3BvbnNlIiUKE0Fubm91bmNlU3RvcFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJIhYKFEFubm91bmNlU3RvcFJlc3BvbnNlIj0KEkZldGNoQmFja3VwUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFwoPaXNfd2l0aG91dF9yb3dzGAIgASgIIiMKE0ZldGNoQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJ4ChJGZXRjaExhYmVsc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhgKEGFmdGVyX3ZlcnNpb25faWQYAiABKAQSIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIqsBChNGZXRjaExhYmVsc1Jlc3BvbnNlEgwKBGRhdGEYASABKAwSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiIKFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBEhoKEm5lZWRzX2Z1bGxfbGlzdGluZxgEIAEoCBIQCghoYXNfcm93cxgFIAEoCEIYChZfdGhyb3VnaF9jaGFuZ2VfbnVtYmVyIjUKBkxhYmVscxIrCgZsYWJlbHMYASADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbCLEBwoFTGFiZWwSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBITCgtvd25lcl9lbWFpbBgDIAEoCRIWCg5pc19vd25lcl9hZG1pbhgEIAEoCBIZChFpc19vd25lcl9kaXNhYmxlZBgFIAEoCBIPCgdmb2xkZXJzGAYgAygJEgwKBG5hbWUYByABKAkSEgoKc2l6ZV9ieXRlcxgIIAEoBBIOCgZzaGEyNTYYCSABKAwSFgoOaW5saW5lX2NvbnRlbnQYCiABKAwSFgoObW9kaWZpZWRfYXRfbXMYCyABKAQSEgoFY3JjMzIYDCABKAdIAIgBARIzCgZjaHVua3MYDSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZENodW5rEhkKDG9mZnNldF9ieXRlcxgOIAEoDUgBiAEBEhUKDWNvbXBhY3Rpb25faWQYDyABKAQSEAoIcmV2aXNpb24YECABKAQSEQoJcGFyZW50X2lkGBEgASgEEhAKCG93bmVyX2lkGBIgASgEEhEKCWlzX2ZvbGRlchgTIAEoCBISCgppc190cmFzaGVkGBQgASgIEhMKC2lzX2luX3RyYXNoGBUgASgIEhkKEW9sZGVyX3ZlcnNpb25faWRzGBYgAygEEhIKCmlzX2RlbGV0ZWQYFyABKAgSGAoQaXNfdHJhc2hfZW1wdGllZBgYIAEoCBI1CgtsaXN0aW5nX2VuZBgZIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RpbmdFbmQSFwoJdGVhbV9uYW1lGLMDIAEoCUgCiAEBEhcKCWlzX2hpZGRlbhigBiABKAhIA4gBARIuCgNyb3cYGiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZFJvdxITCgt2ZXJzaW9uX3JvdxgbIAEoDBIYChBpc19vbGRlcl92ZXJzaW9uGBwgASgIEhUKCHNwZWxsaW5nGB0gASgJSASIAQESFwoKaXNfZnJvbV9zMxgeIAEoCEgFiAEBEhcKCmlzX2ltcGxpZWQYHyABKAhIBogBARIcCg9vYmplY3RfbWV0YWRhdGEYICABKAxIB4gBAUIICgZfY3JjMzJCDwoNX29mZnNldF9ieXRlc0IMCgpfdGVhbV9uYW1lQgwKCl9pc19oaWRkZW5CCwoJX3NwZWxsaW5nQg0KC19pc19mcm9tX3MzQg0KC19pc19pbXBsaWVkQhIKEF9vYmplY3RfbWV0YWRhdGEijQEKCkxpc3RpbmdFbmQSEAoIaWRfZmxvb3IYASABKAQSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiEKGWNvbXBsZXRlX3Rocm91Z2hfZW50cnlfaWQYAyABKAQSLgoEcm93cxgEIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RlZFJvd3MiOAoLTGFiZWxsZWRSb3cSCwoDa2V5GAEgASgMEhIKBXZhbHVlGAIgASgMSACIAQFCCAoGX3ZhbHVlIp4BCgpMaXN0ZWRSb3dzEhEKCXJvd19jb3VudBgBIAEoDRIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAIgASgESACIAQESHQoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgEEg0KBWF0X21zGAQgASgEEhUKDWZlYXR1cmVfbGV2ZWwYBSABKA1CFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiNgoLTG9nUG9zaXRpb24SEAoIaWRfZmxvb3IYASABKAQSFQoNY2hhbmdlX251bWJlchgCIAEoBCJbCg1MYWJlbGxlZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDCIqChJHZXRPdmVydmlld1JlcXVlc3QSFAoLd2l0aF9zdGF0dXMYrAIgASgIIpYDChNHZXRPdmVydmlld1Jlc3BvbnNlEi8KCG1hY2hpbmVzGAEgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZRIyCgl0b2xlcmFuY2UYAiABKAsyHy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Ub2xlcmFuY2USLwoIcHJvYmxlbXMYAyADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Qcm9ibGVtEjkKDWZlYXR1cmVfbGV2ZWwYBCABKAsyIi5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZWF0dXJlTGV2ZWwSPQoGc3RhdHVzGKwCIAEoCzIsLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDbHVzdGVyU3RhdHVzUmVzcG9uc2USMQoIY2FwYWNpdHkYrQIgASgLMh4uaG9sZGZhc3QubWFjaGluZXMudjEuQ2FwYWNpdHkSPAoOY29tbWl0X2xhdGVuY3kYtgIgASgLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuQ29tbWl0TGF0ZW5jeSJACg1Db21taXRMYXRlbmN5EhcKD21lZGlhbl90ZW50aF9tcxgBIAEoDRIWCg53b3JzdF90ZW50aF9tcxgCIAEoDSLuAgoIQ2FwYWNpdHkSEgoKZGlza19jb3VudBgBIAEoDRISCgpzaXplX2J5dGVzGAIgASgEEhIKCmZpbGVfYnl0ZXMYAyABKAQSFQoNcmVwbGljYV9ieXRlcxgEIAEoBBITCgt0cmFzaF9ieXRlcxgFIAEoBBIUCgx1cGxvYWRfYnl0ZXMYBiABKAQSFQoNZGVsZXRlZF9ieXRlcxgHIAEoBBITCgtvdGhlcl9ieXRlcxgIIAEoBBISCgpmcmVlX2J5dGVzGAkgASgEEhQKDHNpbGVudF9ieXRlcxgKIAEoBBIXCgpyb29tX2J5dGVzGAsgASgESACIAQESHAoPem9uZV9yb29tX2J5dGVzGAwgASgESAGIAQESFwoPZmlyc3RfZnVsbF96b25lGA0gASgJEhsKEnRyYXNoZWRfZmlsZV9jb3VudBjAAiABKARCDQoLX3Jvb21fYnl0ZXNCEgoQX3pvbmVfcm9vbV9ieXRlcyJaCgxGZWF0dXJlTGV2ZWwSDQoFbGV2ZWwYASABKA0SFAoMbmV3ZXN0X2xldmVsGAIgASgNEhMKC3dhaXRpbmdfZm9yGAMgAygJEhAKCHNlbnRlbmNlGAQgASgJIvcCCgdNYWNoaW5lEhIKCm1hY2hpbmVfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIMCgRob3N0GAMgASgJEhAKCGxpdmVuZXNzGAQgASgJEgwKBHpvbmUYBSABKAkSEAoIbm9kZV9pZHMYBiADKA0SEgoKbWFzdGVyX2lkcxgHIAMoDRITCgttYXN0ZXJfcm9sZRgIIAEoCRIUCgx3YW50c19tYXN0ZXIYCSABKAgSEwoLaGFzX2dhdGV3YXkYCiABKAgSEwoLZ2F0ZXdheV91cmwYCyABKAkSOQoJY29uZGl0aW9uGAwgASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZUNvbmRpdGlvbhIYChBtdXN0X3N0YXlfcmVhc29uGA0gASgJEhUKDWpvaW5fdG9rZW5faWQYDiABKA0SFgoNZGVhZF9zaW5jZV9tcxisAiABKAQSHQoUaXNfc3VwZXJ2aXNvcl9zaWxlbnQYwAIgASgIIqEBCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDRIPCgZkZXRhaWwYrAIgASgJEhAKB25vZGVfaWQYtgIgASgNEhIKCWlzX3VyZ2VudBi3AiABKAgioQEKB1Byb2JsZW0SDAoEa2luZBgBIAEoCRIQCghzZXZlcml0eRgCIAEoCRIPCgdzdWJqZWN0GAMgASgJEg0KBXRpdGxlGAQgASgJEg0KBWNhdXNlGAUgASgJEg4KBmFjdGlvbhgGIAEoCRIRCghzaW5jZV9tcxisAiABKAQSEAoHY29tbWFuZBjAAiABKAkSEgoJaGVscF9wYWdlGMECIAEoCTLyBAoOTWFjaGluZVNlcnZpY2USUwoGUmVwb3J0EiMuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVxdWVzdBokLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlc3BvbnNlEmgKDUludml0ZU1hY2hpbmUSKi5ob2xkZmFzdC5tYWNoaW5lcy52MS5JbnZpdGVNYWNoaW5lUmVxdWVzdBorLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkludml0ZU1hY2hpbmVSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwARJkCgtGZXRjaExhYmVscxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVzcG9uc2UwARJuCg9Bd2FpdFJldm9jYXRpb24SLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bd2FpdFJldm9jYXRpb25SZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVzcG9uc2USZQoMQW5ub3VuY2VTdG9wEikuaG9sZGZhc3QubWFjaGluZXMudjEuQW5ub3VuY2VTdG9wUmVxdWVzdBoqLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkFubm91bmNlU3RvcFJlc3BvbnNlMnUKD092ZXJ2aWV3U2VydmljZRJiCgtHZXRPdmVydmlldxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_status]);
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEijAQKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb24SEwoLbWF5X3JlcGxhY2UYDiABKAhCDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSJDChFSZWFkaW5lc3NRdWVzdGlvbhISCgpub2RlX3V1aWRzGAEgAygJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJIChBSZWFkaW5lc3NWZXJkaWN0EhgKEG5vdF9yZWFkeV9yZWFzb24YASABKAkSGgoSZmlyc3RfbmV3X2NodW5rX2lkGAIgASgEIl4KFEludml0ZU1hY2hpbmVSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRISCgpjcmVkZW50aWFsGAIgASgJEhQKDHRva2VuX3NoYTI1NhgDIAEoDBIMCgRuYW1lGAQgASgJIhcKFUludml0ZU1hY2hpbmVSZXNwb25zZSJsCgVDcmFzaBIQCghjcmFzaF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEg4KBnJlYXNvbhgDIAEoCRINCgVjb3VudBgEIAEoDRIUCgxpc19yZXN0YXJ0ZWQYBSABKAgSDgoGYWdlX21zGAYgASgEIiwKDU1hc3RlckFkZHJlc3MSCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSK2BAoQTWFjaGluZUNvbmRpdGlvbhIPCgd2ZXJzaW9uGAEgASgJEhcKD2Rpc2tfdXNlZF9ieXRlcxgCIAEoBBIXCg9kaXNrX2ZyZWVfYnl0ZXMYAyABKAQSGgoSaXNfZ2F0ZXdheV9ydW5uaW5nGAQgASgIEhgKEGdhdGV3YXlfZmVhdHVyZXMYBSADKAkSHgoWY2VydGlmaWNhdGVfZW5kc19hdF9tcxgGIAEoBBIUCgxiYWNrdXBfYXRfbXMYByABKAQSGgoSYmFja3VwX2ludGVydmFsX21zGAggASgEEhYKDmJhY2t1cF9mYWlsdXJlGAkgASgJEhcKD2JhY2t1cF9rZXlfZmlsZRgKIAEoCRI1CgdmYWlsaW5nGAsgAygLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuRmFpbGluZ1Byb2Nlc3MSFQoNZmVhdHVyZV9sZXZlbBgMIAEoDRIXCg5vcGVuX2tleV9maWxlcxiEAiADKAkSHgoVaXNfYmFja3VwX2tleV9kYW1hZ2VkGKwCIAEoCBInChllYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkGI4CIAEoBEgAiAEBEkIKF2VhcmxpZXJfbGFiZWxzX3Bvc2l0aW9uGH0gASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTG9nUG9zaXRpb24SFAoLaXNfY2hlY2tvdXQY1AIgASgIQhwKGl9lYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkIi4KDkZhaWxpbmdQcm9jZXNzEgwKBG5hbWUYASABKAkSDgoGcmVhc29uGAIgASgJIroECg5SZXBvcnRSZXNwb25zZRIMCgRuYW1lGAEgASgJEhIKCmlzX3JlbW92ZWQYAiABKAgSEgoKbWFzdGVyX2lkcxgDIAMoDRITCgtoYXNfZ2F0ZXdheRgEIAEoCBI0CgdtYXN0ZXJzGAUgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxIUCgxnYXRld2F5X3VybHMYBiADKAkSGAoQY2h1bmtfc2l6ZV9ieXRlcxgHIAEoDRIOCgZwcmVzZXQYCCABKAkSHgoQaXNfcHJlc2V0X2Nob3NlbhiEAiABKAhIAIgBARIYChBiYWNrdXBfcmVjaXBpZW50GAkgASgJEhMKC2pvaW5fc2VjcmV0GAogASgJEhEKCWF1dGhvcml0eRgLIAEoCRIUCgxzZWFsaW5nX2tleXMYDCABKAkSDQoFaW5kZXgYDSABKAQSEAoIaWRfZmxvb3IYDiABKAQSNgoIcm9sbGJhY2sYDyABKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Sb2xsYmFja05vdGljZRI6CglyZWFkaW5lc3MYgAogASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzVmVyZGljdBJFChNkaWFnbm9zdGljc19yZXF1ZXN0GLwKIAEoCzInLmhvbGRmYXN0LnN1cHBvcnQudjEuRGlhZ25vc3RpY3NSZXF1ZXN0QhMKEV9pc19wcmVzZXRfY2hvc2VuIkAKDlJvbGxiYWNrTm90aWNlEg0KBWluZGV4GAEgASgEEg4KBmFnZV9tcxgCIAEoBBIPCgdtZXNzYWdlGAMgASgJIl0KFkF3YWl0UmV2b2NhdGlvblJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEjMKCHJlY29yZGVkGAIgASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTG9nUG9zaXRpb24iGQoXQXdhaXRSZXZvY2F0aW9uUmVzcG9uc2UiJQoTQW5ub3VuY2VTdG9wUmVxdWVzdBIOCgZzZWNyZXQYASABKAkiFgoUQW5ub3VuY2VTdG9wUmVzcG9uc2UiTgoWU2VuZERpYWdub3N0aWNzUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFQoNcHNldWRvbnltX2tleRgCIAEoDBINCgVmaWxlcxgDIAEoDCIZChdTZW5kRGlhZ25vc3RpY3NSZXNwb25zZSI9ChJGZXRjaEJhY2t1cFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhcKD2lzX3dpdGhvdXRfcm93cxgCIAEoCCIjChNGZXRjaEJhY2t1cFJlc3BvbnNlEgwKBGRhdGEYASABKAwieAoSRmV0Y2hMYWJlbHNSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIYChBhZnRlcl92ZXJzaW9uX2lkGAIgASgEEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAyABKARIAIgBAUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciKrAQoTRmV0Y2hMYWJlbHNSZXNwb25zZRIMCgRkYXRhGAEgASgMEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIiChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKARIAIgBARIaChJuZWVkc19mdWxsX2xpc3RpbmcYBCABKAgSEAoIaGFzX3Jvd3MYBSABKAhCGAoWX3Rocm91Z2hfY2hhbmdlX251bWJlciI1CgZMYWJlbHMSKwoGbGFiZWxzGAEgAygLMhsuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWwixAcKBUxhYmVsEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSEwoLb3duZXJfZW1haWwYAyABKAkSFgoOaXNfb3duZXJfYWRtaW4YBCABKAgSGQoRaXNfb3duZXJfZGlzYWJsZWQYBSABKAgSDwoHZm9sZGVycxgGIAMoCRIMCgRuYW1lGAcgASgJEhIKCnNpemVfYnl0ZXMYCCABKAQSDgoGc2hhMjU2GAkgASgMEhYKDmlubGluZV9jb250ZW50GAogASgMEhYKDm1vZGlmaWVkX2F0X21zGAsgASgEEhIKBWNyYzMyGAwgASgHSACIAQESMwoGY2h1bmtzGA0gAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRDaHVuaxIZCgxvZmZzZXRfYnl0ZXMYDiABKA1IAYgBARIVCg1jb21wYWN0aW9uX2lkGA8gASgEEhAKCHJldmlzaW9uGBAgASgEEhEKCXBhcmVudF9pZBgRIAEoBBIQCghvd25lcl9pZBgSIAEoBBIRCglpc19mb2xkZXIYEyABKAgSEgoKaXNfdHJhc2hlZBgUIAEoCBITCgtpc19pbl90cmFzaBgVIAEoCBIZChFvbGRlcl92ZXJzaW9uX2lkcxgWIAMoBBISCgppc19kZWxldGVkGBcgASgIEhgKEGlzX3RyYXNoX2VtcHRpZWQYGCABKAgSNQoLbGlzdGluZ19lbmQYGSABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0aW5nRW5kEhcKCXRlYW1fbmFtZRizAyABKAlIAogBARIXCglpc19oaWRkZW4YoAYgASgISAOIAQESLgoDcm93GBogASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRSb3cSEwoLdmVyc2lvbl9yb3cYGyABKAwSGAoQaXNfb2xkZXJfdmVyc2lvbhgcIAEoCBIVCghzcGVsbGluZxgdIAEoCUgEiAEBEhcKCmlzX2Zyb21fczMYHiABKAhIBYgBARIXCgppc19pbXBsaWVkGB8gASgISAaIAQESHAoPb2JqZWN0X21ldGFkYXRhGCAgASgMSAeIAQFCCAoGX2NyYzMyQg8KDV9vZmZzZXRfYnl0ZXNCDAoKX3RlYW1fbmFtZUIMCgpfaXNfaGlkZGVuQgsKCV9zcGVsbGluZ0INCgtfaXNfZnJvbV9zM0INCgtfaXNfaW1wbGllZEISChBfb2JqZWN0X21ldGFkYXRhIo0BCgpMaXN0aW5nRW5kEhAKCGlkX2Zsb29yGAEgASgEEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIhChljb21wbGV0ZV90aHJvdWdoX2VudHJ5X2lkGAMgASgEEi4KBHJvd3MYBCABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0ZWRSb3dzIjgKC0xhYmVsbGVkUm93EgsKA2tleRgBIAEoDBISCgV2YWx1ZRgCIAEoDEgAiAEBQggKBl92YWx1ZSKeAQoKTGlzdGVkUm93cxIRCglyb3dfY291bnQYASABKA0SIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgCIAEoBEgAiAEBEh0KFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBBINCgVhdF9tcxgEIAEoBBIVCg1mZWF0dXJlX2xldmVsGAUgASgNQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIjYKC0xvZ1Bvc2l0aW9uEhAKCGlkX2Zsb29yGAEgASgEEhUKDWNoYW5nZV9udW1iZXIYAiABKAQiWwoNTGFiZWxsZWRDaHVuaxIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwiKgoSR2V0T3ZlcnZpZXdSZXF1ZXN0EhQKC3dpdGhfc3RhdHVzGKwCIAEoCCKWAwoTR2V0T3ZlcnZpZXdSZXNwb25zZRIvCghtYWNoaW5lcxgBIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmUSMgoJdG9sZXJhbmNlGAIgASgLMh8uaG9sZGZhc3QubWFjaGluZXMudjEuVG9sZXJhbmNlEi8KCHByb2JsZW1zGAMgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuUHJvYmxlbRI5Cg1mZWF0dXJlX2xldmVsGAQgASgLMiIuaG9sZGZhc3QubWFjaGluZXMudjEuRmVhdHVyZUxldmVsEj0KBnN0YXR1cxisAiABKAsyLC5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0Q2x1c3RlclN0YXR1c1Jlc3BvbnNlEjEKCGNhcGFjaXR5GK0CIAEoCzIeLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNhcGFjaXR5EjwKDmNvbW1pdF9sYXRlbmN5GLYCIAEoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNvbW1pdExhdGVuY3kiQAoNQ29tbWl0TGF0ZW5jeRIXCg9tZWRpYW5fdGVudGhfbXMYASABKA0SFgoOd29yc3RfdGVudGhfbXMYAiABKA0i7gIKCENhcGFjaXR5EhIKCmRpc2tfY291bnQYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBISCgpmaWxlX2J5dGVzGAMgASgEEhUKDXJlcGxpY2FfYnl0ZXMYBCABKAQSEwoLdHJhc2hfYnl0ZXMYBSABKAQSFAoMdXBsb2FkX2J5dGVzGAYgASgEEhUKDWRlbGV0ZWRfYnl0ZXMYByABKAQSEwoLb3RoZXJfYnl0ZXMYCCABKAQSEgoKZnJlZV9ieXRlcxgJIAEoBBIUCgxzaWxlbnRfYnl0ZXMYCiABKAQSFwoKcm9vbV9ieXRlcxgLIAEoBEgAiAEBEhwKD3pvbmVfcm9vbV9ieXRlcxgMIAEoBEgBiAEBEhcKD2ZpcnN0X2Z1bGxfem9uZRgNIAEoCRIbChJ0cmFzaGVkX2ZpbGVfY291bnQYwAIgASgEQg0KC19yb29tX2J5dGVzQhIKEF96b25lX3Jvb21fYnl0ZXMiWgoMRmVhdHVyZUxldmVsEg0KBWxldmVsGAEgASgNEhQKDG5ld2VzdF9sZXZlbBgCIAEoDRITCgt3YWl0aW5nX2ZvchgDIAMoCRIQCghzZW50ZW5jZRgEIAEoCSL3AgoHTWFjaGluZRISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDAoEaG9zdBgDIAEoCRIQCghsaXZlbmVzcxgEIAEoCRIMCgR6b25lGAUgASgJEhAKCG5vZGVfaWRzGAYgAygNEhIKCm1hc3Rlcl9pZHMYByADKA0SEwoLbWFzdGVyX3JvbGUYCCABKAkSFAoMd2FudHNfbWFzdGVyGAkgASgIEhMKC2hhc19nYXRld2F5GAogASgIEhMKC2dhdGV3YXlfdXJsGAsgASgJEjkKCWNvbmRpdGlvbhgMIAEoCzImLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmVDb25kaXRpb24SGAoQbXVzdF9zdGF5X3JlYXNvbhgNIAEoCRIVCg1qb2luX3Rva2VuX2lkGA4gASgNEhYKDWRlYWRfc2luY2VfbXMYrAIgASgEEh0KFGlzX3N1cGVydmlzb3Jfc2lsZW50GMACIAEoCCKhAQoJVG9sZXJhbmNlEhQKDGNhbl9sb3NlX2FueRgBIAEoCBIQCghzZW50ZW5jZRgCIAEoCRIRCgluZXh0X3N0ZXAYAyABKAkSDgoGYWN0aW9uGAQgASgJEhIKCm1hY2hpbmVfaWQYBSABKA0SDwoGZGV0YWlsGKwCIAEoCRIQCgdub2RlX2lkGLYCIAEoDRISCglpc191cmdlbnQYtwIgASgIIqEBCgdQcm9ibGVtEgwKBGtpbmQYASABKAkSEAoIc2V2ZXJpdHkYAiABKAkSDwoHc3ViamVjdBgDIAEoCRINCgV0aXRsZRgEIAEoCRINCgVjYXVzZRgFIAEoCRIOCgZhY3Rpb24YBiABKAkSEQoIc2luY2VfbXMYrAIgASgEEhAKB2NvbW1hbmQYwAIgASgJEhIKCWhlbHBfcGFnZRjBAiABKAky4gUKDk1hY2hpbmVTZXJ2aWNlElMKBlJlcG9ydBIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlcXVlc3QaJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXNwb25zZRJoCg1JbnZpdGVNYWNoaW5lEiouaG9sZGZhc3QubWFjaGluZXMudjEuSW52aXRlTWFjaGluZVJlcXVlc3QaKy5ob2xkZmFzdC5tYWNoaW5lcy52MS5JbnZpdGVNYWNoaW5lUmVzcG9uc2USZAoLRmV0Y2hCYWNrdXASKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlc3BvbnNlMAESZAoLRmV0Y2hMYWJlbHMSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1Jlc3BvbnNlMAESbgoPQXdhaXRSZXZvY2F0aW9uEiwuaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBotLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkF3YWl0UmV2b2NhdGlvblJlc3BvbnNlEmUKDEFubm91bmNlU3RvcBIpLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkFubm91bmNlU3RvcFJlcXVlc3QaKi5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bbm5vdW5jZVN0b3BSZXNwb25zZRJuCg9TZW5kRGlhZ25vc3RpY3MSLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5TZW5kRGlhZ25vc3RpY3NSZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuU2VuZERpYWdub3N0aWNzUmVzcG9uc2UydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_status, file_holdfast_support_v1_support]);
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -593,6 +595,13 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
    * @generated from field: holdfast.machines.v1.ReadinessVerdict readiness = 1280;
    */
   readiness?: ReadinessVerdict | undefined;
+
+  /**
+   * Set while an administrator is waiting for this machine's part of a support bundle.
+   *
+   * @generated from field: holdfast.support.v1.DiagnosticsRequest diagnostics_request = 1340;
+   */
+  diagnosticsRequest?: DiagnosticsRequest | undefined;
 };
 
 /**
@@ -707,6 +716,52 @@ export const AnnounceStopResponseSchema: GenMessage<AnnounceStopResponse> = /*@_
   messageDesc(file_holdfast_machines_v1_machines, 14);
 
 /**
+ * @generated from message holdfast.machines.v1.SendDiagnosticsRequest
+ */
+export type SendDiagnosticsRequest = Message<"holdfast.machines.v1.SendDiagnosticsRequest"> & {
+  /**
+   * The machine's secret, as in `ReportRequest`.
+   *
+   * @generated from field: string secret = 1;
+   */
+  secret: string;
+
+  /**
+   * The key of the request that is answered.
+   *
+   * @generated from field: bytes pseudonym_key = 2;
+   */
+  pseudonymKey: Uint8Array;
+
+  /**
+   * See `MachineDiagnostics.files`.
+   *
+   * @generated from field: bytes files = 3;
+   */
+  files: Uint8Array;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.SendDiagnosticsRequest.
+ * Use `create(SendDiagnosticsRequestSchema)` to create a new message.
+ */
+export const SendDiagnosticsRequestSchema: GenMessage<SendDiagnosticsRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 15);
+
+/**
+ * @generated from message holdfast.machines.v1.SendDiagnosticsResponse
+ */
+export type SendDiagnosticsResponse = Message<"holdfast.machines.v1.SendDiagnosticsResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.machines.v1.SendDiagnosticsResponse.
+ * Use `create(SendDiagnosticsResponseSchema)` to create a new message.
+ */
+export const SendDiagnosticsResponseSchema: GenMessage<SendDiagnosticsResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 16);
+
+/**
  * @generated from message holdfast.machines.v1.FetchBackupRequest
  */
 export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupRequest"> & {
@@ -730,7 +785,7 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
  * Use `create(FetchBackupRequestSchema)` to create a new message.
  */
 export const FetchBackupRequestSchema: GenMessage<FetchBackupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 15);
+  messageDesc(file_holdfast_machines_v1_machines, 17);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupResponse
@@ -749,7 +804,7 @@ export type FetchBackupResponse = Message<"holdfast.machines.v1.FetchBackupRespo
  * Use `create(FetchBackupResponseSchema)` to create a new message.
  */
 export const FetchBackupResponseSchema: GenMessage<FetchBackupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 16);
+  messageDesc(file_holdfast_machines_v1_machines, 18);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsRequest
@@ -783,7 +838,7 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
  * Use `create(FetchLabelsRequestSchema)` to create a new message.
  */
 export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 17);
+  messageDesc(file_holdfast_machines_v1_machines, 19);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsResponse
@@ -832,7 +887,7 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
  * Use `create(FetchLabelsResponseSchema)` to create a new message.
  */
 export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 18);
+  messageDesc(file_holdfast_machines_v1_machines, 20);
 
 /**
  * The decrypted content of one record in the file of recovery records.
@@ -851,7 +906,7 @@ export type Labels = Message<"holdfast.machines.v1.Labels"> & {
  * Use `create(LabelsSchema)` to create a new message.
  */
 export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 19);
+  messageDesc(file_holdfast_machines_v1_machines, 21);
 
 /**
  * A recovery record. Most records contain everything that is needed to rebuild a file from its chunks.
@@ -1077,7 +1132,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
  * Use `create(LabelSchema)` to create a new message.
  */
 export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 20);
+  messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
  * What a listing of recovery records covers.
@@ -1120,7 +1175,7 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
  * Use `create(ListingEndSchema)` to create a new message.
  */
 export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 21);
+  messageDesc(file_holdfast_machines_v1_machines, 23);
 
 /**
  * A row as in docs/reference/formats/projections.md.
@@ -1146,7 +1201,7 @@ export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
  * Use `create(LabelledRowSchema)` to create a new message.
  */
 export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 22);
+  messageDesc(file_holdfast_machines_v1_machines, 24);
 
 /**
  * Describes the table rows in a listing, so that a reader can detect whether any are missing.
@@ -1192,7 +1247,7 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
  * Use `create(ListedRowsSchema)` to create a new message.
  */
 export const ListedRowsSchema: GenMessage<ListedRows> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 23);
+  messageDesc(file_holdfast_machines_v1_machines, 25);
 
 /**
  * A point in the history of a cluster.
@@ -1220,7 +1275,7 @@ export type LogPosition = Message<"holdfast.machines.v1.LogPosition"> & {
  * Use `create(LogPositionSchema)` to create a new message.
  */
 export const LogPositionSchema: GenMessage<LogPosition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 24);
+  messageDesc(file_holdfast_machines_v1_machines, 26);
 
 /**
  * @generated from message holdfast.machines.v1.LabelledChunk
@@ -1252,7 +1307,7 @@ export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
  * Use `create(LabelledChunkSchema)` to create a new message.
  */
 export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 25);
+  messageDesc(file_holdfast_machines_v1_machines, 27);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
@@ -1269,7 +1324,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 26);
+  messageDesc(file_holdfast_machines_v1_machines, 28);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -1322,7 +1377,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 27);
+  messageDesc(file_holdfast_machines_v1_machines, 29);
 
 /**
  * How long the leader's last 100 log entries took from being proposed to being committed and applied.
@@ -1346,7 +1401,7 @@ export type CommitLatency = Message<"holdfast.machines.v1.CommitLatency"> & {
  * Use `create(CommitLatencySchema)` to create a new message.
  */
 export const CommitLatencySchema: GenMessage<CommitLatency> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 28);
+  messageDesc(file_holdfast_machines_v1_machines, 30);
 
 /**
  * The disk space of the nodes that are reporting. A shared disk is counted once. The fields from file_bytes to
@@ -1456,7 +1511,7 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
  * Use `create(CapacitySchema)` to create a new message.
  */
 export const CapacitySchema: GenMessage<Capacity> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 29);
+  messageDesc(file_holdfast_machines_v1_machines, 31);
 
 /**
  * Which kinds of events the cluster writes (ADR 26).
@@ -1497,7 +1552,7 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
  * Use `create(FeatureLevelSchema)` to create a new message.
  */
 export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 30);
+  messageDesc(file_holdfast_machines_v1_machines, 32);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -1613,7 +1668,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 31);
+  messageDesc(file_holdfast_machines_v1_machines, 33);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -1682,7 +1737,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 32);
+  messageDesc(file_holdfast_machines_v1_machines, 34);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -1757,7 +1812,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 33);
+  messageDesc(file_holdfast_machines_v1_machines, 35);
 
 /**
  * The service that supervisors call. A supervisor verifies the master's certificate, and authenticates itself with a
@@ -1833,6 +1888,16 @@ export const MachineService: GenService<{
     methodKind: "unary";
     input: typeof AnnounceStopRequestSchema;
     output: typeof AnnounceStopResponseSchema;
+  },
+  /**
+   * Answers the request for diagnostics in a `ReportResponse`. Errors: denied.
+   *
+   * @generated from rpc holdfast.machines.v1.MachineService.SendDiagnostics
+   */
+  sendDiagnostics: {
+    methodKind: "unary";
+    input: typeof SendDiagnosticsRequestSchema;
+    output: typeof SendDiagnosticsResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_machines_v1_machines, 0);
