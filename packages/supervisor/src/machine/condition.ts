@@ -12,7 +12,7 @@ import type { Supervised } from "../supervised-process.ts";
 import type { MachineReport } from "../leader-link.ts";
 import type { WatchedFiles } from "../watched-files.ts";
 import type { Roles } from "./roles.ts";
-import { gatewayUrls } from "./gateway-urls.ts";
+import { gatewayUrls, isEveryAddress } from "./gateway-urls.ts";
 
 /**
  * How often the permissions of the key files are checked when no file watcher has fired. The periodic check is needed
@@ -79,6 +79,7 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
         diskUsedBytes: (blocks - bfree) * bsize,
         diskFreeBytes: bavail * bsize,
         isGatewayRunning: gateway?.state === "running",
+        isGatewayOnAllAddresses: isEveryAddress(settings.host),
         gatewayFeatures: gateway === undefined ? [] : gatewayFeatures(settings),
         certificateEndsAtMs: BigInt(certificate?.endsAtMs ?? 0),
         failing,

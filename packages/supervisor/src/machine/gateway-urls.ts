@@ -15,9 +15,14 @@ interface GatewayUrls {
 export function gatewayUrls(settings: ClusterSettings): GatewayUrls {
   const { https, tlsCertificate, host, port, publicUrl, advertiseHost, s3Port, s3PublicUrl } = settings;
   const scheme = https === "off" && tlsCertificate === "" ? "http" : "https";
-  const isAdvertised = ["0.0.0.0", "::"].includes(host) && advertiseHost !== "127.0.0.1";
+  const isAdvertised = isEveryAddress(host) && advertiseHost !== "127.0.0.1";
   const shown =
     publicUrl.replace(/\/+$/, "") || `${scheme}://${shownHost(isAdvertised ? advertiseHost : host)}:${port}`;
   const s3 = s3PublicUrl.replace(/\/+$/, "") || `${scheme}://${URL.parse(shown)?.hostname}:${s3Port}`;
   return { own: `${scheme}://${joinAddress(host, port)}`, shown, s3: s3Port === 0 ? undefined : s3 };
+}
+
+/** Whether a server that listens on this host accepts connections at all addresses of the machine. */
+export function isEveryAddress(host: string): boolean {
+  return ["0.0.0.0", "::"].includes(host);
 }

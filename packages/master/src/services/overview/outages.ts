@@ -106,6 +106,8 @@ export function servingGateways(machines: readonly Machine[]): readonly Machine[
   const running = machines.filter(
     (machine) => !isOffline(machine) && machine.gatewayUrl !== "" && machine.condition?.isGatewayRunning !== false,
   );
-  const reachable = running.filter(({ gatewayUrl }) => isReachableUrl(gatewayUrl));
+  const reachable = running.filter(
+    ({ gatewayUrl, condition }) => isReachableUrl(gatewayUrl) || condition?.isGatewayOnAllAddresses === true,
+  );
   return reachable.length > 0 ? reachable : running.filter(({ host }) => host === running[0]?.host);
 }

@@ -85,6 +85,11 @@ it.each([
     { machine: { gatewayUrl: "http://127.0.0.1:8080" } },
   ],
   [
+    "The cluster can survive the loss of any one machine.",
+    "",
+    { machine: { gatewayUrl: "http://127.0.0.1:8081" }, condition: { isGatewayOnAllAddresses: true } },
+  ],
+  [
     "attic is a single point of failure. If attic failed, some files would become unreadable",
     "Wait",
     { view: { sets: [{ nodeIds: [2], heldCount: 1 }] } },
