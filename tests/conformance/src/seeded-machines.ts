@@ -111,7 +111,7 @@ export async function untilShown(
 }
 
 /** Whether exactly these machines and their nodes are online, with three masters, and no replica is missing. */
-export function isComplete(names: readonly string[], { machines, status, tolerance }: GetOverviewResponse): boolean {
+export function isHealthy(names: readonly string[], { machines, status }: GetOverviewResponse): boolean {
   const hasNames = (rows: readonly { readonly name: string }[] = []): boolean =>
     rows
       .map(({ name }) => name)
@@ -124,7 +124,11 @@ export function isComplete(names: readonly string[], { machines, status, toleran
     machines.every(({ liveness }) => liveness === "live") &&
     voterCount === 3 &&
     status?.masters.length === 3 &&
-    status.chunks?.healthy === status.chunks?.total &&
-    tolerance?.canLoseAny === true
+    status.chunks?.healthy === status.chunks?.total
   );
+}
+
+/** Whether the cluster is healthy with exactly these machines, and would survive the loss of any one of them. */
+export function isComplete(names: readonly string[], overview: GetOverviewResponse): boolean {
+  return isHealthy(names, overview) && overview.tolerance?.canLoseAny === true;
 }

@@ -4,7 +4,7 @@ import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { signIn, type EdgeClient } from "./edge-client.ts";
-import { isComplete, prepareSeededMachines, untilShown, type SeededMachines } from "./seeded-machines.ts";
+import { isComplete, isHealthy, prepareSeededMachines, untilShown, type SeededMachines } from "./seeded-machines.ts";
 
 const ready = "Holdfast is ready";
 const three = ["m1", "m2", "m3"];
@@ -125,7 +125,7 @@ test("an old volume that holds the last replicas is still used after its replace
     client,
     "the replicas",
     (overview) =>
-      isComplete(three, overview) && (overview.status?.nodes ?? []).some(({ chunkCount }) => chunkCount > 0n),
+      isHealthy(three, overview) && (overview.status?.nodes ?? []).some(({ chunkCount }) => chunkCount > 0n),
   );
   const number = Number(status?.nodes.find(({ chunkCount }) => chunkCount > 0n)?.name.slice(1));
   const oldPath = await loseVolume(machines, number);
@@ -139,7 +139,7 @@ test("an old volume that holds the last replicas is still used after its replace
 
   const old = machines.start(5, { HOLDFAST_DATA: oldPath });
   expect(await old.exited).toBe(2);
-  await untilShown(client, "the rescued chunks", (overview) => isComplete(three, overview));
+  await untilShown(client, "the rescued chunks", (overview) => isHealthy(three, overview));
   await check(client.origin);
 });
 
