@@ -18,7 +18,6 @@ const roles = ["master", "chunkserver", "gateway"];
 const otherSources = {
   recovery: "master/src/recovery/main.ts",
   init: "supervisor/src/seeds/main.ts",
-  "try-out": "supervisor/src/try-out.ts",
 };
 const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${name}/src/main.ts`);
 
@@ -28,7 +27,7 @@ const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${
  * `leavesLibraries`, the libraries of the program's package are not bundled, and stay beside their native code and
  * WebAssembly.
  */
-export const programs = [...roles, "cli", "supervisor", "recovery", "previews", "init", "try-out"].map((name) => ({
+export const programs = [...roles, "cli", "supervisor", "recovery", "previews", "init"].map((name) => ({
   source: sourceOf(name),
   leavesLibraries: name === "previews",
   embedded: name === "supervisor" ? roles.map(sourceOf) : [],

@@ -3,68 +3,38 @@ import path from "node:path";
 import { createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { SessionService } from "@holdfast/proto/drive/v1/drive";
-import { type GetOverviewResponse, OverviewService } from "@holdfast/proto/machines/v1/machines";
-import { type EdgeClient, freePorts, signIn, testUser, waitFor } from "@holdfast/tests-conformance";
+import type { GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
+import {
+  type EdgeClient,
+  freePorts,
+  isComplete,
+  signIn,
+  testUser,
+  untilShown,
+  waitFor,
+} from "@holdfast/tests-conformance";
 import { expect, onTestFinished, test } from "vitest";
 import { containersMissing } from "./cluster/container-driver.ts";
 import { hasCommand, runCommand } from "./cluster/run-command.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../../compose");
 const image = "holdfast:compose";
+const project = `hf${process.pid}x0`;
+const names = ["machine-1", "machine-2", "machine-3"];
+const portVariables = ["PORT", "SECOND_PORT", "THIRD_PORT", "S3_PORT", "SECOND_S3_PORT", "THIRD_S3_PORT"];
 const program = (await hasCommand(["docker", "compose", "version"])) ? ["docker", "compose"] : ["docker-compose"];
 const missing =
   (await containersMissing()) ?? ((await hasCommand([...program, "version"])) ? undefined : "needs Docker Compose");
-if (missing !== undefined) process.stdout.write(`skipped: the try-out cluster of compose/ ${missing}\n`);
-
-/** Waits until the Admin overview meets a condition. Calls fail while a gateway starts or during an election. */
-async function untilShown(
-  { origin, token }: EdgeClient,
-  what: string,
-  condition: (overview: GetOverviewResponse) => boolean,
-): Promise<GetOverviewResponse> {
-  const client = createClient(OverviewService, createConnectTransport({ baseUrl: origin, httpVersion: "1.1" }));
-  const options = { headers: { Authorization: `Bearer ${token}` } };
-  let overview: GetOverviewResponse | undefined;
-  await waitFor(what, async () => {
-    overview = await client.getOverview({ withStatus: true }, options).catch(() => undefined);
-    return overview !== undefined && condition(overview);
-  });
-  return overview as GetOverviewResponse;
-}
-
-function isRepaired({ status }: GetOverviewResponse): boolean {
-  return status?.chunks !== undefined && status.chunks.total > 0n && status.chunks.under + status.chunks.missing === 0n;
-}
+if (missing !== undefined) process.stdout.write(`skipped: the demonstration cluster of compose/ ${missing}\n`);
 
 function isAllWell(overview: GetOverviewResponse): boolean {
-  const { machines, problems, tolerance } = overview;
-  const liveCount = machines.filter(({ liveness }) => liveness === "live").length;
-  return liveCount === 7 && problems.length === 0 && tolerance?.canLoseAny === true && isRepaired(overview);
+  return isComplete(names, overview) && (overview.status?.chunks?.total ?? 0n) > 0n;
 }
 
-function isDead(name: string, { problems }: GetOverviewResponse): boolean {
-  return problems.some(({ title }) => title === `${name} is offline`);
-}
-
-test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 900_000 }, async () => {
-  const [port, secondPort, s3Port, secondS3Port] = await freePorts(4);
-  const compose = (words: string): Promise<string> =>
-    runCommand([
-      ...["env", `HOLDFAST_IMAGE=${image}`, `HOLDFAST_PORT=${port}`, `HOLDFAST_SECOND_PORT=${secondPort}`],
-      ...[`HOLDFAST_S3_PORT=${s3Port}`, `HOLDFAST_SECOND_S3_PORT=${secondS3Port}`],
-      ...[...program, "--project-directory", folder, "--project-name", `hf${process.pid}x0`, ...words.split(" ")],
-    ]);
-  await runCommand([path.join(folder, "make-image.sh"), image]);
-  onTestFinished(async () => void (await compose("down --volumes --timeout 0")), 120_000);
-  await compose("up --detach");
-  const link = new URL(/http\S+token=\S+/.exec(await compose("run --rm welcome"))?.[0] ?? "");
-  const sessions = createClient(SessionService, createConnectTransport({ baseUrl: link.origin, httpVersion: "1.1" }));
-  await sessions.setUp({ ...testUser, token: link.searchParams.get("token") ?? "" });
-  const [first, second] = [await signIn(link.origin), await signIn(`http://127.0.0.1:${secondPort}`)];
-  await untilShown(first, "all containers", ({ machines }) => machines.length === 7);
-
+/** Returns a function that uploads one more file, and then checks all files that it has uploaded. */
+function createFileChecker(): (client: EdgeClient, sizeBytes?: number) => Promise<void> {
   const files = new Map<string, Buffer>();
-  const writeAndReadAll = async (client: EdgeClient, sizeBytes = 100_000): Promise<void> => {
+  return async (client, sizeBytes = 100_000) => {
     const [name, bytes] = [`file-${files.size}`, randomBytes(sizeBytes)];
     expect((await client.put(name, bytes)).status).toBe(201);
     files.set(name, bytes);
@@ -73,38 +43,57 @@ test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 
       expect(content.equals(new Uint8Array(await (await client.get(entry?.entryId ?? 0n)).arrayBuffer()))).toBe(true);
     }
   };
-  await writeAndReadAll(first, 20_000_000);
-  const { status } = await untilShown(first, "a sound cluster", isAllWell);
+}
 
-  const fullest = status?.nodes.toSorted((left, right) => Number(right.chunkCount - left.chunkCount))[0]?.name ?? "";
-  await compose(`kill ${fullest}`);
-  await untilShown(
-    first,
-    "a dead node that lacks replicas",
-    (overview) => isDead(fullest, overview) && !isRepaired(overview),
-  );
-  await untilShown(first, "their repair", (overview) => isDead(fullest, overview) && isRepaired(overview));
-  await writeAndReadAll(first);
-  await compose(`start ${fullest}`);
-  const { machines } = await untilShown(first, "the node's return", isAllWell);
+test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 900_000 }, async ({ task }) => {
+  const ports = await freePorts(portVariables.length);
+  const compose = (words: string): Promise<string> =>
+    runCommand([
+      ...["env", `HOLDFAST_IMAGE=${image}`, ...portVariables.map((name, at) => `HOLDFAST_${name}=${ports[at]}`)],
+      ...[...program, "--project-directory", folder, "--project-name", project, ...words.split(" ")],
+    ]);
+  const connect = (name: string): Promise<EdgeClient> => signIn(`http://127.0.0.1:${ports[names.indexOf(name)]}`);
+  const untilReady = (name: string): Promise<void> =>
+    waitFor(`${name} to be ready`, async () => (await compose(`logs ${name}`)).includes("Holdfast is ready"), 180_000);
+  await runCommand([path.join(folder, "make-image.sh"), image]);
+  onTestFinished(async () => {
+    if (task.result?.state === "fail") process.stdout.write(await compose("logs"));
+    await compose("down --volumes --timeout 0");
+  }, 120_000);
+  await compose("up --detach");
+  await untilReady("machine-1");
+  const link = new URL(/http\S+token=\S+/.exec(await compose("logs machine-1"))?.[0] ?? "");
+  const sessions = createClient(SessionService, createConnectTransport({ baseUrl: link.origin, httpVersion: "1.1" }));
+  await sessions.setUp({ ...testUser, token: link.searchParams.get("token") ?? "" });
+  const first = await connect("machine-1");
+  await untilShown(first, "three machines", (overview) => isComplete(names, overview));
+  const writeAndReadAll = createFileChecker();
+  await writeAndReadAll(first, 20_000_000);
+  const { machines } = await untilShown(first, "a sound cluster", isAllWell);
 
   const leader = machines.find(({ masterRole }) => masterRole === "leader")?.name ?? "";
+  const survivor = await connect(names.find((name) => name !== leader) ?? "");
   await compose(`kill ${leader}`);
-  await untilShown(first, "a dead master, by another leader", (overview) => isDead(leader, overview));
-  await writeAndReadAll(first);
+  await untilShown(survivor, "an offline machine", ({ problems }) =>
+    problems.some(({ title }) => title === `${leader} is offline`),
+  );
+  await writeAndReadAll(survivor);
   await compose(`start ${leader}`);
-  await untilShown(first, "the master's return", isAllWell);
+  await untilShown(first, "the machine's return", isAllWell);
 
-  let offered: string | null = null;
-  await first.drive.getUsage({}, { onHeader: (header) => (offered = header.get("Holdfast-Gateways")) });
-  expect(offered).toBe(`${first.origin} ${second.origin}`);
-  await compose("kill gateway-1");
-  await writeAndReadAll(second);
+  await compose("rm --stop --force machine-3");
+  await runCommand(["docker", "volume", "rm", `${project}_machine-3`]);
+  await compose("up --detach");
+  await untilReady("machine-3");
+  await untilShown(first, "the replacement", isAllWell);
+  await writeAndReadAll(await connect("machine-3"));
 
   await compose("down");
   await compose("up --detach");
+  await untilReady("machine-1");
   await untilShown(first, "the same cluster in new containers", isAllWell);
   await writeAndReadAll(first);
   // No setup link is printed, because an account already exists.
-  expect(await compose("run --rm welcome")).toMatch(/^Holdfast is ready: /);
+  expect(await compose("logs")).not.toContain("token=");
+  expect(await compose("logs init")).toContain("already belongs to a cluster");
 });

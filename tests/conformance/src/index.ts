@@ -16,6 +16,7 @@ export {
 export type { LocalCluster, LocalClusterOptions, StartedSupervisor } from "./local-cluster.ts";
 export { percentile, spread } from "./percentile.ts";
 export { readMetric } from "./read-metric.ts";
+export { isComplete, untilShown } from "./seeded-machines.ts";
 export { waitFor } from "./wait-for.ts";
 export { Workplace } from "./clients/client.ts";
 export { SyncFolder, syncChunkBytes, type SyncProgram } from "./clients/sync-folder.ts";
