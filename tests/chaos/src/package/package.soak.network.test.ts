@@ -90,7 +90,9 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
   test("installs without Node.js, Git or a network, and starts nothing", async () => {
     expect(await machine.succeeds("command -v node || command -v npm || command -v git")).toBe(false);
     expect(await machine.run("ls /sys/class/net")).toBe("lo");
-    expect(await machine.run("dpkg --install old/*.deb")).toContain("Holdfast is installed, but is not running yet");
+    // A minimal Debian lacks libatomic1, so the guide to offline installation installs both packages together.
+    const installing = "dpkg --purge libatomic1; dpkg --install /var/cache/apt/archives/libatomic1_*.deb old/*.deb";
+    expect(await machine.run(installing)).toContain("Holdfast is installed, but is not running yet");
     expect([await property("ActiveState"), await property("UnitFileState")]).toEqual(["inactive", "disabled"]);
     expect(await machine.run("holdfast start --check")).toContain("Data folder: /var/lib/holdfast");
     expect(await listData()).toBe(". holdfast 700");
@@ -174,6 +176,15 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     expect(await machine.run("find /srv/second ! -user holdfast")).toBe("");
   });
 
+  test("leaves no files of root when root runs a command on the data folder", async () => {
+    await machine.run("systemctl stop holdfast");
+    expect(await machine.run("holdfast admin new-encryption-key")).toContain("/var/lib/holdfast/sealing.keys");
+    const recovering = "holdfast master recover --dry-run --data /var/lib/holdfast/master-1";
+    await expect(machine.run(recovering)).rejects.toThrow("sudo -u holdfast");
+    expect(await machine.run(`runuser --user holdfast -- ${recovering}`)).toContain("Files: 3.");
+    expect(await machine.run("find /var/lib/holdfast* ! -user holdfast")).toBe("");
+  });
+
   test("refuses an empty mount point, and starts when the disk is back", async () => {
     await machine.run("systemctl stop holdfast");
     const hide = "mount -t tmpfs -o uid=holdfast,mode=700 none /var/lib/holdfast";
@@ -198,6 +209,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     await machine.run(`${inside} sh -c 'kill ${orphan}'`);
     await waitFor("the orphan to disappear", () => machine.succeeds(`${inside} test ! -e /proc/${orphan}`));
     expect(await stop()).toMatch(/Stopped\. All data is safe on disk\.\nexit 0$/);
+    expect(await machine.run("find /var/lib/holdfast* ! -user holdfast")).toBe("");
   });
 
   test("keeps the data when it is removed and purged", async () => {
@@ -217,9 +229,12 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
 
   test("leaves data that a tarball can serve with its own service", async () => {
     const install = "/opt/holdfast/bin/holdfast service install --user holdfast -- --data /var/lib/holdfast";
+    const printed = await machine.run(`cd /; ${install.replace("--user", "--print --user")}`);
+    expect(printed).toMatch(/^ExecStart="?\/opt\/holdfast\/bin\/holdfast"? "?start/m);
     await expect(machine.run(`cd /; ${install} --prot 1`)).rejects.toThrow('Did you mean "--port"?');
     expect(await readdir(machine.path("etc/systemd/system"))).not.toContain("holdfast.service");
     await untilReadyAfter(`cd /; ${install}`);
+    expect(await machine.run("cat /etc/systemd/system/holdfast.service")).toBe(printed);
     expect(await journal()).toContain("create a key: /opt/holdfast/bin/holdfast s3-key create");
     await machine.run("ln -s /opt/holdfast/bin/holdfast /usr/local/bin; systemd-analyze verify holdfast.service");
     await expectFilesIntact();
