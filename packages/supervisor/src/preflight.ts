@@ -6,6 +6,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import {
+  becomeUser,
   findUnmounted,
   installation,
   writeFileDurably,
@@ -27,16 +28,7 @@ export function becomeDataOwner({ configured }: StartSettings, dataPath: string)
   const { uid = 0, gid = 0 } = statSync(dataPath, { throwIfNoEntry: false }) ?? {};
   if (uid === 0) return false;
   process.chdir("/");
-  process.setgroups?.([gid]);
-  try {
-    // The type declarations of Node.js lack this function.
-    (process as unknown as { initgroups(user: number, group: number): void }).initgroups(uid, gid);
-  } catch (error) {
-    // A user without an entry in the user database has no additional groups.
-    if (errorCodeOf(error) !== "ERR_UNKNOWN_CREDENTIAL") throw error;
-  }
-  process.setgid?.(gid);
-  process.setuid?.(uid);
+  becomeUser({ uid, gid });
   accessSync(import.meta.dirname, constants.R_OK);
   return true;
 }

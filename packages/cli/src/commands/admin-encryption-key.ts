@@ -1,10 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { chown, readFile, stat } from "node:fs/promises";
+import { lstat, readFile } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { dataFolderDefault, localDataFolder } from "../local/data-folder.ts";
+import { locally } from "../local/local-failure.ts";
 import { localFolder } from "../values.ts";
 
 export const adminNewEncryptionKey = defineCommand({
@@ -16,18 +17,18 @@ export const adminNewEncryptionKey = defineCommand({
   examples: ["holdfast admin new-encryption-key --data /srv/holdfast"],
   async run({ data }, { output }) {
     const dataPath = await localDataFolder(data);
-    const owner = await stat(path.join(dataPath, "holdfast.json")).catch((cause: unknown) => {
+    const owner = await lstat(path.join(dataPath, "holdfast.json")).catch((cause: unknown) => {
       const message = `${dataPath} is not a Holdfast data folder, or you do not have permission to read it. Specify the data folder with --data.`;
       throw new HoldfastError("notFound", message, { cause });
     });
-    const file = path.join(dataPath, "sealing.keys");
-    const former = existsSync(file) ? await readFile(file, "utf8") : "";
     // The module is imported on demand, so that other commands start faster.
-    const { writeFileDurably } = await import("@holdfast/runtime/node");
-    await writeFileDurably(file, `${randomBytes(32).toString("hex")}\n${former}`);
-    // When the command runs under sudo, the new file belongs to root. Change its owner, because the service's user
-    // could not read it otherwise.
-    if (process.getuid?.() === 0) await chown(file, owner.uid, owner.gid);
+    const { becomeUser, writeFileDurably } = await import("@holdfast/runtime/node");
+    // The service's user must be able to read the new file. That user could also plant links in the folder, which root
+    // must not follow.
+    if (process.getuid?.() === 0 && owner.uid !== 0) becomeUser(owner);
+    const file = path.join(dataPath, "sealing.keys");
+    const former = existsSync(file) ? await locally(file, "read", () => readFile(file, "utf8")) : "";
+    await locally(file, "written", () => writeFileDurably(file, `${randomBytes(32).toString("hex")}\n${former}`));
     output.document({ file });
     output.line(
       `A new key was added to ${file}. Keep this file with your backups, copy it to every other machine that has authority.pem, and then restart Holdfast.`,

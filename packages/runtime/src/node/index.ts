@@ -17,6 +17,7 @@ export { closeToOthers, makeFilesPrivate } from "./private-files.ts";
 export { shownHost } from "./shown-host.ts";
 export { isShownInTerminal } from "./terminal.ts";
 export { syncFolder, writeFileDurably } from "./write-file-durably.ts";
+export { becomeUser } from "./become-user.ts";
 export { bulkOptions, ensureBulkOptions, replaceProcess } from "./bulk-options.ts";
 export { exitLasting, followParent, ignoreDebugSignal, runMain } from "./run-main.ts";
 export { defineProgram, isLasting, runProgram } from "./run-program.ts";

@@ -178,6 +178,11 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
 
   test("leaves no files of root when root runs a command on the data folder", async () => {
     await machine.run("systemctl stop holdfast");
+    // The service's user must not be able to make root overwrite a file.
+    const link = "/var/lib/holdfast/sealing.keys.tmp";
+    await machine.run(`echo untouched >/etc/victim; ln -s /etc/victim ${link}; chown -h holdfast ${link}`);
+    expect(await machine.succeeds("holdfast admin new-encryption-key")).toBe(false);
+    expect(await machine.run(`rm ${link}; cat /etc/victim`)).toBe("untouched");
     expect(await machine.run("holdfast admin new-encryption-key")).toContain("/var/lib/holdfast/sealing.keys");
     const recovering = "holdfast master recover --dry-run --data /var/lib/holdfast/master-1";
     await expect(machine.run(recovering)).rejects.toThrow("sudo -u holdfast");
