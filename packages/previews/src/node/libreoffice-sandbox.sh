@@ -22,7 +22,8 @@ for path in /bin /sbin /lib /lib64 /usr/bin /usr/sbin /usr/lib /usr/lib64 /usr/s
   mkdir -p "$root$(dirname "$path")"
   if [ -L "$path" ] && [ -d "$path" ]; then cp -P "$path" "$root$path" && continue; fi
   if [ -d "$path" ]; then mkdir "$root$path"; else : >"$root$path"; fi
-  mount --bind -o ro "$path" "$root$path"
+  # A user namespace may not drop these flags from a mount that has them, and systemd sets nosuid for the service.
+  mount --bind -o ro,nosuid,nodev "$path" "$root$path"
 done
 for device in /dev/null /dev/urandom; do
   : >"$root$device"
