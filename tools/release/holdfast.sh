@@ -14,7 +14,12 @@ if [ ! -e "$library" ] && ! "$top/lib/node" --version >/dev/null; then
 fi
 
 # The loader starts each program from its bundle. Child processes inherit it through this variable.
-export NODE_OPTIONS="${NODE_OPTIONS:+$NODE_OPTIONS }--require \"$top/app/tools/bundles.mjs\""
+# --import takes a URL. With --require, Node.js would fail in a folder whose package.json is unreadable or invalid.
+loader=$top/app/tools/bundles.mjs
+case $loader in
+  *[%#?\"]*) loader=$(printf %s "$loader" | sed 's/%/%25/g; s/#/%23/g; s/?/%3F/g; s/"/%22/g') ;;
+esac
+export NODE_OPTIONS="${NODE_OPTIONS:+$NODE_OPTIONS }--import \"file://$loader\""
 
 # The CLI would only replace itself with the supervisor, so skipping it makes a machine start sooner.
 if [ "$1" = start ]; then
