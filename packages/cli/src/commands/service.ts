@@ -48,9 +48,10 @@ export const serviceInstall = defineCommand({
       );
     if (process.getuid?.() !== 0)
       throw new HoldfastError("denied", "Only root can install a service. Run this command again with sudo.");
+    const isPackaged = service === packagedService;
+    if (!isPackaged) await requireWorkingDirectory(user);
     // systemd would report a successful start even if Holdfast then refused its settings.
     await run("runuser", "--user", user, "--", ...service.command, "--check");
-    const isPackaged = service === packagedService;
     if (!isPackaged) await locally(unitFile, "written", () => writeFile(unitFile, unitOf(service), { mode: 0o644 }));
     for (const step of [["daemon-reload"], ["enable", "holdfast"], ["restart", "holdfast"]])
       await run("systemctl", ...step);
@@ -72,6 +73,15 @@ async function refuseOneTimeSettings(flags: readonly string[]): Promise<void> {
     throw new UsageError(
       `${once} must be used only once, but the service would repeat it at every boot. Install the service without it.`,
     );
+}
+
+/** Throws `denied` unless `user` can enter the current folder, because systemd could not start the service there. */
+async function requireWorkingDirectory(user: string): Promise<void> {
+  const directory = process.cwd();
+  await run("runuser", "--user", user, "--", "test", "-x", directory).catch((cause: unknown) => {
+    const message = `The service would run in the current folder, ${directory}, but the user ${user} cannot open it. Nothing was changed. Change to a folder that this user can open, such as /, and run the command again.`;
+    throw new HoldfastError("denied", message, { cause });
+  });
 }
 
 /** Returns the service that runs this installation. Errors: `UsageError`, `precondition` (no such user). */

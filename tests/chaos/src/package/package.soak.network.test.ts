@@ -96,6 +96,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     expect([await property("ActiveState"), await property("UnitFileState")]).toEqual(["inactive", "disabled"]);
     expect(await machine.run("holdfast start --check")).toContain("Data folder: /var/lib/holdfast");
     expect(await listData()).toBe(". holdfast 700");
+    await machine.run("mkdir project; cd project; echo { >package.json; holdfast --version");
     const completing = 'COMP_LINE="holdfast star" COMP_POINT=13 _holdfast holdfast star; echo "${COMPREPLY[*]}"';
     const completions = await machine.run(`set +e; . /usr/share/bash-completion/completions/holdfast; ${completing}`);
     expect(completions).toContain("star start");
@@ -237,6 +238,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     const printed = await machine.run(`cd /; ${install.replace("--user", "--print --user")}`);
     expect(printed).toMatch(/^ExecStart="?\/opt\/holdfast\/bin\/holdfast"? "?start/m);
     await expect(machine.run(`cd /; ${install} --prot 1`)).rejects.toThrow('Did you mean "--port"?');
+    await expect(machine.run(install)).rejects.toThrow("/root, but the user holdfast cannot open it");
     expect(await readdir(machine.path("etc/systemd/system"))).not.toContain("holdfast.service");
     await untilReadyAfter(`cd /; ${install}`);
     expect(await machine.run("cat /etc/systemd/system/holdfast.service")).toBe(printed);
