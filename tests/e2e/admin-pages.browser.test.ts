@@ -188,7 +188,8 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
       const fits = async (heading: string) => {
         await small.getByRole("heading", { name: heading, exact: true }).waitFor();
         const whole = small.getByRole("region", { name: / page$/ });
-        await expect.poll(() => whole.evaluate((region) => region.scrollWidth - region.clientWidth)).toBe(0);
+        const overflowPx = () => whole.evaluate((region) => region.scrollWidth - region.clientWidth);
+        await expect.poll(overflowPx, { message: heading }).toBe(0);
         expect([heading, await axeFindings(small)]).toEqual([heading, []]);
       };
       await small.getByRole("navigation", { name: "Breadcrumbs" }).getByRole("link").last().tap();

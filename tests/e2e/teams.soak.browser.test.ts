@@ -60,7 +60,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await goWithin(admin, `/f/${await idOf("/Recipes")}`);
     await press(admin, "Share");
     await press(admin, "Transfer ownership…");
-    await admin.getByLabel("New owner").fill(guest.email);
+    await admin.getByRole("combobox", { name: /^New owner/ }).fill(guest.email);
     await submit("Transfer");
     await press(member, "Offers (1)");
     await member.getByRole("button", { name: "Accept Recipes" }).waitFor();

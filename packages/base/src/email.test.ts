@@ -20,7 +20,7 @@ test.each([
 });
 
 test("domains are encoded as Node.js encodes them", () => {
-  const label = fc.string({ unit: fc.constantFrom(..."abz09äßñжя例え𠮷"), minLength: 1, maxLength: 12 });
+  const label = fc.string({ unit: fc.constantFrom(...Array.from("abz09äßñжя例え𠮷")), minLength: 1, maxLength: 12 });
   fc.assert(
     fc.property(label, (name) => {
       expect(emailKey(`kai@${name}.example`)).toBe(`kai@${domainToASCII(`${name}.example`)}`);

@@ -77,7 +77,7 @@ async function claimAndJoin(
     seeds !== undefined && token === undefined && settings.restore === "" && (await needsInvitation(dataPath));
   let invitation = isInvitationNeeded ? await seeds.machine.untilInvited() : undefined;
   const join = (given: JoinToken, wishes?: JoinWishes) =>
-    joinCluster(dataPath, given, { ...asked, values: settings }, signal, wishes);
+    joinCluster(dataPath, given, { ...asked, values: settings }, { signal, wishes });
   const masters = Number(settings.masters);
   const data = await claimDataDirectory(dataPath, { masters, chunkSizeBytes: settings.chunkSizeBytes }, async () => {
     if (token !== undefined) await join(token);

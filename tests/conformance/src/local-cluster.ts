@@ -157,7 +157,7 @@ export function runSupervisor(
   const s3 = { HOLDFAST_S3_PORT: String(options.s3Port ?? 0) };
   // Turn OCR off, or every test image would take seconds to process on machines that have tesseract.
   const ocr = { HOLDFAST_OCR: "off" };
-  const [program = "", ...wrapped] = [...(options.wrapper ?? []), process.execPath];
+  const [program, ...wrapped] = [...(options.wrapper ?? []), process.execPath];
   const child = spawn(
     program,
     [

@@ -39,8 +39,7 @@ export async function joinCluster(
   dataPath: string,
   token: JoinToken,
   { values, given }: GivenSettings,
-  signal: AbortSignal,
-  wishes: JoinWishes = {},
+  { signal, wishes = {} }: { readonly signal: AbortSignal; readonly wishes: JoinWishes | undefined },
 ): Promise<void> {
   const inData = (name: string): string => path.join(dataPath, name);
   if (hasIdentity(dataPath)) {
