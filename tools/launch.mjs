@@ -5,7 +5,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { constants } from "node:os";
+import { constants, totalmem } from "node:os";
 import path from "node:path";
 import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
@@ -127,6 +127,13 @@ const isCluster = name === "start";
 const isMachine = isCluster || isMachineCommand;
 const bulkOptionsFile = path.join(root, "packages/runtime/src/node/bulk-options.json");
 
+/** Chooses the server's options like `bulkOptionsFor`, which the system's Node.js may be too old to import. */
+function readBulkOptions() {
+  const { littleMemory, ...standard } = JSON.parse(readFileSync(bulkOptionsFile, "utf8"));
+  const limitBytes = Math.min(totalmem(), process.constrainedMemory?.() || Infinity);
+  return limitBytes <= littleMemory.limitBytesMax ? littleMemory : standard;
+}
+
 /** The running command. It is undefined between a crash and the restart. */
 let child;
 let isRestarted = false;
@@ -136,7 +143,7 @@ let quickCrashCount = 0;
 /** Starts the command. `restartReason` says how its previous run ended. */
 function run(restartReason) {
   const startedAtMs = performance.now();
-  const { nodeFlags = [], environment } = isCluster ? JSON.parse(readFileSync(bulkOptionsFile, "utf8")) : {};
+  const { nodeFlags = [], environment } = isCluster ? readBulkOptions() : {};
   child = spawn(nodeBinary, [...nodeFlags, ...script.map((part) => path.join(root, part)), ...parameters], {
     stdio: ["inherit", "inherit", "inherit", ...(isCluster ? ["pipe"] : [])],
     cwd: name === "holdfast" ? process.cwd() : root,

@@ -1,5 +1,12 @@
 import { must } from "@holdfast/base";
 import options from "./bulk-options.json" with { type: "json" };
+import { readMemoryLimit } from "./memory-limit.ts";
+import { descriptorName } from "./process-settings.ts";
+
+export interface BulkOptions {
+  readonly nodeFlags: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+}
 
 /**
  * The Node flags and environment variables for a process that moves file data. This includes masters, because their log
@@ -24,27 +31,51 @@ import options from "./bulk-options.json" with { type: "json" };
  * - If the kernel provides transparent huge pages only on request, `GLIBC_TUNABLES` makes glibc (2.35 or newer) request
  *   them. A buffer is then contiguous in physical memory for disk transfers, which made 3 MB uploads a fifth faster.
  */
-export const bulkOptions: {
-  readonly nodeFlags: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
-} = options;
+export const bulkOptions: BulkOptions = options;
 
 /**
- * Replaces the running program with `script`, started with `bulkOptions`. The process id stays the same, and
- * environment variables that are already set keep their values.
+ * Returns the options that suit this much memory. With `bulkOptions`, a busy server holds about 350 MiB, which would
+ * leave a small machine no room for previews. With 1 GiB or less, garbage is therefore collected sooner, and freed
+ * buffers go straight back to the kernel, at the cost of more CPU time.
  */
-export function replaceProcess(script: string, parameters: readonly string[], environment: NodeJS.ProcessEnv): never {
-  const execve = must(process.execve?.bind(process), "Holdfast's servers run on POSIX systems");
-  const command = [process.execPath, ...bulkOptions.nodeFlags, ...process.execArgv, script, ...parameters];
-  return execve(process.execPath, command, { ...bulkOptions.environment, ...environment });
+function bulkOptionsFor(limitBytes: number): BulkOptions {
+  return limitBytes <= options.littleMemory.limitBytesMax ? options.littleMemory : bulkOptions;
 }
 
 /**
- * Restarts this program with `bulkOptions`, unless those options are already in effect. A restart is needed because
- * Node reads the options only at startup. Call this function before doing anything else.
+ * Returns the options for a process that replaces one that was started with `current`. Flags and variables that the
+ * user has set are kept, and those that came from `bulkOptions` are replaced.
+ */
+export function replacementOptions(
+  current: { readonly nodeFlags: readonly string[]; readonly environment: NodeJS.ProcessEnv },
+  limitBytes: number,
+): typeof current {
+  const wanted = bulkOptionsFor(limitBytes);
+  const ownFlags = current.nodeFlags.filter((flag) => !bulkOptions.nodeFlags.includes(flag));
+  const ownVariables = Object.entries(current.environment).filter(
+    ([name, value]) => bulkOptions.environment[name] !== value,
+  );
+  return {
+    nodeFlags: [...wanted.nodeFlags, ...ownFlags],
+    environment: { ...wanted.environment, ...Object.fromEntries(ownVariables) },
+  };
+}
+
+/** Replaces the running program with `script`, started with `replacementOptions`. The process id stays the same. */
+export function replaceProcess(script: string, parameters: readonly string[], environment: NodeJS.ProcessEnv): never {
+  const execve = must(process.execve?.bind(process), "Holdfast's servers run on POSIX systems");
+  const next = replacementOptions({ nodeFlags: process.execArgv, environment }, readMemoryLimit().limitBytes);
+  return execve(process.execPath, [process.execPath, ...next.nodeFlags, script, ...parameters], next.environment);
+}
+
+/**
+ * Restarts this program with the options that suit this machine, unless they are already in effect. A restart is needed
+ * because Node reads the options only at startup. Call this function before doing anything else.
  */
 export function ensureBulkOptions(): void {
-  if (bulkOptions.nodeFlags.every((flag) => process.execArgv.includes(flag))) return;
+  // A restart would close the pipe with the settings, so a parent that uses one chooses the options itself.
+  if (process.env[descriptorName] !== undefined) return;
+  if (bulkOptionsFor(readMemoryLimit().limitBytes).nodeFlags.every((flag) => process.execArgv.includes(flag))) return;
   const [, script = "", ...parameters] = process.argv;
   replaceProcess(script, parameters, process.env);
 }

@@ -23,7 +23,7 @@ export interface ProcessToSpawn {
  * The name of the environment variable that holds the file descriptor of the settings pipe. `tools/launch.mjs` uses the
  * same variable.
  */
-const descriptorName = "HOLDFAST_SETTINGS_FD";
+export const descriptorName = "HOLDFAST_SETTINGS_FD";
 /** The first descriptor after standard input, output and error. */
 const descriptor = 3;
 const isOurs = (name: string): boolean => /^(HOLDFAST|DFS)_/.test(name);
