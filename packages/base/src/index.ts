@@ -105,6 +105,7 @@ export {
 export { safeInteger, wireInteger } from "./ids.ts";
 export type { Brand, ChunkId, EntryId, GrantId, NodeId, UserId, VersionId } from "./ids.ts";
 export { InFlightMap, InFlightSet } from "./in-flight-map.ts";
+export { parseChecksummed, stringifyChecksummed } from "./checksummed-json.ts";
 export { parseObject } from "./json-object.ts";
 export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from "./join-token.ts";
 export type { JoinToken } from "./join-token.ts";

@@ -1,7 +1,7 @@
 import { createReadStream, existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, parseObject } from "@holdfast/base";
+import { HoldfastError, parseChecksummed } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import {
   answerParent,
@@ -35,7 +35,7 @@ async function readPosition(
   folder: string,
 ): Promise<Partial<Record<"sizeBytes" | "idFloor" | "changeNumber", number>>> {
   const file = path.join(folder, "position.json");
-  return (existsSync(file) ? parseObject(await readFile(file, "utf8")) : undefined) ?? {};
+  return (existsSync(file) ? parseChecksummed(await readFile(file, "utf8")) : undefined) ?? {};
 }
 
 async function restore([file = "", keyFile = "", masterCount, recordsFile]: readonly string[]): Promise<object> {

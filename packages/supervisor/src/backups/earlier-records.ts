@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
-import { ignoreSystemError, parseObject } from "@holdfast/base";
+import { ignoreSystemError, parseChecksummed } from "@holdfast/base";
 
 /** A summary of the records that a machine stored before the last recovery. */
 export interface EarlierRecords {
@@ -25,7 +25,7 @@ export async function readEarlierRecords(
   const ends: NonNullable<EarlierRecords["position"]>[] = [];
   for (const name of names.filter((one) => one === "labels" || one.startsWith("labels-before-"))) {
     const text = await readFile(path.join(nodePath, name, "position.json"), "utf8").catch(ignoreSystemError);
-    const { versionId, changeNumber, idFloor = currentIdFloor } = parseObject(text ?? "") ?? {};
+    const { versionId, changeNumber, idFloor = currentIdFloor } = parseChecksummed(text ?? "") ?? {};
     if (name === "labels" && idFloor === currentIdFloor) continue;
     if (isCount(idFloor) && isCount(changeNumber))
       ends.push({ idFloor: BigInt(idFloor), changeNumber: BigInt(changeNumber) });

@@ -1,7 +1,15 @@
 import { existsSync } from "node:fs";
 import { mkdir, open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { dayMs, errorMessageOf, ignoreSystemError, isHoldfastError, parseObject, type ErrorKind } from "@holdfast/base";
+import {
+  dayMs,
+  errorMessageOf,
+  ignoreSystemError,
+  isHoldfastError,
+  parseChecksummed,
+  stringifyChecksummed,
+  type ErrorKind,
+} from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import { requireSpareRoom } from "../full-disk.ts";
@@ -189,7 +197,7 @@ export class RecoveryRecordStore {
     const { needsFullListing, hasRows, ...reached } = await this.#append("files", position, signal);
     const isIncomplete = needsFullListing || (hasRows && position.hasRows !== true);
     const next = { ...position, ...reached, rewriteAtMs: isIncomplete ? 0 : position.rewriteAtMs };
-    if (JSON.stringify(next) !== JSON.stringify(position)) await this.#writePosition(next);
+    if (JSON.stringify(next) !== stringifyChecksummed(position)) await this.#writePosition(next);
     return next;
   }
 
@@ -263,13 +271,13 @@ export class RecoveryRecordStore {
    */
   async #readPosition(): Promise<Position | undefined> {
     const text = await readFile(this.#pathOf("position.json"), "utf8").catch(ignoreSystemError);
-    const position = parseObject(text ?? "") as Position | undefined;
+    const position = parseChecksummed(text ?? "") as Position | undefined;
     const file = await stat(this.#pathOf("files")).catch(ignoreSystemError);
     return position !== undefined && file !== undefined && file.size >= position.sizeBytes ? position : undefined;
   }
 
   #writePosition(position: Position): Promise<void> {
-    return writeFileDurably(this.#pathOf("position.json"), JSON.stringify(position));
+    return writeFileDurably(this.#pathOf("position.json"), stringifyChecksummed(position));
   }
 
   #pathOf(name: string): string {
