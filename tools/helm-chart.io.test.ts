@@ -19,11 +19,13 @@ test("every variable that the chart sets is a setting, because Holdfast would ig
   const templates = globSync("templates/*", { cwd: chart }).map(read).join("\n");
   const variables = new Set(templates.match(/(?<=name: )HOLDFAST_\w+/g));
   expect(variables).toContain("HOLDFAST_SEEDS");
-  expect([...variables.difference(new Set(settings.map(([key, spec]) => environmentOf(key, spec))))]).toEqual([]);
+  const known = new Set(settings.map(([key, spec]) => environmentOf(key, spec)));
+  expect([...variables].filter((name) => !known.has(name))).toEqual([]);
 });
 
 test("every setting that the chart reserves for itself exists", () => {
   const list = /\$managed := list (.*) -\}\}/.exec(read("templates/_checks.tpl"))?.[1] ?? "";
   const flags = new Set(list.split(" ").map((name) => `--${name.replaceAll('"', "")}`));
-  expect([...flags.difference(new Set(settings.map(([key]) => flagOf(key))))]).toEqual([]);
+  const known = new Set(settings.map(([key]) => flagOf(key)));
+  expect([...flags].filter((flag) => !known.has(flag))).toEqual([]);
 });

@@ -3,7 +3,6 @@ import { redactLogLine, redactMetrics, redactSettings } from "./redact-formats.t
 import { Redactor } from "./redactor.ts";
 import { phrasesIn, Vocabulary } from "./vocabulary.ts";
 
-// oxlint-disable-next-line no-template-curly-in-string -- This is the source code of a template.
 const source =
   'fail(`An item named "${name}" already exists in ${folder}.`, "{node} is offline.", "Invoices", "locked")';
 
