@@ -28,13 +28,24 @@ export async function killLeftovers(dataPath: string, report: (line: string) => 
       if (await isOurProcess(pid, argument)) {
         report(`${path.basename(file, ".pid")} was left over from an earlier run (process ${pid}); stopping it`);
         killIfRunning(pid);
-        while (await isOurProcess(pid, argument)) await delay(exitPollMs);
+        while ((await isOurProcess(pid, argument)) || (await isExiting(pid))) await delay(exitPollMs);
       }
       await rm(file, { force: true });
     }
   } finally {
     await lock.release();
   }
+}
+
+/**
+ * Whether a killed process may still hold its ports. Linux clears the command line first, and closes the files only
+ * when the last thread has ended. The process is then gone, or is a zombie with one thread.
+ */
+async function isExiting(pid: number): Promise<boolean> {
+  const read = (name: string) => readFile(`/proc/${pid}/${name}`, "utf8").catch(ignoreSystemError);
+  const [commandLine, status] = await Promise.all([read("cmdline"), read("status")]);
+  if (commandLine !== "" || status === undefined) return false;
+  return !/^State:\s+[ZX]/m.test(status) || !/^Threads:\s+1$/m.test(status);
 }
 
 function killIfRunning(pid: number): void {
