@@ -206,8 +206,11 @@ function IssuedCommand({
   const [way, setWay] = useState<(typeof ways)[number]["value"]>("Shell");
   const { joinToken, joinTokenId, expiresAtMs } = issued;
   const variables = [`HOLDFAST_JOIN=${joinToken}`, ...(zone === "" ? [] : [`HOLDFAST_ZONE=${zone}`])];
+  // The gateway knows its installation even if no machine has reported one. For a storage-only token it suggests a bare
+  // node, whereas this page always adds a machine.
+  const joinCommand = issued.command.endsWith(joinToken) ? issued.command : `${holdfast} join ${joinToken}`;
   const commands = {
-    Shell: `${holdfast} join ${joinToken}${zone === "" ? "" : ` --zone ${zone}`}`,
+    Shell: `${joinCommand}${zone === "" ? "" : ` --zone ${zone}`}`,
     Docker: `${isRelease ? "" : "docker build -t holdfast:local . && "}docker run -d --restart unless-stopped --stop-timeout 90 --network host -v holdfast:/data -e ${variables.join(" -e ")} holdfast:local`,
     Compose: `${variables.join(" ")} docker compose -f compose/machine.yaml up -d`,
   };
