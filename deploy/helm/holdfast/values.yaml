@@ -38,7 +38,8 @@ admin:
   existingSecret: ""
   key: password
 
-# The Job that creates the cluster. It changes nothing if the cluster already exists.
+# The Job that creates the cluster. It changes nothing if the cluster already exists, and Helm leaves it out of upgrades
+# once it has succeeded.
 init:
   enabled: true
   resources:

@@ -45,6 +45,21 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- join "," $names -}}
 {{- end }}
 
+{{/*
+Returns "true" if the init Job of this release has ever succeeded. Later upgrades then leave the Job out, because it
+would create a new cluster if the first three pods had lost their volumes. The StatefulSet remembers the answer.
+*/}}
+{{- define "holdfast.isClusterCreated" -}}
+{{- $name := include "holdfast.fullname" . -}}
+{{- $isCreated := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "metadata" "annotations" "holdfast/cluster-created" "false" -}}
+{{- range lookup "batch/v1" "Job" .Release.Namespace "" | dig "items" list -}}
+{{- if and (regexMatch (printf "^%s-init-[0-9a-f]{8}$" $name) .metadata.name) (dig "status" "succeeded" 0 .) -}}
+{{- $isCreated = "true" -}}
+{{- end -}}
+{{- end -}}
+{{- $isCreated -}}
+{{- end }}
+
 {{/* The URL of a host name of the Ingress. It takes a list of the root context and the host name. */}}
 {{- define "holdfast.ingressUrl" -}}
 {{ ternary "https" "http" (first .).Values.ingress.tls.enabled }}://{{ last . }}

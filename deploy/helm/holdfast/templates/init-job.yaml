@@ -36,7 +36,8 @@ spec:
         sources:
           - {{ include "holdfast.joinSecretSource" . | indent 12 | trim }}
 {{- end }}
-{{- if and .Values.init.enabled (not .Values.maintenanceMode) (gt (int .Values.replicaCount) 0) }}
+{{- $isNeeded := and .Values.init.enabled (ne (include "holdfast.isClusterCreated" .) "true") }}
+{{- if and $isNeeded (not .Values.maintenanceMode) (gt (int .Values.replicaCount) 0) }}
 {{- $pod := include "holdfast.initPod" . }}
 apiVersion: batch/v1
 kind: Job

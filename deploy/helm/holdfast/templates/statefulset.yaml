@@ -9,6 +9,7 @@ metadata:
   labels: {{- include "holdfast.labels" . | nindent 4 }}
   annotations:
     holdfast/persistence: {{ toJson .Values.persistence | quote }}
+    holdfast/cluster-created: {{ include "holdfast.isClusterCreated" . | quote }}
 spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ $name }}-peers

@@ -26,6 +26,7 @@ export async function install(site: Installation): Promise<void> {
     `helm template other deploy/helm/holdfast --values values.yaml ${options} | kubectl create --dry-run=server -f -`,
   );
   await site.follow(helmInstall);
+  await site.run("kubectl wait --for condition=complete job --all --timeout 5m");
   const link = new URL(await site.follow("kubectl exec holdfast-0 -- cat /data/run/setup-url"));
   const transport = createConnectTransport({ baseUrl: await site.serviceOrigin(), httpVersion: "1.1" });
   await createClient(SessionService, transport).setUp({ ...testUser, token: link.searchParams.get("token") ?? "" });
@@ -33,9 +34,10 @@ export async function install(site: Installation): Promise<void> {
   await site.follow("kubectl exec holdfast-0 -- rm /data/backup.key");
 }
 
-/** Upgrades to the second image. */
+/** Upgrades to the second image. The upgrade must not start a Job that could create another cluster. */
 export async function upgrade(site: Installation): Promise<void> {
   await site.upgrade({ image: { repository: imageRepository, tag: "new" } });
+  assert.equal(await site.run("kubectl get jobs --output name"), "");
   for (const { status } of await site.pods()) {
     const { origin, token } = await signIn(`http://${status.podIP}:8080`);
     const sessions = createClient(SessionService, createConnectTransport({ baseUrl: origin, httpVersion: "1.1" }));
