@@ -2,8 +2,10 @@
 # Guess: a sync client that notices a restore through `oc:data-fingerprint` keeps its newer file, whatever the server now has
 #        under that name.
 # Seen:  nextcloudcmd 3.7.3 and owncloudcmd 2.11.0 keep it if the server has an older file of that name. If the server has a
-#        folder of that name, both delete the newer file and make no conflicted copy.
-# So:    a file that replaced a folder after the backup can be lost in a restore. docs/how-to/connect-devices.md warns of it.
+#        folder of that name, both delete the newer file and make no conflicted copy, even though the folder has
+#        another id and ETag. They keep the file if their journal was deleted first. An error for the folder's listing
+#        only postpones the deletion.
+# So:    after a restore, Holdfast pauses every desktop client until it starts with an empty journal (ADR 81).
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p); rm -rf "$folder"' EXIT
@@ -58,6 +60,8 @@ class Handler(BaseHTTPRequestHandler):
         self.answer(201, b"", {"ETag": etag(self.file), "OC-FileId": self.file.stat().st_ino, "X-OC-MTime": "accepted"})
 
     def do_PROPFIND(self):
+        if self.file.name == "report" and Path("refuse").exists():
+            return self.answer(403, b"", {})
         rows = [describe(self.href + "/", self.file), *(describe(f"{self.href}/{one.name}", one) for one in self.file.glob("*"))]
         body = f'<d:multistatus xmlns:d="DAV:" xmlns:oc="http://owncloud.org/ns">{"".join(rows)}</d:multistatus>'
         self.answer(207, body.encode(), {"Content-Type": "application/xml; charset=utf-8"})
@@ -70,7 +74,7 @@ curl --silent --retry 20 --retry-connrefused --retry-delay 1 --output /dev/null 
 
 run() { HOME=$PWD timeout 60 "$1" --non-interactive --user ada --password example --exclude exclude.lst laptop http://127.0.0.1:28092 >log 2>&1 || true; }
 for program in nextcloudcmd owncloudcmd; do
-  for restored in file folder; do
+  for case in file folder "folder, listing refused" "folder, listing refused once" "folder, journal deleted"; do
     rm -rf server laptop
     mkdir server laptop
     echo before > fingerprint
@@ -81,17 +85,27 @@ for program in nextcloudcmd owncloudcmd; do
     grep -q "newest work" laptop/report
     # The restore brings back what had this name earlier.
     mv server/report lost
-    if [ $restored = file ]; then echo old > server/report; else mkdir server/report && echo old > server/report/draft; fi
+    if [ "$case" = file ]; then echo old > server/report; else mkdir server/report && echo old > server/report/draft; fi
     touch --date 2026-01-01 server/report
     echo after > fingerprint
+    if [[ $case = *refused* ]]; then touch refuse; fi
+    if [[ $case = *journal* ]]; then rm laptop/.*sync_*.db*; fi
     run $program
+    rm -f refuse
+    if [[ $case = *once ]]; then run $program; fi
     if grep -rq "newest work" laptop server; then state=kept; else state=deleted; fi
-    echo "$program, an older $restored returns: newer file $state"
+    echo "$program, older $case: newer file $state"
   done
 done | tee seen
 diff seen - <<'SEEN'
-nextcloudcmd, an older file returns: newer file kept
-nextcloudcmd, an older folder returns: newer file deleted
-owncloudcmd, an older file returns: newer file kept
-owncloudcmd, an older folder returns: newer file deleted
+nextcloudcmd, older file: newer file kept
+nextcloudcmd, older folder: newer file deleted
+nextcloudcmd, older folder, listing refused: newer file kept
+nextcloudcmd, older folder, listing refused once: newer file deleted
+nextcloudcmd, older folder, journal deleted: newer file kept
+owncloudcmd, older file: newer file kept
+owncloudcmd, older folder: newer file deleted
+owncloudcmd, older folder, listing refused: newer file kept
+owncloudcmd, older folder, listing refused once: newer file deleted
+owncloudcmd, older folder, journal deleted: newer file kept
 SEEN

@@ -103,7 +103,7 @@ export async function markRolledBack(dataPath: string, report: (line: string) =>
   report(
     masters.length === 0
       ? "This machine has no master, so --rolled-back has no effect here."
-      : "Continuing from the rolled-back data. Sync clients will keep their newer files. Everyone will be signed out, and accounts, shares, links, app passwords and S3 keys will be suspended until they are confirmed. Administrators can still sign in. Omit --rolled-back from now on.",
+      : "Continuing from the rolled-back data. Desktop sync clients will be paused until they are reconnected, so that they keep their newer files. Everyone will be signed out, and accounts, shares, links, app passwords and S3 keys will be suspended until they are confirmed. Administrators can still sign in. Omit --rolled-back from now on.",
   );
 }
 

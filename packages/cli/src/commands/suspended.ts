@@ -19,10 +19,7 @@ const kindNames: Readonly<Record<SuspendedKind, string>> = {
   account: "account",
 };
 
-/**
- * Tells users how to reset a sync client that has not noticed the restore. A client detects a restore by a changed data
- * fingerprint, but it only stores that fingerprint after a run without errors.
- */
+/** Tells users how to reconnect a sync client, which stays paused after its app password has been confirmed. */
 const syncWarning =
   "If a desktop sync client then reports that it is paused, or keeps reporting errors, remove its account and add it again. " +
   "For a command-line client, delete .sync_*.db in the synced folder, and use a new app password.";

@@ -77,7 +77,11 @@ export function callerOfApp(user: User, appPassword: AppPassword): Caller {
     rootEntryId: isLimitedToFolder(appPassword) ? folderId : user.rootEntryId,
     access: { isApp: true, isReadOnly, mayDeletePermanently, bypassesTrash, mayLockObjects, folderId },
     appPasswordCreatedAtMs: Number(appPassword.createdAtMs),
-    desktopSync: { isFirstSyncRecorded: appPassword.isFirstSyncRecorded, isPaused: appPassword.isSyncPaused },
+    desktopSync: {
+      isFirstSyncRecorded: appPassword.isFirstSyncRecorded,
+      isPaused: appPassword.isSyncPaused,
+      needsJournalCheck: appPassword.needsJournalCheck,
+    },
     confirmedAtMs: 0,
     lastUse: { atMs: Number(appPassword.lastUsedAtMs), address: appPassword.lastAddress },
     tokenSha256,

@@ -44,7 +44,11 @@ export interface Caller {
   /** When the app password was created, by the leader's clock. It is absent for a session. */
   readonly appPasswordCreatedAtMs?: number;
   /** See `holdfast.master.v1.AppPassword`; absent for a session. */
-  readonly desktopSync?: { readonly isFirstSyncRecorded: boolean; readonly isPaused: boolean };
+  readonly desktopSync?: {
+    readonly isFirstSyncRecorded: boolean;
+    readonly isPaused: boolean;
+    readonly needsJournalCheck: boolean;
+  };
   /** When the user last entered the password in this session, by this machine's clock; 0 for an app password. */
   readonly confirmedAtMs: number;
   /** The last use that the masters have recorded. The address is empty if it is unknown. */

@@ -7,7 +7,7 @@ export interface ReceivedToken {
   readonly isSecure: boolean;
 }
 
-/** Reads and formats all cookies of the gateway. `header` is the request's `Cookie` header. */
+/** Reads and formats all cookies for browsers. `header` is the request's `Cookie` header. */
 export interface SessionCookies {
   /** Reads the session token. */
   read(header: string | undefined): ReceivedToken | undefined;
@@ -66,9 +66,9 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
   const format = (value: string, maxAgeMs: number, isSecure: boolean): string =>
     `${isSecure ? secureName : plainName}=${value}; ${attributes(maxAgeMs, isSecure)}`;
   const received = (header: string | undefined, secure: string, plain: string): ReceivedToken | undefined => {
-    const token = valueOf(header, secure);
+    const token = cookieValueOf(header, secure);
     if (token !== undefined) return { token, isSecure: true };
-    const plainToken = site.isAlwaysSecure ? undefined : valueOf(header, plain);
+    const plainToken = site.isAlwaysSecure ? undefined : cookieValueOf(header, plain);
     return plainToken === undefined ? undefined : { token: plainToken, isSecure: false };
   };
   return {
@@ -76,14 +76,14 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
     storeSession: ({ token, isSecure }, maxAgeMs) => format(token, maxAgeMs, isSecure),
     deleteSessions: (header) =>
       [true, false]
-        .filter((isSecure) => valueOf(header, isSecure ? secureName : plainName) !== undefined)
+        .filter((isSecure) => cookieValueOf(header, isSecure ? secureName : plainName) !== undefined)
         .map((isSecure) => format("", 0, isSecure)),
-    readDevice: (header) => valueOf(header, deviceName),
+    readDevice: (header) => cookieValueOf(header, deviceName),
     readJourney: (header) => received(header, secureJourneyName, plainJourneyName)?.token,
     // The provider redirects back from another site, and browsers then omit `SameSite=Strict` cookies.
     storeJourney: ({ token, isSecure }) =>
       `${isSecure ? secureJourneyName : plainJourneyName}=${token}; ${attributes(token === "" ? 0 : journeyCookieMs, isSecure, "Lax")}`,
-    readVisit: (header) => valueOf(header, visitName),
+    readVisit: (header) => cookieValueOf(header, visitName),
     // The cookie has no `Path`, so the browser limits it to the directory of the request's URL. That directory is the
     // link's URL, even behind a proxy.
     storeVisit: ({ token, isSecure }) =>
@@ -92,7 +92,8 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
   };
 }
 
-function valueOf(header: string | undefined, name: string): string | undefined {
+/** Returns the value of a cookie in a `Cookie` header, or undefined if the header has no such cookie. */
+export function cookieValueOf(header: string | undefined, name: string): string | undefined {
   if (header?.includes(name) !== true) return undefined;
   for (const pair of header.split(";")) {
     const equals = pair.indexOf("=");

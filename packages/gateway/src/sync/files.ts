@@ -7,6 +7,7 @@ import { appProperties, writableFavourite } from "./app-properties.ts";
 import { prepareEntries } from "./checksums.ts";
 import { deletesUnsentFiles, isDesktopClient, sendsOnlyResults, statusForClient } from "./clients.ts";
 import { prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
+import { checkJournal } from "./journal-check.ts";
 import { fileProperties } from "./properties.ts";
 import { requireOwnId } from "./user-id.ts";
 
@@ -28,6 +29,7 @@ export const syncDialect: Dialect = {
   properties: [...fileProperties, ...appProperties],
   writableProperties: [writableFavourite],
   prepareEntries,
+  preparePropfind: checkJournal,
   sendsOnlyResults,
   // If "Shared with me" disappeared from the listing, ownCloud's client would delete the local folder, including any
   // files that have not been uploaded yet.

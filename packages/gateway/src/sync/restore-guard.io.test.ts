@@ -60,7 +60,7 @@ test("a paused app password is refused for desktop clients only, with the reason
   const account = await SyncAccount.create(edge);
   const { sessions } = edge.gateway;
   const caller = await sessions.authenticate(account.password, edge.scope());
-  const desktopSync = { isFirstSyncRecorded: false, isPaused: true };
+  const desktopSync = { isFirstSyncRecorded: false, isPaused: true, needsJournalCheck: false };
   using _paused = vi.spyOn(sessions, "authorise").mockResolvedValue({ ...caller, desktopSync });
   const { status, statusText } = await account.send("PROPFIND", account.root, { headers: desktop });
   expect([status, statusText]).toEqual([403, expect.stringContaining("Sync is paused")]);

@@ -2,7 +2,8 @@
  * A desktop sync client detects that the server was restored from a backup by comparing `oc:data-fingerprint` with a
  * saved value. The client saves that value only after an error-free sync run, and never tells the server whether it has
  * done so. A client with no saved value would delete its local copies of any files that the server has lost, so the
- * gateway must refuse such a client after a restore (ADR 81).
+ * gateway must refuse such a client after any recovery. If the recovery may have lost changes, the gateway refuses every
+ * client until it has been reconnected (ADR 81).
  */
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError, minuteMs, toHex } from "@holdfast/base";
@@ -52,6 +53,8 @@ const observationsMax = 10_000;
  */
 const briefRequestsMax = 50;
 const multiStatus = 207;
+/** A client uses these methods only after it has listed all folders successfully. */
+const changingMethods: ReadonlySet<string | undefined> = new Set(["PUT", "MKCOL", "MOVE", "DELETE"]);
 /**
  * When a request for a file gets one of these statuses, the sync client skips the file for a while. Until it tries the
  * file again, the client regards every sync run as failed.
@@ -62,13 +65,13 @@ const lastingErrorStatuses: ReadonlySet<number> = new Set([400, 403, 409, 412, 4
  * The message for a paused client. It is sent in the status line, because clients show the status line of a failed
  * listing but not its body.
  */
-const pausedMessage =
+export const pausedMessage =
   "Sync is paused because the server was restored. To keep your newer files, remove this account from the sync " +
-  "client and add it again. Command-line clients: delete .sync_*.db in the synced folder, then use a new app password.";
+  "client and add it again. Signing in again is not enough. Command-line clients: delete .sync_*.db in the synced folder, then use a new app password.";
 
 /**
- * Tracks which desktop clients have completed a sync without errors. After the cluster has been restored from a backup,
- * the guard refuses requests from desktop clients that had not completed one.
+ * Tracks which desktop clients have completed a sync without errors, and refuses requests from desktop clients that the
+ * masters have paused.
  */
 export class RestoreGuard {
   readonly #deps: RestoreGuardDeps;
@@ -90,6 +93,8 @@ export class RestoreGuard {
     // Between sync runs, clients poll the ETag of their top folder. Such a request says nothing about the first sync.
     const isPoll = request.method === "PROPFIND" && header(request, "depth") === "0";
     if (caller.desktopSync.isFirstSyncRecorded || isPoll) return;
+    // Recording any state ends the journal check, so ignore the requests that a client can send before it has passed.
+    if (caller.desktopSync.needsJournalCheck && !changingMethods.has(request.method)) return;
     response.once("close", () => this.#observe(exchange, caller));
   }
 

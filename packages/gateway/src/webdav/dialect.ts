@@ -11,6 +11,7 @@ import type { Caller } from "../fs/caller.ts";
 import type { FileHasher } from "../fs/file-hasher.ts";
 import type { Attributes, FileSystem } from "../fs/file-system.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
+import type { Masters } from "../fs/ports.ts";
 import type { Ref, Target, TransferRules, WriteRules } from "../fs/refs.ts";
 import type { FileBody } from "../fs/write/file-commit.ts";
 import type { Exchange, IncomingMessage } from "../http/exchange.ts";
@@ -36,6 +37,11 @@ export interface Dialect {
    * function for each page before writing the entries' properties.
    */
   prepareEntries?(request: DavRequest, names: readonly XmlName[]): PrepareEntries | undefined;
+  /**
+   * Runs before a PROPFIND is answered, and may refuse it. If it returns an extension, the extension's entries are added
+   * to the listing of the requested folder.
+   */
+  preparePropfind?(request: DavRequest, names: readonly XmlName[]): Promise<ListingExtension | undefined>;
   /** Whether this client uploads only finished files, never the intermediate steps of a save. */
   sendsOnlyResults?(request: IncomingMessage): boolean;
   /** Whether this client still sees "Shared with me" after the last share in it has been removed. */
@@ -55,6 +61,9 @@ export interface Dialect {
 /** Prepares a page of entries for a listing. It may set fields of the entries, such as their checksums. */
 export type PrepareEntries = (entries: readonly Entry[]) => Promise<void>;
 
+/** Adds entries that do not exist to a listing. It receives the folder's first page, before any header is sent. */
+export type ListingExtension = (firstPage: readonly Entry[]) => Promise<readonly Entry[]>;
+
 export type Namespaces = Readonly<Record<string, string>>;
 
 /** An authenticated request. */
@@ -72,6 +81,7 @@ export interface DavRequest {
   readonly files: FileSystem;
   /** Returns the caller's storage usage. It queries the masters only once. */
   readonly usage: () => Promise<OwnUsage>;
+  readonly masters: Masters;
   readonly thumbnails: Thumbnails;
   readonly hasher: FileHasher;
   readonly clock: Clock;

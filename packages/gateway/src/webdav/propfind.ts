@@ -9,7 +9,7 @@ import type { ListingPage } from "../fs/listing.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import { nameEncoderFor } from "./addresses.ts";
 import { checkConditions } from "./conditions.ts";
-import type { DavRequest, Place, PrepareEntries, Resource } from "./dialect.ts";
+import type { DavRequest, ListingExtension, Place, PrepareEntries, Resource } from "./dialect.ts";
 import { DavError } from "./errors.ts";
 import { readPropfind, sendMultistatus, type Responder } from "./multistatus.ts";
 import { isFolder, resourceAt, resourceResponderFor, wantsDeadProperties } from "./properties.ts";
@@ -37,9 +37,10 @@ export async function propfind(request: DavRequest, place: Place): Promise<void>
   const respond = await resourceResponderFor(request, asked);
   const withProperties = wantsDeadProperties(request, asked);
   const prepare = request.dialect.prepareEntries?.(request, asked.names);
+  const extend = await request.dialect.preparePropfind?.(request, asked.names);
   for (let attempt = 1; ; attempt++) {
     try {
-      return await sendMultistatus(request, walk(request, place, { depth, respond, withProperties, prepare }));
+      return await sendMultistatus(request, walk(request, place, { depth, respond, withProperties, prepare, extend }));
     } catch (cause) {
       if (!isHoldfastError(cause, "versionConflict")) throw cause;
       if (attempt === attemptsMax || request.exchange.response.headersSent)
@@ -53,6 +54,7 @@ interface Walk {
   readonly respond: Responder<Resource>;
   readonly withProperties: boolean;
   readonly prepare: PrepareEntries | undefined;
+  readonly extend: ListingExtension | undefined;
 }
 
 /** A folder that has not been listed yet. */
@@ -63,7 +65,7 @@ interface Pending extends Resource {
 async function* walk(
   { files, exchange, dialect }: DavRequest,
   place: Place,
-  { depth, respond, withProperties, prepare }: Walk,
+  { depth, respond, withProperties, prepare, extend }: Walk,
 ): AsyncGenerator<Iterable<string>> {
   const { path } = place;
   const encode = nameEncoderFor(exchange);
@@ -94,8 +96,10 @@ async function* walk(
     if (top === undefined) {
       const { folder: entry, ancestors, properties } = page;
       top = { ...resourceAt(place, { entry, ancestors }), path, deadProperties: properties.get(entry.entryId) };
+      const placeholders = page.absentFolderNames.map((name) => placeholderIn(entry, name));
+      const entries = [...placeholders, ...((await extend?.(page.entries)) ?? [])];
       yield [respond(top.href, top)];
-      yield responses(top, { properties, entries: page.absentFolderNames.map((name) => placeholderIn(entry, name)) });
+      yield responses(top, { properties, entries });
     }
     yield responses(top, page);
   }

@@ -39,7 +39,7 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
   const files = gateway.files(caller, scope);
   let usage: Promise<OwnUsage> | undefined;
   const nowMs = gateway.clock.wallMs();
-  const { thumbnails, hasher, clock } = gateway;
+  const { masters, thumbnails, hasher, clock } = gateway;
   return {
     exchange,
     caller,
@@ -48,6 +48,7 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
     isSaving: dialect.sendsOnlyResults?.(exchange.request) !== true,
     ifLists,
     files,
+    masters,
     thumbnails,
     hasher,
     clock,

@@ -31,7 +31,9 @@ export function judgeRestored(tables: TableReader, { position, flaw, machines }:
     return { suspension, events: revocations };
   const witnesses = flaw === undefined ? witnessesAmong(machines) : [];
   const { idFloor, changeNumber } = position;
-  return { suspension, events: [...revocations, { kind: "recoveryNoted", idFloor, changeNumber, witnesses }] };
+  // Even intact records can lack the last second of changes to files.
+  const noted = { kind: "recoveryNoted", idFloor, changeNumber, witnesses, mayHaveLostChanges: true } as const;
+  return { suspension, events: [...revocations, noted] };
 }
 
 /**

@@ -247,7 +247,7 @@ export class RollbackGuard {
         this.#isBeginningEpoch = false;
       }
       const { title, cause } = describeRollback(evidence);
-      logger.warn("master.rolled_back", { message: `${title}. ${cause}. Sync clients will keep their newer files.` });
+      logger.warn("master.rolled_back", { message: `${title}. ${cause}. Sync clients may have to be reconnected.` });
       return canNote;
     });
   }

@@ -67,6 +67,14 @@ export class Person {
     await this.#save(name, await this.folder.names());
   }
 
+  /** Replaces a folder with a file of the same name, or a file with a folder that contains one file. */
+  async swapKind(name: string): Promise<void> {
+    const names = await this.folder.names();
+    const isFolder = names.includes(`${name}/`);
+    await this.#remove(isFolder ? `${name}/` : name, names);
+    await this.save(isFolder ? name : `${name}/inside`);
+  }
+
   async #change(): Promise<void> {
     const chance = this.#chance;
     const names = (await this.folder.names()).filter((name) => !name.startsWith(unchangingName));

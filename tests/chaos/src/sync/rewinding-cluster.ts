@@ -8,13 +8,17 @@ import path from "node:path";
 import { CommandLine, signIn, startLocalCluster, testUser, type LocalCluster } from "@holdfast/tests-conformance";
 import { internalErrorsInDataFolder } from "../verify/internal-errors.ts";
 
-/** The ways to return the cluster to an earlier state. */
+/**
+ * The ways to return the cluster to an earlier state. The last one loses nothing, but the cluster cannot tell it apart
+ * from a rollback.
+ */
 export const rewinds = [
   "rollback with --rolled-back",
   "restore without recovery records",
   "rollback that is detected",
   "recovery from an old master",
   "restore with recovery records",
+  "start from a current copy",
 ] as const;
 export type Rewind = (typeof rewinds)[number];
 
@@ -54,7 +58,7 @@ export class RewindingCluster {
       const { token } = await signIn(this.origin, testUser);
       const environment = { HOLDFAST_SERVER: this.origin, HOLDFAST_TOKEN: token };
       await new CommandLine(this.basePath).ok(["admin", "backup", saved], { environment });
-    } else {
+    } else if (rewind !== "start from a current copy") {
       await this.#cluster.stop();
       await cp(this.#at("data"), saved, { recursive: true });
       await this.#startAgain([]);
@@ -84,6 +88,12 @@ export class RewindingCluster {
   /** Changes the data of the stopped cluster. Returns the flags for the next start. */
   async #goBack(rewind: Rewind, saved: string): Promise<readonly string[]> {
     const remove = (...names: string[]) => rm(this.#at(...names), { recursive: true, force: true });
+    if (rewind === "start from a current copy") {
+      await cp(this.#at("data"), saved, { recursive: true });
+      await remove("data");
+      await rename(saved, this.#at("data"));
+      return [];
+    }
     if (rewind.startsWith("rollback")) {
       await remove("data");
       await rename(saved, this.#at("data"));

@@ -14,6 +14,7 @@ import { SeededChance } from "../workload/seeded-chance.ts";
 import { FailingComputer } from "./failing-computer.ts";
 import { differences, type Sha1 } from "./judge.ts";
 import { Person, unchangingName, type Ledger } from "./person.ts";
+import { reconnectAfterRewind } from "./reconnect.ts";
 import { RewindingCluster, rewinds, type Rewind } from "./rewinding-cluster.ts";
 import type { SyncOptions } from "./run-sync.ts";
 import { readRecoverable, readTree } from "./server-contents.ts";
@@ -110,7 +111,7 @@ class Scenario {
       }
     for (const { api } of [places.ann, places.bob]) await api.put(unchangingName, Buffer.from("stays"));
     // Sync three times, because the server needs three runs to see that a long first sync had no errors. Otherwise the
-    // server would pause the client's sync after a rewind.
+    // server would pause the client even after a start from a current copy.
     for (let count = 0; count < 3; count++) await scenario.#syncEverywhere();
     await scenario.#changeShare();
     await scenario.#workEverywhere();
@@ -127,8 +128,13 @@ class Scenario {
     const last = this.#chance.pick(this.#computers.ann);
     const quietFolder = `${unchangingName} ${this.#ledger.saved.size}`;
     await last.save(`${quietFolder}/old`);
+    const [folderName, fileName] = [`${quietFolder} was a folder`, `${quietFolder} was a file`];
+    for (const name of [`${folderName}/draft`, fileName]) await last.save(name);
     for (let count = 0; count < 2; count++) await last.sync();
     const goBack = await this.#cluster.prepare(rewind);
+    // A client with an old journal deletes the new file when the folder of the same name returns.
+    for (const name of [folderName, fileName]) await last.swapKind(name);
+    for (let count = 0; count < 2; count++) await last.sync();
     await this.#workEverywhere();
     await this.#createSameName();
     for (const computer of this.failingComputers) await computer.work();
@@ -148,6 +154,9 @@ class Scenario {
     for (const computer of this.failingComputers)
       this.violations.push(...(await computer.checkAfterRewind(await this.#confirmAs(computer.email))));
     await this.#shareWithBob("carl", lostName);
+    for (const owner of ["ann", "bob"] as const)
+      for (const computer of this.#computers[owner])
+        this.violations.push(...(await reconnectAfterRewind(computer, this.#sessions[owner], rewind)));
     await this.#syncEverywhere();
     // Change something in the folder, because a client lists a folder again only after a change. A client that wrongly
     // deletes files does so after that listing.

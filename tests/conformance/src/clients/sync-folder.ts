@@ -103,6 +103,11 @@ export class SyncFolder {
    */
   async reconnect(session: EdgeClient): Promise<void> {
     for (const file of globSync(this.pathOf(".{_,}sync_*.db*"))) await rm(file);
+    await this.signInAgain(session);
+  }
+
+  /** Gives the program a new app password, but keeps its journal. */
+  async signInAgain(session: EdgeClient): Promise<void> {
     const name = `a device ${randomUUID()}`;
     this.#appPassword = (await session.security.createAppPassword({ name })).password;
   }

@@ -144,7 +144,7 @@ function* checkRollback({ rollback, nowMs }: OverviewInput): Generator<Finding> 
     severity: isProven && nowMs - rollback.atMs < dayMs ? "warning" : "notice",
     sinceMs: BigInt(rollback.atMs),
     title,
-    cause: `${cause}. Sync clients keep their newer files and upload them again.`,
+    cause: `${cause}. Sync clients upload their newer files again, but a paused client must be reconnected first.`,
     ...remedy,
     helpPage: recoveryHelpPage,
   };

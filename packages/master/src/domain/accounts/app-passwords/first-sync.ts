@@ -1,7 +1,10 @@
 /**
- * A desktop sync client notices that the server was restored only if the client has completed at least one sync without
- * errors. Any other client would delete its local copies of the files that the server lost. A restore therefore pauses
- * every client that may not have completed such a sync (ADR 81).
+ * Decides which desktop sync clients are paused after a recovery, because they could delete their local copies of files
+ * that the server has lost (ADR 81).
+ *
+ * If the recovery may have lost changes, every client is paused, because only a client with an empty journal keeps all
+ * its files. After any other recovery, such as a start from a copied data folder, a client is paused only if it may never
+ * have completed a sync without errors, because such a client cannot notice the recovery.
  */
 import { must } from "@holdfast/base";
 import { FirstSyncState } from "@holdfast/proto/events/v1/events";
@@ -11,21 +14,30 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { lastRecoveryIdFloor } from "../suspension/suspend.ts";
+import { lastLossyIdFloor, lastRecoveryIdFloor } from "../suspension/suspend.ts";
 import { checkToken } from "../users/checks.ts";
 
 /**
- * Whether desktop sync clients that use this app password must be refused. App passwords created after the restore are
- * never paused.
+ * Whether desktop sync clients that use this app password must be refused. An app password that was created after the
+ * recovery is paused only if its client has kept an old journal.
  */
 export function isSyncPaused(tables: TableReader, { idFloor = 0, firstSync }: AppPasswordRecord): boolean {
+  if (firstSync === FirstSyncState.OLD_JOURNAL || idFloor < (lastLossyIdFloor(tables) ?? 0)) return true;
   const noticesRestores = firstSync === FirstSyncState.SUCCEEDED || firstSync === FirstSyncState.BRIEF;
   return !noticesRestores && idFloor < (lastRecoveryIdFloor(tables) ?? 0);
 }
 
+/**
+ * Whether the next desktop client that uses this app password must show that its journal is empty. Without this check,
+ * a paused client could continue with its old journal by signing in again.
+ */
+export function needsJournalCheck(tables: TableReader, { firstSync }: AppPasswordRecord): boolean {
+  return firstSync === undefined && lastLossyIdFloor(tables) !== undefined;
+}
+
 /** Whether the state of an app password's first sync can no longer change. */
 export function isFirstSyncFinal({ firstSync }: AppPasswordRecord): boolean {
-  return firstSync === FirstSyncState.SUCCEEDED || firstSync === FirstSyncState.FAILED;
+  return (firstSync ?? FirstSyncState.UNSPECIFIED) >= FirstSyncState.SUCCEEDED;
 }
 
 /**
@@ -38,7 +50,7 @@ export function decideRecordFirstSync(
 ): DecideResult {
   const problem = checkToken(tokenSha256);
   if (problem !== undefined) return invalid(problem);
-  if (state > FirstSyncState.FAILED) return invalid("The state of the first sync is not valid.");
+  if (state > FirstSyncState.OLD_JOURNAL) return invalid("The state of the first sync is not valid.");
   const appPassword = tables.get(appPasswordTable, [tokenSha256]);
   if (appPassword === undefined || isFirstSyncFinal(appPassword) || isSyncPaused(tables, appPassword)) return unchanged;
   const isLater = state > (appPassword.firstSync ?? FirstSyncState.UNSPECIFIED);

@@ -34,7 +34,7 @@ import { isSha256 } from "../../store/key-codec.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { appPasswordsOf } from "./decide.ts";
-import { isFirstSyncFinal, isSyncPaused } from "./first-sync.ts";
+import { isFirstSyncFinal, isSyncPaused, needsJournalCheck } from "./first-sync.ts";
 import { userToWire } from "../users/queries.ts";
 
 const listedS3KeysMax = 500;
@@ -115,5 +115,6 @@ function appPasswordToWire(tables: TableReader, tokenSha256: Uint8Array, appPass
     accessKeyId,
     isFirstSyncRecorded: isFirstSyncFinal(appPassword),
     isSyncPaused: isSyncPaused(tables, appPassword),
+    needsJournalCheck: needsJournalCheck(tables, appPassword),
   });
 }

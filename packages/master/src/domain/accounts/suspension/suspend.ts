@@ -12,7 +12,7 @@ import { suspensionTable } from "../../kernel/suspension.ts";
 import { isEnabledPerson, personOf, usersSet } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { blob, listOf, nested, record, uint } from "../../store/value-codec.ts";
+import { blob, later, listOf, nested, optionalUint, record, uint } from "../../store/value-codec.ts";
 
 /** A point in the history of a cluster. Every recovery begins a new log with a higher `idFloor`. */
 export interface LogPosition {
@@ -31,6 +31,8 @@ interface Ancestry {
   readonly witnesses: readonly Uint8Array[];
   /** The witnesses that have confirmed that they know of no change that the recovery lost. */
   readonly agreeing: readonly Uint8Array[];
+  /** The id floor of the last epoch that may have begun with a loss of changes, or undefined if there was none. */
+  readonly lossyIdFloor?: number | undefined;
 }
 
 /** How many positions are kept. `evolve` depends on this value, so it must never change. */
@@ -45,12 +47,29 @@ export const ancestryTable = defineTable({
     positions: listOf(nested<LogPosition>({ idFloor: uint, changeNumber: uint })),
     witnesses: listOf(blob),
     agreeing: listOf(blob),
+    lossyIdFloor: later(optionalUint),
   }),
 });
 
 /** Returns the id floor of the current epoch, or undefined if there has been no recovery at feature level 10. */
 export function lastRecoveryIdFloor(tables: TableReader): number | undefined {
   return tables.get(ancestryTable, []) === undefined ? undefined : readCounter(tables, idFloorCounter);
+}
+
+/**
+ * Returns the id floor of the last epoch that began with a restore, a recovery from a surviving master or a confirmed
+ * rollback. Returns undefined if there has been none at feature level 10.
+ */
+export function lastLossyIdFloor(tables: TableReader): number | undefined {
+  return tables.get(ancestryTable, [])?.lossyIdFloor;
+}
+
+/** Records that the current epoch may have begun with a loss of changes. */
+function markEpochAsLossy(tables: Tables): void {
+  const ancestry = tables.get(ancestryTable, []);
+  // The row is missing during the first restore, whose `recoveryNoted` event follows and marks the epoch.
+  if (ancestry === undefined) return;
+  tables.set(ancestryTable, [], { ...ancestry, lossyIdFloor: readCounter(tables, idFloorCounter) });
 }
 
 /** Whether one position is later than another. */
@@ -119,10 +138,12 @@ function includes(hashes: readonly Uint8Array[], hash: Uint8Array): boolean {
 /** Stores the position from which a recovery continues. */
 export function evolveRecoveryNoted(
   tables: Tables,
-  { idFloor, changeNumber, witnesses }: EventOf<"recoveryNoted">,
+  { idFloor, changeNumber, witnesses, mayHaveLostChanges }: EventOf<"recoveryNoted">,
 ): void {
-  const positions = [...(tables.get(ancestryTable, [])?.positions ?? []), { idFloor, changeNumber }];
-  tables.set(ancestryTable, [], { positions: positions.slice(-positionsMax), witnesses, agreeing: [] });
+  const ancestry = tables.get(ancestryTable, []);
+  const positions = [...(ancestry?.positions ?? []), { idFloor, changeNumber }].slice(-positionsMax);
+  tables.set(ancestryTable, [], { ...ancestry, positions, witnesses, agreeing: [] });
+  if (mayHaveLostChanges === true) markEpochAsLossy(tables);
 }
 
 /** Stores the result of a comparison, so that it is not repeated with every report. */
@@ -147,6 +168,7 @@ export function evolveAccessSuspended(tables: Tables, event: EventOf<"accessSusp
     exemptUserId: event.exemptUserId,
   });
   beginLostSharesPeriod(tables, context);
+  markEpochAsLossy(tables);
 }
 
 /** Lifts the last suspension. Credentials that were already suspended before it stay suspended. */

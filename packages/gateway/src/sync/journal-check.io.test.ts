@@ -1,0 +1,78 @@
+import { HoldfastError } from "@holdfast/base";
+import { FirstSyncState } from "@holdfast/proto/events/v1/events";
+import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import { SyncAccount } from "../testing/sync-account.ts";
+
+const { BRIEF, OLD_JOURNAL } = FirstSyncState;
+
+let edge: HttpGateway;
+beforeAll(async () => {
+  edge = await startHttpGateway();
+});
+afterEach(() => void vi.restoreAllMocks());
+afterAll(() => edge.stop());
+
+/** Returns a desktop client that syncs "/top", and whose app password was created after a restore. */
+async function clientAfterRestore(paths: readonly string[]) {
+  const owner = await SyncAccount.create(edge);
+  for (const path of paths) await owner.store(`/top/${path}`, "a");
+  const account = await owner.withPassword({});
+  const { masters } = edge.gateway;
+  const execute = vi.spyOn(masters, "execute");
+  const recorded = () =>
+    execute.mock.calls.flatMap(([command]) => (command.case === "recordFirstSync" ? command.value.state : []));
+  const getAppPassword = masters.queries.getAppPassword.bind(masters.queries);
+  vi.spyOn(masters.queries, "getAppPassword").mockImplementation(async (...call) => {
+    const response = await getAppPassword(...call);
+    if (response.appPassword !== undefined) response.appPassword.needsJournalCheck = recorded().length === 0;
+    return response;
+  });
+  const cookies = new Map<string, string>();
+  const propfind = async (name: string, depth: string, properties: string) => {
+    const headers = { "User-Agent": "mirall/3.7.3", Depth: depth, Cookie: [...cookies.values()].join("; ") };
+    const body = `<propfind xmlns="DAV:" xmlns:oc="http://owncloud.org/ns"><prop>${properties}</prop></propfind>`;
+    const response = await account.send("PROPFIND", `${account.root}/top/${name}`, { headers, body });
+    for (const cookie of response.headers.getSetCookie())
+      cookies.set(cookie.replace(/=.*/, ""), cookie.replace(/;.*/, ""));
+    return { status: response.status, statusText: response.statusText, text: await response.text() };
+  };
+  /** Begins a sync run, and returns the names of the probes. */
+  const beginRun = async () => {
+    const { text } = await propfind("", "1", "<oc:data-fingerprint/>");
+    return text.match(/Holdfast%20restore%20check%20\w+/g) ?? [];
+  };
+  return { propfind, beginRun, recorded, execute };
+}
+
+test("a client with an empty journal passes the check, and is not checked again", async () => {
+  const { propfind, beginRun, recorded } = await clientAfterRestore(["a/file"]);
+  const [probe = ""] = await beginRun();
+  await propfind("a", "0", "<resourcetype/><oc:size/>");
+  await propfind("a", "1", "<getetag/>");
+  expect(recorded()).toEqual([]);
+  expect((await propfind(probe, "1", "<getetag/>")).status).toBe(404);
+  expect([recorded(), await beginRun()]).toEqual([[BRIEF], []]);
+});
+
+test("a client that knows one of the probed folders is stopped, even if another probe has already passed", async () => {
+  const { propfind, beginRun, recorded } = await clientAfterRestore(["a/file", "b c/file"]);
+  const [unknown = "", known = ""] = await beginRun();
+  await propfind(unknown, "1", "<getetag/>");
+  await propfind("b%20c", "0", "<getetag/>");
+  const { status, statusText } = await propfind(known, "1", "<getetag/>");
+  expect([status, statusText]).toEqual([400, expect.stringContaining("Sync is paused")]);
+  expect(recorded()).toEqual([BRIEF, OLD_JOURNAL]);
+});
+
+test("the sync is stopped if the result of the check cannot be stored", async () => {
+  const { propfind, beginRun, execute } = await clientAfterRestore(["a/file"]);
+  const [probe = ""] = await beginRun();
+  execute.mockRejectedValue(new HoldfastError("unavailable", "There is no leader."));
+  expect((await propfind(probe, "1", "<getetag/>")).status).toBe(400);
+});
+
+test("a client passes the check immediately if the synced folder has no subfolder", async () => {
+  const { beginRun, recorded } = await clientAfterRestore(["file"]);
+  expect([await beginRun(), recorded()]).toEqual([[], [BRIEF]]);
+});

@@ -1,0 +1,127 @@
+/**
+ * Checks that a desktop client starts with an empty journal when it is reconnected after a restore (ADR 81). The journal
+ * is the client's database of synced items. A client that keeps its old journal deletes a local file if the restore has
+ * brought back a folder of the same name, and a new app password does not remove the journal.
+ *
+ * Clients never send their journal, so the check uses their detection of renamed folders:
+ *
+ * 1. The first listing includes a few probes. A probe is a folder with an unused name and the id of a real folder.
+ * 2. If the journal contains that id, the client suspects a rename, and asks for the ETag of the real folder.
+ * 3. The client lists the probe. If it has asked for the ETag, it gets 400, which stops the sync before any file is
+ *    changed. Otherwise it gets 404, ignores the probe, and continues.
+ *
+ * The three requests can reach different gateways, so a cookie records the progress of each probe.
+ */
+import { hash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, sharedWithMeId } from "@holdfast/base";
+import { FirstSyncState } from "@holdfast/proto/events/v1/events";
+import { GetAppPasswordRequestSchema, RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { actorOf } from "../fs/requester.ts";
+import { cookieValueOf } from "../http/cookies.ts";
+import { header, type Exchange } from "../http/exchange.ts";
+import type { XmlName } from "../http/xml-parser.ts";
+import { namesOf } from "../webdav/addresses.ts";
+import type { DavRequest, ListingExtension } from "../webdav/dialect.ts";
+import { DavError } from "../webdav/errors.ts";
+import { isFolder } from "../webdav/properties.ts";
+import { isDesktopClient } from "./clients.ts";
+import { pausedMessage } from "./restore-guard.ts";
+
+/** Several folders are probed, because an old journal may lack some of them. The client logs a warning for each probe. */
+const probesMax = 4;
+const probePrefix = "Holdfast restore check ";
+const probePattern = new RegExp(`^${probePrefix}([0-9a-f]{16})$`);
+/** A client may list its whole tree before it lists a probe. */
+const cookieSeconds = 24 * 60 * 60;
+
+/** A probe is "known" once the client has shown that its journal contains the real folder. */
+type Progress = "listed" | "known";
+
+/**
+ * Implements `Dialect.preparePropfind`: performs the step of the check that this request belongs to, if any. Errors: 400
+ * if the client has an old journal or the result cannot be stored, and 403 if the client is paused.
+ */
+export async function checkJournal(
+  request: DavRequest,
+  properties: readonly XmlName[],
+): Promise<ListingExtension | undefined> {
+  const { caller, exchange } = request;
+  if (caller.desktopSync?.isFirstSyncRecorded !== false || !isDesktopClient(exchange.request)) return undefined;
+  const names = namesOf(exchange.sentPath);
+  if (header(exchange.request, "depth") === "0") {
+    // The desktop apps also ask for the size of each new folder, which says nothing about the journal.
+    const asksOnlyForEtag = properties.length === 1 && properties[0]?.name === "getetag";
+    const key = keyOf(names);
+    if (asksOnlyForEtag && progressOf(exchange, key) === "listed") setProgress(exchange, key, "known");
+    return undefined;
+  }
+  const probedKey = probePattern.exec(names.at(-1) ?? "")?.[1];
+  if (probedKey !== undefined) await finishProbe(request, probedKey);
+  // Clients ask for the fingerprint only in the first listing of a sync run.
+  const beginsRun = properties.some(({ name }) => name === "data-fingerprint");
+  if (!beginsRun || !(await isCheckDue(request))) return undefined;
+  return (entries) => beginProbes(request, names, entries);
+}
+
+/**
+ * Asks the masters whether the client still has to be checked. The cached caller can be out of date, and a client that
+ * has passed the check would fail a second one, because its journal is no longer empty.
+ */
+async function isCheckDue({ masters, caller, exchange }: DavRequest): Promise<boolean> {
+  const query = create(GetAppPasswordRequestSchema, { tokenSha256: caller.tokenSha256 });
+  const { appPassword } = await masters.queries.getAppPassword(query, exchange.scope);
+  if (appPassword?.isSyncPaused !== true) return appPassword?.needsJournalCheck === true;
+  exchange.response.statusMessage = pausedMessage;
+  throw new HoldfastError("denied", pausedMessage);
+}
+
+/** Returns the probes for the listing of the synced folder, whose URL path consists of `names`. */
+async function beginProbes(request: DavRequest, names: readonly string[], entries: readonly Entry[]): Promise<Entry[]> {
+  // An old journal is most likely to contain "Shared with me" and the oldest folders.
+  const ageOf = ({ entryId }: Entry) => (entryId === BigInt(sharedWithMeId) ? 0 : Number(entryId));
+  const folders = entries.filter(isFolder).toSorted((left, right) => ageOf(left) - ageOf(right));
+  if (folders.length === 0) await record(request, FirstSyncState.BRIEF);
+  return folders.slice(0, probesMax).map((folder) => {
+    const key = keyOf([...names, folder.name]);
+    setProgress(request.exchange, key, "listed");
+    return { ...folder, name: probePrefix + key, childCount: 0 };
+  });
+}
+
+/** Stores the result of a probe. One known probe pauses the client, regardless of the results of the others. */
+async function finishProbe(request: DavRequest, key: string): Promise<void> {
+  const isKnown = progressOf(request.exchange, key) === "known";
+  try {
+    await record(request, isKnown ? FirstSyncState.OLD_JOURNAL : FirstSyncState.BRIEF);
+  } catch (thrown) {
+    if (!(thrown instanceof HoldfastError)) throw thrown;
+    stopSync(request, "The server could not finish its check of this sync client. Nothing was changed. Sync again.");
+  }
+  if (isKnown) stopSync(request, pausedMessage);
+}
+
+/** Ends the client's sync run. The status must be below 403, because a client skips a folder after any higher status. */
+function stopSync({ exchange }: DavRequest, message: string): never {
+  exchange.response.statusMessage = message;
+  throw new DavError(400, message);
+}
+
+async function record({ masters, caller, exchange }: DavRequest, state: FirstSyncState): Promise<void> {
+  const value = create(RecordFirstSyncSchema, { tokenSha256: caller.tokenSha256, state });
+  await masters.execute({ case: "recordFirstSync", value }, { ...exchange.scope, actor: actorOf(caller) });
+}
+
+/** Identifies the probe of the folder whose URL path consists of `names`. */
+function keyOf(names: readonly string[]): string {
+  return hash("sha256", names.join("/").normalize()).slice(0, 16);
+}
+
+function progressOf({ request }: Exchange, key: string): string | undefined {
+  return cookieValueOf(header(request, "cookie"), `holdfast-probe-${key}`);
+}
+
+function setProgress({ response }: Exchange, key: string, progress: Progress): void {
+  response.appendHeader("Set-Cookie", `holdfast-probe-${key}=${progress}; Max-Age=${cookieSeconds}; Path=/; HttpOnly`);
+}
