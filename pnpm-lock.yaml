@@ -243,6 +243,9 @@ catalogs:
     postal-mime:
       specifier: 4.2.1
       version: 4.2.1
+    punycode.js:
+      specifier: 2.3.1
+      version: 2.3.1
     qrcode:
       specifier: 1.5.4
       version: 1.5.4
@@ -375,7 +378,11 @@ importers:
         specifier: 'catalog:'
         version: 0.35.6(@types/node@26.6.6)
 
-  packages/base: {}
+  packages/base:
+    dependencies:
+      punycode.js:
+        specifier: 'catalog:'
+        version: 2.3.1
 
   packages/chunkserver:
     dependencies:

@@ -96,6 +96,7 @@ catalog:
   playwright-core: 1.65.1
   pofile-ts: 4.0.3
   postal-mime: 4.2.1
+  punycode.js: 2.3.1
   qrcode: 1.5.4
   react: 19.3.1
   react-dom: 19.3.1
