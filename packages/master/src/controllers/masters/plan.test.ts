@@ -7,7 +7,7 @@ interface Machine {
   readonly machineId: number;
   wantsMaster: boolean;
   isAway: boolean;
-  masters: { readonly id: number; readonly address: string; isLeaving: boolean }[];
+  masters: { readonly id: number; address: string; isLeaving: boolean }[];
 }
 
 /** Five machines whose masters start and catch up at once. The first begins with all masters. */
@@ -15,6 +15,8 @@ class Cluster {
   readonly machines: readonly Machine[];
   readonly isVoterById = new Map<number, boolean>();
   leaderId = 1;
+  /** Whether a new master has no address until `startMasters` is called. */
+  isStartHeld = false;
   #nextId = 6;
 
   constructor(founderCount: number) {
@@ -56,6 +58,11 @@ class Cluster {
     return this;
   }
 
+  startMasters(): this {
+    for (const { masters } of this.machines) for (const master of masters) master.address ||= "b:1";
+    return this;
+  }
+
   run(stepsMax = 100): this {
     for (let count = 0; count < stepsMax; count++) {
       const step = planMasters(this);
@@ -70,7 +77,8 @@ class Cluster {
   #take(step: MastersStep): void {
     if ("machineId" in step) {
       const machine = must(this.machines[step.machineId], "there are five");
-      if (step.kind === "assign") machine.masters.push({ id: this.#nextId++, address: "b:1", isLeaving: false });
+      if (step.kind === "assign")
+        machine.masters.push({ id: this.#nextId++, address: this.isStartHeld ? "" : "b:1", isLeaving: false });
       else if (step.kind === "release") machine.masters = machine.masters.filter(({ id }) => id !== step.masterId);
       else for (const master of machine.masters) master.isLeaving ||= master.id === step.masterId;
     } else if (step.kind === "transfer") this.leaderId = step.id;
@@ -107,16 +115,35 @@ it("never loses the majority and reaches the requested roles, for any requests a
   );
 });
 
-it("keeps two voters while the master that replaces the third is starting", () => {
-  const members = [6, 7].map((id) => ({ id, isVoter: true, isReady: true }));
-  const machines = (isAway: boolean) =>
-    [6, 7, 8].map((id) => ({
-      machineId: id,
-      wantsMaster: true,
-      isAway: id === 8 && isAway,
-      masters: [{ id, address: id === 8 ? "" : "a:1", isLeaving: false }],
-    }));
-  expect(planMasters({ leaderId: 6, members, machines: machines(false) })).toBeUndefined();
-  expect(planMasters({ leaderId: 6, members, machines: machines(true) })).toEqual({ kind: "demote", ids: [7] });
-  expect(areMastersSettled({ leaderId: 6, members, machines: machines(false) })).toBe(false);
+it.each([
+  { name: "three machines", founderCount: 1, masterMachineIds: [1, 2], votes: [1, 0, 1, 0, 1] },
+  { name: "two machines with three masters", founderCount: 3, masterMachineIds: [1], votes: [2, 0, 0, 0, 1] },
+])("a replacement in $name keeps the working voters, however long it takes to start", (shape) => {
+  const delays = fc.array(fc.tuple(fc.constantFrom("goesOffline", "startsMaster"), fc.nat(3)), { maxLength: 8 });
+  fc.assert(
+    fc.property(delays, (changes) => {
+      const cluster = new Cluster(shape.founderCount);
+      for (const machineId of shape.masterMachineIds) cluster.toggle("wantsMaster", machineId).run();
+      const [lost, replacement] = [1, 4].map((machineId) => must(cluster.machines[machineId], "there are five"));
+      const lostId = lost?.masters[0]?.id;
+      const working = cluster.members.filter(({ id }) => id !== lostId);
+      cluster.isStartHeld = true;
+      cluster.toggle("isAway", 1).toggle("wantsMaster", 4).toggle("wantsMaster", 1);
+      for (const [what, stepCount] of changes) {
+        if (what === "goesOffline") cluster.toggle("isAway", 4);
+        else cluster.startMasters();
+        for (let count = 0; count < stepCount; count++)
+          expect(cluster.run(1).members).toEqual(expect.arrayContaining(working));
+      }
+      if (replacement?.isAway === true) cluster.toggle("isAway", 4);
+      cluster.isStartHeld = false;
+      expect(cluster.startMasters().run().votesByMachine).toEqual(shape.votes);
+    }),
+    { numRuns: 200 },
+  );
+});
+
+it("keeps one of two voters as a standby if no third master is expected", () => {
+  const cluster = new Cluster(1).toggle("wantsMaster", 1).toggle("wantsMaster", 2).run();
+  expect(cluster.toggle("wantsMaster", 2).run().votesByMachine).toEqual([1, 0, 0, 0, 0]);
 });

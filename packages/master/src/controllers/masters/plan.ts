@@ -124,18 +124,18 @@ function retireSurplus({ members, machines, leaderId }: MastersView): MastersSte
   const crowded = machines.find(({ masters }) => masters.length > 1);
   // Three machines need one master each. Two machines keep three voters, which tolerate the failure of one master.
   const hasSpareVoter = machineCount >= 3 || (machineCount === 2 && readyIds.length > 3);
-  // A group of two members cannot tolerate any failure, so a second member on the same machine is useless.
-  const isPair = members.length === 2;
+  // A group of two members cannot tolerate any failure, so it needs only one voter. However, both voters are kept while
+  // a machine is still to add its master, as during a replacement, so that every change is still stored twice. That
+  // machine may count as offline, because it does not report between joining and starting its roles.
+  const isMasterExpected = machines.some(
+    ({ wantsMaster, masters }) => wantsMaster && !masters.some(({ id }) => members.some((member) => member.id === id)),
+  );
+  const isPair = members.length === 2 && !isMasterExpected;
   if (crowded !== undefined && (hasSpareVoter || isPair)) {
     const ids = crowded.masters.map(({ id }) => id);
     const masterId = ids.findLast((id) => !readyIds.includes(id)) ?? Math.max(...ids);
     return { kind: "retire", machineId: crowded.machineId, masterId };
   }
-  // While a third master is starting, both voters are kept, so that every change is still stored twice.
-  const isThirdStarting = machines.some(
-    ({ isAway, masters }) => !isAway && masters.some(({ address }) => address === ""),
-  );
-  if (isPair && readyIds.length === 2 && !isThirdStarting)
-    return { kind: "demote", ids: readyIds.filter((id) => id !== leaderId) };
+  if (isPair && readyIds.length === 2) return { kind: "demote", ids: readyIds.filter((id) => id !== leaderId) };
   return undefined;
 }
