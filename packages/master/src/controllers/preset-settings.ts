@@ -36,7 +36,7 @@ export const presetSettings = {
   repairExtraGraceMs: setting("ms", 30 * dayMs, "Delay before deleting a surplus replica."),
   repairInPerTargetMax: setting("replicas", 64, "Number of replicas that one node fetches concurrently."),
   repairOutPerSourceMax: setting("replicas", 64, "Number of replicas that one node serves concurrently."),
-  repairOrdersPerPullMax: setting("orders", 64, "Number of copy commands queued for each concurrent transfer."),
+  repairOrdersPerPullMax: setting("orders", 64, "Number of full chunks queued for each concurrent transfer."),
   repairResendAfterMs: setting("ms", dayMs, "Time until an unanswered copy command is sent again."),
   repairGiveUpAfterMs: setting("ms", dayMs, "Time until an unfinished replica is requested from another node."),
   repairVanishedPercent: setting("percent", 100, "Repair stops if this share of the nodes goes offline together."),

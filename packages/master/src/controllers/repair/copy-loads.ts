@@ -10,7 +10,7 @@ export interface RepairLimits {
   readonly inPerTargetMax: number;
   /** The number of replicas that one node serves concurrently. */
   readonly outPerSourceMax: number;
-  /** The number of commands queued for each concurrent transfer, so that a node is not idle between two checks. */
+  /** The number of full chunks queued for each concurrent transfer, so that a node is not idle between two checks. */
   readonly commandsPerPullMax: number;
   /** The time after which an unanswered command is sent again. */
   readonly resendAfterMs: number;
@@ -22,18 +22,26 @@ export interface RepairLimits {
   readonly vanishedWindowMs: number;
 }
 
-/** Counts the copy commands in progress for each node, separately as a target and as a source. */
+/**
+ * Up to this many small chunks take the place of one full chunk in a queue. Queues are refilled only once per check, so
+ * a limit on the number of commands alone would copy small files far more slowly than the rate limit allows.
+ */
+const smallChunksPerPlaceMax = 8;
+
+/** Measures the copy commands in progress for each node in full chunks, separately as a target and as a source. */
 export class CopyLoads {
   readonly #limits: RepairLimits;
+  readonly #chunkSizeBytes: number;
   readonly #taken = new Map<number, number>();
   readonly #given = new Map<number, number>();
 
-  constructor(active: readonly ActiveCopy[], limits: RepairLimits) {
+  constructor(active: readonly ActiveCopy[], limits: RepairLimits, chunkSizeBytes: number) {
     this.#limits = limits;
-    for (const { sourceId, targetId } of active) this.note(sourceId, targetId);
+    this.#chunkSizeBytes = chunkSizeBytes;
+    for (const { sourceId, targetId, lengthBytes } of active) this.note(sourceId, targetId, lengthBytes);
   }
 
-  /** Returns the number of commands that have the node as their preferred source. */
+  /** Returns the load of the commands that have the node as their preferred source. */
   givenBy(nodeId: number): number {
     return this.#given.get(nodeId) ?? 0;
   }
@@ -49,8 +57,9 @@ export class CopyLoads {
   }
 
   /** Counts a new command. */
-  note(sourceId: number, targetId: number): void {
-    this.#given.set(sourceId, this.givenBy(sourceId) + 1);
-    this.#taken.set(targetId, (this.#taken.get(targetId) ?? 0) + 1);
+  note(sourceId: number, targetId: number, lengthBytes: number): void {
+    const load = Math.max(1 / smallChunksPerPlaceMax, Math.min(1, lengthBytes / this.#chunkSizeBytes));
+    this.#given.set(sourceId, this.givenBy(sourceId) + load);
+    this.#taken.set(targetId, (this.#taken.get(targetId) ?? 0) + load);
   }
 }

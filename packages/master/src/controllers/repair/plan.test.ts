@@ -31,7 +31,7 @@ function view(fields: Partial<RepairView>): RepairView {
 }
 
 function active(chunkId: number, targetId: number, fields: Partial<ActiveCopy> = {}): ActiveCopy {
-  return { chunkId, targetId, sourceId: 1, sentAgoMs: 0, ...fields };
+  return { chunkId, targetId, sourceId: 1, lengthBytes: 10, sentAgoMs: 0, ...fields };
 }
 
 describe("planRepair", () => {
@@ -66,6 +66,19 @@ describe("planRepair", () => {
     expect(copies.map((replica) => replica.chunkId)).toEqual([1, 2, 3, 4]);
     expect(copies.filter((replica) => replica.targetId === 3)).toHaveLength(limits.inPerTargetMax);
     expect(copies.filter((replica) => replica.targetId === 4)).toHaveLength(limits.inPerTargetMax);
+  });
+
+  test.each([
+    { lengthBytes: 4_194_304, count: 16 },
+    { lengthBytes: 1_048_576, count: 64 },
+    { lengthBytes: 20_000, count: 128 },
+  ])("one check queues $count chunks of $lengthBytes bytes for a new node", ({ lengthBytes, count }) => {
+    const chunks = Array.from({ length: 256 }, (_, index) => chunk(index + 1, [1, 2], { lengthBytes }));
+    const nodes = [1, 2, 3].map((nodeId) => node(nodeId, { capacityBytes: 1e12, freeBytes: 1e12 }));
+    const fields = { nodes, chunkSizeBytes: 4_194_304, limits: presets.production.repair };
+    expect(planRepair(view({ ...fields, chunks })).copies).toHaveLength(count);
+    const sent = chunks.slice(0, count - 1).map(({ chunkId }) => active(chunkId, 3, { lengthBytes }));
+    expect(planRepair(view({ ...fields, chunks, active: sent })).copies).toHaveLength(1);
   });
 
   test("a source serves no more than its limit, and the least loaded source comes first", () => {

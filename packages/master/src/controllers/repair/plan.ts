@@ -88,7 +88,7 @@ class Planning {
     this.#counter = new ReplicaCounter(view.nodes, view.replication);
     this.#places = new OneMorePlan(view);
     this.#zones = new DrainZones(view.nodes);
-    this.#loads = new CopyLoads(view.active, view.limits);
+    this.#loads = new CopyLoads(view.active, view.limits, view.chunkSizeBytes);
     this.#active = Map.groupBy(view.active, (replica) => replica.chunkId);
   }
 
@@ -155,7 +155,7 @@ class Planning {
     const targetId =
       known.length > 0 ? known.find((nodeId) => this.#loads.mayTake(nodeId)) : this.#chooseTarget(chunk, request);
     if (targetId === undefined) return undefined;
-    this.#loads.note(sourceId, targetId);
+    this.#loads.note(sourceId, targetId, chunk.lengthBytes);
     return { chunkId, targetId, sourceIds, isNewPlace: !chunk.placedNodeIds.includes(targetId), purpose };
   }
 

@@ -23,6 +23,7 @@ export interface ActiveCopy {
   readonly targetId: number;
   /** The preferred source. */
   readonly sourceId: number;
+  readonly lengthBytes: number;
   /** The time since the command was last sent. */
   readonly sentAgoMs: number;
 }
