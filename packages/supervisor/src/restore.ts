@@ -15,6 +15,7 @@ import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { decodeSpare, sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";
 import { backupFile } from "./backups/backup-checksum.ts";
+import { backupKeyCopyName } from "./backups/backup-key-file.ts";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { describeRestore, type Restored } from "./describe-restore.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
@@ -76,6 +77,8 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
       await rm(sparePathOf(path.join(dataPath, name)), { force: true });
       await writeFileDurably(path.join(dataPath, name), text);
     }
+    // This may be the last copy of the key. The restored masters may not know that, and would have it discarded.
+    if (keyFile === path.join(dataPath, backupKeyCopyName)) await rename(keyFile, path.join(dataPath, "backup.key"));
     const masterIds = Array.from({ length: masters }, (_, position) => position + 1);
     if (state !== undefined) await writeMachineState(dataPath, { ...state, masterIds, hasGateway: true });
     await rm(sparePathOf(addressesFileOf(dataPath)), { force: true });
@@ -129,7 +132,8 @@ function locateBackup(dataPath: string, { backupPath, keyFile }: RestoreOptions)
   const isNodeFolder = existsSync(keysOfNode);
   const file = isFile ? backupPath : isNodeFolder ? keysOfNode : path.join(backupPath, backupFile);
   const beside = path.join(path.dirname(file), "backup.key");
-  const defaultKeyFile = [beside, path.join(dataPath, "backup.key")].find(existsSync) ?? beside;
+  const own = ["backup.key", backupKeyCopyName].map((name) => path.join(dataPath, name));
+  const defaultKeyFile = [beside, ...own].find(existsSync) ?? beside;
   return { file, keyFile: keyFile || defaultKeyFile, isNodeFolder };
 }
 

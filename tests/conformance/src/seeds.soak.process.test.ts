@@ -5,6 +5,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { signIn, type EdgeClient } from "./edge-client.ts";
 import { isComplete, isHealthy, prepareSeededMachines, untilShown, type SeededMachines } from "./seeded-machines.ts";
+import { waitFor } from "./wait-for.ts";
 
 const ready = "Holdfast is ready";
 const three = ["m1", "m2", "m3"];
@@ -21,12 +22,12 @@ async function startThree(machines: SeededMachines): Promise<EdgeClient> {
 }
 
 /** Uploads a file, and returns a function that checks it through the gateway at an origin. */
-async function upload(client: EdgeClient): Promise<(origin: string) => Promise<void>> {
+async function upload(client: EdgeClient): Promise<(origin: string, token?: string) => Promise<void>> {
   const bytes = randomBytes(5_000_000);
   expect((await client.put("file", bytes)).status).toBe(201);
   const { entry } = await client.drive.getEntry({ path: "/file" });
-  return async (origin) => {
-    const headers = { Authorization: `Bearer ${client.token}` };
+  return async (origin, token = client.token) => {
+    const headers = { Authorization: `Bearer ${token}` };
     const response = await fetch(`${origin}/api/v1/files/${entry?.entryId}/content`, { headers });
     expect(bytes.equals(new Uint8Array(await response.arrayBuffer()))).toBe(true);
   };
@@ -85,6 +86,70 @@ test("every machine in turn loses its volume and is replaced", { timeout }, asyn
   for (const number of [2, 3]) machines.start(number);
   await untilShown(client, "the recovered cluster", (overview) => isComplete(three, overview));
   await check(machines.origin(1));
+});
+
+test("a backup key that was not saved survives its machine, until it is deleted", { timeout }, async () => {
+  const machines = await prepareSeededMachines(3);
+  const client = { ...(await startThree(machines)), origin: machines.origin(2) };
+  const filesOf = (name: string): string[] =>
+    [1, 2, 3].map((number) => path.join(machines.dataPath(number), name)).filter((file) => existsSync(file));
+  const key = await readFile(path.join(machines.dataPath(1), "backup.key"), "utf8");
+  await waitFor("two copies", () => filesOf("backup.key.copy").length === 2);
+  await loseVolume(machines, 1);
+  machines.start(1);
+  const { problems } = await untilShown(
+    client,
+    "the reminder",
+    (overview) => isComplete(three, overview) && overview.problems.some(({ kind }) => kind === "backup_key"),
+  );
+  expect(problems.filter(({ kind }) => kind.startsWith("backup_key"))).toHaveLength(1);
+  const [file = "", ...otherFiles] = filesOf("backup.key");
+  expect([await readFile(file, "utf8"), otherFiles]).toEqual([key, []]);
+  await waitFor("two copies again", () => filesOf("backup.key.copy").length === 2);
+  await rm(file);
+  await waitFor("the copies to be deleted", () => filesOf("backup.key.copy").length === 0, 180_000);
+  expect(filesOf("backup.key")).toEqual([]);
+});
+
+test("a backup key that was lost with its copies is reported, until there is a new key", { timeout }, async () => {
+  const machines = await prepareSeededMachines(3);
+  const client = { ...(await startThree(machines)), origin: machines.origin(3) };
+  const copies = [2, 3].map((number) => path.join(machines.dataPath(number), "backup.key.copy"));
+  await waitFor("two copies", () => copies.every((file) => existsSync(file)));
+  for (const number of [2, 3]) await machines.kill(number);
+  await loseVolume(machines, 1);
+  for (const file of copies) await rm(file);
+  for (const number of [1, 2, 3]) machines.start(number);
+  const untilKeyProblem = (kind: string) =>
+    untilShown(client, kind, (overview) => {
+      const kinds = overview.problems.map((problem) => problem.kind).filter((each) => each.startsWith("backup_key"));
+      return isComplete(three, overview) && kinds.join() === kind;
+    });
+  await untilKeyProblem("backup_key_lost");
+  await machines.kill(2);
+  machines.start(2, { HOLDFAST_NEW_BACKUP_KEY: "true" });
+  await untilKeyProblem("backup_key");
+});
+
+test("a cluster with many small files is recovered from one master", { timeout }, async () => {
+  const machines = await prepareSeededMachines(3);
+  const client = await startThree(machines);
+  const check = await upload(client);
+  for (let number = 0; number < 1000; number++)
+    expect((await client.put(`small-${number}`, randomBytes(140_000))).status).toBe(201);
+  await untilShown(client, "all replicas", (overview) => isComplete(three, overview));
+  for (const number of [2, 3]) await loseVolume(machines, number);
+  await machines.kill(1);
+  const master = path.join(machines.dataPath(1), "master-1");
+  await machines.commandLine.ok(["master", "recover", "--data", master, "--yes"]);
+  const startedAtMs = performance.now();
+  for (const number of [1, 2, 3]) machines.start(number);
+  await machines.untilPrinted(2, ready);
+  const recovered = await signIn(machines.origin(2));
+  console.log(`Users could sign in after ${Math.round(performance.now() - startedAtMs)} ms.`);
+  await untilShown(recovered, "the recovered cluster", (overview) => isComplete(three, overview));
+  console.log(`The cluster was complete after ${Math.round(performance.now() - startedAtMs)} ms.`);
+  await check(recovered.origin, recovered.token);
 });
 
 test("a machine is added, removed, and joins again under its name with a new secret", { timeout }, async () => {

@@ -219,6 +219,11 @@ export class FleetObserver {
     this.#noteChange();
   }
 
+  /** Call this when a node was stopped in an orderly way, so that its closed stream does not count against it. */
+  forgetBreaks(nodeId: number): void {
+    this.#breaksMs.delete(nodeId);
+  }
+
   /**
    * Updates the warnings, and detects liveness changes that are caused only by the passage of time. The liveness
    * controller calls this method in every step and passes the leader time. Returns the number of milliseconds for which

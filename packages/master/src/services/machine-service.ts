@@ -17,8 +17,7 @@ import { compareRecords, type LogPosition } from "../domain/accounts/suspension/
 import { decideInvitation } from "../domain/cluster/machines/decide-invitation.ts";
 import { decideReport, findMachine } from "../domain/cluster/machines/decide-report.ts";
 import { backupKeyTable } from "../domain/cluster/machines/state.ts";
-import { decideNodesDown } from "../domain/cluster/nodes/decide.ts";
-import { listNodes } from "../domain/cluster/nodes/tables.ts";
+import { decideNodesStopped } from "../domain/cluster/nodes/decide.ts";
 import type { DecideResult } from "../domain/kernel/decision.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { idFloorCounter, readCounter, replicationOf } from "../domain/kernel/state.ts";
@@ -30,7 +29,7 @@ import type { RevocationTracker } from "../recovery-records/revocations.ts";
 import { streamBackup } from "./backup-service.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 import { hashSecret, openStream } from "./machines/admit-machine.ts";
-import { answerTo, type AnswerSources } from "./machines/answer-report.ts";
+import { answerTo, orderBackupKey, type AnswerSources } from "./machines/answer-report.ts";
 import { judgeReadiness, type ReadinessSources } from "./machines/readiness/judge-readiness.ts";
 import type { DiagnosticsRequests } from "./machines/diagnostics-requests.ts";
 import { streamRecoveryRecords, type RecoveryRecordSources } from "./machines/stream-recovery-records.ts";
@@ -66,10 +65,12 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       // The supervisor stops any master that the response does not list, so a deposed leader must not respond.
       await gate.pass({ atLeastIndex: 0, signal });
       const row = must(findMachine(tables, secretSha256), "an admitted machine is in the tables");
-      machines.note(row.machineId, report.condition);
+      machines.note(row.machineId, report.condition, proof.isAdmitted ? report.backupKey : undefined);
       const earlier = row.isRemoved ? undefined : report.condition?.earlierLabelsPosition;
       if (earlier !== undefined) await submitComparison(options, secretSha256, plainOf(LogPositionSchema, earlier));
       const answer = answerTo(row, report.needsKeys, options);
+      if (report.backupKey !== undefined && proof.isAdmitted && !answer.isRemoved)
+        answer.backupKey = orderBackupKey(tables, row, report.backupKey, machines);
       if (report.readiness !== undefined)
         answer.readiness = await judgeReadiness(options, row.machineId, report.readiness);
       if (!row.isRemoved) answer.diagnosticsRequest = options.diagnostics.pendingFor(row.machineId);
@@ -118,20 +119,16 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
 }
 
 /** Records a machine's nodes as offline, which makes the gateways drop their grants for those nodes. */
-async function recordStop({ store, submitter, leadership }: MachineServiceOptions, secretSha256: Uint8Array) {
+async function recordStop({ store, submitter, leadership, observer }: MachineServiceOptions, secretSha256: Uint8Array) {
   requireLeader(leadership);
   const machine = findMachine(readerOf(store), secretSha256);
   if (machine === undefined || machine.isRemoved)
     throw new HoldfastError("denied", "The cluster does not know this machine.");
   await submitter.submit({
     actor: taskActors.supervisor,
-    decide: (tables, { atMs }) => {
-      const stopped = listNodes(tables)
-        .filter(({ nodeId }) => machine.nodeIds.includes(nodeId))
-        .map(({ nodeId }) => ({ nodeId, reason: "its machine was stopped" }));
-      return ok({ events: decideNodesDown(tables, stopped, atMs), outcome: {} });
-    },
+    decide: (tables, { atMs }) => ok({ events: decideNodesStopped(tables, machine.nodeIds, atMs), outcome: {} }),
   });
+  for (const nodeId of machine.nodeIds) observer.forgetBreaks(nodeId);
   return create(AnnounceStopResponseSchema);
 }
 

@@ -5,10 +5,11 @@ import { serve, type ServedService } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CommitTimes } from "../application/commit-times.ts";
 import type { CopySetSource } from "../application/copy-set-index.ts";
-import { hasLeft, listAllMachines } from "../domain/cluster/machines/state.ts";
+import { findLostHolder } from "../domain/cluster/machines/backup-key.ts";
+import { backupKeyTable, hasLeft, listAllMachines, listMachines } from "../domain/cluster/machines/state.ts";
 import { rollbackTable } from "../domain/cluster/setup/rollback.ts";
 import { suspensionTable } from "../domain/kernel/suspension.ts";
-import { readerOf } from "../domain/store/tables.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { cached } from "./cached.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
@@ -50,7 +51,15 @@ export async function readOverviewInput(
     sets: await copySets.sets(),
     rollback: readerOf(store).get(rollbackTable, []),
     nowMs: clusterClock.wallMs(),
+    backupKeyLostWith: findLostBackupKey(readerOf(store), options.machines),
   };
+}
+
+/** Returns the name of the machine with which the backup key was lost, unless another machine may have a copy. */
+function findLostBackupKey(tables: TableReader, machines: MachineObserver): string | undefined {
+  const isCopied = machines.backupIdentityOf(tables.get(backupKeyTable, [])?.recipient ?? "") !== undefined;
+  const isUnknown = listMachines(tables).some(({ machineId }) => machines.livenessOf(machineId) === "unknown");
+  return isCopied || isUnknown ? undefined : findLostHolder(tables)?.name;
 }
 
 /** Creates the service that returns the cluster overview. Errors from `ClusterStatus` are passed on. */

@@ -357,6 +357,7 @@ export const sampleEvents: readonly DomainEvent[] = [
     isImplicitTls: false,
   },
   { kind: "mailServerRemoved" },
+  { kind: "backupKeyMoved", machineId: 2 },
 ];
 
 /** Name of the file with the encoded event. */

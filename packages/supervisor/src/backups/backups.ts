@@ -1,11 +1,11 @@
-import { existsSync } from "node:fs";
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { errorMessageOf, ignoreSystemError, minuteMs } from "@holdfast/base";
+import { errorMessageOf, ignoreSystemError, isSystemError, minuteMs } from "@holdfast/base";
+import type { BackupKeyOrder } from "@holdfast/proto/machines/v1/machines";
 import { syncFolder } from "@holdfast/runtime/node";
 import { whileSpareRoom } from "../full-disk.ts";
 import { backupFile, isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
-import { BackupKeyFile } from "./backup-key-file.ts";
+import { BackupKeyFile, type StoredKeys } from "./backup-key-file.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
 /** The delay before the first backup attempt, and between failed attempts. */
@@ -40,13 +40,14 @@ export class Backups {
   /** The running task: either the initial check of the newest backup, or the download of a new one. */
   #working: Promise<void> | undefined;
   #failure = "";
+  #hasKeyFailed = false;
   /** The creation time of the newest backup, as of the last time that the folder was read. */
   #newestSeenMs = 0;
 
   constructor(options: BackupsOptions) {
     this.#options = options;
     this.#folder = path.join(options.dataPath, "backups");
-    this.#keyFile = new BackupKeyFile(path.join(options.dataPath, "backup.key"));
+    this.#keyFile = new BackupKeyFile(options.dataPath);
     this.#isKeyNew = options.isKeyNew;
     this.#working = this.#checkNewest().finally(() => (this.#working = undefined));
   }
@@ -58,13 +59,37 @@ export class Backups {
 
   /** Returns the backup fields of `MachineCondition`. */
   async condition() {
+    const { file } = await this.#keyFile.read();
     return {
       backupAtMs: BigInt(await this.#readNewestMs()),
       backupIntervalMs: BigInt(this.#options.intervalMs),
       backupFailure: this.#failure,
-      backupKeyFile: existsSync(this.#keyFile.path) ? this.#keyFile.path : "",
-      isBackupKeyDamaged: await this.#keyFile.isDamaged(),
+      backupKeyFile: file === "missing" ? "" : this.#keyFile.path,
+      isBackupKeyDamaged: file === "damaged",
     };
+  }
+
+  /** Reads the backup key and its copy. The result can be reused until the data folder changes. */
+  readKeys(): Promise<StoredKeys> {
+    return this.#keyFile.read();
+  }
+
+  /** Returns the fields of `StoredBackupKey`. */
+  describeKeys(keys: StoredKeys) {
+    return this.#keyFile.describe(keys, this.#recipient, performance.now());
+  }
+
+  /** Carries out the leader's order for the backup key. A disk error is reported once, and does not stop the machine. */
+  async keepKeys(keys: StoredKeys, order: BackupKeyOrder, recipient: string): Promise<void> {
+    try {
+      await this.#keyFile.obey(keys, order, recipient);
+      this.#hasKeyFailed = false;
+    } catch (error) {
+      if (!isSystemError(error)) throw error;
+      if (!this.#hasKeyFailed)
+        this.#options.report(`This machine cannot update its copy of the backup key: ${errorMessageOf(error)}`);
+      this.#hasKeyFailed = true;
+    }
   }
 
   /**

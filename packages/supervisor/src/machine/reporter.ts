@@ -122,7 +122,13 @@ export class Reporter {
       nodeUuids: runningNodes.filter((nodeUuid) => nodeUuid !== undefined),
       firstNewChunkId: this.readiness?.haveNodesJoined === true ? (this.readiness.verdict?.firstNewChunkId ?? 0n) : 0n,
     };
-    const report = { ...(await this.#buildReport(state, shape)), crashes: unreported.crashes, readiness: question };
+    const backupKeys = await files.remember("backupKeys", [], () => backups.readKeys());
+    const report = {
+      ...(await this.#buildReport(state, shape)),
+      crashes: unreported.crashes,
+      readiness: question,
+      backupKey: backups.describeKeys(backupKeys),
+    };
     let answer = await link.report(report, signal);
     unreported.confirm();
     if (answer.diagnosticsRequest !== undefined) this.#options.onDiagnosticsRequest(answer.diagnosticsRequest, signal);
@@ -139,6 +145,8 @@ export class Reporter {
     if (masterIds.some((id) => !state.masterIds.includes(id))) this.#options.report(`${name} now runs a master.`);
     if (hasGateway && !state.hasGateway) this.#options.report(`${name} now runs a gateway.`);
     this.#announceRollback(answer);
+    // The copy of the backup key is stored before the machine reports ready, because the next machine may then be lost.
+    if (answer.backupKey !== undefined) await backups.keepKeys(backupKeys, answer.backupKey, answer.backupRecipient);
     this.readiness = runningNodes && { verdict: answer.readiness, haveNodesJoined: !runningNodes.includes(undefined) };
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;
     this.#options.records.onAnswer(

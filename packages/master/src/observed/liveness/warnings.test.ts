@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { ChunkWorld } from "../../domain/cluster/chunks/testing/chunk-world.ts";
+import { decideNodesStopped } from "../../domain/cluster/nodes/decide.ts";
+import { featureLevels } from "../../domain/kernel/feature-level.ts";
 import { listNodes } from "../../domain/cluster/nodes/tables.ts";
 import { presets } from "../../controllers/presets.ts";
 import { planWarnings, type StreamBreaks } from "./warnings.ts";
@@ -47,6 +49,18 @@ describe("planWarnings", () => {
     world.fold({ kind: "maintenanceStarted", nodeId: 2, endsAtMs: 1e12, reason: "" });
     world.flap(2, 5);
     expect([world.warning(1), world.warning(2)]).toEqual(["", ""]);
+  });
+
+  test("orderly restarts cause no warning, once all masters can tell them from failures", () => {
+    const world = new World();
+    const restartThreeTimes = (nodeId: number): string => {
+      for (let time = 0; time < 3; time++)
+        world.fold(...decideNodesStopped(world.tables, [nodeId], world.atMs), { kind: "nodeUp", nodeId });
+      return world.warning(nodeId);
+    };
+    expect(restartThreeTimes(1)).toContain("went offline 3 times");
+    world.fold({ kind: "featureLevelRaised", level: featureLevels.isolation });
+    expect(restartThreeTimes(2)).toBe("");
   });
 
   test("the warning of a gray node contains the reason, and the drill that made it slow", () => {

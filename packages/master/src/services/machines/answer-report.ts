@@ -1,14 +1,19 @@
 import { create } from "@bufbuild/protobuf";
 import { describeSuspension } from "@holdfast/base";
 import {
+  BackupKeyOrder_Duty,
+  BackupKeyOrderSchema,
   ReportResponseSchema,
   RollbackNoticeSchema,
+  type BackupKeyOrder,
   type ReportResponse,
   type RollbackNotice,
+  type StoredBackupKey,
 } from "@holdfast/proto/machines/v1/machines";
 import { messageOf } from "@holdfast/proto/plain";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../../application/fold-entry.ts";
+import { backupKeyDutyOf } from "../../domain/cluster/machines/backup-key.ts";
 import {
   backupKeyTable,
   hasLeft,
@@ -19,6 +24,7 @@ import {
 import { describeRollback, isCertain, rollbackTable } from "../../domain/cluster/setup/rollback.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
+import type { MachineObserver } from "../../observed/machine-observer.ts";
 import type { BackupSources } from "../backup-service.ts";
 
 export interface AnswerSources extends BackupSources {
@@ -57,6 +63,20 @@ export function answerTo(
     ...(hasGateway ? { joinSecret } : {}),
     ...(row.wantsMaster ? { joinSecret, authority, sealingKeys } : {}),
   });
+}
+
+/** Tells a machine how to keep the backup key, and passes the key on if the machine should have it but does not. */
+export function orderBackupKey(
+  tables: TableReader,
+  row: MachineRow,
+  stored: StoredBackupKey,
+  machines: Pick<MachineObserver, "backupIdentityOf">,
+): BackupKeyOrder {
+  const duty = backupKeyDutyOf(tables, row);
+  const recipient = tables.get(backupKeyTable, [])?.recipient ?? "";
+  const mayHaveKey = duty === BackupKeyOrder_Duty.HOLD || duty === BackupKeyOrder_Duty.KEEP_COPY;
+  const identity = mayHaveKey && stored.recipient !== recipient ? machines.backupIdentityOf(recipient) : undefined;
+  return create(BackupKeyOrderSchema, { duty, identity: identity ?? "" });
 }
 
 function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | undefined {

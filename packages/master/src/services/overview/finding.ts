@@ -14,6 +14,7 @@ type FindingKind =
   | "access_suspended"
   | "backup_key"
   | "backup_key_damaged"
+  | "backup_key_lost"
   | "backup_off"
   | "backup_old"
   | "certificate_ending"

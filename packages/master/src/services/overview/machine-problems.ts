@@ -254,7 +254,7 @@ function* checkBackupKey(subject: string, { isBackupKeyDamaged, backupKeyFile }:
       severity: "notice",
       subject,
       title: "Save your backup key",
-      cause: `You need this key to restore a backup, and it would be lost if ${subject} failed.`,
+      cause: "You need this key to restore a backup, and it would be lost together with the machines that store it.",
       action: `Copy ${backupKeyFile} into your password manager, then delete the file.`,
       helpPage: backupHelpPage,
     };

@@ -15,6 +15,8 @@ export interface OverviewInput {
   readonly voterIds: readonly number[];
   readonly sets: readonly Pick<CountedSet, "nodeIds" | "heldCount">[];
   readonly rollback?: Rollback | undefined;
+  /** The name of a removed machine that had the only known copy of the backup key. */
+  readonly backupKeyLostWith?: string | undefined;
   /** The current wall-clock time. */
   readonly nowMs: number;
 }

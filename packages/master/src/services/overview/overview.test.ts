@@ -136,6 +136,7 @@ it.each([
   ["The machines run different versions", { condition: { version: "2" } }],
   ["The certificate of attic expires in 12 days", { condition: { certificateEndsAtMs: nowMs + 12n * dayMs } }],
   ["The last backup on attic is 3 days old", { condition: { backupAtMs: nowMs - 3n * dayMs } }],
+  ["The backup key is lost, unless you have saved it", { view: { backupKeyLostWith: "shed" } }],
   ["node-1 on attic keeps failing", { condition: { failing: [{ name: "node-1", reason: "It ended 5 times." }] } }],
   ["Other local users can read the cluster's keys", { condition: { openKeyFiles: ["/data/authority.pem"] } }],
   ["The gateway on cellar is not set up for SMS", { condition: { gatewayFeatures: ["SMS"] } }],

@@ -20,6 +20,7 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
     ...checkRollback(view),
     ...checkSingleDisk(view),
     ...checkBackupsEnabled(view),
+    ...checkLostBackupKey(view),
     ...checkMachines(view),
     ...checkSuspension(view, suspension),
     ...checkMachinesAgree(view),
@@ -147,6 +148,19 @@ function* checkRollback({ rollback, nowMs }: OverviewInput): Generator<Finding> 
     cause: `${cause}. Sync clients upload their newer files again, but a paused client must be reconnected first.`,
     ...remedy,
     helpPage: recoveryHelpPage,
+  };
+}
+
+function* checkLostBackupKey({ backupKeyLostWith }: OverviewInput): Generator<Finding> {
+  if (backupKeyLostWith === undefined) return;
+  yield {
+    kind: "backup_key_lost",
+    severity: "warning",
+    title: "The backup key is lost, unless you have saved it",
+    cause: `The key was stored on ${backupKeyLostWith}, which has been removed or replaced, and no other machine has a copy. You cannot restore any backup without the key.`,
+    action:
+      "Start a machine that has a master once with `--new-backup-key`, and save the new key. Every machine then creates a new backup.",
+    helpPage: "administration/back-up-and-restore",
   };
 }
 

@@ -10,9 +10,9 @@ import { admitByToken, type JoinProof } from "../nodes/decide-admission.ts";
 import { joinTokenTable } from "../nodes/join-tokens.ts";
 import { nodeByNameTable, nodeByUuidTable, nodeNamePattern, nodeTable, nodeUuidPattern } from "../nodes/tables.ts";
 import { eventsOfCrashes } from "../operations/feature.ts";
+import { decideBackupKey } from "./backup-key.ts";
 import { findPredecessor, replacedEvent } from "./predecessor.ts";
 import {
-  backupKeyTable,
   foundingMasterIdMax,
   listAllMachines,
   listMachines,
@@ -61,9 +61,7 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
   const crashes = report.crashes.map((crash) => plainOf(CrashSchema, crash));
   events.push(...eventsOfCrashes(tables, row.machineId, crashes));
   events.push(...raiseReplication(tables, cluster.replication, row.nodeIds.length - before.nodeIds.length));
-  const recipient = context.proof.isAdmitted ? report.backupRecipient : "";
-  if (recipient !== "" && recipient !== tables.get(backupKeyTable, [])?.recipient)
-    events.push({ kind: "backupKeyChanged", recipient });
+  if (context.proof.isAdmitted) events.push(...decideBackupKey(tables, row.machineId, report));
   return ok({ events, outcome: {} });
 }
 

@@ -23,8 +23,23 @@ export const machinesFeature = [
   defineEvent("backupKeyChanged", {
     ...unannounced,
     since: "first",
-    evolve: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient }),
+    evolve: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient, holderId: 0 }),
     describe: () => "The backup key was changed",
     timeline: ({ recipient }) => ({ kind: "change", detail: `the new public key ends in ${recipient.slice(-8)}` }),
+  }),
+  defineEvent("backupKeyMoved", {
+    ...unannounced,
+    since: "isolation",
+    evolve: (tables, { machineId }) => {
+      const key = tables.get(backupKeyTable, []);
+      if (key !== undefined) tables.set(backupKeyTable, [], { ...key, holderId: machineId });
+    },
+    describe: ({ machineId }, tables) => {
+      const holder = listAllMachines(tables).find((row) => row.machineId === machineId);
+      return holder === undefined
+        ? "The backup key was deleted from the cluster"
+        : `The backup key is stored on ${holder.name} until you save it`;
+    },
+    timeline: ({ machineId }) => ({ kind: "change", machineId }),
   }),
 ];

@@ -1,13 +1,21 @@
 import { create } from "@bufbuild/protobuf";
-import { MachineConditionSchema, ReportRequestSchema, type ReportRequest } from "@holdfast/proto/machines/v1/machines";
+import {
+  BackupKeyOrder_Duty as Duty,
+  MachineConditionSchema,
+  ReportRequestSchema,
+  StoredBackupKeySchema,
+  type ReportRequest,
+} from "@holdfast/proto/machines/v1/machines";
 import { describe, expect, it } from "vitest";
 import { chunkTable } from "../chunks/tables.ts";
 import { ChunkWorld } from "../chunks/testing/chunk-world.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
+import { featureLevels } from "../../kernel/feature-level.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { decideRetire } from "../nodes/decide-replacement.ts";
 import { decideIntroduction } from "../nodes/decide.ts";
 import { listNodes } from "../nodes/tables.ts";
+import { backupKeyDutyOf, findLostHolder } from "./backup-key.ts";
 import { decideAssignment, decideRemoveMachine, decideSetRoles } from "./decide-commands.ts";
 import { decideInvitation } from "./decide-invitation.ts";
 import { decideReport } from "./decide-report.ts";
@@ -248,5 +256,67 @@ describe("a new machine with the name and address of an earlier one", () => {
       "node-1",
     ]);
     expect(listAllMachines(world.tables).map((row) => hasLeft(world.tables, row))).toEqual([false, false]);
+  });
+});
+
+describe("the backup key", () => {
+  const recipient = `age1${"q".repeat(58)}`;
+  const stored = (fields: { recipient?: string; isDeleted?: boolean }) => ({
+    backupKey: create(StoredBackupKeySchema, fields),
+  });
+
+  /** Machine 1 has created the key. Machines 2 and 3 have a master, and machine 4 only stores files. */
+  function withKey(level: number = featureLevels.isolation) {
+    const { world, report, awayIds } = founded();
+    world.fold({ kind: "featureLevelRaised", level });
+    for (const number of [2, 3, 5]) report(number);
+    report(1, { backupRecipient: recipient, ...stored({}) });
+    const replaceHolder = (): void => {
+      awayIds.push(1);
+      world.fold({ kind: "nodeDown", nodeId: 1, reason: "", drillId: 0 });
+      report(4, { host: "host-1", mayReplace: true });
+    };
+    const holderId = () => world.tables.get(backupKeyTable, [])?.holderId;
+    const duties = () => listAllMachines(world.tables).map((row) => backupKeyDutyOf(world.tables, row));
+    return { world, report, replaceHolder, holderId, duties };
+  }
+
+  it("is copied to the machines with a master until it is deleted from its holder", () => {
+    const { world, report, replaceHolder, duties } = withKey();
+    report(2, stored({ isDeleted: true }), 1);
+    report(3, stored({ recipient }), 1);
+    expect(duties()).toEqual([Duty.HOLD, Duty.KEEP_COPY, Duty.KEEP_COPY, Duty.UNSPECIFIED]);
+    report(1, stored({ isDeleted: true }));
+    report(3, stored({ recipient }), 1);
+    expect(new Set(duties())).toEqual(new Set([Duty.DISCARD_COPY]));
+    replaceHolder();
+    expect(findLostHolder(world.tables)).toBeUndefined();
+  });
+
+  it("counts as lost with its holder, until one trusted machine that has a copy takes over", () => {
+    const { world, report, replaceHolder, holderId } = withKey();
+    replaceHolder();
+    report(5, stored({ recipient }));
+    report(2, stored({}), 1);
+    expect(findLostHolder(world.tables)?.name).toBe("box");
+    for (const number of [3, 2]) report(number, stored({ recipient }), 1);
+    expect([holderId(), findLostHolder(world.tables)]).toEqual([3, undefined]);
+  });
+
+  it("no longer counts as lost once there is a new key", () => {
+    const { world, report, replaceHolder, holderId } = withKey();
+    replaceHolder();
+    report(2, { backupRecipient: `age1${"p".repeat(58)}`, ...stored({}) }, 1);
+    expect([holderId(), findLostHolder(world.tables)]).toEqual([2, undefined]);
+  });
+
+  it("gets its holder only after an upgrade has finished", () => {
+    const { world, report, holderId } = withKey(featureLevels.isolation - 1);
+    const condition = create(MachineConditionSchema, { backupKeyFile: "/data/backup.key" });
+    report(1, { condition, ...stored({ recipient }) });
+    expect(holderId()).toBe(0);
+    world.fold({ kind: "featureLevelRaised", level: featureLevels.isolation });
+    report(1, { condition, ...stored({ recipient }) });
+    expect(holderId()).toBe(1);
   });
 });

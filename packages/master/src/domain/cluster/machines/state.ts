@@ -1,7 +1,7 @@
 import { splitAddress } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
-import { blob, flag, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
+import { blob, flag, later, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
 import { nodeIntent, nodeNameLengthMax, nodeTable, type NodeRow } from "../nodes/tables.ts";
 
 /** A machine. The fields are explained at `MachineChanged` in events.proto. */
@@ -44,12 +44,19 @@ export const machinesTable = defineTable({
   ),
 });
 
-/** The public key with which scheduled backups are encrypted. The table has at most one row. */
+interface BackupKeyRow {
+  /** The public key with which scheduled backups are encrypted. */
+  readonly recipient: string;
+  /** The machine that stores the private key until an administrator has saved it, or 0 if no machine does. */
+  readonly holderId: number;
+}
+
+/** The backup key. The table has at most one row. */
 export const backupKeyTable = defineTable({
   name: "backupKey",
   tag: 0x3d,
   keyParts: [],
-  value: record<{ readonly recipient: string }>({ recipient: text }),
+  value: record<BackupKeyRow>({ recipient: text, holderId: later(uint) }),
 });
 
 /** Returns all machines that have ever joined, including removed ones. */

@@ -1,6 +1,7 @@
 import { ok } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
-import type { DomainEvent } from "../../kernel/events.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, notInitialised, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -10,6 +11,7 @@ import { takePlace, takePlaceOfMachine } from "./decide-replacement.ts";
 import { drillBehindSilence } from "./drills.ts";
 import { explainRemoval } from "./replacements.ts";
 import {
+  listNodes,
   nodeByNameTable,
   nodeIntent,
   nodeNameLengthMax,
@@ -61,7 +63,7 @@ export function decideNodesDown(
   tables: TableReader,
   nodes: readonly { readonly nodeId: number; readonly reason: string }[],
   atMs: number,
-): DomainEvent[] {
+): EventOf<"nodeDown">[] {
   return nodes
     .filter(({ nodeId }) => tables.get(nodeTable, [nodeId])?.isDown === false)
     .map(({ nodeId, reason }) => ({
@@ -70,6 +72,16 @@ export function decideNodesDown(
       reason,
       drillId: drillBehindSilence(tables, nodeId, atMs),
     }));
+}
+
+/** Returns `nodeDown` events for the nodes of a machine that has announced an orderly stop. */
+export function decideNodesStopped(tables: TableReader, nodeIds: readonly number[], atMs: number): DomainEvent[] {
+  const stopped = listNodes(tables)
+    .filter(({ nodeId }) => nodeIds.includes(nodeId))
+    .map(({ nodeId }) => ({ nodeId, reason: "its machine was stopped" }));
+  const events = decideNodesDown(tables, stopped, atMs);
+  // Older masters would count the stop as flapping, and their tables would then differ.
+  return hasLevel(tables, featureLevels.isolation) ? events.map((event) => ({ ...event, isStopped: true })) : events;
 }
 
 /** Returns `nodeUp` events for nodes that are down. */

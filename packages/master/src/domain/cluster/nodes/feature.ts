@@ -68,14 +68,15 @@ export const nodesFeature = [
   defineEvent("nodeDown", {
     ...aboutNode,
     since: "first",
-    evolve: (tables, { nodeId, reason, drillId }, { atMs }) => {
-      // An outage during maintenance or a drill does not count as flapping.
-      if (drillId === 0 && nodeOf(tables, nodeId).intent !== nodeIntent.maintenance) noteFlap(tables, nodeId, atMs);
+    evolve: (tables, { nodeId, reason, drillId, isStopped = false }, { atMs }) => {
+      // An orderly stop, or an outage during maintenance or a drill, does not count as flapping.
+      const isPlanned = isStopped || drillId !== 0 || nodeOf(tables, nodeId).intent === nodeIntent.maintenance;
+      if (!isPlanned) noteFlap(tables, nodeId, atMs);
       changeNode(tables, nodeId, { isDown: true, downReason: reason, changedAtMs: atMs });
     },
     describe: (event, tables) => `${nodeName(tables, event.nodeId)} went offline`,
-    timeline: ({ nodeId, reason }, tables) => {
-      const isExpected = tables.get(nodeTable, [nodeId])?.intent === nodeIntent.maintenance;
+    timeline: ({ nodeId, reason, isStopped = false }, tables) => {
+      const isExpected = isStopped || tables.get(nodeTable, [nodeId])?.intent === nodeIntent.maintenance;
       return { kind: "failure", severity: isExpected ? "info" : "critical", nodeId, detail: reason };
     },
   }),

@@ -4,19 +4,19 @@
 
 // Machines: the reports that their supervisors send to the leader, and the overview that administrators see (ADR 19).
 
-import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
-import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
+import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import type { GetClusterStatusResponse } from "../../master/v1/status_pb.ts";
 import { file_holdfast_master_v1_status } from "../../master/v1/status_pb.ts";
 import type { DiagnosticsRequest } from "../../support/v1/support_pb.ts";
 import { file_holdfast_support_v1_support } from "../../support/v1/support_pb.ts";
-import type { Message } from "@bufbuild/protobuf";
+import type { Message, UnknownEnum } from "@bufbuild/protobuf";
 
 /**
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEijAQKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb24SEwoLbWF5X3JlcGxhY2UYDiABKAhCDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSJDChFSZWFkaW5lc3NRdWVzdGlvbhISCgpub2RlX3V1aWRzGAEgAygJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJIChBSZWFkaW5lc3NWZXJkaWN0EhgKEG5vdF9yZWFkeV9yZWFzb24YASABKAkSGgoSZmlyc3RfbmV3X2NodW5rX2lkGAIgASgEIl4KFEludml0ZU1hY2hpbmVSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRISCgpjcmVkZW50aWFsGAIgASgJEhQKDHRva2VuX3NoYTI1NhgDIAEoDBIMCgRuYW1lGAQgASgJIhcKFUludml0ZU1hY2hpbmVSZXNwb25zZSJsCgVDcmFzaBIQCghjcmFzaF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEg4KBnJlYXNvbhgDIAEoCRINCgVjb3VudBgEIAEoDRIUCgxpc19yZXN0YXJ0ZWQYBSABKAgSDgoGYWdlX21zGAYgASgEIiwKDU1hc3RlckFkZHJlc3MSCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSLcBAoQTWFjaGluZUNvbmRpdGlvbhIPCgd2ZXJzaW9uGAEgASgJEhcKD2Rpc2tfdXNlZF9ieXRlcxgCIAEoBBIXCg9kaXNrX2ZyZWVfYnl0ZXMYAyABKAQSGgoSaXNfZ2F0ZXdheV9ydW5uaW5nGAQgASgIEhgKEGdhdGV3YXlfZmVhdHVyZXMYBSADKAkSHgoWY2VydGlmaWNhdGVfZW5kc19hdF9tcxgGIAEoBBIUCgxiYWNrdXBfYXRfbXMYByABKAQSGgoSYmFja3VwX2ludGVydmFsX21zGAggASgEEhYKDmJhY2t1cF9mYWlsdXJlGAkgASgJEhcKD2JhY2t1cF9rZXlfZmlsZRgKIAEoCRI1CgdmYWlsaW5nGAsgAygLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuRmFpbGluZ1Byb2Nlc3MSFQoNZmVhdHVyZV9sZXZlbBgMIAEoDRIXCg5vcGVuX2tleV9maWxlcxiEAiADKAkSHgoVaXNfYmFja3VwX2tleV9kYW1hZ2VkGKwCIAEoCBInChllYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkGI4CIAEoBEgAiAEBEkIKF2VhcmxpZXJfbGFiZWxzX3Bvc2l0aW9uGH0gASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTG9nUG9zaXRpb24SFAoLaXNfY2hlY2tvdXQY1AIgASgIEiQKG2lzX2dhdGV3YXlfb25fYWxsX2FkZHJlc3NlcxjsCSABKAhCHAoaX2VhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQiLgoORmFpbGluZ1Byb2Nlc3MSDAoEbmFtZRgBIAEoCRIOCgZyZWFzb24YAiABKAkiugQKDlJlcG9ydFJlc3BvbnNlEgwKBG5hbWUYASABKAkSEgoKaXNfcmVtb3ZlZBgCIAEoCBISCgptYXN0ZXJfaWRzGAMgAygNEhMKC2hhc19nYXRld2F5GAQgASgIEjQKB21hc3RlcnMYBSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYXN0ZXJBZGRyZXNzEhQKDGdhdGV3YXlfdXJscxgGIAMoCRIYChBjaHVua19zaXplX2J5dGVzGAcgASgNEg4KBnByZXNldBgIIAEoCRIeChBpc19wcmVzZXRfY2hvc2VuGIQCIAEoCEgAiAEBEhgKEGJhY2t1cF9yZWNpcGllbnQYCSABKAkSEwoLam9pbl9zZWNyZXQYCiABKAkSEQoJYXV0aG9yaXR5GAsgASgJEhQKDHNlYWxpbmdfa2V5cxgMIAEoCRINCgVpbmRleBgNIAEoBBIQCghpZF9mbG9vchgOIAEoBBI2Cghyb2xsYmFjaxgPIAEoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJvbGxiYWNrTm90aWNlEjoKCXJlYWRpbmVzcxiACiABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZWFkaW5lc3NWZXJkaWN0EkUKE2RpYWdub3N0aWNzX3JlcXVlc3QYvAogASgLMicuaG9sZGZhc3Quc3VwcG9ydC52MS5EaWFnbm9zdGljc1JlcXVlc3RCEwoRX2lzX3ByZXNldF9jaG9zZW4iQAoOUm9sbGJhY2tOb3RpY2USDQoFaW5kZXgYASABKAQSDgoGYWdlX21zGAIgASgEEg8KB21lc3NhZ2UYAyABKAkiXQoWQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSMwoIcmVjb3JkZWQYAiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbiIZChdBd2FpdFJldm9jYXRpb25SZXNwb25zZSIlChNBbm5vdW5jZVN0b3BSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCSIWChRBbm5vdW5jZVN0b3BSZXNwb25zZSJOChZTZW5kRGlhZ25vc3RpY3NSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIVCg1wc2V1ZG9ueW1fa2V5GAIgASgMEg0KBWZpbGVzGAMgASgMIhkKF1NlbmREaWFnbm9zdGljc1Jlc3BvbnNlIj0KEkZldGNoQmFja3VwUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFwoPaXNfd2l0aG91dF9yb3dzGAIgASgIIiMKE0ZldGNoQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJ4ChJGZXRjaExhYmVsc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhgKEGFmdGVyX3ZlcnNpb25faWQYAiABKAQSIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIqsBChNGZXRjaExhYmVsc1Jlc3BvbnNlEgwKBGRhdGEYASABKAwSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiIKFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBEhoKEm5lZWRzX2Z1bGxfbGlzdGluZxgEIAEoCBIQCghoYXNfcm93cxgFIAEoCEIYChZfdGhyb3VnaF9jaGFuZ2VfbnVtYmVyIjUKBkxhYmVscxIrCgZsYWJlbHMYASADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbCLEBwoFTGFiZWwSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBITCgtvd25lcl9lbWFpbBgDIAEoCRIWCg5pc19vd25lcl9hZG1pbhgEIAEoCBIZChFpc19vd25lcl9kaXNhYmxlZBgFIAEoCBIPCgdmb2xkZXJzGAYgAygJEgwKBG5hbWUYByABKAkSEgoKc2l6ZV9ieXRlcxgIIAEoBBIOCgZzaGEyNTYYCSABKAwSFgoOaW5saW5lX2NvbnRlbnQYCiABKAwSFgoObW9kaWZpZWRfYXRfbXMYCyABKAQSEgoFY3JjMzIYDCABKAdIAIgBARIzCgZjaHVua3MYDSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZENodW5rEhkKDG9mZnNldF9ieXRlcxgOIAEoDUgBiAEBEhUKDWNvbXBhY3Rpb25faWQYDyABKAQSEAoIcmV2aXNpb24YECABKAQSEQoJcGFyZW50X2lkGBEgASgEEhAKCG93bmVyX2lkGBIgASgEEhEKCWlzX2ZvbGRlchgTIAEoCBISCgppc190cmFzaGVkGBQgASgIEhMKC2lzX2luX3RyYXNoGBUgASgIEhkKEW9sZGVyX3ZlcnNpb25faWRzGBYgAygEEhIKCmlzX2RlbGV0ZWQYFyABKAgSGAoQaXNfdHJhc2hfZW1wdGllZBgYIAEoCBI1CgtsaXN0aW5nX2VuZBgZIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RpbmdFbmQSFwoJdGVhbV9uYW1lGLMDIAEoCUgCiAEBEhcKCWlzX2hpZGRlbhigBiABKAhIA4gBARIuCgNyb3cYGiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZFJvdxITCgt2ZXJzaW9uX3JvdxgbIAEoDBIYChBpc19vbGRlcl92ZXJzaW9uGBwgASgIEhUKCHNwZWxsaW5nGB0gASgJSASIAQESFwoKaXNfZnJvbV9zMxgeIAEoCEgFiAEBEhcKCmlzX2ltcGxpZWQYHyABKAhIBogBARIcCg9vYmplY3RfbWV0YWRhdGEYICABKAxIB4gBAUIICgZfY3JjMzJCDwoNX29mZnNldF9ieXRlc0IMCgpfdGVhbV9uYW1lQgwKCl9pc19oaWRkZW5CCwoJX3NwZWxsaW5nQg0KC19pc19mcm9tX3MzQg0KC19pc19pbXBsaWVkQhIKEF9vYmplY3RfbWV0YWRhdGEijQEKCkxpc3RpbmdFbmQSEAoIaWRfZmxvb3IYASABKAQSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiEKGWNvbXBsZXRlX3Rocm91Z2hfZW50cnlfaWQYAyABKAQSLgoEcm93cxgEIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RlZFJvd3MiOAoLTGFiZWxsZWRSb3cSCwoDa2V5GAEgASgMEhIKBXZhbHVlGAIgASgMSACIAQFCCAoGX3ZhbHVlIp4BCgpMaXN0ZWRSb3dzEhEKCXJvd19jb3VudBgBIAEoDRIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAIgASgESACIAQESHQoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgEEg0KBWF0X21zGAQgASgEEhUKDWZlYXR1cmVfbGV2ZWwYBSABKA1CFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiNgoLTG9nUG9zaXRpb24SEAoIaWRfZmxvb3IYASABKAQSFQoNY2hhbmdlX251bWJlchgCIAEoBCJbCg1MYWJlbGxlZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDCIqChJHZXRPdmVydmlld1JlcXVlc3QSFAoLd2l0aF9zdGF0dXMYrAIgASgIIpYDChNHZXRPdmVydmlld1Jlc3BvbnNlEi8KCG1hY2hpbmVzGAEgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZRIyCgl0b2xlcmFuY2UYAiABKAsyHy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Ub2xlcmFuY2USLwoIcHJvYmxlbXMYAyADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Qcm9ibGVtEjkKDWZlYXR1cmVfbGV2ZWwYBCABKAsyIi5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZWF0dXJlTGV2ZWwSPQoGc3RhdHVzGKwCIAEoCzIsLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDbHVzdGVyU3RhdHVzUmVzcG9uc2USMQoIY2FwYWNpdHkYrQIgASgLMh4uaG9sZGZhc3QubWFjaGluZXMudjEuQ2FwYWNpdHkSPAoOY29tbWl0X2xhdGVuY3kYtgIgASgLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuQ29tbWl0TGF0ZW5jeSJACg1Db21taXRMYXRlbmN5EhcKD21lZGlhbl90ZW50aF9tcxgBIAEoDRIWCg53b3JzdF90ZW50aF9tcxgCIAEoDSLuAgoIQ2FwYWNpdHkSEgoKZGlza19jb3VudBgBIAEoDRISCgpzaXplX2J5dGVzGAIgASgEEhIKCmZpbGVfYnl0ZXMYAyABKAQSFQoNcmVwbGljYV9ieXRlcxgEIAEoBBITCgt0cmFzaF9ieXRlcxgFIAEoBBIUCgx1cGxvYWRfYnl0ZXMYBiABKAQSFQoNZGVsZXRlZF9ieXRlcxgHIAEoBBITCgtvdGhlcl9ieXRlcxgIIAEoBBISCgpmcmVlX2J5dGVzGAkgASgEEhQKDHNpbGVudF9ieXRlcxgKIAEoBBIXCgpyb29tX2J5dGVzGAsgASgESACIAQESHAoPem9uZV9yb29tX2J5dGVzGAwgASgESAGIAQESFwoPZmlyc3RfZnVsbF96b25lGA0gASgJEhsKEnRyYXNoZWRfZmlsZV9jb3VudBjAAiABKARCDQoLX3Jvb21fYnl0ZXNCEgoQX3pvbmVfcm9vbV9ieXRlcyJaCgxGZWF0dXJlTGV2ZWwSDQoFbGV2ZWwYASABKA0SFAoMbmV3ZXN0X2xldmVsGAIgASgNEhMKC3dhaXRpbmdfZm9yGAMgAygJEhAKCHNlbnRlbmNlGAQgASgJIvcCCgdNYWNoaW5lEhIKCm1hY2hpbmVfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIMCgRob3N0GAMgASgJEhAKCGxpdmVuZXNzGAQgASgJEgwKBHpvbmUYBSABKAkSEAoIbm9kZV9pZHMYBiADKA0SEgoKbWFzdGVyX2lkcxgHIAMoDRITCgttYXN0ZXJfcm9sZRgIIAEoCRIUCgx3YW50c19tYXN0ZXIYCSABKAgSEwoLaGFzX2dhdGV3YXkYCiABKAgSEwoLZ2F0ZXdheV91cmwYCyABKAkSOQoJY29uZGl0aW9uGAwgASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZUNvbmRpdGlvbhIYChBtdXN0X3N0YXlfcmVhc29uGA0gASgJEhUKDWpvaW5fdG9rZW5faWQYDiABKA0SFgoNZGVhZF9zaW5jZV9tcxisAiABKAQSHQoUaXNfc3VwZXJ2aXNvcl9zaWxlbnQYwAIgASgIIqEBCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDRIPCgZkZXRhaWwYrAIgASgJEhAKB25vZGVfaWQYtgIgASgNEhIKCWlzX3VyZ2VudBi3AiABKAgioQEKB1Byb2JsZW0SDAoEa2luZBgBIAEoCRIQCghzZXZlcml0eRgCIAEoCRIPCgdzdWJqZWN0GAMgASgJEg0KBXRpdGxlGAQgASgJEg0KBWNhdXNlGAUgASgJEg4KBmFjdGlvbhgGIAEoCRIRCghzaW5jZV9tcxisAiABKAQSEAoHY29tbWFuZBjAAiABKAkSEgoJaGVscF9wYWdlGMECIAEoCTLiBQoOTWFjaGluZVNlcnZpY2USUwoGUmVwb3J0EiMuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVxdWVzdBokLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlc3BvbnNlEmgKDUludml0ZU1hY2hpbmUSKi5ob2xkZmFzdC5tYWNoaW5lcy52MS5JbnZpdGVNYWNoaW5lUmVxdWVzdBorLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkludml0ZU1hY2hpbmVSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwARJkCgtGZXRjaExhYmVscxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVzcG9uc2UwARJuCg9Bd2FpdFJldm9jYXRpb24SLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bd2FpdFJldm9jYXRpb25SZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVzcG9uc2USZQoMQW5ub3VuY2VTdG9wEikuaG9sZGZhc3QubWFjaGluZXMudjEuQW5ub3VuY2VTdG9wUmVxdWVzdBoqLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkFubm91bmNlU3RvcFJlc3BvbnNlEm4KD1NlbmREaWFnbm9zdGljcxIsLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlNlbmREaWFnbm9zdGljc1JlcXVlc3QaLS5ob2xkZmFzdC5tYWNoaW5lcy52MS5TZW5kRGlhZ25vc3RpY3NSZXNwb25zZTJ1Cg9PdmVydmlld1NlcnZpY2USYgoLR2V0T3ZlcnZpZXcSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5HZXRPdmVydmlld1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5HZXRPdmVydmlld1Jlc3BvbnNlYgZwcm90bzM", [file_holdfast_master_v1_status, file_holdfast_support_v1_support]);
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiyAQKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb24SEwoLbWF5X3JlcGxhY2UYDiABKAgSOgoKYmFja3VwX2tleRjsCSABKAsyJS5ob2xkZmFzdC5tYWNoaW5lcy52MS5TdG9yZWRCYWNrdXBLZXlCDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSJKCg9TdG9yZWRCYWNrdXBLZXkSEQoJcmVjaXBpZW50GAEgASgJEhAKCGlkZW50aXR5GAIgASgJEhIKCmlzX2RlbGV0ZWQYAyABKAgiswEKDkJhY2t1cEtleU9yZGVyEjcKBGR1dHkYASABKA4yKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5CYWNrdXBLZXlPcmRlci5EdXR5EhAKCGlkZW50aXR5GAIgASgJIlYKBER1dHkSFAoQRFVUWV9VTlNQRUNJRklFRBAAEhUKEURVVFlfRElTQ0FSRF9DT1BZEAESEgoORFVUWV9LRUVQX0NPUFkQAhINCglEVVRZX0hPTEQQAyJDChFSZWFkaW5lc3NRdWVzdGlvbhISCgpub2RlX3V1aWRzGAEgAygJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJIChBSZWFkaW5lc3NWZXJkaWN0EhgKEG5vdF9yZWFkeV9yZWFzb24YASABKAkSGgoSZmlyc3RfbmV3X2NodW5rX2lkGAIgASgEIl4KFEludml0ZU1hY2hpbmVSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRISCgpjcmVkZW50aWFsGAIgASgJEhQKDHRva2VuX3NoYTI1NhgDIAEoDBIMCgRuYW1lGAQgASgJIhcKFUludml0ZU1hY2hpbmVSZXNwb25zZSJsCgVDcmFzaBIQCghjcmFzaF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEg4KBnJlYXNvbhgDIAEoCRINCgVjb3VudBgEIAEoDRIUCgxpc19yZXN0YXJ0ZWQYBSABKAgSDgoGYWdlX21zGAYgASgEIiwKDU1hc3RlckFkZHJlc3MSCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSLcBAoQTWFjaGluZUNvbmRpdGlvbhIPCgd2ZXJzaW9uGAEgASgJEhcKD2Rpc2tfdXNlZF9ieXRlcxgCIAEoBBIXCg9kaXNrX2ZyZWVfYnl0ZXMYAyABKAQSGgoSaXNfZ2F0ZXdheV9ydW5uaW5nGAQgASgIEhgKEGdhdGV3YXlfZmVhdHVyZXMYBSADKAkSHgoWY2VydGlmaWNhdGVfZW5kc19hdF9tcxgGIAEoBBIUCgxiYWNrdXBfYXRfbXMYByABKAQSGgoSYmFja3VwX2ludGVydmFsX21zGAggASgEEhYKDmJhY2t1cF9mYWlsdXJlGAkgASgJEhcKD2JhY2t1cF9rZXlfZmlsZRgKIAEoCRI1CgdmYWlsaW5nGAsgAygLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuRmFpbGluZ1Byb2Nlc3MSFQoNZmVhdHVyZV9sZXZlbBgMIAEoDRIXCg5vcGVuX2tleV9maWxlcxiEAiADKAkSHgoVaXNfYmFja3VwX2tleV9kYW1hZ2VkGKwCIAEoCBInChllYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkGI4CIAEoBEgAiAEBEkIKF2VhcmxpZXJfbGFiZWxzX3Bvc2l0aW9uGH0gASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTG9nUG9zaXRpb24SFAoLaXNfY2hlY2tvdXQY1AIgASgIEiQKG2lzX2dhdGV3YXlfb25fYWxsX2FkZHJlc3NlcxjsCSABKAhCHAoaX2VhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQiLgoORmFpbGluZ1Byb2Nlc3MSDAoEbmFtZRgBIAEoCRIOCgZyZWFzb24YAiABKAki9QQKDlJlcG9ydFJlc3BvbnNlEgwKBG5hbWUYASABKAkSEgoKaXNfcmVtb3ZlZBgCIAEoCBISCgptYXN0ZXJfaWRzGAMgAygNEhMKC2hhc19nYXRld2F5GAQgASgIEjQKB21hc3RlcnMYBSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYXN0ZXJBZGRyZXNzEhQKDGdhdGV3YXlfdXJscxgGIAMoCRIYChBjaHVua19zaXplX2J5dGVzGAcgASgNEg4KBnByZXNldBgIIAEoCRIeChBpc19wcmVzZXRfY2hvc2VuGIQCIAEoCEgAiAEBEhgKEGJhY2t1cF9yZWNpcGllbnQYCSABKAkSEwoLam9pbl9zZWNyZXQYCiABKAkSEQoJYXV0aG9yaXR5GAsgASgJEhQKDHNlYWxpbmdfa2V5cxgMIAEoCRINCgVpbmRleBgNIAEoBBIQCghpZF9mbG9vchgOIAEoBBI2Cghyb2xsYmFjaxgPIAEoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJvbGxiYWNrTm90aWNlEjoKCXJlYWRpbmVzcxiACiABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZWFkaW5lc3NWZXJkaWN0EjkKCmJhY2t1cF9rZXkY7AkgASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuQmFja3VwS2V5T3JkZXISRQoTZGlhZ25vc3RpY3NfcmVxdWVzdBi8CiABKAsyJy5ob2xkZmFzdC5zdXBwb3J0LnYxLkRpYWdub3N0aWNzUmVxdWVzdEITChFfaXNfcHJlc2V0X2Nob3NlbiJACg5Sb2xsYmFja05vdGljZRINCgVpbmRleBgBIAEoBBIOCgZhZ2VfbXMYAiABKAQSDwoHbWVzc2FnZRgDIAEoCSJdChZBd2FpdFJldm9jYXRpb25SZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIzCghyZWNvcmRlZBgCIAEoCzIhLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxvZ1Bvc2l0aW9uIhkKF0F3YWl0UmV2b2NhdGlvblJlc3BvbnNlIiUKE0Fubm91bmNlU3RvcFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJIhYKFEFubm91bmNlU3RvcFJlc3BvbnNlIk4KFlNlbmREaWFnbm9zdGljc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhUKDXBzZXVkb255bV9rZXkYAiABKAwSDQoFZmlsZXMYAyABKAwiGQoXU2VuZERpYWdub3N0aWNzUmVzcG9uc2UiPQoSRmV0Y2hCYWNrdXBSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIXCg9pc193aXRob3V0X3Jvd3MYAiABKAgiIwoTRmV0Y2hCYWNrdXBSZXNwb25zZRIMCgRkYXRhGAEgASgMIngKEkZldGNoTGFiZWxzUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSGAoQYWZ0ZXJfdmVyc2lvbl9pZBgCIAEoBBIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQFCFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiqwEKE0ZldGNoTGFiZWxzUmVzcG9uc2USDAoEZGF0YRgBIAEoDBIaChJ0aHJvdWdoX3ZlcnNpb25faWQYAiABKAQSIgoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQESGgoSbmVlZHNfZnVsbF9saXN0aW5nGAQgASgIEhAKCGhhc19yb3dzGAUgASgIQhgKFl90aHJvdWdoX2NoYW5nZV9udW1iZXIiNQoGTGFiZWxzEisKBmxhYmVscxgBIAMoCzIbLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsIsQHCgVMYWJlbBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEhMKC293bmVyX2VtYWlsGAMgASgJEhYKDmlzX293bmVyX2FkbWluGAQgASgIEhkKEWlzX293bmVyX2Rpc2FibGVkGAUgASgIEg8KB2ZvbGRlcnMYBiADKAkSDAoEbmFtZRgHIAEoCRISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBIWCg5pbmxpbmVfY29udGVudBgKIAEoDBIWCg5tb2RpZmllZF9hdF9tcxgLIAEoBBISCgVjcmMzMhgMIAEoB0gAiAEBEjMKBmNodW5rcxgNIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsbGVkQ2h1bmsSGQoMb2Zmc2V0X2J5dGVzGA4gASgNSAGIAQESFQoNY29tcGFjdGlvbl9pZBgPIAEoBBIQCghyZXZpc2lvbhgQIAEoBBIRCglwYXJlbnRfaWQYESABKAQSEAoIb3duZXJfaWQYEiABKAQSEQoJaXNfZm9sZGVyGBMgASgIEhIKCmlzX3RyYXNoZWQYFCABKAgSEwoLaXNfaW5fdHJhc2gYFSABKAgSGQoRb2xkZXJfdmVyc2lvbl9pZHMYFiADKAQSEgoKaXNfZGVsZXRlZBgXIAEoCBIYChBpc190cmFzaF9lbXB0aWVkGBggASgIEjUKC2xpc3RpbmdfZW5kGBkgASgLMiAuaG9sZGZhc3QubWFjaGluZXMudjEuTGlzdGluZ0VuZBIXCgl0ZWFtX25hbWUYswMgASgJSAKIAQESFwoJaXNfaGlkZGVuGKAGIAEoCEgDiAEBEi4KA3JvdxgaIAEoCzIhLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsbGVkUm93EhMKC3ZlcnNpb25fcm93GBsgASgMEhgKEGlzX29sZGVyX3ZlcnNpb24YHCABKAgSFQoIc3BlbGxpbmcYHSABKAlIBIgBARIXCgppc19mcm9tX3MzGB4gASgISAWIAQESFwoKaXNfaW1wbGllZBgfIAEoCEgGiAEBEhwKD29iamVjdF9tZXRhZGF0YRggIAEoDEgHiAEBQggKBl9jcmMzMkIPCg1fb2Zmc2V0X2J5dGVzQgwKCl90ZWFtX25hbWVCDAoKX2lzX2hpZGRlbkILCglfc3BlbGxpbmdCDQoLX2lzX2Zyb21fczNCDQoLX2lzX2ltcGxpZWRCEgoQX29iamVjdF9tZXRhZGF0YSKNAQoKTGlzdGluZ0VuZBIQCghpZF9mbG9vchgBIAEoBBIaChJ0aHJvdWdoX3ZlcnNpb25faWQYAiABKAQSIQoZY29tcGxldGVfdGhyb3VnaF9lbnRyeV9pZBgDIAEoBBIuCgRyb3dzGAQgASgLMiAuaG9sZGZhc3QubWFjaGluZXMudjEuTGlzdGVkUm93cyI4CgtMYWJlbGxlZFJvdxILCgNrZXkYASABKAwSEgoFdmFsdWUYAiABKAxIAIgBAUIICgZfdmFsdWUingEKCkxpc3RlZFJvd3MSEQoJcm93X2NvdW50GAEgASgNEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAiABKARIAIgBARIdChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKAQSDQoFYXRfbXMYBCABKAQSFQoNZmVhdHVyZV9sZXZlbBgFIAEoDUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciI2CgtMb2dQb3NpdGlvbhIQCghpZF9mbG9vchgBIAEoBBIVCg1jaGFuZ2VfbnVtYmVyGAIgASgEIlsKDUxhYmVsbGVkQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMIioKEkdldE92ZXJ2aWV3UmVxdWVzdBIUCgt3aXRoX3N0YXR1cxisAiABKAgilgMKE0dldE92ZXJ2aWV3UmVzcG9uc2USLwoIbWFjaGluZXMYASADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lEjIKCXRvbGVyYW5jZRgCIAEoCzIfLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlRvbGVyYW5jZRIvCghwcm9ibGVtcxgDIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlByb2JsZW0SOQoNZmVhdHVyZV9sZXZlbBgEIAEoCzIiLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZlYXR1cmVMZXZlbBI9CgZzdGF0dXMYrAIgASgLMiwuaG9sZGZhc3QubWFzdGVyLnYxLkdldENsdXN0ZXJTdGF0dXNSZXNwb25zZRIxCghjYXBhY2l0eRitAiABKAsyHi5ob2xkZmFzdC5tYWNoaW5lcy52MS5DYXBhY2l0eRI8Cg5jb21taXRfbGF0ZW5jeRi2AiABKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Db21taXRMYXRlbmN5IkAKDUNvbW1pdExhdGVuY3kSFwoPbWVkaWFuX3RlbnRoX21zGAEgASgNEhYKDndvcnN0X3RlbnRoX21zGAIgASgNIu4CCghDYXBhY2l0eRISCgpkaXNrX2NvdW50GAEgASgNEhIKCnNpemVfYnl0ZXMYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBBIVCg1yZXBsaWNhX2J5dGVzGAQgASgEEhMKC3RyYXNoX2J5dGVzGAUgASgEEhQKDHVwbG9hZF9ieXRlcxgGIAEoBBIVCg1kZWxldGVkX2J5dGVzGAcgASgEEhMKC290aGVyX2J5dGVzGAggASgEEhIKCmZyZWVfYnl0ZXMYCSABKAQSFAoMc2lsZW50X2J5dGVzGAogASgEEhcKCnJvb21fYnl0ZXMYCyABKARIAIgBARIcCg96b25lX3Jvb21fYnl0ZXMYDCABKARIAYgBARIXCg9maXJzdF9mdWxsX3pvbmUYDSABKAkSGwoSdHJhc2hlZF9maWxlX2NvdW50GMACIAEoBEINCgtfcm9vbV9ieXRlc0ISChBfem9uZV9yb29tX2J5dGVzIloKDEZlYXR1cmVMZXZlbBINCgVsZXZlbBgBIAEoDRIUCgxuZXdlc3RfbGV2ZWwYAiABKA0SEwoLd2FpdGluZ19mb3IYAyADKAkSEAoIc2VudGVuY2UYBCABKAki9wIKB01hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBGhvc3QYAyABKAkSEAoIbGl2ZW5lc3MYBCABKAkSDAoEem9uZRgFIAEoCRIQCghub2RlX2lkcxgGIAMoDRISCgptYXN0ZXJfaWRzGAcgAygNEhMKC21hc3Rlcl9yb2xlGAggASgJEhQKDHdhbnRzX21hc3RlchgJIAEoCBITCgtoYXNfZ2F0ZXdheRgKIAEoCBITCgtnYXRld2F5X3VybBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhgKEG11c3Rfc3RheV9yZWFzb24YDSABKAkSFQoNam9pbl90b2tlbl9pZBgOIAEoDRIWCg1kZWFkX3NpbmNlX21zGKwCIAEoBBIdChRpc19zdXBlcnZpc29yX3NpbGVudBjAAiABKAgioQEKCVRvbGVyYW5jZRIUCgxjYW5fbG9zZV9hbnkYASABKAgSEAoIc2VudGVuY2UYAiABKAkSEQoJbmV4dF9zdGVwGAMgASgJEg4KBmFjdGlvbhgEIAEoCRISCgptYWNoaW5lX2lkGAUgASgNEg8KBmRldGFpbBisAiABKAkSEAoHbm9kZV9pZBi2AiABKA0SEgoJaXNfdXJnZW50GLcCIAEoCCKhAQoHUHJvYmxlbRIMCgRraW5kGAEgASgJEhAKCHNldmVyaXR5GAIgASgJEg8KB3N1YmplY3QYAyABKAkSDQoFdGl0bGUYBCABKAkSDQoFY2F1c2UYBSABKAkSDgoGYWN0aW9uGAYgASgJEhEKCHNpbmNlX21zGKwCIAEoBBIQCgdjb21tYW5kGMACIAEoCRISCgloZWxwX3BhZ2UYwQIgASgJMuIFCg5NYWNoaW5lU2VydmljZRJTCgZSZXBvcnQSIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXF1ZXN0GiQuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVzcG9uc2USaAoNSW52aXRlTWFjaGluZRIqLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkludml0ZU1hY2hpbmVSZXF1ZXN0GisuaG9sZGZhc3QubWFjaGluZXMudjEuSW52aXRlTWFjaGluZVJlc3BvbnNlEmQKC0ZldGNoQmFja3VwEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXNwb25zZTABEmQKC0ZldGNoTGFiZWxzEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXNwb25zZTABEm4KD0F3YWl0UmV2b2NhdGlvbhIsLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkF3YWl0UmV2b2NhdGlvblJlcXVlc3QaLS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bd2FpdFJldm9jYXRpb25SZXNwb25zZRJlCgxBbm5vdW5jZVN0b3ASKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bbm5vdW5jZVN0b3BSZXF1ZXN0GiouaG9sZGZhc3QubWFjaGluZXMudjEuQW5ub3VuY2VTdG9wUmVzcG9uc2USbgoPU2VuZERpYWdub3N0aWNzEiwuaG9sZGZhc3QubWFjaGluZXMudjEuU2VuZERpYWdub3N0aWNzUmVxdWVzdBotLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlNlbmREaWFnbm9zdGljc1Jlc3BvbnNlMnUKD092ZXJ2aWV3U2VydmljZRJiCgtHZXRPdmVydmlldxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_status, file_holdfast_support_v1_support]);
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -131,6 +131,13 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
    * @generated from field: bool may_replace = 14;
    */
   mayReplace: boolean;
+
+  /**
+   * Version 0.1.0 never sets this field. It is ignored without the join secret.
+   *
+   * @generated from field: holdfast.machines.v1.StoredBackupKey backup_key = 1260;
+   */
+  backupKey?: StoredBackupKey | undefined;
 };
 
 /**
@@ -139,6 +146,110 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
  */
 export const ReportRequestSchema: GenMessage<ReportRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 0);
+
+/**
+ * The backup key in a machine's data folder. Until an administrator has saved the key, one machine holds it in
+ * backup.key, and the other machines with a master keep a copy (ADR 87).
+ *
+ * @generated from message holdfast.machines.v1.StoredBackupKey
+ */
+export type StoredBackupKey = Message<"holdfast.machines.v1.StoredBackupKey"> & {
+  /**
+   * The age public key; empty if the machine has no intact key.
+   *
+   * @generated from field: string recipient = 1;
+   */
+  recipient: string;
+
+  /**
+   * The matching private key, which the leader keeps only in memory.
+   *
+   * @generated from field: string identity = 2;
+   */
+  identity: string;
+
+  /**
+   * Whether the machine has had neither the key nor a copy for a minute, although its data folder is intact.
+   *
+   * @generated from field: bool is_deleted = 3;
+   */
+  isDeleted: boolean;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.StoredBackupKey.
+ * Use `create(StoredBackupKeySchema)` to create a new message.
+ */
+export const StoredBackupKeySchema: GenMessage<StoredBackupKey> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 1);
+
+/**
+ * Tells a machine how to keep the backup key.
+ *
+ * @generated from message holdfast.machines.v1.BackupKeyOrder
+ */
+export type BackupKeyOrder = Message<"holdfast.machines.v1.BackupKeyOrder"> & {
+  /**
+   * @generated from field: holdfast.machines.v1.BackupKeyOrder.Duty duty = 1;
+   */
+  duty: BackupKeyOrder_Duty;
+
+  /**
+   * The private key. It is set only if the machine needs it and another machine has reported it.
+   *
+   * @generated from field: string identity = 2;
+   */
+  identity: string;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.BackupKeyOrder.
+ * Use `create(BackupKeyOrderSchema)` to create a new message.
+ */
+export const BackupKeyOrderSchema: GenMessage<BackupKeyOrder> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 2);
+
+/**
+ * @generated from enum holdfast.machines.v1.BackupKeyOrder.Duty
+ */
+export const BackupKeyOrder_Duty = {
+  /**
+   * The machine changes nothing.
+   *
+   * @generated from enum value: DUTY_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED: 0,
+
+  /**
+   * The machine deletes its copy. It never deletes backup.key.
+   *
+   * @generated from enum value: DUTY_DISCARD_COPY = 1;
+   */
+  DISCARD_COPY: 1,
+
+  /**
+   * @generated from enum value: DUTY_KEEP_COPY = 2;
+   */
+  KEEP_COPY: 2,
+
+  /**
+   * The machine turns its copy into backup.key, and repairs that file if it is damaged.
+   *
+   * @generated from enum value: DUTY_HOLD = 3;
+   */
+  HOLD: 3,
+} as const;
+
+/**
+ * @generated from enum holdfast.machines.v1.BackupKeyOrder.Duty
+ */
+export type BackupKeyOrder_Duty = (typeof BackupKeyOrder_Duty)[keyof typeof BackupKeyOrder_Duty] | UnknownEnum;
+
+/**
+ * Describes the enum holdfast.machines.v1.BackupKeyOrder.Duty.
+ */
+export const BackupKeyOrder_DutySchema: GenEnum<BackupKeyOrder_Duty> = /*@__PURE__*/
+  enumDesc(file_holdfast_machines_v1_machines, 2, 0);
 
 /**
  * Asks the leader whether a machine that has just started is ready (ADR 88).
@@ -166,7 +277,7 @@ export type ReadinessQuestion = Message<"holdfast.machines.v1.ReadinessQuestion"
  * Use `create(ReadinessQuestionSchema)` to create a new message.
  */
 export const ReadinessQuestionSchema: GenMessage<ReadinessQuestion> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 1);
+  messageDesc(file_holdfast_machines_v1_machines, 3);
 
 /**
  * @generated from message holdfast.machines.v1.ReadinessVerdict
@@ -193,7 +304,7 @@ export type ReadinessVerdict = Message<"holdfast.machines.v1.ReadinessVerdict"> 
  * Use `create(ReadinessVerdictSchema)` to create a new message.
  */
 export const ReadinessVerdictSchema: GenMessage<ReadinessVerdict> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 2);
+  messageDesc(file_holdfast_machines_v1_machines, 4);
 
 /**
  * @generated from message holdfast.machines.v1.InviteMachineRequest
@@ -233,7 +344,7 @@ export type InviteMachineRequest = Message<"holdfast.machines.v1.InviteMachineRe
  * Use `create(InviteMachineRequestSchema)` to create a new message.
  */
 export const InviteMachineRequestSchema: GenMessage<InviteMachineRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 3);
+  messageDesc(file_holdfast_machines_v1_machines, 5);
 
 /**
  * @generated from message holdfast.machines.v1.InviteMachineResponse
@@ -246,7 +357,7 @@ export type InviteMachineResponse = Message<"holdfast.machines.v1.InviteMachineR
  * Use `create(InviteMachineResponseSchema)` to create a new message.
  */
 export const InviteMachineResponseSchema: GenMessage<InviteMachineResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 4);
+  messageDesc(file_holdfast_machines_v1_machines, 6);
 
 /**
  * A master, node or gateway exited unexpectedly.
@@ -300,7 +411,7 @@ export type Crash = Message<"holdfast.machines.v1.Crash"> & {
  * Use `create(CrashSchema)` to create a new message.
  */
 export const CrashSchema: GenMessage<Crash> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 5);
+  messageDesc(file_holdfast_machines_v1_machines, 7);
 
 /**
  * @generated from message holdfast.machines.v1.MasterAddress
@@ -324,7 +435,7 @@ export type MasterAddress = Message<"holdfast.machines.v1.MasterAddress"> & {
  * Use `create(MasterAddressSchema)` to create a new message.
  */
 export const MasterAddressSchema: GenMessage<MasterAddress> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 6);
+  messageDesc(file_holdfast_machines_v1_machines, 8);
 
 /**
  * The state of a machine that the leader keeps only in memory. Times are in ms since 1970; 0 = none.
@@ -461,7 +572,7 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
  * Use `create(MachineConditionSchema)` to create a new message.
  */
 export const MachineConditionSchema: GenMessage<MachineCondition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 7);
+  messageDesc(file_holdfast_machines_v1_machines, 9);
 
 /**
  * @generated from message holdfast.machines.v1.FailingProcess
@@ -485,7 +596,7 @@ export type FailingProcess = Message<"holdfast.machines.v1.FailingProcess"> & {
  * Use `create(FailingProcessSchema)` to create a new message.
  */
 export const FailingProcessSchema: GenMessage<FailingProcess> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 8);
+  messageDesc(file_holdfast_machines_v1_machines, 10);
 
 /**
  * @generated from message holdfast.machines.v1.ReportResponse
@@ -605,6 +716,13 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
   readiness?: ReadinessVerdict | undefined;
 
   /**
+   * Version 0.1.0 never sets this field.
+   *
+   * @generated from field: holdfast.machines.v1.BackupKeyOrder backup_key = 1260;
+   */
+  backupKey?: BackupKeyOrder | undefined;
+
+  /**
    * Set while an administrator is waiting for this machine's part of a support bundle.
    *
    * @generated from field: holdfast.support.v1.DiagnosticsRequest diagnostics_request = 1340;
@@ -617,7 +735,7 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
  * Use `create(ReportResponseSchema)` to create a new message.
  */
 export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 9);
+  messageDesc(file_holdfast_machines_v1_machines, 11);
 
 /**
  * @generated from message holdfast.machines.v1.RollbackNotice
@@ -650,7 +768,7 @@ export type RollbackNotice = Message<"holdfast.machines.v1.RollbackNotice"> & {
  * Use `create(RollbackNoticeSchema)` to create a new message.
  */
 export const RollbackNoticeSchema: GenMessage<RollbackNotice> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 10);
+  messageDesc(file_holdfast_machines_v1_machines, 12);
 
 /**
  * @generated from message holdfast.machines.v1.AwaitRevocationRequest
@@ -676,7 +794,7 @@ export type AwaitRevocationRequest = Message<"holdfast.machines.v1.AwaitRevocati
  * Use `create(AwaitRevocationRequestSchema)` to create a new message.
  */
 export const AwaitRevocationRequestSchema: GenMessage<AwaitRevocationRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 11);
+  messageDesc(file_holdfast_machines_v1_machines, 13);
 
 /**
  * @generated from message holdfast.machines.v1.AwaitRevocationResponse
@@ -689,7 +807,7 @@ export type AwaitRevocationResponse = Message<"holdfast.machines.v1.AwaitRevocat
  * Use `create(AwaitRevocationResponseSchema)` to create a new message.
  */
 export const AwaitRevocationResponseSchema: GenMessage<AwaitRevocationResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 12);
+  messageDesc(file_holdfast_machines_v1_machines, 14);
 
 /**
  * @generated from message holdfast.machines.v1.AnnounceStopRequest
@@ -708,7 +826,7 @@ export type AnnounceStopRequest = Message<"holdfast.machines.v1.AnnounceStopRequ
  * Use `create(AnnounceStopRequestSchema)` to create a new message.
  */
 export const AnnounceStopRequestSchema: GenMessage<AnnounceStopRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 13);
+  messageDesc(file_holdfast_machines_v1_machines, 15);
 
 /**
  * @generated from message holdfast.machines.v1.AnnounceStopResponse
@@ -721,7 +839,7 @@ export type AnnounceStopResponse = Message<"holdfast.machines.v1.AnnounceStopRes
  * Use `create(AnnounceStopResponseSchema)` to create a new message.
  */
 export const AnnounceStopResponseSchema: GenMessage<AnnounceStopResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 14);
+  messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
  * @generated from message holdfast.machines.v1.SendDiagnosticsRequest
@@ -754,7 +872,7 @@ export type SendDiagnosticsRequest = Message<"holdfast.machines.v1.SendDiagnosti
  * Use `create(SendDiagnosticsRequestSchema)` to create a new message.
  */
 export const SendDiagnosticsRequestSchema: GenMessage<SendDiagnosticsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 15);
+  messageDesc(file_holdfast_machines_v1_machines, 17);
 
 /**
  * @generated from message holdfast.machines.v1.SendDiagnosticsResponse
@@ -767,7 +885,7 @@ export type SendDiagnosticsResponse = Message<"holdfast.machines.v1.SendDiagnost
  * Use `create(SendDiagnosticsResponseSchema)` to create a new message.
  */
 export const SendDiagnosticsResponseSchema: GenMessage<SendDiagnosticsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 16);
+  messageDesc(file_holdfast_machines_v1_machines, 18);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupRequest
@@ -793,7 +911,7 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
  * Use `create(FetchBackupRequestSchema)` to create a new message.
  */
 export const FetchBackupRequestSchema: GenMessage<FetchBackupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 17);
+  messageDesc(file_holdfast_machines_v1_machines, 19);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupResponse
@@ -812,7 +930,7 @@ export type FetchBackupResponse = Message<"holdfast.machines.v1.FetchBackupRespo
  * Use `create(FetchBackupResponseSchema)` to create a new message.
  */
 export const FetchBackupResponseSchema: GenMessage<FetchBackupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 18);
+  messageDesc(file_holdfast_machines_v1_machines, 20);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsRequest
@@ -846,7 +964,7 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
  * Use `create(FetchLabelsRequestSchema)` to create a new message.
  */
 export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 19);
+  messageDesc(file_holdfast_machines_v1_machines, 21);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsResponse
@@ -895,7 +1013,7 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
  * Use `create(FetchLabelsResponseSchema)` to create a new message.
  */
 export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 20);
+  messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
  * The decrypted content of one record in the file of recovery records.
@@ -914,7 +1032,7 @@ export type Labels = Message<"holdfast.machines.v1.Labels"> & {
  * Use `create(LabelsSchema)` to create a new message.
  */
 export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 21);
+  messageDesc(file_holdfast_machines_v1_machines, 23);
 
 /**
  * A recovery record. Most records contain everything that is needed to rebuild a file from its chunks.
@@ -1140,7 +1258,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
  * Use `create(LabelSchema)` to create a new message.
  */
 export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 22);
+  messageDesc(file_holdfast_machines_v1_machines, 24);
 
 /**
  * What a listing of recovery records covers.
@@ -1183,7 +1301,7 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
  * Use `create(ListingEndSchema)` to create a new message.
  */
 export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 23);
+  messageDesc(file_holdfast_machines_v1_machines, 25);
 
 /**
  * A row as in docs/reference/formats/projections.md.
@@ -1209,7 +1327,7 @@ export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
  * Use `create(LabelledRowSchema)` to create a new message.
  */
 export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 24);
+  messageDesc(file_holdfast_machines_v1_machines, 26);
 
 /**
  * Describes the table rows in a listing, so that a reader can detect whether any are missing.
@@ -1255,7 +1373,7 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
  * Use `create(ListedRowsSchema)` to create a new message.
  */
 export const ListedRowsSchema: GenMessage<ListedRows> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 25);
+  messageDesc(file_holdfast_machines_v1_machines, 27);
 
 /**
  * A point in the history of a cluster.
@@ -1283,7 +1401,7 @@ export type LogPosition = Message<"holdfast.machines.v1.LogPosition"> & {
  * Use `create(LogPositionSchema)` to create a new message.
  */
 export const LogPositionSchema: GenMessage<LogPosition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 26);
+  messageDesc(file_holdfast_machines_v1_machines, 28);
 
 /**
  * @generated from message holdfast.machines.v1.LabelledChunk
@@ -1315,7 +1433,7 @@ export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
  * Use `create(LabelledChunkSchema)` to create a new message.
  */
 export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 27);
+  messageDesc(file_holdfast_machines_v1_machines, 29);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
@@ -1332,7 +1450,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 28);
+  messageDesc(file_holdfast_machines_v1_machines, 30);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -1385,7 +1503,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 29);
+  messageDesc(file_holdfast_machines_v1_machines, 31);
 
 /**
  * How long the leader's last 100 log entries took from being proposed to being committed and applied.
@@ -1409,7 +1527,7 @@ export type CommitLatency = Message<"holdfast.machines.v1.CommitLatency"> & {
  * Use `create(CommitLatencySchema)` to create a new message.
  */
 export const CommitLatencySchema: GenMessage<CommitLatency> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 30);
+  messageDesc(file_holdfast_machines_v1_machines, 32);
 
 /**
  * The disk space of the nodes that are reporting. A shared disk is counted once. The fields from file_bytes to
@@ -1519,7 +1637,7 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
  * Use `create(CapacitySchema)` to create a new message.
  */
 export const CapacitySchema: GenMessage<Capacity> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 31);
+  messageDesc(file_holdfast_machines_v1_machines, 33);
 
 /**
  * Which kinds of events the cluster writes (ADR 26).
@@ -1560,7 +1678,7 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
  * Use `create(FeatureLevelSchema)` to create a new message.
  */
 export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 32);
+  messageDesc(file_holdfast_machines_v1_machines, 34);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -1676,7 +1794,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 33);
+  messageDesc(file_holdfast_machines_v1_machines, 35);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -1745,7 +1863,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 34);
+  messageDesc(file_holdfast_machines_v1_machines, 36);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -1820,7 +1938,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 35);
+  messageDesc(file_holdfast_machines_v1_machines, 37);
 
 /**
  * The service that supervisors call. A supervisor verifies the master's certificate, and authenticates itself with a
