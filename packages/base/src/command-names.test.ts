@@ -20,3 +20,15 @@ it("leaves paths, user names and commands that are already adapted unchanged", (
   const text = 'error: holdfast notes.txt, /srv/holdfast is full, "sudo -u holdfast id", `npx holdfast ls`';
   expect(withInstalledCommands(text, commandNamesOf("checkout"))).toBe(text);
 });
+
+it.each([
+  [
+    'Usage: holdfast put FILE. Run "holdfast\n  help put".',
+    'Usage: npx holdfast put FILE. Run "npx holdfast\n  help put".',
+  ],
+  ["suspended (see holdfast suspended ls)", "suspended (see npx holdfast suspended ls)"],
+  ['"holdfast search.txt" is in `holdfast trash ls`', '"holdfast search.txt" is in `npx holdfast trash ls`'],
+])("finds the commands in %j, and converts them back for a release", (inRelease, inCheckout) => {
+  expect(withInstalledCommands(inRelease, commandNamesOf("checkout"))).toBe(inCheckout);
+  expect(withInstalledCommands(inCheckout, commandNamesOf("release"))).toBe(inRelease);
+});

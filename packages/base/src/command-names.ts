@@ -23,14 +23,24 @@ export function commandNamesOf(installation: Installation, program?: string): Co
   return { holdfast, start: `${holdfast} start`, build };
 }
 
+/** The words that can follow "holdfast" in a command. A test of the CLI compares them with its commands. */
+const firstWords =
+  `COMMAND activity admin app-password cat completion cp df du get group help init join locks login logout
+  ls master metadata mkdir mv node notifications object-lock put rm s3-key search service share star start stat suspended
+  team trash unstar uploads user versions whoami`.split(/\s+/);
+const commandPattern = new RegExp(
+  String.raw`(?<![\w/.-]|-u )(?:npx )?holdfast(\s+)(?:(start (?=--))|(?=(?:${firstWords.join("|")})(?![\w-]|\.\w)))`,
+  "g",
+);
+
 /**
  * Adapts the commands in a message to an installation. Servers and pure code write commands as "holdfast ...", and the
- * program that shows the message calls this function. A command is recognised at the start of a line, and after a
- * backtick, "run:" or "&&".
+ * program that shows the message calls this function. It also adapts commands that a server in a checkout has written.
  */
 export function withInstalledCommands(text: string, names: CommandNames): string {
-  return text.replace(/(?<=^ *|`|\brun: |&& )holdfast (start )?(?=[a-z-])/gm, (_, start?: string) =>
-    start === undefined ? `${names.holdfast} ` : `${names.start} `,
+  return text.replace(
+    commandPattern,
+    (_, space: string, start?: string) => (start === undefined ? names.holdfast : names.start) + space,
   );
 }
 

@@ -1,4 +1,4 @@
-import { helpColumns } from "@holdfast/base";
+import { commandNamesOf, helpColumns, withInstalledCommands } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
 import { parseWords } from "./arguments.ts";
 import { commandGroups } from "./command-table.ts";
@@ -36,6 +36,11 @@ describe("the help", () => {
       ...sections,
     ];
     await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/reference/commands.md");
+  });
+
+  it("names every command as a checkout runs it", () => {
+    for (const name of commands.flatMap((command) => [command.name, ...(command.aliases ?? [])]))
+      expect(withInstalledCommands(`holdfast ${name}`, commandNamesOf("checkout"))).toBe(`npx holdfast ${name}`);
   });
 
   it("fits into 80 columns", () => {

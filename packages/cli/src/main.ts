@@ -4,7 +4,7 @@ import { answerShell } from "./completion.ts";
 import { exitCodeOf, exitCodes, ExitSignal, UsageError } from "./exit-code.ts";
 import { helpFor, lookUp, requireCommand } from "./find-command.ts";
 import { localFailure } from "./local/local-failure.ts";
-import { createOutput } from "./output.ts";
+import { createOutput, withOwnCommands } from "./output.ts";
 import { shells } from "./shell-words.ts";
 import { createTerminal } from "./terminal.ts";
 
@@ -34,7 +34,7 @@ async function main(words: readonly string[]): Promise<number> {
   try {
     const asksHelp = (hasOption(words, "--help") || hasOption(words, "-h")) && !lookUp(words).command?.hasOwnHelp;
     if (words.length === 0 || words[0] === "help" || asksHelp) {
-      process.stdout.write(`${helpFor(words.filter((word) => word !== "help"))}\n`);
+      process.stdout.write(`${withOwnCommands(helpFor(words.filter((word) => word !== "help")))}\n`);
       return exitCodes.ok;
     }
     const { command, rest } = requireCommand(words);
@@ -43,8 +43,10 @@ async function main(words: readonly string[]): Promise<number> {
   } catch (thrown) {
     const code = controller.signal.aborted ? exitCodes.interrupted : exitCodeOf(thrown);
     const document = thrown instanceof ExitSignal ? thrown.document : undefined;
-    if (isJson) output.record(document ?? { messageType: "exit_error", code, ...describe(thrown) });
-    else output.note(thrown instanceof ExitSignal ? thrown.message : `error: ${describe(thrown).message}`);
+    const error = describe(thrown);
+    if (isJson)
+      output.record(document ?? { messageType: "exit_error", code, ...error, message: withOwnCommands(error.message) });
+    else output.note(thrown instanceof ExitSignal ? error.message : `error: ${error.message}`);
     return code;
   }
 }

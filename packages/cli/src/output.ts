@@ -26,8 +26,13 @@ export function createOutput(isJson: boolean): Output {
     },
     document: printJson,
     record: printJson,
-    note: (text) => void process.stderr.write(`${withInstalledCommands(text, installedCommands())}\n`),
+    note: (text) => void process.stderr.write(`${withOwnCommands(text)}\n`),
   };
+}
+
+/** Adapts the commands in a message to this installation. Do not pass it listings, whose names must stay unchanged. */
+export function withOwnCommands(message: string): string {
+  return withInstalledCommands(message, installedCommands());
 }
 
 const bigIntAsNumber = (_key: string, value: unknown): unknown => (typeof value === "bigint" ? Number(value) : value);

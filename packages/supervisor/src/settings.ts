@@ -1,5 +1,5 @@
 import path from "node:path";
-import { presetChoices } from "@holdfast/base";
+import { presetChoices, withInstalledCommands } from "@holdfast/base";
 import {
   defaultConfigFile,
   defineSettings,
@@ -345,7 +345,7 @@ export function startHelp({ start } = installedCommands()): string {
 
 Usage: ${start} [SETTINGS]
 
-${clusterSettings.help()}
+${withInstalledCommands(clusterSettings.help(), installedCommands())}
 
 In the configuration file, write --some-name VALUE as "some-name = VALUE".
 For details, see /help/reference/settings in the web app.

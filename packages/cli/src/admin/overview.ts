@@ -1,17 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
-import {
-  adviceText,
-  counted,
-  formatBytes,
-  HoldfastError,
-  listFewWords,
-  must,
-  withInstalledCommands,
-} from "@holdfast/base";
+import { adviceText, counted, formatBytes, HoldfastError, listFewWords, must } from "@holdfast/base";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
-import { installedCommands } from "@holdfast/runtime/installation";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, withOwnCommands } from "../output.ts";
 import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 
@@ -113,9 +104,7 @@ export function toleranceText({ tolerance }: GetOverviewResponse): string {
 
 /** Formats each problem with its severity, its cause and its remedy. */
 export function problemLines({ problems }: GetOverviewResponse): readonly string[] {
-  return problems.map(
-    (problem) => `${problem.severity}: ${withInstalledCommands(adviceText(problem), installedCommands())}`,
-  );
+  return problems.map((problem) => `${problem.severity}: ${withOwnCommands(adviceText(problem))}`);
 }
 
 /** Maps the protocol's names for machine and master states to the names that the Admin pages use. */

@@ -6,7 +6,7 @@ import { readFleet } from "../admin/fleet-view.ts";
 import { readStatus } from "../admin/status-view.ts";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, withOwnCommands } from "../output.ts";
 import { openSession } from "../session.ts";
 import { anyText, duration, nodeArgument, oneOf, yesOption } from "../values.ts";
 
@@ -35,7 +35,9 @@ export const adminFaultStart = defineCommand({
       { describe: (node) => `run a failure drill on ${node}`, commandFor },
       context,
     );
-    context.output.line(`The drill on ${name} has started. To stop it, run: holdfast admin fault stop ${name}`);
+    context.output.line(
+      withOwnCommands(`The drill on ${name} has started. To stop it, run: holdfast admin fault stop ${name}`),
+    );
   },
 });
 

@@ -2,7 +2,7 @@ import { counted, HoldfastError, listWords, must } from "@holdfast/base";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatTable } from "../output.ts";
+import { formatTable, withOwnCommands } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
 import { pagesOf, sendChange, withRetries } from "../transfer/retry.ts";
 import { oneOf, orZero, wholeNumber } from "../values.ts";
@@ -83,7 +83,7 @@ export const adminLinksPolicy = defineCommand({
     if ([links, password, expiry, maxDays].some((option) => option !== undefined))
       await sendChange(session.linkAdmin.setLinkPolicy, { policy }, signal);
     output.document(policy);
-    output.line(policySentence(policy));
+    output.line(withOwnCommands(policySentence(policy)));
   },
 });
 

@@ -1,5 +1,5 @@
 import { defineCommand } from "../command.ts";
-import { formatTime, isoTime } from "../output.ts";
+import { formatTime, isoTime, withOwnCommands } from "../output.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
@@ -32,7 +32,9 @@ export const adminTestMessage = defineCommand({
     output.document({ address, isSent: !isKept });
     output.line(
       isKept
-        ? "Sending is not set up for this kind of message, so it was put in the outbox (holdfast admin outbox). See /help/administration/set-up-email in the web app."
+        ? withOwnCommands(
+            "Sending is not set up for this kind of message, so it was put in the outbox (holdfast admin outbox). See /help/administration/set-up-email in the web app.",
+          )
         : `The message to ${address} was accepted for delivery.`,
     );
   },

@@ -6,6 +6,7 @@ import { readStatus } from "../admin/status-view.ts";
 import { defineCommand } from "../command.ts";
 import { openSession } from "../session.ts";
 import { anyText, duration, nodeArgument, yesOption } from "../values.ts";
+import { withOwnCommands } from "../output.ts";
 
 const reasonOption = { value: anyText(), help: "a note for other administrators" } as const;
 const forceOption = { help: "continue even if some files would have no readable replica" } as const;
@@ -24,7 +25,9 @@ export const adminNodeDrain = defineCommand({
   async run({ reason = "", wait, timeout: timeoutMs, ...given }, context) {
     const commandFor = (nodeId: number): AdminCommand => ({ case: "drainNode", value: { nodeId, reason } });
     const { session, ...node } = await changeNode(given, { describe: (name) => `drain ${name}`, commandFor }, context);
-    context.output.line(`${node.name} is draining. To see its progress, run: holdfast admin node show ${node.name}`);
+    context.output.line(
+      withOwnCommands(`${node.name} is draining. To see its progress, run: holdfast admin node show ${node.name}`),
+    );
     if (!wait) return;
     await waitForDrain(session, node, { context, timeoutMs });
     context.output.line(`${node.name} is drained and can be removed.`);
@@ -53,7 +56,7 @@ export const adminNodeMaintenance = defineCommand({
       context,
     );
     context.output.line(
-      `${name} is in maintenance. To end maintenance early, run: holdfast admin node undrain ${name}`,
+      withOwnCommands(`${name} is in maintenance. To end maintenance early, run: holdfast admin node undrain ${name}`),
     );
   },
 });
@@ -67,7 +70,9 @@ export const adminNodeFail = defineCommand({
   async run({ reason = "", force: isForced, ...given }, context) {
     const commandFor = (nodeId: number): AdminCommand => ({ case: "failNode", value: { nodeId, reason, isForced } });
     const { name } = await changeNode(given, { describe: (node) => `mark ${node} as failed`, commandFor }, context);
-    context.output.line(`${name} is marked as failed. To undo this, run: holdfast admin node undrain ${name}`);
+    context.output.line(
+      withOwnCommands(`${name} is marked as failed. To undo this, run: holdfast admin node undrain ${name}`),
+    );
   },
 });
 

@@ -9,6 +9,7 @@ import { UsageError } from "../exit-code.ts";
 import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText, nodeArgument, yesOption } from "../values.ts";
+import { withOwnCommands } from "../output.ts";
 
 export const adminNodeLs = defineCommand({
   name: "admin node ls",
@@ -109,6 +110,8 @@ export const adminNodeStop = defineCommand({
     }
     await session.admin.stopLocalNode({ name });
     context.output.document({ node: name });
-    context.output.line(`${name} is stopped. To start it again, run: holdfast admin node start ${name}`);
+    context.output.line(
+      withOwnCommands(`${name} is stopped. To start it again, run: holdfast admin node start ${name}`),
+    );
   },
 });

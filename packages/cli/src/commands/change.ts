@@ -17,6 +17,7 @@ import { sendChange, withRetries } from "../transfer/retry.ts";
 import { remoteText } from "../values.ts";
 import { awaitCopy } from "./copy.ts";
 import { placementArguments, placements } from "./placements.ts";
+import { withOwnCommands } from "../output.ts";
 
 /** Creates a folder and returns its id. With `withParents`, any missing parent folders are created too. */
 export async function makeFolder(session: Session, path: string, withParents: boolean): Promise<bigint> {
@@ -89,7 +90,8 @@ export const rm = defineCommand({
       if (forever) await sendChange(session.drive.purgeEntry, { entryId: entry.entryId });
       else await sendChange(session.drive.trashEntry, { entryId: entry.entryId, onlyIfEmpty });
       output.record({ path, removed: forever ? "forever" : isReceived ? "hidden" : "trash" });
-      if (isReceived) output.line(`${path} was hidden, not deleted. To show it again, use "holdfast share unhide".`);
+      if (isReceived)
+        output.line(withOwnCommands(`${path} was hidden, not deleted. To show it again, use "holdfast share unhide".`));
     }
   },
 });

@@ -6,7 +6,7 @@ import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { localDataFolder } from "../local/data-folder.ts";
 import { locally } from "../local/local-failure.ts";
-import { formatTime } from "../output.ts";
+import { formatTime, withOwnCommands } from "../output.ts";
 import { localFolder, wholeNumber, yesOption } from "../values.ts";
 
 const script = path.resolve(import.meta.dirname, "../../../master/src/recovery/main.ts");
@@ -68,7 +68,7 @@ export const masterRecover = defineCommand({
       `master-${known.id} was recovered and can now run without the other masters. Start the cluster as usual${others}.`,
     );
     const advice = recovered.suspension && describeSuspension(recovered.suspension);
-    if (advice !== undefined) output.line(adviceText(advice));
+    if (advice !== undefined) output.line(withOwnCommands(adviceText(advice)));
   },
 });
 

@@ -3,7 +3,7 @@ import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_password
 import { isUnknownRequest } from "../call-errors.ts";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, withOwnCommands } from "../output.ts";
 import type { Session } from "../session.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
@@ -25,7 +25,7 @@ const syncWarning =
   "For a command-line client, delete .sync_*.db in the synced folder, and use a new app password.";
 
 /** The label for a suspended item in a listing. */
-export const suspendedLabel = "suspended (see holdfast suspended ls)";
+export const suspendedLabel = withOwnCommands("suspended (see holdfast suspended ls)");
 
 /** Returns the ids of the items that were suspended after a restore and that this user can confirm. */
 export async function readSuspendedIds(session: Session): Promise<ReadonlySet<string>> {
