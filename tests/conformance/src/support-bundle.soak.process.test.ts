@@ -1,4 +1,4 @@
-import { appendFile, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { appendFile, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { ZipEntry } from "node:zlib";
@@ -6,6 +6,7 @@ import { GetObjectCommand, PutObjectCommand, S3Client } from "@aws-sdk/client-s3
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { CommandLine } from "./command-line.ts";
 import { type EdgeClient, signIn } from "./edge-client.ts";
+import { freePort } from "./free-port.ts";
 import { type LocalCluster, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -24,8 +25,24 @@ beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), `holdfast-${mark}-`));
   const sms = ["--sms-url", `http://127.0.0.1:9/${mark}?key=${mark}`, "--sms-body", `${mark} {to} {text}`];
   const mail = ["--smtp-host", "127.0.0.1", "--smtp-port", "9", "--mail-from", `${mark}@example.org`];
-  const flags = [...smallestCluster, "--name", "cellar", ...sms, ...mail];
-  cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags });
+  const fileWith = async (name: string, text: string): Promise<string> => {
+    await writeFile(path.join(folder, name), text, { mode: 0o600 });
+    return path.join(folder, name);
+  };
+  const settings = [`smtp-user = ${mark}`, `smtp-password-file = ${await fileWith("smtp", `${mark}-smtp`)}`];
+  const config = ["--config", await fileWith("holdfast.conf", `# ${mark}\n${settings.join("\n")}\n`)];
+  const environment = {
+    HOLDFAST_SEEDS: `127.0.0.1:${await freePort()}`,
+    HOLDFAST_JOIN_SECRET_FILE: await fileWith("join", mark.repeat(8)),
+    OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:9/${mark}`,
+    OTEL_EXPORTER_OTLP_HEADERS: `Authorization=Bearer%20${mark}`,
+    OTEL_RESOURCE_ATTRIBUTES: `owner=${mark}`,
+  };
+  const flags = [...smallestCluster, "--name", "cellar", ...sms, ...mail, ...config];
+  const dataPath = path.join(folder, "data");
+  // A machine with seeds does not create a cluster, so the first start has none.
+  await (await startLocalCluster({ dataPath, flags })).stop();
+  cluster = await startLocalCluster({ dataPath, flags, environment });
   admin = await signIn(cluster.origin);
   secrets = [mark, phone, testUser.email, testUser.password, admin.token, ...(await plant()), ...(await keysOnDisk())];
 });
@@ -73,7 +90,14 @@ async function plant(): Promise<string[]> {
 
   // These lines stand for a bug that logs private data, and for the output of a crash.
   const reason = `Error: EIO: i/o error, open '${mark}.pdf' for ${user.email} with ${password}`;
-  const line = JSON.stringify({ level: "error", event: "gateway.request_failed", reason, newField: mark });
+  const line = JSON.stringify({
+    level: "error",
+    event: "gateway.request_failed",
+    reason,
+    newField: mark,
+    part: mark,
+    counts: { [mark]: 1 },
+  });
   await appendFile(path.join(cluster.dataPath, "run/gateway-1.log"), `${line}\nTypeError: ${person.token}\n`);
   return [joinToken, person.token, path.basename(linkPath), password, accessKeyId, secretAccessKey];
 }

@@ -3,7 +3,8 @@
  * The value of any other text field is omitted, so a new field stays private until it is listed here.
  *
  * - `keyword`: a single word that the program chooses. It is kept. A sentence or a path is treated as `text`, because
- *   another part of the program may use the same field name for a message.
+ *   another part of the program may use the same field name for a message. In logs, the word must also appear in the
+ *   source code.
  * - `route`: the name of a request handler or a help page, which the program chooses. It is kept.
  * - `id`: a number, or a random id that grants no access. It is kept.
  * - `text`: a message or name that may quote users' data. Only known phrases and names are kept.

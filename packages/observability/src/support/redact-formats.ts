@@ -7,7 +7,7 @@ export function redactLogLine(redactor: Redactor, line: string): string {
   if (typeof fields?.["event"] !== "string") return JSON.stringify({ output: redactor.stackLine(line) });
   const { event, time, level, ...rest } = fields;
   // This event lists the settings, with every value as text.
-  const redacted = event === "process.starting" ? redactSettings(redactor, rest) : redactor.value(rest);
+  const redacted = event === "process.starting" ? redactSettings(redactor, rest) : redactor.logFields(rest);
   return JSON.stringify(Object.assign({}, redactor.value({ time, level, event }), redacted));
 }
 

@@ -63,6 +63,12 @@ test("a sentence or a path is redacted even in a field that usually holds a keyw
   expect(newRedactor().value(fields)).toEqual({ state: "held", step: "[text-1]", part: "[text-2]", actor: "[user-3]" });
 });
 
+test("a log line keeps only keywords from the source code, and no nested data", () => {
+  const line = { event: "a.b", kind: "locked", actor: "locked:12", part: "diary.txt", counts: { diary: 1 } };
+  const redacted = { ...line, part: "[text-1]", counts: "[omitted]" };
+  expect(JSON.parse(redactLogLine(newRedactor(), JSON.stringify(line)))).toEqual(redacted);
+});
+
 test("settings keep ports and switches, but no credentials", () => {
   const settings = { port: "8080", small: "true", smtpUser: "123456", smsUrl: "https://ann:pw@sms.example/send?key=k" };
   expect(redactSettings(newRedactor(), settings)).toEqual({

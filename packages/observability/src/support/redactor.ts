@@ -22,6 +22,7 @@ const connectingWords = new Set(
 );
 const roleName = /^(?:master|node|gateway)-\d{1,3}$/;
 const shortNumber = /^\d{1,5}(?:\.\d{1,2})?$/;
+const timeOrVersion = /^(?:\d{4}-\d\d-\d\dT[\d:.]+Z|\d+\.\d+\.\d+(?:\+[0-9a-f]+)?)$/;
 const emailAddress = /([^\s"'<>(),;:=]+@[\w-]+(?:\.[\w-]+)*)/;
 const stackFrame =
   /^\s+at (?:((?:async |new )?[\w$.#<>]+) \()?.*?((?:packages|bundles)\/(?:[\w-]+\/)*[\w-]+\.(?:ts|mjs)|node:[\w/]+)(:\d+:\d+)\)?$/;
@@ -42,8 +43,21 @@ export class Redactor {
     if (typeof value === "string") return this.field(field, value);
     if (Array.isArray(value)) return value.map((item) => this.value(item, field));
     if (typeof value !== "object" || value === null) return value;
-    const fields = Object.entries(value).filter(([name]) => /^[a-z]\w{0,63}$/i.test(name));
-    return Object.fromEntries(fields.map(([name, inner]) => [name, this.value(inner, name)]));
+    return Object.fromEntries(namedFields(value).map(([name, inner]) => [name, this.value(inner, name)]));
+  }
+
+  /**
+   * Redacts the fields of a log line. It is stricter than `value`, because any code can log a field under a listed name:
+   * a keyword must appear in the source code, and nested data is omitted.
+   */
+  logFields(fields: Readonly<Record<string, unknown>>): unknown {
+    const isConstant = (word: string): boolean => this.#options.constants.has(word) || shortNumber.test(word);
+    const redact = (name: string, value: unknown): unknown => {
+      if (typeof value === "object" && value !== null) return omitted;
+      if (typeof value !== "string" || ruleByField.get(name) !== "keyword") return this.value(value, name);
+      return timeOrVersion.test(value) || value.split(/[:,]/).every(isConstant) ? value : this.text(value);
+    };
+    return Object.fromEntries(namedFields(fields).map(([name, value]) => [name, redact(name, value)]));
   }
 
   /** Redacts the text in a field; see `FieldRule`. */
@@ -133,4 +147,9 @@ export class Redactor {
       ? `[user-${codeOf(value.toLowerCase())}]`
       : `[text-${codeOf(value)}]`;
   }
+}
+
+/** Returns the fields whose names look like identifiers. */
+function namedFields(fields: object): [string, unknown][] {
+  return Object.entries(fields).filter(([name]) => /^[a-z]\w{0,63}$/i.test(name));
 }
