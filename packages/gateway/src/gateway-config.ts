@@ -34,6 +34,8 @@ export interface GatewayConfig {
   readonly compactionIntervalMs: number;
   /** Maximum memory for all uploads. */
   readonly uploadsHeldBytesMax: number;
+  /** The memory of the machine or container. Messages name it when a preview does not fit. */
+  readonly memoryLimitBytes: number;
   /**
    * The maximum number of uploads that may wait for memory. The same limit applies to downloads that wait for a slot.
    */
@@ -70,6 +72,7 @@ export const defaultGatewayConfig = {
   segmentBytes: 128 * mebibyte,
   compactionIntervalMs: 10_000,
   uploadsHeldBytesMax: 256 * mebibyte,
+  memoryLimitBytes: 2048 * mebibyte,
   transfersWaitingMax: 1024,
   transferWaitMsMax: 30_000,
   downloadSlotsMax: 192,

@@ -71,6 +71,7 @@ async function gatewayConfigOf(
     signInPace: { ...defaultGatewayConfig.signInPace, perSecond: availableParallelism() / 2 },
     partSizeBytes: values.partSizeBytes,
     uploadsHeldBytesMax: values.uploadsHeldBytes,
+    memoryLimitBytes: memoryLimit.limitBytes,
     downloadsHeldBytesMax: fitted(defaultGatewayConfig.downloadsHeldBytesMax),
   };
 }
@@ -192,7 +193,8 @@ export const program = defineProgram({
     cleanup.defer(() => tls?.stop());
     const http = { ...plainHttp, tls: tls?.config };
     const config = await gatewayConfigOf(values, http, enrolment);
-    const passwordHasher = createArgon2PasswordHasher(ports.random, metrics);
+    // Each running hash takes about 30 MiB, which previews need on a machine with less than 1 GiB.
+    const passwordHasher = createArgon2PasswordHasher(ports.random, metrics, memoryLimit.limitBytes < 2 ** 30 ? 1 : 2);
     // The gateway and the thumbnail service depend on each other, so this placeholder is replaced once the gateway
     // exists.
     let isReceiving = (): boolean => false;

@@ -232,11 +232,15 @@ function assembleFiles(
   const { masters, bytes, clock, timers, random, logger, metrics, thumbnails, searchIndex: index } = gatewayDeps;
   const { inlineBytesMax, partSizeBytes, segmentBytes, downloadHeldBytesMax } = config;
   const waiting = { waitingMax: config.transfersWaitingMax, waitMsMax: config.transferWaitMsMax };
-  const budgetOf = (resource: LimitedResource, capacity: number) =>
-    new FairBudget({ ...waiting, capacity }, { clock, timers, counters: limitCounters(metrics, resource) });
-  const uploadMemory = budgetOf("upload_memory", config.uploadsHeldBytesMax);
+  const budgetOf = (resource: LimitedResource, capacity: number, isRestricted?: () => boolean) =>
+    new FairBudget(
+      { ...waiting, capacity },
+      { clock, timers, counters: limitCounters(metrics, resource), isRestricted },
+    );
+  const isShortOfMemory = () => thumbnails?.isShortOfMemory === true;
+  const uploadMemory = budgetOf("upload_memory", config.uploadsHeldBytesMax, isShortOfMemory);
   const downloadSlots = budgetOf("download_slots", config.downloadSlotsMax);
-  const readAheadMemory = budgetOf("read_ahead_memory", config.downloadsHeldBytesMax);
+  const readAheadMemory = budgetOf("read_ahead_memory", config.downloadsHeldBytesMax, isShortOfMemory);
   const crowdedReads = new CrowdedReads({ clock, timers, busyMs: gatewayDeps.busyMs ?? (() => 0) });
   const isTransferring = () => uploadMemory.held + readAheadMemory.held > 0;
   const files: Gateway["files"] = (caller, scope) => new FileSystem(deps, caller, scope);

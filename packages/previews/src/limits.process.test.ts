@@ -52,15 +52,17 @@ test("a file that needs too much memory or time does not affect other files", as
   }
 });
 
-test("a job is refused while the container's memory is in use, and the refusal is not cached", async () => {
+test("a job that finds no free memory asks transfers to free some, and fails only if that does not help", async () => {
   const directory = await mkdtemp(path.join(tmpdir(), "holdfast-thumbnails-"));
   const statFile = path.join(directory, "memory.stat");
-  const thumbnails = await open({ directory, memory: guardOf(512, statFile) });
+  const thumbnails = await open({ directory, memory: guardOf(512, statFile), limits: { memoryWaitMs: 1 } });
   const source = await photo();
   await writeFile(statFile, `anon ${400 * mebibyte}\nfile 0\nshmem ${100 * mebibyte}\n`);
-  await expect(thumbnails.ask(source)).rejects.toThrow("does not have enough free memory");
+  expect(thumbnails.isShortOfMemory).toBe(false);
+  expect(await thumbnails.ask(source)).toEqual({ kind: "failed", reason: "memoryInUse" });
+  expect(thumbnails.isShortOfMemory).toBe(true);
   await writeFile(statFile, `anon ${200 * mebibyte}\nfile ${300 * mebibyte}\nshmem 0\n`);
-  expect((await thumbnails.ask(source)).kind).toBe("made");
+  expect((await thumbnails.ask({ ...source, contentKey: "ab" })).kind).toBe("made");
 });
 
 test("with memory for one worker, a background job makes way for a user's job and then runs again", async () => {

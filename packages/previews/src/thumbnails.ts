@@ -56,6 +56,8 @@ interface BriefPriority {
 export interface Thumbnails {
   /** Absent if nothing is kept on disk. */
   readonly cached?: CachedOrigins;
+  /** Whether a job needs memory that the server is using. Transfers should then use as little memory as they can. */
+  readonly isShortOfMemory?: boolean;
   /**
    * Returns the outcome of a job, from the cache if possible. "ocr" always runs in the background, after other jobs.
    * Errors: cancelled, tooBusy (the job waited too long in the queue and can be retried), notFound (this machine cannot

@@ -17,11 +17,11 @@ const mebibyte = 1024 * 1024;
 const word = "lighthouse";
 const timeoutMs = 30 * 60_000;
 
-/** Repeats a request for as long as the server answers that it is busy, as the web app does. */
+/** Repeats a request while the server answers that it is busy, as the web app does, but for at most ten minutes. */
 async function patiently(send: () => Promise<Response>): Promise<Response> {
-  for (;;) {
+  for (const untilMs = performance.now() + 10 * 60_000; ;) {
     const response = await send();
-    if (response.status !== 429) return response;
+    if (response.status !== 429 || performance.now() > untilMs) return response;
     await response.body?.cancel();
     await delay(1000 * Number(response.headers.get("retry-after") ?? 1));
   }
@@ -34,12 +34,12 @@ async function store(user: EdgeClient, name: string, bytes: Uint8Array): Promise
   return BigInt((JSON.parse(body) as { entryId: string }).entryId);
 }
 
-/** Returns "shown", or the reason why there is no preview. */
+/** Returns "shown", or the message that says why there is no preview. */
 async function preview(user: EdgeClient, entryId: bigint, what: string): Promise<string> {
   const headers = { Authorization: `Bearer ${user.token}` };
   const response = await patiently(() => fetch(`${user.origin}/api/v1/files/${entryId}/${what}`, { headers }));
   const body = await response.text();
-  return response.ok ? "shown" : ((JSON.parse(body) as { reason?: string }).reason ?? body);
+  return response.ok ? "shown" : (JSON.parse(body) as { message: string }).message;
 }
 
 /** Uploads the files and requests all their previews at once. Returns a line for each preview that is not shown. */
@@ -75,54 +75,74 @@ async function underLoad<T>(tasks: readonly (() => Promise<unknown>)[], work: Pr
   return result;
 }
 
+/** Runs transfers, sign-ins and previews at the same time. Returns the outcomes of the two most demanding previews. */
+async function previewUnderLoad(admin: EdgeClient, files: readonly LargeFile[], hugeId: bigint): Promise<string[]> {
+  const users = await Promise.all(Array.from({ length: 4 }, () => signInAsNewUser(admin)));
+  const large = randomBytes(125_000_000);
+  const tasks = users.flatMap((user) => [() => uploadAndDownload(user, large), () => signInAgain(user)]);
+  const letter = Buffer.from(`{\\rtf1 A letter about boat ${randomBytes(4).toString("hex")}.}`);
+  const letterId = await store(admin, "letter.rtf", letter);
+  const { pages } = await capabilitiesOf(admin);
+  const previews = Promise.all(users.slice(0, 2).map((user) => previewAll(user, files)));
+  const outcomes = Promise.all([
+    preview(admin, hugeId, "thumbnail"),
+    pages ? preview(admin, letterId, "pages") : "shown",
+  ]);
+  await underLoad(tasks, Promise.all([previews, outcomes]));
+  expect((await previews).flat()).toEqual([]);
+
+  // Indexing was put off during the transfers, and has to catch up automatically.
+  const expectedCount = (await capabilitiesOf(admin)).ocr ? 3 : 2;
+  for (const user of users.slice(0, 2)) {
+    const isIndexed = async () => (await user.drive.search({ text: word })).entries.length === expectedCount;
+    await waitFor("the search index", isIndexed, 4 * 60_000);
+  }
+  return outcomes;
+}
+
+async function capabilitiesOf({ origin, token }: EdgeClient): Promise<{ pages: boolean; ocr: boolean }> {
+  const response = await fetch(`${origin}/api/v1/capabilities`, { headers: { Authorization: `Bearer ${token}` } });
+  return (await response.json()) as { pages: boolean; ocr: boolean };
+}
+
 it.skipIf(!canLimitMemory)(
-  "with 512 MiB, the kernel kills nothing during transfers, previews, indexing and sign-ins",
+  "with 512 MiB and 1 GiB, previews and indexing finish during transfers and sign-ins, and the kernel kills nothing",
   { timeout: timeoutMs },
   async () => {
-    const [files, huge, large] = [await ordinaryLargeFiles(word), await panorama(), randomBytes(125_000_000)];
+    const [files, huge] = [await ordinaryLargeFiles(word), await panorama()];
     const dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-memory-"));
     onTestFinished(() => rm(dataPath, { recursive: true, force: true }));
     // The first start in a checkout builds the web app, which needs more memory than running it.
     await (await startLocalCluster({ flags: smallestCluster })).destroy();
     await using group = await createMemoryGroup(512 * mebibyte);
-    const options = { dataPath, wrapper: group.wrapper, environment: { HOLDFAST_OCR: "auto" } };
-    let cluster = await startLocalCluster(options);
-    await using cleanup = new AsyncDisposableStack();
-    cleanup.defer(() => cluster.destroy());
-    let peakBytes = 0;
-    const sampling = setInterval(
-      () => void group.anonymousBytes().then((bytes) => (peakBytes = Math.max(peakBytes, bytes))),
-      10,
-    );
-    cleanup.defer(() => clearInterval(sampling));
+    let hugeId: bigint | undefined;
 
-    const admin = await signIn(cluster.origin);
-    const users = [admin, await signInAsNewUser(admin), await signInAsNewUser(admin), await signInAsNewUser(admin)];
-    const tasks = users.flatMap((user) => [() => uploadAndDownload(user, large), () => signInAgain(user)]);
-    const hugeId = await store(admin, "panorama.jpg", huge);
-    const reportId = await store(admin, "letter.rtf", Buffer.from(`{\\rtf1 A letter about a boat.}`));
-    const headers = { Authorization: `Bearer ${admin.token}` };
-    const capabilities = await fetch(`${cluster.origin}/api/v1/capabilities`, { headers });
-    const { pages, ocr } = (await capabilities.json()) as { pages: boolean; ocr: boolean };
-    const previews = Promise.all(users.slice(0, 2).map((user) => previewAll(user, files)));
-    const outcomes = Promise.all([
-      preview(admin, hugeId, "thumbnail"),
-      pages ? preview(admin, reportId, "pages") : "shown",
-    ]);
-    await underLoad(tasks, Promise.all([previews, outcomes]));
+    // The panorama does not fit into 512 MiB. That failure has to be forgotten when the limit is raised.
+    for (const [limitMebibytes, hugeOutcome] of [
+      [512, /^The server .* 512 MiB of memory/],
+      [1024, "shown"],
+    ] as const) {
+      const startedMs = performance.now();
+      await group.setLimit(limitMebibytes * mebibyte);
+      const environment = { HOLDFAST_OCR: "auto" };
+      const cluster = await startLocalCluster({ dataPath, wrapper: group.wrapper, environment });
+      await using cleanup = new AsyncDisposableStack();
+      cleanup.defer(() => cluster.destroy());
+      let peakBytes = 0;
+      const sample = async () => (peakBytes = Math.max(peakBytes, await group.anonymousBytes()));
+      const sampling = setInterval(() => void sample(), 10);
+      cleanup.defer(() => clearInterval(sampling));
 
-    expect((await previews).flat()).toEqual([]);
-    expect(await outcomes).toEqual(["notEnoughMemory", "shown"]);
-    const found = async () => (await admin.drive.search({ text: word })).entries.length;
-    await waitFor("the search index", async () => (await found()) === (ocr ? 3 : 2), timeoutMs / 3);
-    const metrics = await (await fetch(`${cluster.origin}/metrics`)).text();
-    console.log(`Peak: ${Math.round(peakBytes / mebibyte)} MiB`, metrics.match(/^holdfast_worker_memory.*/gm));
-    expect(await group.killCount()).toBe(0);
-    expect(await cluster.stop()).toBe(0);
-
-    await group.setLimit(1024 * mebibyte);
-    cluster = await startLocalCluster(options);
-    expect(await preview(await signIn(cluster.origin), hugeId, "thumbnail")).toBe("shown");
-    expect(await group.killCount()).toBe(0);
+      const admin = await signIn(cluster.origin);
+      hugeId ??= await store(admin, "panorama.jpg", huge);
+      const outcomes = await previewUnderLoad(admin, files, hugeId);
+      const metrics = await (await fetch(`${cluster.origin}/metrics`)).text();
+      const seconds = Math.round((performance.now() - startedMs) / 1000);
+      const summary = `${limitMebibytes} MiB: ${seconds} s, peak ${Math.round(peakBytes / mebibyte)} MiB`;
+      console.log(summary, metrics.match(/^holdfast_worker_memory.*/gm));
+      expect(outcomes).toEqual([expect.stringMatching(hugeOutcome), "shown"]);
+      expect(await group.killCount()).toBe(0);
+      expect(await cluster.stop()).toBe(0);
+    }
   },
 );

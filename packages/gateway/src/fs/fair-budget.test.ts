@@ -11,12 +11,12 @@ const never = new AbortController().signal;
 const [ada, bob] = [accountClient(1), accountClient(2)];
 const visitor = (linkId: number, host: number) => linkClient(1, linkId, `203.0.113.${host}`);
 
-function start(limits: Partial<FairBudgetLimits> = {}) {
+function start(limits: Partial<FairBudgetLimits> = {}, isRestricted?: () => boolean) {
   const world = createSimWorld(3);
   const { clock, timers } = world.machine("gateway").startProcess();
   const budget = new FairBudget(
     { capacity: 100, waitingMax: 100, waitMsMax: 30_000, ...limits },
-    { clock, timers, counters: limitCounters(createMetrics(), "upload_memory") },
+    { clock, timers, counters: limitCounters(createMetrics(), "upload_memory"), isRestricted },
   );
   const reclaimed: ClientId[] = [];
   /** Takes slots until the client's share is used up, and returns their number. */
@@ -126,4 +126,16 @@ test("two visitors cannot block a third visitor of the same link", async () => {
   for (const host of [1, 2]) fill(visitor(1, host));
   expect(await world.settle(ask(visitor(1, 3)), 7000)).toBe("admitted");
   expect(reclaimed).toEqual([visitor(1, 1)]);
+});
+
+test("a restricted budget grants a quarter of its capacity, and nothing for optional uses", async () => {
+  let isRestricted = true;
+  const { world, budget, ask } = start({}, () => isRestricted);
+  expect(budget.tryAcquire(ada, 1)).toBeUndefined();
+  expect(await ask(ada, 20)).toBe("admitted");
+  const waiting = ask(bob, 20);
+  expect(budget.held).toBe(20);
+  isRestricted = false;
+  await world.runFor(1000);
+  expect(await waiting).toBe("admitted");
 });

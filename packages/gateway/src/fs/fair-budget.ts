@@ -15,6 +15,11 @@ export interface FairBudgetDeps {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly counters: LimitCounters;
+  /**
+   * While this returns true, the budget grants no optional leases, and other leases only within a quarter of its
+   * capacity. Existing leases are not affected.
+   */
+  readonly isRestricted?: (() => boolean) | undefined;
 }
 
 /** A part of a budget that one request holds. */
@@ -111,6 +116,7 @@ export class FairBudget {
    * share has no room or another request is waiting.
    */
   tryAcquire(client: ClientId, amount: number): Lease | undefined {
+    if (this.#deps.isRestricted?.() === true) return undefined;
     const claim = this.#claimOf(client, amount, undefined);
     return this.#waiting.size === 0 && this.#fits(claim) ? this.#grant(claim) : undefined;
   }
@@ -121,7 +127,9 @@ export class FairBudget {
   }
 
   #fits({ client, amount }: Claim): boolean {
-    const freeAfter = this.#limits.capacity - this.held - amount;
+    const { capacity } = this.#limits;
+    const freeAfter =
+      (this.#deps.isRestricted?.() === true ? Math.max(amount, capacity / 4) : capacity) - this.held - amount;
     const isWithinShare = (held: number, level: number) => held === 0 || (held + amount) * (level + 1) < freeAfter;
     return freeAfter >= 0 && this.#held.weightsOf(client).every(isWithinShare);
   }
@@ -182,6 +190,8 @@ export class FairBudget {
    * have been stalled for longest lose their leases first.
    */
   #reclaim(): void {
+    // A restriction may have ended.
+    this.#admit();
     const nowMs = this.#deps.clock.monotonicMs();
     const candidates = [...this.#held.items()]
       .filter(({ reclaimable, sinceMs }) => reclaimable !== undefined && nowMs - sinceMs >= graceMs)

@@ -8,7 +8,7 @@ import {
   type HoldfastError,
 } from "@holdfast/base";
 import { linkAbort, type Timer } from "@holdfast/runtime";
-import { parseDocumentText, searchableText, type Outcome, type Priority } from "@holdfast/previews";
+import { parseDocumentText, searchableText, type FailureReason, type Outcome, type Priority } from "@holdfast/previews";
 import type { Caller } from "../fs/caller.ts";
 import { openFile } from "../fs/read-file.ts";
 import { Requester } from "../fs/requester.ts";
@@ -41,6 +41,8 @@ const refetchMs = { unavailable: minuteMs, lost: hourMs };
  * than that.
  */
 const retryMs = 25 * hourMs;
+/** Files that fail for these reasons are tried again indefinitely, because memory may be freed or added. */
+const memoryRetryMs: Partial<Record<FailureReason, number>> = { notEnoughMemory: retryMs, memoryInUse: hourMs };
 
 /** Describes a batch: the owner of its files, and the step to run on them. */
 export interface Batch {
@@ -171,9 +173,8 @@ async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Resul
 function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {
   if (outcome.kind === "none") return {};
   if (outcome.kind === "failed") {
-    // The file is tried every day, because the machine may get more memory. Until then, the cached failure is returned.
-    if (outcome.reason === "notEnoughMemory")
-      return { next: { step: step === "scan" ? "scan" : "retry", dueAtMs: nowMs + retryMs } };
+    const delayMs = memoryRetryMs[outcome.reason];
+    if (delayMs !== undefined) return { next: { step: step === "scan" ? "scan" : "retry", dueAtMs: nowMs + delayMs } };
     const isFirst = step === "text" || step === "slow";
     const isWorthRetrying = isFirst && ["tookTooLong", "tooMuchMemory", "crashed"].includes(outcome.reason);
     return isWorthRetrying ? { next: { step: "retry", dueAtMs: nowMs + retryMs } } : {};

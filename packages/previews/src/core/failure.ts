@@ -1,10 +1,11 @@
-import { dayMs, hourMs } from "@holdfast/base";
+import { dayMs, hourMs, minuteMs } from "@holdfast/base";
 
 /**
  * The reason why a file of a supported type cannot be read. `locked` means that the file is encrypted. `unknown` means
  * that the file may be intact, but no decoder supports this variant of the format. `damaged` means that the file does
  * not conform to its format. `tooMuchMemory` means that no machine would give the file enough memory, whereas
- * `notEnoughMemory` means that a machine with more memory might.
+ * `notEnoughMemory` means that a machine with more memory might. `memoryInUse` means that the file stayed within its
+ * limit, but the machine could not free enough memory for it, even after transfers had been slowed down.
  */
 export type FailureReason =
   | "locked"
@@ -14,12 +15,13 @@ export type FailureReason =
   | "tookTooLong"
   | "tooMuchMemory"
   | "notEnoughMemory"
+  | "memoryInUse"
   | "crashed";
 
 /**
  * How long a failure is cached, depending on its reason. Damage is permanent, whereas a job may have run out of time or
- * memory only because the machine was busy. Even the shortest period is long, because every new attempt to decode a
- * malicious file can use as much time and memory as the limits allow.
+ * memory only because the machine was busy. The periods are long, because every new attempt to decode a malicious file
+ * can use as much time and memory as the limits allow.
  */
 export const rememberedMsByReason: Readonly<Record<FailureReason | "none", number>> = {
   none: 7 * dayMs,
@@ -31,6 +33,8 @@ export const rememberedMsByReason: Readonly<Record<FailureReason | "none", numbe
   tooMuchMemory: dayMs,
   // This failure is also forgotten as soon as workers get more memory.
   notEnoughMemory: 7 * dayMs,
+  // The file is not at fault, and another program may have held the memory only briefly.
+  memoryInUse: 10 * minuteMs,
   crashed: dayMs,
 };
 

@@ -96,3 +96,13 @@ test("a background job is not interrupted once a user waits for it, or if the us
   busy.add("second", "pictures", ann);
   expect(busy.jobToInterrupt(1)).toBeUndefined();
 });
+
+test("if only one job may run, a conversion takes turns with thumbnails", () => {
+  const queue = queueOf({ letter: "conversions", first: "pictures", second: "pictures", third: "pictures" });
+  const order = Array.from({ length: 4 }, () => {
+    const job = queue.start(1, 1) ?? "";
+    queue.finish(job);
+    return job;
+  });
+  expect(order).toEqual(["third", "letter", "second", "first"]);
+});

@@ -47,6 +47,7 @@ export class JobQueue<T> {
   /** Waiting and running jobs. */
   readonly #jobs = new Map<T, Place>();
   readonly #runningJobs = new Set<T>();
+  #lastStartedPool: Pool<T> | undefined;
 
   /** `waitingMax` applies to each pool of workers. */
   constructor(waitingMax: number) {
@@ -99,15 +100,19 @@ export class JobQueue<T> {
 
   /**
    * Starts and returns the next job, or undefined if none may start. The job counts as running until `finish` or
-   * `requeue`. `runningMax` limits the jobs of all lanes together.
+   * `requeue`. `runningMax` limits the jobs of all lanes together. When only one more job may start, conversions take
+   * turns with thumbnails, so that a long series of thumbnails cannot starve them.
    */
   start(sharedWorkersMax: number, runningMax = Infinity): T | undefined {
     if (this.#runningJobs.size >= runningMax) return undefined;
-    for (const pool of this.#distinctPools()) {
+    const isTurnOfConversions =
+      this.#runningJobs.size + 1 === runningMax && this.#lastStartedPool === this.#pools.pictures;
+    for (const pool of [...(isTurnOfConversions ? [this.#pools.conversions] : []), ...this.#distinctPools()]) {
       const job = this.#take(pool, pool === this.#pools.pictures ? sharedWorkersMax : 1);
       if (job === undefined) continue;
       const known = this.#known(job);
       known.isRunning = true;
+      this.#lastStartedPool = pool;
       this.#runningJobs.add(job);
       pool.running.set(job, known.client);
       return job;

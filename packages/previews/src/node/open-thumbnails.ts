@@ -24,6 +24,7 @@ const defaultLimits: MakerLimits = {
   waitingMax: 4096,
   waitMsMax: 30_000,
   idleMsMax: 20_000,
+  memoryWaitMs: 1000,
 };
 
 /** Creates the thumbnail service. Worker processes start on demand. */

@@ -28,6 +28,8 @@ export interface MakerLimits extends WorkerLimits {
   readonly waitMsMax: number;
   /** Idle workers end after this time. */
   readonly idleMsMax: number;
+  /** How long a job waits for transfers to free memory. The time is multiplied by the number of its attempts. */
+  readonly memoryWaitMs: number;
 }
 
 export interface MakerDeps {
@@ -62,10 +64,12 @@ const lastPagesMs = 60_000;
  * owner's files do not displace another's.
  */
 const lastPagesOwnersMax = 3;
-/** After memory has run short, jobs run one at a time for this long. */
-const oneAtATimeMs = 30_000;
-/** A job that loses its worker this often because memory runs short is refused. The refusal is not cached. */
-const displacedCountMax = 3;
+/** After memory has run short, the measures against the shortage last this long. */
+const shortageMs = 30_000;
+/** A job that loses its worker this often because memory runs short fails with "memoryInUse". */
+const displacedCountMax = 4;
+/** A background job that users' jobs have been interrupting for this long keeps its worker until it has finished. */
+const preemptedMsMax = 10 * 60_000;
 
 /**
  * Why a job lost its worker through no fault of its file. "displaced" means that memory ran short. "postponed" means
@@ -98,6 +102,7 @@ export class ThumbnailMaker implements Thumbnails {
   >();
   #unavailableUntilMs = -Infinity;
   #oneAtATimeUntilMs = -Infinity;
+  #shortOfMemoryUntilMs = -Infinity;
 
   constructor(deps: MakerDeps) {
     this.#deps = deps;
@@ -105,6 +110,10 @@ export class ThumbnailMaker implements Thumbnails {
     this.#meter = new ThumbnailMeter(deps.metrics);
     this.#queue = new JobQueue(deps.limits.waitingMax);
     this.#upkeep = alignedInterval(deps, upkeepIntervalMs, () => this.#releaseUnused());
+  }
+
+  get isShortOfMemory(): boolean {
+    return this.#deps.clock.monotonicMs() < this.#shortOfMemoryUntilMs;
   }
 
   async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
@@ -212,10 +221,9 @@ export class ThumbnailMaker implements Thumbnails {
       if (outcome.kind === "failed" && outcome.reason === "crashed") outcome = await this.#make(request);
       if (outcome.kind === "postponed") return false;
       if (outcome.kind === "displaced") {
-        this.#oneAtATimeUntilMs = this.#deps.clock.monotonicMs() + oneAtATimeMs;
-        if (++request.displacedCount < displacedCountMax) return false;
+        if (await this.#makeRoomFor(request)) return false;
         this.#deps.logger.warn("thumbnails.short_of_memory", { wanted: request.wanted });
-        throw memoryInUse();
+        outcome = { kind: "failed", reason: "memoryInUse" };
       }
       if (outcome.kind === "failed") {
         const { reason, detail } = outcome;
@@ -231,6 +239,19 @@ export class ThumbnailMaker implements Thumbnails {
         request.reject(workersUnavailable());
       } else request.reject(thrown);
     }
+    return true;
+  }
+
+  /**
+   * Frees memory for a job that was displaced. Jobs now run one at a time, and transfers are slowed down if the job
+   * was already alone. Returns false if the job has had all its attempts.
+   */
+  async #makeRoomFor(request: ThumbnailRequest): Promise<boolean> {
+    const { clock, timers, limits } = this.#deps;
+    if (++request.displacedCount >= displacedCountMax) return false;
+    this.#oneAtATimeUntilMs = clock.monotonicMs() + shortageMs;
+    if (this.#working.size === 0) this.#shortOfMemoryUntilMs = this.#oneAtATimeUntilMs;
+    await timers.sleep(request.displacedCount * limits.memoryWaitMs);
     return true;
   }
 
@@ -260,7 +281,11 @@ export class ThumbnailMaker implements Thumbnails {
     const kill = (): void => worker.kill();
     try {
       attempt.signal.addEventListener("abort", kill);
-      this.#preemptions.set(request, () => attempt.abort());
+      this.#preemptions.set(request, () => {
+        const nowMs = this.#deps.clock.monotonicMs();
+        request.firstPreemptedAtMs ??= nowMs;
+        if (nowMs - request.firstPreemptedAtMs < preemptedMsMax) attempt.abort();
+      });
       // A user's job may have arrived while the worker was starting.
       this.#serve();
       request.started.resolve();
@@ -350,13 +375,6 @@ function laneOf(wanted: Wanted, priority: Priority | undefined): Lane {
   if (wanted === "pages") return "conversions";
   if (typeof priority === "object") return "brief";
   return priority ?? (isDocumentJob(wanted) ? "documents" : "pictures");
-}
-
-function memoryInUse(): HoldfastError {
-  return new HoldfastError(
-    "tooBusy",
-    phrase("The server does not have enough free memory for this preview right now. Try again later."),
-  );
 }
 
 function workersUnavailable(): HoldfastError {

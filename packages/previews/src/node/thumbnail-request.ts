@@ -28,6 +28,8 @@ export class ThumbnailRequest {
   readonly cancelling = new AbortController();
   /** How often the job has lost its worker because memory ran short. */
   displacedCount = 0;
+  /** When the job first had to give its worker to a user's job, on the monotonic clock. */
+  firstPreemptedAtMs: number | undefined;
   /** Whether the job must run in a worker that has handled no other file. */
   needsNewWorker = false;
   readonly #onAbandoned: () => void;

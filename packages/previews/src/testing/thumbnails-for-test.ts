@@ -34,6 +34,9 @@ export async function openThumbnailsForTest(options: Partial<ThumbnailsOptions> 
     directory,
     metrics,
     logger,
+    get isShortOfMemory() {
+      return thumbnails.isShortOfMemory === true;
+    },
     get: (source, wanted, signal, priority) => thumbnails.get(source, wanted, signal, priority),
     capabilities: () => thumbnails.capabilities(),
     ask: (source, wanted = "small") => thumbnails.get(source, wanted, new AbortController().signal),

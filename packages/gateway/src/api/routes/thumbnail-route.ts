@@ -1,4 +1,4 @@
-import { HoldfastError, phrase, type Phrase } from "@holdfast/base";
+import { HoldfastError, mebibyte, phrase, type Phrase } from "@holdfast/base";
 import { translatePhrase } from "@holdfast/i18n";
 import type { FailureReason, Wanted } from "@holdfast/previews";
 import { currentVersionId } from "../../fs/refs.ts";
@@ -12,8 +12,8 @@ import { requestedVersionId } from "./download-route.ts";
 const hourS = 3600;
 const yearS = 365 * 24 * hourS;
 
-/** Tells the user why a file has no preview. */
-const messageByReason: Readonly<Record<FailureReason, Phrase>> = {
+/** Tells the user why a file has no preview. `limit` is the server's memory in MiB. */
+const messagesByReason = (limit: number): Readonly<Record<FailureReason, Phrase>> => ({
   locked: phrase("This file is protected by a password or a key. Download it and open it in another app."),
   unknown: phrase("This file format cannot be previewed. Download the file and open it in another app."),
   damaged: phrase("This file cannot be previewed because it is damaged or incomplete."),
@@ -21,10 +21,15 @@ const messageByReason: Readonly<Record<FailureReason, Phrase>> = {
   tookTooLong: phrase("This file takes too long to preview."),
   tooMuchMemory: phrase("This file needs too much memory to preview."),
   notEnoughMemory: phrase(
-    "The server has too little memory to preview this file. Download the file, or ask your administrator to add memory.",
+    "The server has {limit} MiB of memory, which is too little to preview this file. Download the file, or ask your administrator to add memory.",
+    { limit },
+  ),
+  memoryInUse: phrase(
+    "The server could not free enough of its {limit} MiB of memory to preview this file. Download the file, or ask your administrator to add memory.",
+    { limit },
   ),
   crashed: phrase("An error occurred while the preview was being created."),
-};
+});
 
 /**
  * `GET|HEAD /api/v1/files/<entryId>/thumbnail?version=<id>&size=small|large`: returns a WebP image of at most 512
@@ -67,11 +72,13 @@ async function answer(
   const caching = isImmutable ? `private, max-age=${yearS}, immutable` : "private, no-cache";
   const missing = await answerThumbnail(gateway.thumbnails, exchange, { file, wanted, caching });
   if (missing === undefined) return;
+  const messages = messagesByReason(Math.round(gateway.config.memoryLimitBytes / mebibyte));
   const [status, { message, ...error }] =
     missing.kind === "none"
       ? [404, { kind: "notFound", message: phrase("No preview is available for this file type.") }]
-      : [422, { kind: "invalidArgument", reason: missing.reason, message: messageByReason[missing.reason] }];
+      : [422, { kind: "invalidArgument", reason: missing.reason, message: messages[missing.reason] }];
   const body = { ...error, message: translatePhrase(message, languageOf(request)), requestId: info.requestId };
   // Browsers may cache a failure for only an hour, because a new release may be able to preview the file.
-  sendJson(response, status, body, isVersionNamed ? `private, max-age=${hourS}` : "no-store");
+  const isCacheable = isVersionNamed && !(missing.kind === "failed" && missing.reason === "memoryInUse");
+  sendJson(response, status, body, isCacheable ? `private, max-age=${hourS}` : "no-store");
 }

@@ -10,10 +10,10 @@ import { formatArgon2idHash, parseArgon2idHash, type Argon2idHash } from "../phc
 const cost = { memoryKiB: 19 * 1024, passes: 2, parallelism: 1 } as const;
 const saltBytes = 16;
 const tagBytes = 32;
-const limits = { runningMax: 2, waitingMax: 64 } as const;
+const waitingMax = 64;
 
-/** Creates a hasher that uses Node's Argon2id, and computes at most two hashes at a time. */
-export function createArgon2PasswordHasher(random: Random, metrics?: Metrics): PasswordHasher {
+/** Creates a hasher that uses Node's Argon2id, and computes at most `runningMax` hashes at a time. */
+export function createArgon2PasswordHasher(random: Random, metrics?: Metrics, runningMax = 2): PasswordHasher {
   const dummy = { ...cost, salt: random.bytes(saltBytes), tag: random.bytes(tagBytes) };
   return boundedPasswordHasher(
     {
@@ -31,7 +31,7 @@ export function createArgon2PasswordHasher(random: Random, metrics?: Metrics): P
       },
       dummyHash: formatArgon2idHash(dummy),
     },
-    limits,
+    { runningMax, waitingMax },
     metrics && limitCounters(metrics, "password_checks").refused,
   );
 }

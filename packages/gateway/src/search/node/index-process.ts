@@ -3,7 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { FairQueue, HoldfastError, ignoreSystemError, type ClientId } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { heapMebibytesFor } from "@holdfast/previews";
-import type { MemoryGuard } from "@holdfast/previews/node";
+import type { GuardedProcess, MemoryGuard } from "@holdfast/previews/node";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { IndexChanges, IndexQueries } from "../search-index.ts";
 
@@ -23,6 +23,12 @@ export type IndexAnswer = { readonly result: unknown } | { readonly failure: str
 
 interface PendingCall extends PromiseWithResolvers<IndexAnswer> {
   readonly call: IndexCall;
+}
+
+interface RunningProcess {
+  readonly child: ChildProcess;
+  readonly guarded: GuardedProcess;
+  readonly ended: Promise<void>;
 }
 
 /**
@@ -48,7 +54,7 @@ export class IndexProcess {
   readonly #waiting = new FairQueue<PendingCall>(waitingLimits);
   /** The calls that were sent, by id. */
   readonly #calls = new Map<number, PendingCall>();
-  #running: { readonly child: ChildProcess; readonly ended: Promise<void> } | undefined;
+  #running: RunningProcess | undefined;
   #timer: Timer | undefined;
   /** The failure for which the running process was killed, if there was one. */
   #killCause: Error | undefined;
@@ -66,8 +72,10 @@ export class IndexProcess {
    * process has exited or too many calls are waiting.
    */
   async call(client: ClientId, call: IndexCall): Promise<IndexAnswer> {
+    this.#running?.guarded.setActivity("index");
     // A killed process must exit before a new one starts.
-    if (this.#running?.child.killed === true) await this.#running.ended;
+    if (this.#running?.child.killed === true || this.#running?.guarded.verdict() !== undefined)
+      await this.#running.ended;
     if (this.#isStopped) throw processEnded();
     this.#running ??= this.#start();
     const { child } = this.#running;
@@ -95,7 +103,7 @@ export class IndexProcess {
     }
   }
 
-  #start(): { readonly child: ChildProcess; readonly ended: Promise<void> } {
+  #start(): RunningProcess {
     const child = fork(new URL("main.ts", import.meta.url), {
       execArgv: [
         `--max-old-space-size=${heapMebibytesFor(this.#memory.budget)}`,
@@ -118,11 +126,14 @@ export class IndexProcess {
       this.#calls.delete(id);
       this.#restartKillTimer(child);
       this.#sendWaiting(child);
+      // Without calls, the process is among the first to give up its memory. The next call starts it again.
+      if (this.#calls.size === 0) guarded.setActivity("idle");
     });
     const ended = endOf(child).then((end) => {
       guarded.release();
       const cause = this.#killCause ?? (guarded.verdict() === undefined ? end : new Error("Not enough memory"));
-      const isExpected = this.#isStopped || (child.killed && this.#killCause === undefined);
+      const wasIdle = guarded.verdict() === "displaced" && this.#calls.size === 0;
+      const isExpected = this.#isStopped || wasIdle || (child.killed && this.#killCause === undefined);
       if (!isExpected) this.#logger.warn("search.index_process_failed", { reason: cause.message, stderr });
       this.#killCause = undefined;
       this.#running = undefined;
@@ -131,7 +142,7 @@ export class IndexProcess {
       this.#calls.clear();
       while (this.#waiting.size > 0) this.#waiting.shift()?.reject(processEnded(cause));
     });
-    return { child, ended };
+    return { child, guarded, ended };
   }
 
   #restartKillTimer(child: ChildProcess): void {
