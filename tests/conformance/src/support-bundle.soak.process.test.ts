@@ -156,6 +156,7 @@ test("only administrators get a bundle, even on the machine itself", async () =>
   expect(await readdir(folder)).not.toContain("denied.zip");
 });
 
+// This test needs a longer timeout, because each of its three commands waits 30 seconds for machines that are dead.
 test("a bundle has the logs of every machine that answers, and of this machine alone without a leader", async () => {
   const join = async (name: string): Promise<LocalCluster> => {
     const { joinToken } = await admin.admin.createJoinToken({ givesKeys: true });
@@ -183,7 +184,7 @@ test("a bundle has the logs of every machine that answers, and of this machine a
   expect(alone["machines/local/logs/master-1.log"]).toContain("master.not_leading");
   expect(alone["machines/local/metrics/master-1.txt"]).toContain("holdfast_");
   expect((await run([path.join(folder, "nothing.zip")])).code).toBe(7);
-});
+}, 600_000);
 
 test("--data works on a stopped machine, and refuses other folders", async () => {
   await cluster.stop();

@@ -1,3 +1,3 @@
-export { MemoryGuard } from "./memory-guard.ts";
+export { MemoryGuard, type GuardedProcess } from "./memory-guard.ts";
 export { openThumbnails } from "./open-thumbnails.ts";
 export type { ThumbnailsOptions } from "./open-thumbnails.ts";
