@@ -9,7 +9,7 @@ test("an empty machine with seeds creates no cluster, and a machine with a wrong
   // The only seed needs no other machine's consent, so nothing but the missing `holdfast init` holds it back.
   const machines = await prepareSeededMachines(1);
   machines.start(1);
-  await machines.untilPrinted(1, 'No seed has a cluster. If this is a new installation, run "holdfast init"');
+  await machines.untilPrinted(1, 'No seed has a cluster. If this is a new installation, run "npx holdfast init"');
 
   const wrongSecretFile = path.join(machines.folder, "wrong-secret");
   await writeFile(wrongSecretFile, randomBytes(32).toString("hex"));
