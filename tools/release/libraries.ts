@@ -11,6 +11,8 @@ export interface Manifest {
   readonly version: string;
   readonly license?: string;
   readonly author?: string | { readonly name?: string };
+  /** Maps names that start with `#` to files or to other packages. */
+  readonly imports?: unknown;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly optionalDependencies?: Readonly<Record<string, string>>;

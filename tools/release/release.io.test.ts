@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, readlinkSync, rmSync, statSync, writeFileSyn
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { namesLoadedBy } from "./app-files.ts";
+import { installedLibraries, namesLoadedBy } from "./app-files.ts";
 import { tarOf } from "./archives.ts";
 import { packageComponent } from "./components.ts";
 import { debianVersionOf } from "./debian-package.ts";
@@ -48,10 +48,23 @@ test("a download is refused unless it has the pinned hash", () => {
 });
 
 test("the libraries that a bundle loads are found by their names", () => {
-  const code = `import a from "sharp"; import "polyfill"; require$1("@grpc/grpc-js"); read("@jsquash/jxl/dec.wasm");
+  const code = `import a from "sharp"; import "polyfill"; require$1("@grpc/grpc-js"); here.resolve("@jsquash/jxl/dec.wasm");
     import("../../.pnpm/level@10.0.0/node_modules/level/index.js");
+    const debug = require_src$2()("acme-client"); required("mime");
     //#region node_modules/.pnpm/jose@6.3.1/node_modules/jose/index.js`;
   expect([...namesLoadedBy(code)]).toEqual(["sharp", "polyfill", "@grpc/grpc-js", "@jsquash/jxl", "level"]);
+});
+
+test("a library's dependency is included only if its scripts can load it", () => {
+  const place = (library: Library): Library => ({ ...library, place: `${library.name}/node_modules/${library.name}` });
+  const names = ["used", "aliased", "native", "use", "types", "buffer"];
+  const dependencies = new Map(names.map((name) => [name, place(libraryWith(name, "MIT", { "index.js": "" }))]));
+  const files = { "index.js": "require('used/part'); require('buffer');", "index.d.ts": 'import "types";' };
+  const top = place(libraryWith("top", "MIT", files));
+  const manifest = { ...top.manifest, imports: { "#alias": "aliased" }, optionalDependencies: { native: "9.9.9" } };
+  const installed = installedLibraries([{ ...top, manifest, dependencies }], "x64");
+  const included = new Set(installed.map((file) => file.path.split("/")[0]));
+  expect([...included]).toEqual(["top", "used", "aliased", "native"]);
 });
 
 test("a package's version sorts pre-releases first, and then by time", () => {
@@ -73,6 +86,8 @@ test.runIf(process.platform === "linux")(
     const packages = ["cli", "gateway", "observability", "previews", "rpc", "runtime", "web"];
     const direct = packages.flatMap((name) => [...graph.ownPackage(name).libraries.values()]);
     const notices = noticesOf("example", withDependencies(direct).map(packageComponent));
+    // This library exists only inside the bundles.
+    expect(notices).toMatch(/^acme-client \d.*: MIT$/m);
     expect(notices).toMatch(/^react \d.*: MIT$/m);
     expect(notices).toMatch(/^ {2}librsvg \d.*: LGPL-2.1-or-later$/m);
     expect(notices).toMatch(/^de265 \S+\n {2}https:/m);
