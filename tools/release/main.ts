@@ -85,12 +85,16 @@ async function main(): Promise<void> {
       await writeFolder(top, tree.files);
       console.log(top);
     }
-    if (chosenFormats.includes("tarball")) checksums.push(await save(`${top}.tar.gz`, tarballOf(tree, options.quick)));
-    if (chosenFormats.includes("deb"))
-      checksums.push(await save(path.join(output, packageNameOf(tree)), [await debianPackageOf(tree, options.quick)]));
     if (!hasArchives) continue;
-    checksums.push(await save(`${top}.cdx.json`, [Buffer.from(tree.sbom)]));
-    checksums.push(await save(`${top}.notices.txt`, [Buffer.from(tree.notices)]));
+    // Compression runs in Node's thread pool, so the two archives are written in parallel.
+    const saving = [
+      chosenFormats.includes("tarball") && save(`${top}.tar.gz`, tarballOf(tree, options.quick)),
+      chosenFormats.includes("deb") &&
+        debianPackageOf(tree, options.quick).then((bytes) => save(path.join(output, packageNameOf(tree)), [bytes])),
+      save(`${top}.cdx.json`, [Buffer.from(tree.sbom)]),
+      save(`${top}.notices.txt`, [Buffer.from(tree.notices)]),
+    ];
+    checksums.push(...(await Promise.all(saving.filter((file) => file !== false))));
   }
   if (hasArchives) await writeFile(checksumsFile, checksums.join(""));
 }
