@@ -56,3 +56,12 @@ export function nodeComponent(node: PinnedPackage & { readonly folder: string })
   const described = reviewed({ name, version, licence: "MIT", sourceUrl: undefined });
   return { ...described, integrity, notices: [noticeOf(folder, "LICENSE")] };
 }
+
+/** Describes the copy of GCC's libatomic that Node.js uses on systems without one. See libatomic/README.md. */
+export function libatomicComponent(): Component {
+  const version = "12.2.0";
+  const licence = "GPL-3.0-or-later WITH GCC-exception-3.1";
+  const sourceUrl = `https://ftp.gnu.org/gnu/gcc/gcc-${version}/gcc-${version}.tar.xz`;
+  const notices = [noticeOf(path.join(import.meta.dirname, "libatomic"), "NOTICE.txt")];
+  return { ...reviewed({ name: "libatomic", version, licence, sourceUrl }), notices };
+}

@@ -3,14 +3,14 @@
 script=$(readlink -f -- "$0") || exit 1
 top=${script%/bin/*}
 
-# Minimal systems lack libatomic. If it is not in a usual place, check that Node.js runs before relying on it.
-for library in /usr/lib/*-linux-gnu/libatomic.so.1 /usr/lib64/libatomic.so.1 /usr/lib/libatomic.so.1; do
-  [ -e "$library" ] && break
-done
-if [ ! -e "$library" ] && ! "$top/lib/node" --version >/dev/null; then
-  echo "Holdfast's Node.js cannot run on this system. Check that this release is for your processor, and that" >&2
-  echo "glibc 2.28 or newer and libatomic are installed. On Debian and Ubuntu, run: apt install libatomic1" >&2
-  exit 1
+# Node.js needs libatomic, which minimal systems lack. The system's own copy is preferred, because it gets updates.
+if [ ! -e /usr/lib/@PROCESSOR@-linux-gnu/libatomic.so.1 ] && [ ! -e /usr/lib64/libatomic.so.1 ]; then
+  export LD_LIBRARY_PATH="${LD_LIBRARY_PATH:+$LD_LIBRARY_PATH:}$top/lib/fallback"
+  if ! "$top/lib/node" --version >/dev/null; then
+    echo "Holdfast cannot run on this system. This release needs an @PROCESSOR@ processor, glibc 2.28 or newer," >&2
+    echo "and libstdc++. Check the processor with \"uname -m\", and glibc with \"ldd --version\"." >&2
+    exit 1
+  fi
 fi
 
 # The loader starts each program from its bundle. Child processes inherit it through this variable.

@@ -12,7 +12,7 @@ const permissive = new Set([
 /** These licences also require that the source code is available, and that the covered files stay replaceable. */
 const copyleft = new Set([
   ...["LGPL-2.1-only", "LGPL-2.1-or-later", "LGPL-3.0", "LGPL-3.0-or-later", "MPL-1.1", "MPL-2.0"],
-  "GPL-2.0-only WITH Font-exception-2.0",
+  ...["GPL-2.0-only WITH Font-exception-2.0", "GPL-3.0-or-later WITH GCC-exception-3.1"],
 ]);
 
 /** The licences under which Holdfast uses a component. */

@@ -4,7 +4,7 @@ import { bulkOptions } from "../../packages/runtime/src/node/bulk-options.ts";
 import { root } from "../run-steps.ts";
 import { shellFiles } from "../shell-files.ts";
 import { appFiles } from "./app-files.ts";
-import { nodeComponent, packageComponent } from "./components.ts";
+import { libatomicComponent, nodeComponent, packageComponent } from "./components.ts";
 import { type Architecture, findNode } from "./downloads.ts";
 import { below, copyOf, fileWith, modes, type ReleaseFile } from "./files.ts";
 import { DependencyGraph, type OwnPackage, withDependencies } from "./libraries.ts";
@@ -41,9 +41,10 @@ function serverPackages(graph: DependencyGraph): readonly OwnPackage[] {
 }
 
 /** Returns `bin/holdfast`. Environment variables that the user has set take precedence over those of `bulkOptions`. */
-function startScript(): string {
+function startScript(architecture: Architecture): string {
   const variables = Object.entries(bulkOptions.environment).map(([name, value]) => `${name}="\${${name}-${value}}"`);
   return readFileSync(path.join(import.meta.dirname, "holdfast.sh"), "utf8")
+    .replaceAll("@PROCESSOR@", { x64: "x86_64", arm64: "aarch64" }[architecture])
     .replace("@SERVER_ENVIRONMENT@", variables.join(" \\\n    "))
     .replace("@SERVER_FLAGS@", bulkOptions.nodeFlags.join(" \\\n    "));
 }
@@ -62,13 +63,15 @@ export function planTree(source: Source, architecture: Architecture): ReleaseTre
   ];
   // pnpm installs a version more than once if it is used with different peer dependencies.
   const libraries = new Map(withDependencies(direct).map((library) => [library.integrity, library]));
-  const components = [nodeComponent(node), ...[...libraries.values()].map(packageComponent)];
+  const libatomic = libatomicComponent();
+  const components = [nodeComponent(node), libatomic, ...[...libraries.values()].map(packageComponent)];
   const notices = noticesOf(name, components);
-  const directReferences = [node, ...direct].map((each) => `${each.name}@${each.version}`);
+  const directReferences = [node, libatomic, ...direct].map((each) => `${each.name}@${each.version}`);
   const sbom = sbomOf({ name, source }, components, directReferences);
   const files = [
-    fileWith(startScript(), "bin/holdfast", modes.executable),
+    fileWith(startScript(architecture), "bin/holdfast", modes.executable),
     copyOf(path.join(node.folder, "bin/node"), "lib/node", modes.executable),
+    copyOf(path.join(import.meta.dirname, "libatomic", architecture, "libatomic.so.1"), "lib/fallback/libatomic.so.1"),
     fileWith(`${JSON.stringify({ version, commit, ...(isModified && { isModified }) })}\n`, "app/release.json"),
     ...below("app", appFiles(packages, architecture)),
     copyOf(path.join(root, "LICENSE"), "share/doc/LICENSE"),

@@ -63,6 +63,8 @@ export function spawnWorker(limits: KernelLimits, heapMebibytes: number): ChildP
     cwd: path.parse(script).root,
     env: {
       PATH: process.env["PATH"],
+      // Node.js may need this to find its own libraries.
+      LD_LIBRARY_PATH: process.env["LD_LIBRARY_PATH"],
       NODE_OPTIONS: usesBundles ? `--import=${pathToFileURL(loader).href}` : undefined,
       // Reduces the memory that the C library keeps after a large image.
       MALLOC_ARENA_MAX: "2",

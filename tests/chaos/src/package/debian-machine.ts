@@ -34,8 +34,8 @@ export class DebianMachine {
       rm(made, { recursive: true }),
     );
     if (!existsSync(baseFolder)) {
-      // Of these packages, Holdfast needs only libatomic1. The others boot the machine.
-      const included = "--include=systemd,systemd-sysv,dbus,libatomic1";
+      // These packages boot the machine. Holdfast needs none of them.
+      const included = "--include=systemd,systemd-sysv,dbus";
       await runCommand(["debootstrap", "--variant=minbase", included, "bookworm", path.join(folder, "base")]);
       await rename(path.join(folder, "base"), baseFolder);
     }

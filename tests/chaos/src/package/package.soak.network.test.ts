@@ -90,9 +90,8 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
   test("installs without Node.js, Git or a network, and starts nothing", async () => {
     expect(await machine.succeeds("command -v node || command -v npm || command -v git")).toBe(false);
     expect(await machine.run("ls /sys/class/net")).toBe("lo");
-    // A minimal Debian lacks libatomic1, so the guide to offline installation installs both packages together.
-    const installing = "dpkg --purge libatomic1; dpkg --install /var/cache/apt/archives/libatomic1_*.deb old/*.deb";
-    expect(await machine.run(installing)).toContain("Holdfast is installed, but is not running yet");
+    expect(await machine.succeeds("ldconfig --print-cache | grep libatomic")).toBe(false);
+    expect(await machine.run("dpkg --install old/*.deb")).toContain("Holdfast is installed, but is not running yet");
     expect([await property("ActiveState"), await property("UnitFileState")]).toEqual(["inactive", "disabled"]);
     expect(await machine.run("holdfast start --check")).toContain("Data folder: /var/lib/holdfast");
     expect(await listData()).toBe(". holdfast 700");

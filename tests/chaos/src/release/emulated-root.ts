@@ -1,4 +1,4 @@
-// Runs arm64 programs on another processor, in a minimal Debian that has neither Node.js nor git.
+// Runs arm64 programs on another processor, in a minimal Debian that has no Node.js, git or libatomic.
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
@@ -19,15 +19,14 @@ export async function emulationMissing(): Promise<string | undefined> {
   return (await hasCommand([...inNamespaces, mountRules])) ? undefined : "needs Linux 6.7 with binfmt_misc";
 }
 
-/** Unpacks Debian for arm64 and a package into `folder`. No installation scripts run, because they are slow to emulate. */
-export async function unpackDebian(folder: string, packageFile: string): Promise<void> {
-  const options = ["--foreign", "--arch=arm64", "--variant=minbase", "--include=libatomic1,fonts-liberation2"];
+/** Unpacks Debian for arm64 into `folder`. No installation scripts run, because they are slow to emulate. */
+export async function unpackDebian(folder: string): Promise<void> {
+  const options = ["--foreign", "--arch=arm64", "--variant=minbase", "--include=fonts-liberation2"];
   await runCommand(["debootstrap", ...options, "bookworm", folder]);
   const archives = path.join(folder, "var/cache/apt/archives");
   // debootstrap downloads these packages, but unpacks only the essential ones.
-  const needed = (await readdir(archives)).filter((name) => /^(libatomic1|libstdc\+\+6|fonts-liberation2)_/.test(name));
-  for (const file of [...needed.map((name) => path.join(archives, name)), packageFile])
-    await runCommand(["dpkg-deb", "--extract", file, folder]);
+  const needed = (await readdir(archives)).filter((name) => /^(libstdc\+\+6|fonts-liberation2)_/.test(name));
+  for (const name of needed) await runCommand(["dpkg-deb", "--extract", path.join(archives, name), folder]);
 }
 
 /** Returns a command that runs `command` in that folder. Killing it ends all of its processes and removes its mounts. */

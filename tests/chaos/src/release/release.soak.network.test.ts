@@ -22,6 +22,8 @@ const givenFolder = process.env["HOLDFAST_RELEASE_FOLDER"];
 
 let scratch = "";
 let dist = "";
+/** The `dist` folder of a second build, unless the release files were given. */
+let secondDist = "";
 let fullVersion = "";
 /** A symbolic link to `bin/holdfast` in the unpacked tarball. */
 let program = "";
@@ -30,10 +32,16 @@ beforeAll(async () => {
   if (!isLinux) return;
   scratch = await mkdtemp(path.join(tmpdir(), "holdfast-release-"));
   await chmod(scratch, 0o755);
-  dist = givenFolder ?? (await buildInFreshClone({ home: path.join(scratch, "first"), umask: "022", environment: {} }));
-  const name = `holdfast-${version}-linux-${process.arch}`;
   const commit = process.env["HOLDFAST_RELEASE_COMMIT"] ?? (await runCommand(["git", "-C", root, "rev-parse", "HEAD"]));
   fullVersion = `${version}+${commit.slice(0, 8)}`;
+  const environment = { TZ: "Pacific/Chatham", LC_ALL: "tr_TR.UTF-8" };
+  const builders = [
+    { home: path.join(scratch, "first"), umask: "022", environment: {} },
+    { home: path.join(scratch, "second/and somewhat deeper"), umask: "077", environment },
+  ];
+  const folders = givenFolder === undefined ? await Promise.all(builders.map(buildInFreshClone)) : [givenFolder];
+  [dist = "", secondDist = ""] = folders;
+  const name = `holdfast-${version}-linux-${process.arch}`;
   const folder = path.join(scratch, "a folder #1");
   await mkdir(folder);
   await runCommand(["tar", "-xzf", path.join(dist, `${name}.tar.gz`), "-C", folder]);
@@ -56,36 +64,40 @@ test.runIf(isLinux)("a release has all files and their checksums, and each packa
   for (const name of packages) expect((await stat(path.join(dist, name))).size).toBeLessThanOrEqual(110_000_000);
 });
 
+test.runIf(isLinux && givenFolder === undefined)("a build in another folder gives the same bytes", async () => {
+  const checksumsIn = (folder: string) => readFile(path.join(folder, "SHA256SUMS"), "utf8");
+  expect(await checksumsIn(secondDist)).toBe(await checksumsIn(dist));
+});
+
 test.runIf(isLinux)("the tarball serves files, previews and search", { timeout }, async () => {
   expect(await runCommand(["env", "-i", "PATH=/usr/bin:/bin", program, "--version"])).toBe(`holdfast ${fullVersion}\n`);
   await tryRelease(await startRelease([program, "start", "--data", path.join(scratch, "data")]), fullVersion);
 });
 
-test.runIf(isLinux)("the first start is ready within 3 seconds of processor time", async () => {
-  const { pid } = await startRelease([program, "start", "--data", path.join(scratch, "new")], { hasAccount: false });
+/** Starts the release until it is ready, and stops it again. Returns the processor time that the start took. */
+async function processorSecondsToStart(dataFolder: string): Promise<number> {
+  const release = await startRelease([program, "start", "--data", dataFolder], { hasAccount: false });
+  const status = await readFile(`/proc/${release.pid}/stat`, "utf8");
+  await release.stop();
   // These fields are the user and system times of the process and its children, in hundredths of a second.
-  const times = (await readFile(`/proc/${pid}/stat`, "utf8")).replace(/.*\) /, "").split(" ").slice(11, 15);
-  const seconds = times.reduce((sum, time) => sum + Number(time), 0) / 100;
-  process.stdout.write(`The release was ready after ${seconds} s of processor time.\n`);
-  expect(seconds).toBeLessThanOrEqual(3);
+  const times = status.replace(/.*\) /, "").split(" ").slice(11, 15);
+  return times.reduce((sum, time) => sum + Number(time), 0) / 100;
+}
+
+test.runIf(isLinux)("the first start and a later one are ready within 3 seconds of processor time", async () => {
+  const first = await processorSecondsToStart(path.join(scratch, "new"));
+  const later = await processorSecondsToStart(path.join(scratch, "new"));
+  process.stdout.write(`Processor time until ready: ${first} s for the first start, ${later} s for a later one.\n`);
+  expect(Math.max(first, later)).toBeLessThanOrEqual(3);
 });
 
 test.runIf(cannotEmulate === undefined)("the arm64 package does the same work under QEMU", { timeout }, async () => {
   const folder = path.join(scratch, "arm64");
-  await unpackDebian(folder, path.join(dist, `holdfast_${version}_arm64.deb`));
-  expect(await runCommand(emulated(folder, ["/usr/lib/holdfast/lib/node", "-p", "process.arch"]))).toBe("arm64\n");
+  await unpackDebian(folder);
+  await runCommand(["dpkg-deb", "--extract", path.join(dist, `holdfast_${version}_arm64.deb`), folder]);
+  expect(await runCommand(emulated(folder, ["sh", "-c", "uname -m; holdfast --version"]))).toBe(
+    `aarch64\nholdfast ${fullVersion}\n`,
+  );
   const start = ["holdfast", "start", "--data", "/srv/holdfast", "--masters", "1", "--chunkservers", "1"];
   await tryRelease(await startRelease(emulated(folder, [...start, "--replication", "1"])), fullVersion);
 });
-
-test.runIf(isLinux && givenFolder === undefined)(
-  "a later build in another folder gives the same bytes",
-  { timeout },
-  async () => {
-    const home = path.join(scratch, "second/and somewhat deeper");
-    const environment = { TZ: "Pacific/Chatham", LC_ALL: "tr_TR.UTF-8" };
-    const second = await buildInFreshClone({ home, umask: "077", environment });
-    const checksumsIn = (folder: string) => readFile(path.join(folder, "SHA256SUMS"), "utf8");
-    expect(await checksumsIn(second)).toBe(await checksumsIn(dist));
-  },
-);

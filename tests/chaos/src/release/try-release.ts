@@ -20,6 +20,8 @@ const timeoutMs = 900_000;
 export interface RunningRelease {
   readonly origin: string;
   readonly pid: number;
+  /** Stops it cleanly, and waits until it has exited. */
+  stop(): Promise<void>;
 }
 
 /** Runs `holdfast start` until the test ends, by default with an account for `testUser`. Flags are added to `command`. */
@@ -41,7 +43,12 @@ export async function startRelease(command: readonly string[], { hasAccount = tr
   await waitFor("the ready line", () => hasEnded() || output.includes("Holdfast is ready"), timeoutMs);
   expect(output).toContain(`Holdfast is ready: http://127.0.0.1:${port}`);
   expect(output).not.toMatch(/Building|Installing/);
-  return { origin: `http://127.0.0.1:${port}`, pid: child.pid ?? 0 };
+  const stop = async (): Promise<void> => {
+    child.kill("SIGTERM");
+    await closed;
+    expect(child.exitCode, output).toBe(0);
+  };
+  return { origin: `http://127.0.0.1:${port}`, pid: child.pid ?? 0, stop };
 }
 
 async function upload(client: EdgeClient, name: string, bytes: Uint8Array): Promise<bigint> {

@@ -110,7 +110,8 @@ export class IndexProcess {
         "--max-semi-space-size=4",
         "--disable-sigusr1",
       ],
-      env: { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] },
+      // Node.js may need `LD_LIBRARY_PATH` to find its own libraries.
+      env: { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"], LD_LIBRARY_PATH: process.env["LD_LIBRARY_PATH"] },
       serialization: "advanced",
       stdio: ["ignore", "ignore", "pipe", "ipc"],
     });
