@@ -9,7 +9,7 @@ import { existsSync } from "node:fs";
 import { mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
-import { ignoringCodes } from "@holdfast/base";
+import { ignoreSystemError, ignoringCodes } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
 import { syncFolder, writeFileDurably } from "@holdfast/runtime/node";
@@ -31,14 +31,16 @@ export interface StartRecordOptions {
 export class StartRecord {
   readonly #options: StartRecordOptions;
   readonly #insidePath: string;
-  readonly #outsidePath: string;
+  /** Undefined if the user has no folder for program state. */
+  readonly #outsidePath: string | undefined;
 
   constructor(options: StartRecordOptions) {
     const { data, clusterId, stateHome } = options;
     const name = hash("sha256", `${clusterId}:${data}`).slice(0, 32);
     this.#options = options;
     this.#insidePath = path.join(data, recordName);
-    this.#outsidePath = path.join(stateHome || path.join(homedir(), ".local", "state"), "holdfast", name);
+    const stateFolder = stateHome || defaultStateFolder();
+    this.#outsidePath = stateFolder && path.join(stateFolder, "holdfast", name);
   }
 
   /**
@@ -69,6 +71,7 @@ export class StartRecord {
       const count = Math.max((await readRecord(this.#insidePath))?.count ?? 0, await this.#readOutsideCount()) + 1;
       await rm(path.join(data, flagName), { force: true });
       await this.#writeInside(count);
+      if (this.#outsidePath === undefined) throw new Error("This user has no home folder. Set HOME or XDG_STATE_HOME.");
       await mkdir(path.dirname(this.#outsidePath), { recursive: true, mode: 0o700 });
       await writeFileDurably(this.#outsidePath, encodeRecord(count, ""));
     } catch (error) {
@@ -83,6 +86,7 @@ export class StartRecord {
    * may have no home folder.
    */
   async #readOutsideCount(): Promise<number> {
+    if (this.#outsidePath === undefined) return 0;
     return (await readRecord(this.#outsidePath).catch(ignoringCodes("EACCES", "ENOTDIR")))?.count ?? 0;
   }
 
@@ -104,6 +108,15 @@ export class StartRecord {
     // is stored as empty.
     if ((await readRecord(this.#insidePath))?.identity !== (await identityOf(this.#insidePath)))
       await writeFileDurably(this.#insidePath, encodeRecord(count, ""));
+  }
+}
+
+/** Returns `~/.local/state`, or undefined if `HOME` is not set and the system's user database lacks this user. */
+function defaultStateFolder(): string | undefined {
+  try {
+    return path.join(homedir(), ".local", "state");
+  } catch (error) {
+    return ignoreSystemError(error);
   }
 }
 

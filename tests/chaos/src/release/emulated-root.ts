@@ -19,7 +19,10 @@ export async function emulationMissing(): Promise<string | undefined> {
   return (await hasCommand([...inNamespaces, mountRules])) ? undefined : "needs Linux 6.7 with binfmt_misc";
 }
 
-/** Unpacks Debian for arm64 into `folder`. No installation scripts run, because they are slow to emulate. */
+/**
+ * Unpacks Debian for arm64 into `folder`. No installation scripts run, because they are slow to emulate. The system
+ * therefore has no user database, which also tests that Holdfast runs without a home folder.
+ */
 export async function unpackDebian(folder: string): Promise<void> {
   const options = ["--foreign", "--arch=arm64", "--variant=minbase", "--include=fonts-liberation2"];
   await runCommand(["debootstrap", ...options, "bookworm", folder]);
