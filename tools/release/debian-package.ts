@@ -64,6 +64,7 @@ function installedFiles({ files, source }: ReleaseTree): readonly ReleaseFile[] 
     copyOf(templateOf("holdfast.conf"), "etc/holdfast/holdfast.conf"),
     copyOf(templateOf("holdfast.service"), "usr/lib/systemd/system/holdfast.service"),
     ...forShells,
+    copyOf(templateOf("lintian-overrides"), "usr/share/lintian/overrides/holdfast"),
     copyOf(templateOf("copyright"), `${documentationFolder}/copyright`),
     gzipped(readFileSync(path.join(root, "CHANGELOG.md")), `${documentationFolder}/changelog`),
     gzipped(changelogOf(source), `${documentationFolder}/changelog.Debian`),
