@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommand } from "../cluster/run-command.ts";
-import { emulated, emulationMissing, unpackDebian } from "./emulated-root.ts";
+import { createEmulatedRoot, emulated, emulationMissing } from "./emulated-root.ts";
 import { buildInFreshClone, root } from "./fresh-build.ts";
 import { startRelease, tryRelease } from "./try-release.ts";
 
@@ -93,8 +93,7 @@ test.runIf(isLinux)("the first start and a later one are ready within 3 seconds 
 
 test.runIf(cannotEmulate === undefined)("the arm64 package does the same work under QEMU", { timeout }, async () => {
   const folder = path.join(scratch, "arm64");
-  await unpackDebian(folder);
-  await runCommand(["dpkg-deb", "--extract", path.join(dist, `holdfast_${version}_arm64.deb`), folder]);
+  await createEmulatedRoot(folder, path.join(dist, `holdfast_${version}_arm64.deb`));
   expect(await runCommand(emulated(folder, ["sh", "-c", "uname -m; holdfast --version"]))).toBe(
     `aarch64\nholdfast ${fullVersion}\n`,
   );
