@@ -6,6 +6,8 @@ import { accountClient } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import sharp from "sharp";
 import { afterEach, expect, inject, test } from "vitest";
+import { docxOf, pdfOf, run } from "./testing/documents.ts";
+import { filesOfEachKind } from "./testing/files-of-each-kind.ts";
 import { quadrants, seen } from "./testing/quadrants.ts";
 import { sourceOf } from "./testing/source-of.ts";
 import { openThumbnailsForTest, type ThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
@@ -50,6 +52,15 @@ test("a file that needs too much memory or time does not affect other files", as
     expect(thumbnails.metrics.render()).toContain(`holdfast_thumbnails_failed_total{reason="${reason}"} 1`);
     await thumbnails.stop();
   }
+});
+
+test("a file does not fail because the decoders of earlier files have used up the address space", async () => {
+  const thumbnails = await open({ limits: { workersMax: 1 } });
+  const page = { name: "page.pdf", make: async () => pdfOf(["A lighthouse"]) };
+  const letter = { name: "letter.docx", make: async () => docxOf(`<w:p>${run("A narwhal")}</w:p>`) };
+  const images = filesOfEachKind.filter(({ name }) => ["old.bmp", "photo.heic", "drawing.jxl"].includes(name));
+  for (const { name, make } of [page, letter, ...images])
+    expect(await thumbnails.ask(sourceOf(name, await make())), name).toMatchObject({ kind: "made" });
 });
 
 test("a job that finds no free memory asks transfers to free some, and fails only if that does not help", async () => {

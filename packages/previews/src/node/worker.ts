@@ -24,6 +24,8 @@ const usageCheckIntervalMs = 200;
 const errorOutputLengthMax = 2000;
 /** A job that has used this much CPU time continues at a lower priority, so that it does not slow down short jobs. */
 const longJob = { cpuMs: 2000, addedNiceness: 7 };
+/** Each WebAssembly library reserves this much address space when it is first used (see `spawnWorker`). */
+const spareAddressBytesMin = 1024 * 1024 * 1024;
 const answerBytesMax = convertedBytesMax + 1024;
 
 /** A worker process that decodes one file at a time. */
@@ -45,6 +47,7 @@ export class Worker {
   #isDemoted = false;
   #errorOutput = "";
   #isHeapFull = false;
+  #lacksAddressSpace = false;
   #jobCount = 0;
 
   /** The worker receives only files that belong to `owner`. */
@@ -85,9 +88,9 @@ export class Worker {
     return this.#guarded.verdict() === "displaced";
   }
 
-  /** Whether the worker exceeded its memory limit after earlier files, which may have left memory in use. */
+  /** Whether the worker ran out of memory or address space after earlier files, which may have left them in use. */
   get isWornOut(): boolean {
-    return this.#hasExceededMemory && this.#jobCount > 1;
+    return (this.#hasExceededMemory || this.#lacksAddressSpace) && this.#jobCount > 1;
   }
 
   get #hasExceededMemory(): boolean {
@@ -129,8 +132,13 @@ export class Worker {
         const frame = await this.#receive();
         clearTimeout(overtime);
         leftMs -= performance.now() - startedMs;
-        if (frame?.message.kind === "read") await this.#sendRange(source, frame.message, signal);
-        else return this.#outcomeOf(frame);
+        if (frame?.message.kind === "read") {
+          await this.#sendRange(source, frame.message, signal);
+          continue;
+        }
+        const spareBytes = this.#limits.addressBytesMax - (await addressBytesOf(this.#child.pid));
+        this.#lacksAddressSpace = spareBytes < spareAddressBytesMin;
+        return this.#outcomeOf(frame);
       }
     } finally {
       clearInterval(usage);
@@ -146,7 +154,7 @@ export class Worker {
         reason: this.#hasExceededMemory ? this.#memoryFailure : (this.#killReason ?? "crashed"),
       };
     }
-    if (message.isLast) this.kill();
+    if (message.isLast || this.#lacksAddressSpace) this.kill();
     if (message.kind === "made") return { kind: "made", bytes: frame?.bytes ?? new Uint8Array() };
     if (message.kind === "none") return { kind: "none" };
     const reason = isFailureReason(message.reason) ? message.reason : "crashed";
@@ -222,4 +230,10 @@ async function cpuMsOf(pid: number | undefined): Promise<number> {
   // hundredths of a second. See proc(5).
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) * 10;
+}
+
+/** Returns the size of a process's address space, or 0 if the process has ended or the system does not report it. */
+async function addressBytesOf(pid: number | undefined): Promise<number> {
+  const status = await readFile(`/proc/${pid}/status`, "utf8").catch(ignoreSystemError);
+  return Number(/^VmSize:\s*(\d+) kB/m.exec(status ?? "")?.[1] ?? 0) * 1024;
 }
