@@ -63,6 +63,8 @@ export function spawnWorker(limits: KernelLimits, heapMebibytes: number): ChildP
     cwd: path.parse(script).root,
     env: {
       PATH: process.env["PATH"],
+      // The canvas library looks for fonts here, and fails to load if it cannot find out where the home folder is.
+      HOME: process.env["HOME"] ?? "/nonexistent",
       // Node.js may need this to find its own libraries.
       LD_LIBRARY_PATH: process.env["LD_LIBRARY_PATH"],
       NODE_OPTIONS: usesBundles ? `--import=${pathToFileURL(loader).href}` : undefined,
