@@ -1,12 +1,19 @@
 // Chooses the files of a release's `app/` folder, which is laid out like the repository.
 import { readFileSync } from "node:fs";
-import { isBuiltin } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import path from "node:path";
 import { programs } from "../bundles.mjs";
 import { root } from "../run-steps.ts";
 import type { Architecture } from "./downloads.ts";
 import { contentOf, copiesOf, copyOf, fileWith, linkTo, listFiles, ReleaseError, type ReleaseFile } from "./files.ts";
 import { type Library, linksFolderOf, type OwnPackage } from "./libraries.ts";
+
+/** The threads and processes that run from their sources instead of a bundle. */
+const unbundledPrograms = [
+  "packages/gateway/src/auth/node/argon2-thread.mjs",
+  "packages/gateway/src/search/node/main.ts",
+  "packages/runtime/src/node/transfer-thread.mjs",
+];
 
 /** The files in `src/` that only tests and contributors need. */
 const developmentFiles = /\.(test|contract)\.ts$|\.(md|log)$|(^|\/)(testing|sim|contract|__snapshots__)\/|(^|\/)\./;
@@ -97,6 +104,19 @@ export function namesLoadedBy(code: string): ReadonlySet<string> {
   return new Set([...code.matchAll(new RegExp(loading + specifier, "g"))].map(([, name = ""]) => name));
 }
 
+/** Returns the source code of `unbundledPrograms`, and of all of Holdfast's modules that they import. */
+export function unbundledCode(): string {
+  const files = new Set(unbundledPrograms.map((name) => path.join(root, name)));
+  let allCode = "";
+  for (const file of files) {
+    const code = readFileSync(file, "utf8").replaceAll(/^(import|export) type [^;=]* from "[^"]+";/gm, "");
+    for (const [, name = ""] of code.matchAll(/(?:\bfrom |\bimport[ (])"((?:\.\.?|@holdfast)\/[^"]+)"/g))
+      files.add(createRequire(file).resolve(name));
+    allCode += code;
+  }
+  return allCode;
+}
+
 function ownFiles({ name, ownDependencies, libraries }: OwnPackage, loaded: ReadonlySet<string>): ReleaseFile[] {
   const place = `packages/${name}`;
   return [
@@ -116,7 +136,7 @@ function ownFiles({ name, ownDependencies, libraries }: OwnPackage, loaded: Read
  */
 export function appFiles(packages: readonly OwnPackage[], architecture: Architecture): readonly ReleaseFile[] {
   const bundles = bundleFiles();
-  const loaded = namesLoadedBy(codeOf(bundles));
+  const loaded = namesLoadedBy(codeOf(bundles) + unbundledCode());
   const direct = packages.flatMap(({ libraries }) => [...libraries].filter(([name]) => loaded.has(name)));
   return [
     ...bundles,

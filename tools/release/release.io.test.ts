@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, readlinkSync, rmSync, statSync, writeFileSyn
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { installedLibraries, namesLoadedBy } from "./app-files.ts";
+import { installedLibraries, namesLoadedBy, unbundledCode } from "./app-files.ts";
 import { tarOf } from "./archives.ts";
 import { packageComponent } from "./components.ts";
 import { debianVersionOf } from "./debian-package.ts";
@@ -53,6 +53,11 @@ test("the libraries that a bundle loads are found by their names", () => {
     const debug = require_src$2()("acme-client"); required("mime");
     //#region node_modules/.pnpm/jose@6.3.1/node_modules/jose/index.js`;
   expect([...namesLoadedBy(code)]).toEqual(["sharp", "polyfill", "@grpc/grpc-js", "@jsquash/jxl", "level"]);
+});
+
+test("the libraries of programs without a bundle are found through their imports", () => {
+  const names = namesLoadedBy(unbundledCode());
+  expect(["punycode.js", "@node-rs/crc32", "acme-client"].map((name) => names.has(name))).toEqual([true, true, false]);
 });
 
 test("a library's dependency is included only if its scripts can load it", () => {
