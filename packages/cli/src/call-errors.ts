@@ -6,6 +6,7 @@ import {
   errorMessageOf,
   HoldfastError,
   isSystemError,
+  joinAddress,
 } from "@holdfast/base";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { localFailure } from "./local/local-failure.ts";
@@ -43,11 +44,17 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
   if (connectionErrorCode.test(code)) {
     return new HoldfastError(
       "unavailable",
-      `The server cannot be reached (${code}). The request may or may not have been completed. Try again.`,
+      `The server cannot be reached (${code}${describeAddress(cause)}). The request may or may not have been completed. Try again.`,
       { cause },
     );
   }
   return new HoldfastError(errorKindOfStatusCode(error.code) ?? "internal", error.rawMessage, { cause: thrown });
+}
+
+/** Returns " at HOST:PORT" if a connection error names its address, and otherwise an empty string. */
+function describeAddress(error: unknown): string {
+  const { address, port } = error as { readonly address?: unknown; readonly port?: unknown };
+  return typeof address === "string" && typeof port === "number" ? ` at ${joinAddress(address, port)}` : "";
 }
 
 /** Whether a call failed because the gateway does not implement the method, which happens with older gateways. */

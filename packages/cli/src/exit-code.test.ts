@@ -37,6 +37,10 @@ describe("exit codes", () => {
     const cause = Object.assign(new Error(code), { code });
     expect(toHoldfastError(ConnectError.from(cause, Code.Internal)).kind).toBe("unavailable");
   });
+  it("names the address that it could not connect to, which may be one that was saved long ago", () => {
+    const cause = Object.assign(new Error("x"), { code: "ECONNREFUSED", address: "127.0.0.1", port: 8080 });
+    expect(toHoldfastError(ConnectError.from(cause)).message).toContain("(ECONNREFUSED at 127.0.0.1:8080)");
+  });
   it("does not report a programming error as a connection error", () => {
     const bug = Object.assign(new TypeError("x"), { code: "ERR_INVALID_ARG_TYPE" });
     expect(toHoldfastError(bug).kind).toBe("internal");
