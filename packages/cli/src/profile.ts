@@ -1,7 +1,7 @@
-import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { access, constants, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
-import { errorCodeOf, HoldfastError } from "@holdfast/base";
+import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError, ignoringKinds } from "@holdfast/base";
 import type { Failover } from "./failover.ts";
 
 /** The server that the user is signed in to, and the credentials for it. */
@@ -16,14 +16,41 @@ export interface Profile {
   readonly failover?: Failover;
 }
 
-/** Returns the folder in which the command line stores this user's profile and other state. */
-export function profileFolder(): string {
+const profileName = "profile.json";
+const pendingSignInName = "sign-in.json";
+
+/**
+ * Returns the folder in which the command line stores this user's profile and other state. Returns undefined if the user
+ * has no home folder, which is common in containers.
+ */
+export function profileFolder(): string | undefined {
   // The XDG Base Directory Specification treats an empty variable as unset.
-  return path.join(process.env["XDG_CONFIG_HOME"] || path.join(homedir(), ".config"), "holdfast");
+  const configured = process.env["XDG_CONFIG_HOME"];
+  if (configured) return path.join(configured, "holdfast");
+  try {
+    const home = homedir();
+    return home === "" ? undefined : path.join(home, ".config", "holdfast");
+  } catch (error) {
+    return ignoreSystemError(error);
+  }
 }
 
-function profilePath(): string {
-  return path.join(profileFolder(), "profile.json");
+/** Creates the profile's folder, and returns its path. Throws `denied` if this user cannot write there. */
+export async function requireProfileFolder(): Promise<string> {
+  const refuse = (reason: string): never => {
+    throw new HoldfastError(
+      "denied",
+      `The session cannot be saved, because ${reason}. Set XDG_CONFIG_HOME to a writable folder, or set HOLDFAST_SERVER and HOLDFAST_TOKEN instead of signing in.`,
+    );
+  };
+  const folder = profileFolder() ?? refuse("this user has no home folder");
+  try {
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await access(folder, constants.W_OK);
+  } catch (error) {
+    refuse(`${folder} cannot be written (${errorCodeOf(error) ?? errorMessageOf(error)})`);
+  }
+  return folder;
 }
 
 /** A sign-in that is waiting for a two-factor code. A second run of `login` can finish it. */
@@ -36,24 +63,20 @@ export interface PendingSignIn {
   readonly way: string;
 }
 
-function pendingSignInPath(): string {
-  return path.join(profileFolder(), "sign-in.json");
-}
-
 /** Returns the pending sign-in for this server and account, or undefined if there is none. */
 export async function loadPendingSignIn(server: string, email: string): Promise<PendingSignIn | undefined> {
-  const stored = await readPrivate<PendingSignIn>(pendingSignInPath());
+  const stored = await readPrivate<PendingSignIn>(pendingSignInName);
   return stored?.server === server && stored.email === email ? stored : undefined;
 }
 
 /** Stores a sign-in that is waiting for a two-factor code. */
 export async function savePendingSignIn(signIn: PendingSignIn): Promise<void> {
-  await writePrivate(pendingSignInPath(), signIn);
+  await writePrivate(pendingSignInName, signIn);
 }
 
 /** Deletes the pending sign-in, if there is one. */
 export async function removePendingSignIn(): Promise<void> {
-  await rm(pendingSignInPath(), { force: true });
+  await removePrivate(pendingSignInName);
 }
 
 /**
@@ -61,7 +84,10 @@ export async function removePendingSignIn(): Promise<void> {
  * Errors: `unauthenticated`.
  */
 export async function loadProfile(): Promise<Profile> {
-  const stored = await readPrivate<Profile>(profilePath());
+  const reading = readPrivate<Profile>(profileName);
+  // With both variables, the file could only add other gateways, so it does not have to be readable.
+  const isComplete = process.env["HOLDFAST_SERVER"] !== undefined && process.env["HOLDFAST_TOKEN"] !== undefined;
+  const stored = await (isComplete ? reading.catch(ignoreSystemError) : reading);
   const server = process.env["HOLDFAST_SERVER"] ?? stored?.server;
   const token = process.env["HOLDFAST_TOKEN"] ?? (server === stored?.server ? stored?.token : undefined);
   if (server === undefined || token === undefined) {
@@ -90,10 +116,12 @@ export function serverAddress(server: string): string {
   );
 }
 
-/** Reads a JSON file. A damaged file counts as missing, because signing in again replaces it. */
-async function readPrivate<T>(file: string): Promise<T | undefined> {
+/** Reads a JSON file in the profile's folder. A damaged file counts as missing, because signing in again replaces it. */
+async function readPrivate<T>(name: string): Promise<T | undefined> {
+  const folder = profileFolder();
+  if (folder === undefined) return undefined;
   try {
-    return JSON.parse(await readFile(file, "utf8")) as T;
+    return JSON.parse(await readFile(path.join(folder, name), "utf8")) as T;
   } catch (error) {
     if (errorCodeOf(error) === "ENOENT" || error instanceof SyntaxError) return undefined;
     throw error;
@@ -102,19 +130,19 @@ async function readPrivate<T>(file: string): Promise<T | undefined> {
 
 /** Stores the profile. */
 export async function saveProfile(profile: Profile): Promise<void> {
-  await writePrivate(profilePath(), profile);
+  await writePrivate(profileName, profile);
 }
 
-/** Stores the gateways that a server has announced, but only if `token` belongs to the stored profile. */
+/** Stores the gateways that a server has announced, but only if `token` belongs to the stored profile and it is writable. */
 export async function rememberGateways(token: string, gateways: readonly string[]): Promise<void> {
-  const stored = await readPrivate<Profile>(profilePath());
+  const stored = await readPrivate<Profile>(profileName);
   if (stored?.token === token && stored.gateways?.join() !== gateways.join())
-    await saveProfile({ ...stored, gateways });
+    await saveProfile({ ...stored, gateways }).catch(ignoringKinds("denied"));
 }
 
 /** Writes a file that only its owner can read. */
-async function writePrivate(file: string, value: object): Promise<void> {
-  await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
+async function writePrivate(name: string, value: object): Promise<void> {
+  const file = path.join(await requireProfileFolder(), name);
   // Replace the file instead of overwriting it, because another user may still have the old file open and could then
   // read the new secret.
   const draft = `${file}.${process.pid}`;
@@ -122,7 +150,12 @@ async function writePrivate(file: string, value: object): Promise<void> {
   await rename(draft, file);
 }
 
+async function removePrivate(name: string): Promise<void> {
+  const folder = profileFolder();
+  if (folder !== undefined) await rm(path.join(folder, name), { force: true });
+}
+
 /** Deletes the stored profile, if there is one. */
 export async function removeProfile(): Promise<void> {
-  await rm(profilePath(), { force: true });
+  await removePrivate(profileName);
 }

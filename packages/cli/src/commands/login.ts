@@ -7,7 +7,14 @@ import {
 } from "@holdfast/proto/drive/v1/drive";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
-import { loadPendingSignIn, removePendingSignIn, savePendingSignIn, saveProfile, serverAddress } from "../profile.ts";
+import {
+  loadPendingSignIn,
+  removePendingSignIn,
+  requireProfileFolder,
+  savePendingSignIn,
+  saveProfile,
+  serverAddress,
+} from "../profile.ts";
 import { edgeClient } from "../session.ts";
 import { readPassword } from "../terminal.ts";
 import { anyText } from "../values.ts";
@@ -37,6 +44,7 @@ export const login = defineCommand({
     if (!isComplete && !terminal.isInteractive) {
       throw new UsageError("Without a terminal, login requires --email EMAIL and --password-stdin.");
     }
+    await requireProfileFolder();
     const email = (given.email ?? (await terminal.ask("E-mail: "))).trim();
     const account = { server, email };
     const answer = code === undefined ? await signIn(account, context) : await finishWithCode(account, code);

@@ -30,9 +30,12 @@ export interface UploadIdentity {
  * cannot be resumed.
  */
 export function openUploadMemory(identity: UploadIdentity): UploadMemory {
+  const profile = profileFolder();
+  if (profile === undefined)
+    return { recall: async () => undefined, remember: async () => undefined, forget: async () => undefined };
   const { parentId, localPath, ...others } = identity;
   const text = JSON.stringify([others, String(parentId), path.resolve(Buffer.from(localPath).toString("latin1"))]);
-  const folder = path.join(profileFolder(), "uploads");
+  const folder = path.join(profile, "uploads");
   const file = path.join(folder, createHash("sha256").update(text).digest("hex").slice(0, 32));
   return {
     async recall() {
