@@ -225,7 +225,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     await machine.run(`test -e ${configFile}; dpkg --purge holdfast`);
     expect(await listData()).toBe(before);
     expect(await machine.run("find /etc /usr /var/lib -name '*holdfast*' -prune")).toBe("/var/lib/holdfast");
-    await machine.run("dpkg --install new/*.deb");
+    expect(await machine.run("dpkg --install new/*.deb")).toContain("contains the data of an earlier installation");
     expect(await listData()).toBe(before);
     await untilReadyAfter("systemctl start holdfast");
     await expectFilesIntact();
