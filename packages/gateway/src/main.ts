@@ -108,10 +108,10 @@ function recoveryOf(values: GatewaySettings, http: HttpConfig): Pick<FirstAccoun
   return { recovery: createFileRecovery(resolve(values.runDirectory), pageUrlOf(values, http), values.recoverAccount) };
 }
 
-/** Returns the URL of the web app for links. Without a public URL, it is the address that the gateway listens on. */
-function pageUrlOf({ host, port }: GatewaySettings, { publicAddress, tls }: HttpConfig): string {
+/** Returns the URL of the web app for links. Without a public URL or `linkUrl`, it is the gateway's own address. */
+function pageUrlOf({ host, port, linkUrl }: GatewaySettings, { publicAddress, tls }: HttpConfig): string {
   if (publicAddress !== undefined) return linkTo(publicAddress);
-  return `${tls === undefined ? "http" : "https"}://${shownHost(host)}:${port}`;
+  return linkUrl || `${tls === undefined ? "http" : "https"}://${shownHost(host)}:${port}`;
 }
 
 /** Serves S3 with the web app's host, certificate and limits. Returns undefined if S3 is off. Errors: precondition. */

@@ -17,8 +17,15 @@ import { type LocalCluster, startCluster } from "./cluster.ts";
 import { explainFullDisk } from "./full-disk.ts";
 import { MachineHealth } from "./health/machine-health.ts";
 import { crashOnUncaught, restartReasonOf } from "./launcher.ts";
-import { becomeDataOwner, findGatewayProblems, findUnreadableFiles, requireVolume } from "./preflight.ts";
-import { startHelp, missingTransports, type ClusterSettings } from "./settings.ts";
+import { describeRemoteAccess } from "./machine/gateway-urls.ts";
+import {
+  becomeDataOwner,
+  findGatewayProblems,
+  findMachineProblems,
+  findUnreadableFiles,
+  requireVolume,
+} from "./preflight.ts";
+import { startHelp, missingTransports } from "./settings.ts";
 import { readStartSettings, type StartSettings } from "./start-settings.ts";
 import { traceProblemsOf, traceVariablesOf } from "./trace-settings.ts";
 import { removedMessage } from "./wait-until-ready.ts";
@@ -75,7 +82,7 @@ function explainFailure(thrown: unknown, dataPath: string): HoldfastError {
 }
 
 /** Prints the links and advice that the administrator needs after startup, followed by the ready line. */
-async function announceReady(cluster: LocalCluster, values: ClusterSettings): Promise<void> {
+async function announceReady(cluster: LocalCluster, { values, configFile }: StartSettings): Promise<void> {
   if (cluster.siteAuthority !== undefined) {
     output.write(
       `To stop browser warnings, install this server's certificate on each device: ${cluster.origin}/trust\n`,
@@ -85,7 +92,11 @@ async function announceReady(cluster: LocalCluster, values: ClusterSettings): Pr
     );
   }
   const setupLink = await cluster.setupLink();
-  if (setupLink !== undefined) output.write(`Create the first account (this link works once): ${setupLink.trim()}\n`);
+  if (setupLink !== undefined) {
+    output.write(`Create the first account (this link works once): ${setupLink.trim()}\n`);
+    const advice = describeRemoteAccess(values, setupLink.trim(), configFile);
+    if (advice !== undefined) output.write(`  ${advice}\n`);
+  }
   const { recoverAccount } = values;
   const { holdfast } = installedCommands();
   if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
@@ -131,6 +142,8 @@ async function prepareStart(environment: EnvironmentSettings, directory: string)
     const isStrict = check || read.configFile !== undefined;
     const objections = isStrict ? await findGatewayProblems(read, { root, directory }) : [];
     if (objections.length > 0) return refuseSettings(objections);
+    const mismatches = check ? await findMachineProblems(read, directory) : [];
+    if (mismatches.length > 0) return refuseSettings(mismatches);
     await requireVolume(read, dataPath, markerFile && path.resolve(directory, markerFile));
   } catch (thrown) {
     report(`Holdfast cannot start. ${explainFailure(thrown, dataPath).message}`);
@@ -172,7 +185,7 @@ async function main(): Promise<number> {
     report(`Holdfast cannot start. ${error.message}`);
     return error.kind === "wrongCluster" ? exitCodes.refused : exitCodes.failed;
   }
-  await announceReady(cluster, values);
+  await announceReady(cluster, asked);
   if (!stopWanted.aborted) await Promise.race([once(stopWanted, "abort"), cluster.removed]);
   report("Stopping ...");
   await cluster.stop();

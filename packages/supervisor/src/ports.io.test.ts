@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { expect, test } from "vitest";
-import { chooseS3Port } from "./ports.ts";
+import { chooseS3Port, requirePort } from "./ports.ts";
 
 test("an S3 port that is in use is an error only if it was requested explicitly", async () => {
   const other = createServer().listen(0, "127.0.0.1");
@@ -14,4 +14,8 @@ test("an S3 port that is in use is an error only if it was requested explicitly"
   expect(await chooseS3Port(settings, false)).toBe(s3Port);
   expect(await chooseS3Port({ ...settings, port: s3Port }, false)).toBe(0);
   await expect(chooseS3Port({ ...settings, port: s3Port }, true)).rejects.toThrow("S3 needs its own port");
+});
+
+test("a host that belongs to another machine is not reported as a problem with the port", async () => {
+  await expect(requirePort(8080, "203.0.113.7")).rejects.toThrow("Set --host to");
 });

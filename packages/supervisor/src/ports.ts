@@ -20,10 +20,14 @@ async function probePort(port: number, host: string): Promise<{ readonly port: n
 export async function requirePort(port: number, host: string, flag = "--port"): Promise<void> {
   const probe = await probePort(port, host);
   if ("port" in probe) return;
+  if (!(await isOwnAddress(host)))
+    throw new HoldfastError(
+      "precondition",
+      `"${host}" is not an address of this machine. Nothing was started. Set --host to one of its addresses without a port, or to 0.0.0.0 for all of them.`,
+    );
   const reasonByCode: Readonly<Record<string, string>> = {
     EADDRINUSE: "another application is listening on it",
     EACCES: "this user does not have permission to listen on it",
-    EADDRNOTAVAIL: `${host} is not an address of this machine`,
   };
   const reason = reasonByCode[probe.code] ?? probe.code;
   throw new HoldfastError(

@@ -15,8 +15,9 @@ import {
   type SettingsTable,
 } from "@holdfast/runtime/node";
 import { hasIdentity } from "./data-directory.ts";
-import { gatewayFlags, isGatewaySetting, isPathSetting } from "./settings.ts";
-import type { StartSettings } from "./start-settings.ts";
+import { isOwnAddress } from "./ports.ts";
+import { gatewayFlags, isGatewaySetting, isPathSetting, type ClusterSettings } from "./settings.ts";
+import { originOf, type StartSettings } from "./start-settings.ts";
 
 /**
  * Switches from root to the owner of the configured data folder, and returns whether it did. Otherwise `sudo holdfast
@@ -44,6 +45,33 @@ export function findUnreadableFiles({ configured }: StartSettings): readonly str
       return [`${place}: ${text} cannot be read (${errorMessageOf(error)})`];
     }
   });
+}
+
+/**
+ * Returns a message for each given address that this machine does not have, and for each additional data folder that it
+ * cannot write. Only `--check` asks, because a real start must outlast a slow network or a failed disk.
+ */
+export async function findMachineProblems(
+  { given, configured }: StartSettings,
+  directory: string,
+): Promise<readonly string[]> {
+  const problems: string[] = [];
+  const add = (key: keyof ClusterSettings, problem: string): void =>
+    void problems.push(`${originOf(key, configured)}: ${problem}`);
+  const foreign = (host: string): string => `"${host}" is not an address of this machine.`;
+  if (given.host !== undefined && !(await isOwnAddress(given.host)))
+    add("host", `${foreign(given.host)} Use one of its addresses without a port, or 0.0.0.0 for all of them.`);
+  if (given.advertiseHost !== undefined && !(await isOwnAddress(given.advertiseHost)))
+    add("advertiseHost", `${foreign(given.advertiseHost)} Use one of its addresses without a port.`);
+  for (const folder of given.moreData ?? []) {
+    try {
+      accessSync(nearestExisting(path.resolve(directory, folder)), constants.W_OK);
+    } catch (error) {
+      const remedy = "Mount its disk, and make sure that the folder belongs to the user who runs Holdfast.";
+      add("moreData", `${folder} cannot be written (${errorMessageOf(error)}). ${remedy}`);
+    }
+  }
+  return problems;
 }
 
 /**

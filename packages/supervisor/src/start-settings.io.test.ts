@@ -3,7 +3,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { EnvironmentSettings } from "@holdfast/runtime/node";
 import { afterEach, assert, beforeEach, describe, expect, it } from "vitest";
-import { findGatewayProblems, findUnreadableFiles, requireVolume, writeMarker } from "./preflight.ts";
+import {
+  findGatewayProblems,
+  findMachineProblems,
+  findUnreadableFiles,
+  requireVolume,
+  writeMarker,
+} from "./preflight.ts";
 import { readStartSettings } from "./start-settings.ts";
 
 let folder: string;
@@ -67,6 +73,20 @@ describe("the configuration file", () => {
     const places = { root: path.resolve(import.meta.dirname, "../../.."), directory: folder };
     const expected = problem === undefined ? [] : [expect.stringContaining(problem)];
     expect(await findGatewayProblems(await settingsOf(content), places)).toEqual(expected);
+  });
+
+  it.each([
+    ["host = 203.0.113.7", 'line 1: host: "203.0.113.7" is not an address of this machine'],
+    ["advertise-host = 203.0.113.7", 'line 1: advertise-host: "203.0.113.7" is not an address of this machine'],
+    ["host = 0.0.0.0\nadvertise-host = 127.0.0.1\nmore-data =", undefined],
+  ])("is compared with this machine by --check: %j", async (content, problem) => {
+    const expected = problem === undefined ? [] : [expect.stringContaining(problem)];
+    expect(await findMachineProblems(await settingsOf(content), folder)).toEqual(expected);
+  });
+
+  it.each(["0.0.0.0", "::"])("cannot advertise %s, which other machines cannot connect to", async (host) => {
+    const problems = [expect.stringContaining(`line 1: advertise-host: other machines cannot connect to ${host}`)];
+    expect(await read(`advertise-host = ${host}`)).toEqual({ kind: "problems", problems });
   });
 
   it("applies its marker only to its own data folder", async () => {

@@ -9,6 +9,7 @@ import {
   type ConfigFile,
   type EnvironmentSettings,
 } from "@holdfast/runtime/node";
+import { isEveryAddress } from "./machine/gateway-urls.ts";
 import type { GivenSettings } from "./machine/resolve-settings.ts";
 import { clusterSettings, isPathSetting, type ClusterSettings } from "./settings.ts";
 
@@ -50,7 +51,17 @@ export function readStartSettings(argv: readonly string[], env: EnvironmentSetti
   const given: Partial<ClusterSettings> = { ...fileValues, ...marker, ...typed };
   const entries = [...file.entries].map(([name, entry]) => [keyByName.get(name) ?? name, entry] as const);
   const configured = new Map(entries.filter(([key]) => !typedKeys.includes(key)));
+  if (isEveryAddress(given.advertiseHost ?? "")) {
+    const problem = `other machines cannot connect to ${given.advertiseHost}. Use this machine's own address, such as 192.168.1.10.`;
+    return { kind: "problems", problems: [`${originOf("advertiseHost", configured)}: ${problem}`] };
+  }
   return { kind: "settings", values: { ...first.values, ...given }, given, configFile: file.path, configured };
+}
+
+/** Names a setting for an error message: by its line if it comes from the configuration file, or else by its flag. */
+export function originOf(key: keyof ClusterSettings, configured: StartSettings["configured"]): string {
+  const place = configured.get(key)?.place;
+  return place === undefined ? flagOf(key) : `${place}: ${flagOf(key).slice(2)}`;
 }
 
 function interpret(file: ConfigFile): { readonly fileValues: Partial<ClusterSettings>; readonly problems: string[] } {

@@ -172,6 +172,7 @@ describe("npm start", () => {
   it("offers a one-time setup link when there is no account, and serves S3", async () => {
     const cluster = await started({ isWithoutUser: true, flags: smallestCluster });
     expect(cluster.output()).toMatch(/link works once\): http:\/\/127\.0\.0\.1:\d+\/setup\?token=\S{20,}/);
+    expect(cluster.output()).toMatch(/ssh -L (\d+):127\.0\.0\.1:\1 /);
     expect(cluster.output()).toContain(`S3 is at ${cluster.s3Endpoint} `);
     expect(await (await fetch(cluster.s3Endpoint)).text()).toContain("<Code>AccessDenied</Code>");
   });

@@ -10,6 +10,7 @@ const ipv4 = (address: string, internal: boolean): NetworkInterfaceInfo => ({
   mac: "00:00:00:00:00:00",
   cidr: null,
 });
+const ipv6 = (address: string): NetworkInterfaceInfo => ({ ...ipv4(address, false), family: "IPv6", scopeid: 0 });
 const loopback = { lo: [ipv4("127.0.0.1", true)] };
 const office = { ...loopback, eth0: [ipv4("192.168.1.10", false)] };
 
@@ -19,6 +20,9 @@ test.each([
   ["0.0.0.0", office, "192.168.1.10"],
   ["::", office, "192.168.1.10"],
   ["0.0.0.0", loopback, "127.0.0.1"],
+  ["0.0.0.0", { usb0: [ipv4("169.254.3.1", false)], ...office }, "192.168.1.10"],
+  ["::", { ...loopback, eth0: [ipv6("fe80::1"), ipv6("2001:db8::1")] }, "[2001:db8::1]"],
+  ["0.0.0.0", { ...loopback, eth0: [ipv6("2001:db8::1")] }, "127.0.0.1"],
 ])("a link to %s", (host, interfaces, shown) => {
   expect(shownHost(host, interfaces)).toBe(shown);
 });

@@ -1,4 +1,4 @@
-import { joinAddress } from "@holdfast/base";
+import { isLoopbackUrl, joinAddress } from "@holdfast/base";
 import { shownHost } from "@holdfast/runtime/node";
 import type { ClusterSettings } from "../settings.ts";
 
@@ -25,4 +25,22 @@ export function gatewayUrls(settings: ClusterSettings): GatewayUrls {
 /** Whether a server that listens on this host accepts connections at all addresses of the machine. */
 export function isEveryAddress(host: string): boolean {
   return ["0.0.0.0", "::"].includes(host);
+}
+
+/**
+ * Explains how to open a link to this machine from another computer, such as the one from which the administrator has
+ * connected with SSH. Returns undefined if the administrator has chosen a public URL.
+ */
+export function describeRemoteAccess(
+  { host, port, publicUrl }: Pick<ClusterSettings, "host" | "port" | "publicUrl">,
+  link: string,
+  configFile: string | undefined,
+): string | undefined {
+  if (publicUrl !== "") return undefined;
+  const linkHost = URL.parse(link)?.hostname;
+  if (isEveryAddress(host))
+    return `If your computer cannot reach ${linkHost}, replace it with the name or address that you use for this machine.`;
+  if (!isLoopbackUrl(link)) return undefined;
+  const setting = configFile === undefined ? "pass --host 0.0.0.0" : `set host = 0.0.0.0 in ${configFile}`;
+  return `Only this machine can open the link. To open it on another computer, first run "ssh -L ${port}:${linkHost}:${port} USER@SERVER" there, or ${setting} and restart Holdfast.`;
 }

@@ -259,6 +259,7 @@ function shapeOf(
     gatewayFlags: [
       ...["--stop-delay-seconds", String(settings.stopDelaySeconds)],
       ...["--stop-grace-seconds", String(settings.stopGraceSeconds)],
+      ...["--link-url", gatewayUrls(settings).shown],
       ...gatewayFlags(settings, callerDirectory),
       ...(hasLittleMemory() ? ["--uploads-held-bytes", String(littleMemoryUploadsHeldBytes)] : []),
     ],

@@ -36,7 +36,9 @@ export function decideCreateUser(
   if (isSetup && !isValidSetupToken(tables, command.setupTokenSha256, context))
     return refuseVerbatim(
       "denied",
-      phrase("This setup link is invalid, has expired or has already been used. Restart Holdfast to get a new link."),
+      phrase(
+        "This setup link is invalid, has expired or has already been used. Use the last link that Holdfast printed, or restart Holdfast to get a new one.",
+      ),
     );
   const [present, another] = accountsByEmail(tables, email);
   // If the address is ambiguous, overwriting could hit the wrong account.
