@@ -40,9 +40,9 @@ async function clientAfterRestore(paths: readonly string[]) {
   /** Begins a sync run, and returns the names of the probes. */
   const beginRun = async () => {
     const { text } = await propfind("", "1", "<oc:data-fingerprint/>");
-    return text.match(/Holdfast%20restore%20check%20\w+/g) ?? [];
+    return text.match(/(?<=\/top\/)[^/<]*Holdfast%20restore%20check[^/<]+/g) ?? [];
   };
-  return { propfind, beginRun, recorded, execute };
+  return { propfind, beginRun, recorded, execute, cookies };
 }
 
 test("a client with an empty journal passes the check, and is not checked again", async () => {
@@ -50,6 +50,7 @@ test("a client with an empty journal passes the check, and is not checked again"
   const [probe = ""] = await beginRun();
   await propfind("a", "0", "<resourcetype/><oc:size/>");
   await propfind("a", "1", "<getetag/>");
+  await propfind("", "0", "<getetag/>");
   expect(recorded()).toEqual([]);
   expect((await propfind(probe, "1", "<getetag/>")).status).toBe(404);
   expect([recorded(), await beginRun()]).toEqual([[BRIEF], []]);
@@ -63,6 +64,31 @@ test("a client that knows one of the probed folders is stopped, even if another 
   const { status, statusText } = await propfind(known, "1", "<getetag/>");
   expect([status, statusText]).toEqual([400, expect.stringContaining("Sync is paused")]);
   expect(recorded()).toEqual([BRIEF, OLD_JOURNAL]);
+});
+
+test("a client that knows a probed folder under another name is stopped, so that it cannot rename that folder", async () => {
+  const { propfind, beginRun, recorded } = await clientAfterRestore(["Work/file"]);
+  const [probe = ""] = await beginRun();
+  // A client asks for the ETag of the former name only if it has not already noticed that this name is missing.
+  expect(decodeURIComponent(probe) < "!Archive").toBe(true);
+  expect((await propfind("old/Archive", "0", "<getetag/>")).status).toBe(404);
+  expect([(await propfind(probe, "1", "<getetag/>")).status, recorded()]).toEqual([400, [OLD_JOURNAL]]);
+});
+
+test("without cookies, the sync that has seen the probes is stopped, and the next sync gets none", async () => {
+  const { propfind, beginRun, recorded, cookies } = await clientAfterRestore(["a/file"]);
+  const [probe = ""] = await beginRun();
+  cookies.clear();
+  const { status, statusText } = await propfind(probe, "1", "<getetag/>");
+  expect([status, statusText]).toEqual([400, expect.stringContaining("Sync again")]);
+  expect([recorded(), await beginRun()]).toEqual([[BRIEF], []]);
+});
+
+test("a real folder that is named like a probe neither stops the sync nor ends the check", async () => {
+  const [name = ""] = await (await clientAfterRestore(["a/file"])).beginRun();
+  vi.restoreAllMocks();
+  const { propfind, recorded } = await clientAfterRestore([`${decodeURIComponent(name)}/file`]);
+  expect([(await propfind(name, "1", "<getetag/>")).status, recorded()]).toEqual([207, []]);
 });
 
 test("the sync is stopped if the result of the check cannot be stored", async () => {

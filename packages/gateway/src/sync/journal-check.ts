@@ -6,15 +6,18 @@
  * Clients never send their journal, so the check uses their detection of renamed folders:
  *
  * 1. The first listing includes a few probes. A probe is a folder with an unused name and the id of a real folder.
- * 2. If the journal contains that id, the client suspects a rename, and asks for the ETag of the real folder.
- * 3. The client lists the probe. If it has asked for the ETag, it gets 400, which stops the sync before any file is
+ * 2. If the journal contains that id, the client suspects a rename, and asks for the ETag of the path in its journal.
+ * 3. The client lists the probe. If it has asked for an ETag, it gets 400, which stops the sync before any file is
  *    changed. Otherwise it gets 404, ignores the probe, and continues.
  *
- * The three requests can reach different gateways, so a cookie records the progress of each probe.
+ * The three requests can reach different gateways, so a cookie records the progress of the check.
+ *
+ * A client that has taken a probe for a renamed folder must not continue. It would ignore that folder during the only
+ * run in which the fingerprint protects its newer files, and delete the folder in the next run.
  */
 import { hash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, sharedWithMeId } from "@holdfast/base";
+import { HoldfastError, sharedWithMeId, toHex } from "@holdfast/base";
 import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { GetAppPasswordRequestSchema, RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -31,12 +34,18 @@ import { pausedMessage } from "./restore-guard.ts";
 
 /** Several folders are probed, because an old journal may lack some of them. The client logs a warning for each probe. */
 const probesMax = 4;
-const probePrefix = "Holdfast restore check ";
-const probePattern = new RegExp(`^${probePrefix}([0-9a-f]{16})$`);
+/**
+ * Clients compare names in sorted order, and do not ask for the ETag of a path that they have already found missing. The
+ * exclamation mark sorts the probes before such paths.
+ */
+const probePrefix = "! Holdfast restore check ";
 /** A client may list its whole tree before it lists a probe. */
 const cookieSeconds = 24 * 60 * 60;
+/** Limits the work for a very long path. It is far more than the depth of a synced folder. */
+const depthMax = 64;
+const unfinishedMessage = "The server could not finish its check of this sync client. Nothing was changed. Sync again.";
 
-/** A probe is "known" once the client has shown that its journal contains the real folder. */
+/** The progress is "known" once the client has shown that its journal contains an item of the synced folder. */
 type Progress = "listed" | "known";
 
 /**
@@ -53,12 +62,11 @@ export async function checkJournal(
   if (header(exchange.request, "depth") === "0") {
     // The desktop apps also ask for the size of each new folder, which says nothing about the journal.
     const asksOnlyForEtag = properties.length === 1 && properties[0]?.name === "getetag";
-    const key = keyOf(names);
-    if (asksOnlyForEtag && progressOf(exchange, key) === "listed") setProgress(exchange, key, "known");
+    if (asksOnlyForEtag) noteSuspectedRename(request, names);
     return undefined;
   }
-  const probedKey = probePattern.exec(names.at(-1) ?? "")?.[1];
-  if (probedKey !== undefined) await finishProbe(request, probedKey);
+  const parentKey = keyOf(request, names.slice(0, -1));
+  if (names.at(-1)?.startsWith(probePrefix + parentKey) === true) await finishProbe(request, parentKey);
   // Clients ask for the fingerprint only in the first listing of a sync run.
   const beginsRun = properties.some(({ name }) => name === "data-fingerprint");
   if (!beginsRun || !(await isCheckDue(request))) return undefined;
@@ -83,23 +91,33 @@ async function beginProbes(request: DavRequest, names: readonly string[], entrie
   const ageOf = ({ entryId }: Entry) => (entryId === BigInt(sharedWithMeId) ? 0 : Number(entryId));
   const folders = entries.filter(isFolder).toSorted((left, right) => ageOf(left) - ageOf(right));
   if (folders.length === 0) await record(request, FirstSyncState.BRIEF);
-  return folders.slice(0, probesMax).map((folder) => {
-    const key = keyOf([...names, folder.name]);
-    setProgress(request.exchange, key, "listed");
-    return { ...folder, name: probePrefix + key, childCount: 0 };
-  });
+  const key = keyOf(request, names);
+  setProgress(request.exchange, key, "listed");
+  return folders
+    .slice(0, probesMax)
+    .map((folder, position) => ({ ...folder, name: `${probePrefix}${key}-${position + 1}`, childCount: 0 }));
+}
+
+/** Marks the check of the synced folder that contains `names`. The journal's path may differ from the server's path. */
+function noteSuspectedRename(request: DavRequest, names: readonly string[]): void {
+  for (const length of names.slice(0, depthMax).keys()) {
+    const key = keyOf(request, names.slice(0, length));
+    if (progressOf(request.exchange, key) === "listed") setProgress(request.exchange, key, "known");
+  }
 }
 
 /** Stores the result of a probe. One known probe pauses the client, regardless of the results of the others. */
 async function finishProbe(request: DavRequest, key: string): Promise<void> {
-  const isKnown = progressOf(request.exchange, key) === "known";
+  const progress = progressOf(request.exchange, key);
   try {
-    await record(request, isKnown ? FirstSyncState.OLD_JOURNAL : FirstSyncState.BRIEF);
+    await record(request, progress === "known" ? FirstSyncState.OLD_JOURNAL : FirstSyncState.BRIEF);
   } catch (thrown) {
     if (!(thrown instanceof HoldfastError)) throw thrown;
-    stopSync(request, "The server could not finish its check of this sync client. Nothing was changed. Sync again.");
+    stopSync(request, unfinishedMessage);
   }
-  if (isKnown) stopSync(request, pausedMessage);
+  if (progress === "known") stopSync(request, pausedMessage);
+  // Without the cookie, it is unknown what the client has made of the probes. Its next run gets none.
+  if (progress === undefined) stopSync(request, unfinishedMessage);
 }
 
 /** Ends the client's sync run. The status must be below 403, because a client skips a folder after any higher status. */
@@ -113,9 +131,12 @@ async function record({ masters, caller, exchange }: DavRequest, state: FirstSyn
   await masters.execute({ case: "recordFirstSync", value }, { ...exchange.scope, actor: actorOf(caller) });
 }
 
-/** Identifies the probe of the folder whose URL path consists of `names`. */
-function keyOf(names: readonly string[]): string {
-  return hash("sha256", names.join("/").normalize()).slice(0, 16);
+/**
+ * Identifies the check of the synced folder whose URL path consists of `names`. The key depends on the app password, so
+ * that nobody else can create a folder that is mistaken for a probe.
+ */
+function keyOf({ caller }: DavRequest, names: readonly string[]): string {
+  return hash("sha256", [toHex(caller.tokenSha256), ...names].join("/").normalize()).slice(0, 16);
 }
 
 function progressOf({ request }: Exchange, key: string): string | undefined {
