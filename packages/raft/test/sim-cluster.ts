@@ -138,10 +138,10 @@ export class SimCluster {
     for (const id of this.ids) await this.start(id);
   }
 
-  /** Starts a member on its machine. `among`: the members in its configuration. */
-  async start(id: PeerId, among?: readonly PeerId[]): Promise<SimMember> {
+  /** Starts a member on its machine. `among`: the members in its configuration. See also `RaftConfig.isFounded`. */
+  async start(id: PeerId, among?: readonly PeerId[], isFounded = false): Promise<SimMember> {
     const process = this.world.machine(nameOf(id)).startProcess();
-    const member = await this.world.settle(this.#boot(id, process, among), 60_000);
+    const member = await this.world.settle(this.#boot(id, process, among, isFounded), 60_000);
     this.members.set(id, member);
     return member;
   }
@@ -216,7 +216,7 @@ export class SimCluster {
     return { id: id as PeerId, address: `${nameOf(id as PeerId)}:7000` };
   }
 
-  async #boot(id: PeerId, process: SimProcess, among?: readonly PeerId[]): Promise<SimMember> {
+  async #boot(id: PeerId, process: SimProcess, among?: readonly PeerId[], isFounded = false): Promise<SimMember> {
     const network = this.network.forProcess(process);
     const ports = {
       clock: process.clock,
@@ -231,7 +231,7 @@ export class SimCluster {
     const peers = known.map((peer) => this.peer(peer));
     const settings = this.#options.settings;
     const config = { clusterId: "sim", id, peers, directory: "/raft", ...(settings === undefined ? {} : { settings }) };
-    const node = await openRaftNode(config, ports, this.stateMachine(id));
+    const node = await openRaftNode({ ...config, isFounded }, ports, this.stateMachine(id));
     const events: RaftEvent[] = [];
     node.subscribe((event) => events.push(event));
     const listener = await network.listen(`${nameOf(id)}:7000`, node.services);

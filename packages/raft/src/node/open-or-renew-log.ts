@@ -20,7 +20,7 @@ export interface OpenOrRenewOptions {
   /** True if lost data cannot be recovered, because there are no other members or they cannot send snapshots. */
   readonly isIrreplaceable: boolean;
   /** Returns why the log does not match the state machine; undefined if it does. */
-  readonly findMismatch: (log: LogStore) => string | undefined;
+  readonly findMismatch: (log: LogStore, joinState: JoinState) => string | undefined;
   /** The state machine's applied index. */
   readonly appliedIndex: LogIndex;
   /**
@@ -55,7 +55,7 @@ async function openChecked(options: OpenOrRenewOptions): Promise<ReadyLog> {
     if (isSnapshotUnfinished(opened.store, options.appliedIndex)) opened = await finishSnapshot(options, opened);
     const { store, incarnation } = opened;
     const joinState = joinStateOf(opened);
-    const mismatch = joinState === "joining" ? undefined : options.findMismatch(store);
+    const mismatch = joinState === "joining" ? undefined : options.findMismatch(store, joinState);
     if (mismatch === undefined) return { store, incarnation, joinState };
     throw new HoldfastError("dataLoss", mismatch);
   } catch (error) {

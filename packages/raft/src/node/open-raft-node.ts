@@ -1,5 +1,5 @@
 import { HoldfastError, toHex } from "@holdfast/base";
-import type { RaftConfig, RaftNode, RaftPorts, StateMachine } from "../api.ts";
+import type { JoinState, RaftConfig, RaftNode, RaftPorts, StateMachine } from "../api.ts";
 import { createRaft } from "../core/create-raft.ts";
 import { productSwitches, type Config } from "../core/config.ts";
 import { emptyMembership, type SnapshotMeta } from "../core/entries.ts";
@@ -57,7 +57,7 @@ export async function openRaftNode(
       onSynced: (sync) => metrics.synced(sync),
     },
     isIrreplaceable: config.peers.length === 1 || stateMachine.snapshots === undefined,
-    findMismatch: (log) => findMismatch(config, stateMachine.appliedIndex(), log),
+    findMismatch: (log, joinState) => findMismatch(config, stateMachine.appliedIndex(), log, joinState),
     appliedIndex: stateMachine.appliedIndex(),
     untilOthersLead: () =>
       untilOthersLead({
@@ -111,13 +111,20 @@ function foundingOf(config: RaftConfig): SnapshotMeta {
  * Returns the reason why the log does not match the state machine, or undefined if it matches. Throws if the configured
  * founders differ from the founders in the log, because that is a configuration mistake.
  */
-function findMismatch(config: RaftConfig, appliedIndex: LogIndex, { boot, promises }: LogStore): string | undefined {
+function findMismatch(
+  config: RaftConfig,
+  appliedIndex: LogIndex,
+  { boot, promises }: LogStore,
+  joinState: JoinState,
+): string | undefined {
   refuseNewer(config.directory, boot, promises);
   const { voters } = boot.logStart.membership;
   const wanted = foundingOf(config).membership.voters;
   // If the log contains membership changes, the configured peer list only provides addresses.
   const isFounded = boot.configurationEntries.length === 0 && boot.logStart.index === 0 && voters.length > 0;
-  if (isFounded && voters.join() !== wanted.join()) {
+  // A new member of an existing group never founds it, and may learn of more members before it has joined.
+  const isNewcomer = joinState === "undecided" && config.isFounded === true;
+  if (isFounded && !isNewcomer && voters.join() !== wanted.join()) {
     throw new HoldfastError(
       "precondition",
       `This log was founded by masters ${voters.join(", ")}, but the configuration lists ${wanted.join(", ")}. Nothing was changed. Start with the same masters as before.`,

@@ -67,6 +67,20 @@ class ServingCluster extends SimCluster {
 const voter = (cluster: SimCluster, id: number): MembershipRequest => ({ kind: "addVoter", peer: cluster.peer(id) });
 
 describe("membership changes under load", () => {
+  it("adds a member that stopped before it had joined, and has learned of more members since", async () => {
+    const cluster = new ServingCluster({ seed: 50, settings, pieceEntries: 10 });
+    await cluster.begin();
+    const id = 4 as PeerId;
+    const newcomer = await cluster.start(id, [1 as PeerId, id], true);
+    await cluster.world.settle(newcomer.stop(), 10_000);
+    await cluster.start(id, [...cluster.ids, id], true);
+    await cluster.change(voter(cluster, id));
+    await cluster.untilVoters(1, 2, 3, 4);
+    await cluster.end();
+    expect(await cluster.settleApplied()).toBe(true);
+    expect(cluster.stateMachine(id).texts()).toEqual(expect.arrayContaining(cluster.applied));
+  });
+
   it("grows from three to five and shrinks to three others", async () => {
     const cluster = new ServingCluster({ seed: 51, settings, pieceEntries: 10 });
     await cluster.begin();
