@@ -3,10 +3,9 @@ import type { ServerResponse } from "node:http";
 import { ClientTree, type ClientId } from "@holdfast/base";
 import type { Counter, Gauge, Metrics } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
-import { createNodeTimers } from "@holdfast/runtime/node";
+import { type Connection, createNodeTimers } from "@holdfast/runtime/node";
 import { FairBudget, type Lease } from "../fs/fair-budget.ts";
 import { limitCounters } from "../fs/limit-metrics.ts";
-import type { Connection } from "./connections.ts";
 
 export interface HttpMemoryLimits {
   /** If a client reads nothing for this long, its download counts as paused and stops reading ahead. */

@@ -88,7 +88,7 @@ function forwardedValues(header: string | undefined, name: string): string[] {
 }
 
 /** Removes quotes, brackets and port, and converts IPv4-mapped IPv6 addresses to IPv4. */
-export function plainAddress(text: string): string {
+function plainAddress(text: string): string {
   const bare = text.trim().replaceAll('"', "");
   const inner = /^\[([^\]]+)\]/.exec(bare)?.[1] ?? (/^[^:]+:\d+$/.test(bare) ? bare.replace(/:\d+$/, "") : bare);
   return inner.replace(/^::ffff:(?=\d+\.)/i, "").slice(0, addressLengthMax);

@@ -1,9 +1,13 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { errorMessageOf, HoldfastError, joinAddress, splitAddress } from "@holdfast/base";
+import { Connections } from "@holdfast/runtime/node";
 import type { Logger } from "../logger.ts";
 import type { Metrics } from "../metrics.ts";
 import { measureEventLoopDelay } from "./event-loop-delay.ts";
+
+/** Keeps visitors from using up the open files of a process that may also run a master and a gateway. */
+const connectionsMax = 128;
 
 export interface Readiness {
   readonly isReady: boolean;
@@ -37,6 +41,8 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
       response.destroy();
     });
   });
+  const connections = new Connections(connectionsMax);
+  server.on("connection", (socket) => connections.add(socket));
   const { host, port } = splitAddress(options.address);
   await new Promise<void>((resolve, reject) => {
     server.once("error", (cause) => {

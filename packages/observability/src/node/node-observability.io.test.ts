@@ -1,3 +1,4 @@
+import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { expect, test } from "vitest";
 import { createRecordingLogger } from "../recording-logger.ts";
@@ -59,6 +60,16 @@ test("the health server answers liveness, readiness with its reason, metrics, an
   await expect(
     startHealthServer({ address: server.address, metrics, logger, readiness: () => readiness }),
   ).rejects.toMatchObject({ kind: "precondition" });
+  await server.stop();
+});
+
+test("the health server closes the oldest of many idle connections, and still answers", async () => {
+  const options = { metrics: createMetrics(), logger: createRecordingLogger(), readiness: () => ({ isReady: true }) };
+  const server = await startHealthServer({ ...options, address: "127.0.0.1:0" });
+  const url = new URL(`http://${server.address}/healthz`);
+  const idle = Array.from({ length: 129 }, () => connect(Number(url.port), url.hostname).on("error", () => undefined));
+  await new Promise((resolve) => idle.forEach((socket) => socket.once("close", resolve)));
+  expect(await (await fetch(url)).text()).toBe("ok\n");
   await server.stop();
 });
 

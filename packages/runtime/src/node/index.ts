@@ -3,6 +3,8 @@ export { createNodeDisk } from "./node-disk.ts";
 export { lockNodeDirectory } from "./directory-lock.ts";
 export { sha256InThread } from "./transfer-threads.ts";
 export { isSendingResponse, tcpSocketOf } from "./socket-internals.ts";
+export { Connections } from "./connections.ts";
+export type { Connection } from "./connections.ts";
 export { readOpenFilesMax } from "./open-files-limit.ts";
 export { readMemoryLimit } from "./memory-limit.ts";
 export type { MemoryLimit } from "./memory-limit.ts";

@@ -11,6 +11,7 @@ import { connect, createServer, type TLSSocket } from "node:tls";
 import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { errorCodeOf, errorMessageOf, HoldfastError, splitAddress } from "@holdfast/base";
 import { SeedRequestSchema, SeedResponseSchema, type SeedRequest } from "@holdfast/proto/seeds/v1/seeds";
+import { Connections } from "@holdfast/runtime/node";
 import type { SeedAnswer } from "./plan.ts";
 
 /** Anybody who records a handshake can test guesses of the secret offline, so it has to be long. */
@@ -151,9 +152,8 @@ export async function listenAsSeed(options: SeedListenerOptions): Promise<AsyncD
       });
     },
   );
-  const sockets = new Set<Socket>();
-  server.maxConnections = connectionsMax;
-  server.on("connection", (socket: Socket) => sockets.add(socket.on("close", () => sockets.delete(socket))));
+  const connections = new Connections(connectionsMax);
+  server.on("connection", (socket: Socket) => connections.add(socket));
   server.on("tlsClientError", (_error, socket) => socket.destroy());
   await once(server.listen({ host, port }), "listening").catch((cause: unknown) => {
     const message = `Holdfast cannot listen for other machines on port ${port} of ${host} (${errorCodeOf(cause)}). Nothing was started. Free the port, or add another port to each of the --seeds.`;
@@ -162,7 +162,7 @@ export async function listenAsSeed(options: SeedListenerOptions): Promise<AsyncD
   server.on("error", onError);
   return {
     async [Symbol.asyncDispose]() {
-      for (const socket of sockets) socket.destroy();
+      connections.closeAll();
       await server[Symbol.asyncDispose]();
     },
   };

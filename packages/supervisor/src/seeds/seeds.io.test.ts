@@ -83,6 +83,17 @@ it("accepts every secret in the file, and follows changes to the file", async ()
   expect([await ask(secret), await ask(otherSecret)]).toEqual(["wrongSecret", "answered"]);
 });
 
+it("answers a machine while a visitor holds many idle connections", async () => {
+  const file = await saveSecrets("secret", secret);
+  await listen(file);
+  const idle = Array.from({ length: 300 }, () =>
+    connect({ port, host: hosts[0], localAddress: hosts[1] }).on("error", () => undefined),
+  );
+  onTestFinished(() => idle.forEach((socket) => socket.destroy()));
+  await Promise.all(idle.map((socket) => once(socket, "connect")));
+  expect((await askSeed(seeds[0] ?? "", file, {})).kind).toBe("answered");
+});
+
 it("sends nothing to a server that presents a certificate instead of knowing the secret", async () => {
   const pem = createAuthority("0".repeat(32));
   let receivedBytes = 0;

@@ -1,8 +1,6 @@
 import type { Socket } from "node:net";
 import { anonymousClient, ClientTree, type ClientId } from "@holdfast/base";
-import type { Counter } from "@holdfast/observability";
-import { tcpSocketOf } from "@holdfast/runtime/node";
-import { plainAddress } from "./trusted-proxies.ts";
+import { tcpSocketOf } from "./socket-internals.ts";
 
 /** The connection of a request. */
 export interface Connection {
@@ -15,16 +13,16 @@ export interface Connection {
 
 /**
  * Tracks the open connections on one port. A new connection is never refused, because behind a proxy the IP address
- * does not identify the caller. Instead, when the connection limit is reached, the gateway finds the client with the
+ * does not identify the caller. Instead, when the connection limit is reached, this class finds the client with the
  * most connections and closes that client's least recently used connection.
  */
 export class Connections {
   readonly #open = new ClientTree<Socket>();
   readonly #countMax: number;
-  readonly #closed: Counter | undefined;
+  readonly #closed: { add(): void } | undefined;
 
   /** `closed` counts the connections that are closed to make room. */
-  constructor(countMax: number, closed: Counter | undefined) {
+  constructor(countMax: number, closed?: { add(): void }) {
     this.#countMax = countMax;
     this.#closed = closed;
   }
@@ -32,7 +30,8 @@ export class Connections {
   /** Adds a TCP connection that has just been accepted, before any TLS handshake. */
   add(socket: Socket): void {
     if (this.#open.weight >= this.#countMax) this.#closeOne();
-    this.#open.set(socket, anonymousClient(plainAddress(socket.remoteAddress ?? "")));
+    // A listener for both IP versions reports IPv4 addresses in their IPv6 form.
+    this.#open.set(socket, anonymousClient((socket.remoteAddress ?? "").replace(/^::ffff:(?=\d+\.)/, "")));
     socket.once("close", () => this.#open.delete(socket));
   }
 
