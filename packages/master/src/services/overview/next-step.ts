@@ -18,7 +18,11 @@ export function chooseNextStep(view: OverviewInput, online: readonly Machine[]):
 
 /** Returns the next step that deals with a current failure, if there is one. */
 function recoveryStep({ machines, status }: OverviewInput, online: readonly Machine[]): NextStep | undefined {
-  const offline = machines.filter(isOffline);
+  // A replaced machine stays in the list until its replicas have been rebuilt, next to its successor of the same name.
+  const isReplaced = (machine: Machine): boolean =>
+    isSupervised(machine) && online.some(({ name, host }) => name === machine.name && host === machine.host);
+  const replaced = machines.filter(isOffline).filter(isReplaced);
+  const offline = machines.filter((machine) => isOffline(machine) && !isReplaced(machine));
   const [firstOffline] = offline;
   if (firstOffline !== undefined) {
     const nextStep = `Restart ${namesOf(offline)}. If a machine is gone permanently, remove it and add a new one.`;
@@ -30,6 +34,11 @@ function recoveryStep({ machines, status }: OverviewInput, online: readonly Mach
     if (!isSupervised(firstOffline)) return { nextStep, isUrgent: true };
     return { nextStep, isUrgent: true, action: "showMachine", machineId: firstOffline.machineId };
   }
+  if (replaced.length > 0)
+    return {
+      nextStep: `Wait until the replicas of the replaced machine ${namesOf(replaced)} have been rebuilt. If this makes no progress, check that repair is running and that the new machine has enough disk space.`,
+      isUrgent: true,
+    };
   const node = status.nodes.find(
     ({ intent, liveness, drillIds }) => intent === Intent.ACTIVE && liveness === Liveness.DEAD && drillIds.length === 0,
   );

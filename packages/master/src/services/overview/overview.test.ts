@@ -5,6 +5,7 @@ import { ChunkHealthSchema, GetClusterStatusResponseSchema } from "@holdfast/pro
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { groupByMachine } from "./machines.ts";
+import { chooseNextStep } from "./next-step.ts";
 import { findProblems } from "./problems.ts";
 import { findSinglePointsOfFailure } from "./outages.ts";
 import { describeTolerance } from "./tolerance.ts";
@@ -244,4 +245,12 @@ it("suggests fsck when chunks are missing, and asks to bring back only nodes tha
     command: "holdfast admin fsck",
     helpPage: "administration/recover-from-a-failure",
   });
+});
+
+it("does not advise restarting a machine that has been replaced", () => {
+  const view = viewWith({ machine: { name: "slip", liveness: "away" }, node: { liveness: Liveness.DEAD } });
+  const online = view.machines.filter(({ liveness }) => liveness === "live");
+  expect(chooseNextStep(view, online).nextStep).toBe(
+    "Wait until the replicas of the replaced machine slip have been rebuilt. If this makes no progress, check that repair is running and that the new machine has enough disk space.",
+  );
 });
