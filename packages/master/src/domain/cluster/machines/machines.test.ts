@@ -224,6 +224,20 @@ describe("a new machine with the name and address of an earlier one", () => {
     expect(report(1, { masters: [founder], nodeUuids: uuids(1), wantsGateway: true })).toBe(0);
   });
 
+  it.each([
+    ["replaces the newer of two entries that a restore has left for one machine", "http://cellar", "box-2"],
+    ["does not replace another machine that runs on the same host", "http://cellar:8081", "box"],
+  ])("%s", (_title, gatewayUrl, replacedName) => {
+    const { world, report, awayIds, fail } = withDeadFounder([1]);
+    const running = { host: "host-1", gatewayUrl, condition: create(MachineConditionSchema) };
+    report(6, running, 1);
+    fail();
+    awayIds.push(2);
+    report(2, same);
+    const removed = listAllMachines(world.tables).filter(({ isRemoved }) => isRemoved);
+    expect(removed.map(({ name }) => name)).toEqual([replacedName]);
+  });
+
   it("replaces nothing without asking for it, with a token for storage only, or from another address", () => {
     const { report, roles, fail } = withDeadFounder([1]);
     fail();

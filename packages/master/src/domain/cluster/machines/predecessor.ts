@@ -18,8 +18,11 @@ export function findPredecessor(
   // Machines that share a host name were given numbered names when they joined.
   const hasAskedForName = (row: MachineRow): boolean =>
     row.name === name || row.name === numberedName(name, Number(/-(\d+)$/.exec(row.name)?.[1] ?? 1));
-  const row = listMachines(tables).find((machine) => machine.host === host && hasAskedForName(machine));
-  if (row === undefined) return ok(undefined);
+  const [first, ...later] = listMachines(tables).filter((machine) => machine.host === host && hasAskedForName(machine));
+  if (first === undefined) return ok(undefined);
+  // A backup can be older than a replacement. The restored cluster then lists the former machine, and its successor
+  // under a numbered name. Separate machines on one host cannot have the same gateway address.
+  const row = later.findLast(({ gatewayUrl }) => gatewayUrl !== "" && gatewayUrl === first.gatewayUrl) ?? first;
   if (isAway(row.machineId) && remainingNodesOf(tables, row).every(({ isDown }) => isDown)) return ok(row);
   return refuseVerbatim(
     "precondition",
