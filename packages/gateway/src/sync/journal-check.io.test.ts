@@ -75,6 +75,14 @@ test("a client that knows a probed folder under another name is stopped, so that
   expect([(await propfind(probe, "1", "<getetag/>")).status, recorded()]).toEqual([400, [OLD_JOURNAL]]);
 });
 
+test("subfolders are probed too, because a journal lacks any folder in which something has failed to sync", async () => {
+  const { propfind, beginRun, recorded } = await clientAfterRestore(["failing/healthy/file"]);
+  const probes = await beginRun();
+  expect(probes).toHaveLength(2);
+  await propfind("failing/healthy", "0", "<getetag/>");
+  expect([(await propfind(probes[1] ?? "", "1", "<getetag/>")).status, recorded()]).toEqual([400, [OLD_JOURNAL]]);
+});
+
 test("without cookies, the sync that has seen the probes is stopped, and the next sync gets none", async () => {
   const { propfind, beginRun, recorded, cookies } = await clientAfterRestore(["a/file"]);
   const [probe = ""] = await beginRun();

@@ -32,8 +32,11 @@ import { isFolder } from "../webdav/properties.ts";
 import { isDesktopClient } from "./clients.ts";
 import { pausedMessage } from "./restore-guard.ts";
 
-/** Several folders are probed, because an old journal may lack some of them. The client logs a warning for each probe. */
-const probesMax = 4;
+/**
+ * The number of folders that are probed on each of the first two levels, because an old journal may lack some of them.
+ * The client logs a warning for each probe.
+ */
+const probesPerLevelMax = 4;
 /**
  * Clients compare names in sorted order, and do not ask for the ETag of a path that they have already found missing. The
  * exclamation mark sorts the probes before such paths.
@@ -87,15 +90,27 @@ async function isCheckDue({ masters, caller, exchange }: DavRequest): Promise<bo
 
 /** Returns the probes for the listing of the synced folder, whose URL path consists of `names`. */
 async function beginProbes(request: DavRequest, names: readonly string[], entries: readonly Entry[]): Promise<Entry[]> {
-  // An old journal is most likely to contain "Shared with me" and the oldest folders.
-  const ageOf = ({ entryId }: Entry) => (entryId === BigInt(sharedWithMeId) ? 0 : Number(entryId));
-  const folders = entries.filter(isFolder).toSorted((left, right) => ageOf(left) - ageOf(right));
+  const folders = oldestFoldersOf(entries);
   if (folders.length === 0) await record(request, FirstSyncState.BRIEF);
   const key = keyOf(request, names);
   setProgress(request.exchange, key, "listed");
-  return folders
-    .slice(0, probesMax)
-    .map((folder, position) => ({ ...folder, name: `${probePrefix}${key}-${position + 1}`, childCount: 0 }));
+  // A client does not record a folder while something inside it fails to sync, but it does record the other subfolders.
+  const parents = folders.filter(({ childCount }) => childCount > 0);
+  const pages = await Promise.all(parents.map(({ entryId }) => request.files.listPage({ id: entryId })));
+  return [...folders, ...oldestFoldersOf(pages.flatMap((page) => page.entries))].map((folder, position) => ({
+    ...folder,
+    name: `${probePrefix}${key}-${position + 1}`,
+    childCount: 0,
+  }));
+}
+
+/** Chooses the folders that an old journal is most likely to contain: "Shared with me", and then the oldest ones. */
+function oldestFoldersOf(entries: readonly Entry[]): Entry[] {
+  const ageOf = ({ entryId }: Entry) => (entryId === BigInt(sharedWithMeId) ? 0 : Number(entryId));
+  return entries
+    .filter(isFolder)
+    .toSorted((left, right) => ageOf(left) - ageOf(right))
+    .slice(0, probesPerLevelMax);
 }
 
 /** Marks the check of the synced folder that contains `names`. The journal's path may differ from the server's path. */
