@@ -1,7 +1,9 @@
 // These tests need no Helm. `npm run soak -- kubernetes` installs the chart on a real cluster.
-import { globSync, readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import path from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { environmentOf, flagOf } from "../packages/runtime/src/node/settings.ts";
 import { clusterSettings } from "../packages/supervisor/src/settings.ts";
 import { root } from "./run-steps.ts";
@@ -28,4 +30,34 @@ test("every setting that the chart reserves for itself exists", () => {
   const flags = new Set(list.split(" ").map((name) => `--${name.replaceAll('"', "")}`));
   const known = new Set(settings.map(([key]) => flagOf(key)));
   expect([...flags].filter((flag) => !known.has(flag))).toEqual([]);
+});
+
+test("every choice that YAML reads as a boolean is turned back into its word", () => {
+  const booleanOf: Readonly<Record<string, boolean>> = { on: true, yes: true, off: false, no: false };
+  const pairs = settings
+    // The chart manages the gateway role itself.
+    .filter(([key]) => key !== "gateway")
+    .flatMap(([key, spec]) => (spec.type === "choice" ? spec.choices : []).map((word) => ({ key, word })))
+    .filter(({ word }) => word in booleanOf)
+    .map(({ key, word }) => `"${flagOf(key).slice(2)}=${booleanOf[word]}" "${word}"`);
+  expect(pairs).toContain('"ocr=false" "off"');
+  expect(pairs.filter((pair) => !read("templates/_helpers.tpl").includes(pair))).toEqual([]);
+});
+
+test("the schema accepts a fraction as a setting, such as trace-ratio", () => {
+  expect(JSON.parse(read("values.schema.json"))).toMatchObject({
+    properties: { settings: { additionalProperties: { type: expect.arrayContaining(["number"]) } } },
+  });
+});
+
+test("a pod uses the flags in /data/start-once for one start only", () => {
+  const folder = mkdtempSync(path.join(tmpdir(), "holdfast-chart-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const script = /- \|\n(.*?)\n +- holdfast\n/s.exec(read("templates/statefulset.yaml"))?.[1] ?? "";
+  const local = script.replaceAll("/data/", "").replace("exec holdfast", "printf '%s|'");
+  const start = (): string =>
+    execFileSync("sh", ["-efc", local, "holdfast", "start", "--oidc-name=Our team"], { cwd: folder, encoding: "utf8" });
+  writeFileSync(path.join(folder, "start-once"), "--recover-account ada@example.org\n");
+  expect(start()).toBe("start|--oidc-name=Our team|--recover-account|ada@example.org|");
+  expect(start()).toBe("start|--oidc-name=Our team|");
 });

@@ -1,14 +1,21 @@
 {{/* Refuses combinations of values that values.schema.json cannot explain clearly. */}}
 {{- define "holdfast.checkValues" -}}
 {{- $managed := list "data" "name" "port" "s3-port" "base-port" "health-port" "advertise-host" "seeds" "join" "join-secret-file" "masters" "gateway" "stop-delay-seconds" "stop-grace-seconds" -}}
-{{- range $name := concat (keys .Values.settings) (keys .Values.secretFiles) -}}
+{{- $settings := .Values.settings | default dict -}}
+{{- $secretFiles := .Values.secretFiles | default dict -}}
+{{- range $name := concat (keys $settings) (keys $secretFiles) -}}
 {{- if has $name $managed -}}
 {{- fail (printf "The chart manages the setting %s. Remove it from settings and secretFiles." $name) -}}
 {{- else if has $name (list "restore" "restore-key-file") -}}
 {{- fail (printf "The setting %s would apply to every pod at every start. To restore a backup, see docs/administration/maintain-on-kubernetes.md." $name) -}}
-{{- else if and (hasKey $.Values.settings $name) (hasKey $.Values.secretFiles $name) -}}
+{{- else if has $name (list "new-backup-key" "recover-account") -}}
+{{- fail (printf "The setting %s would apply to every pod at every start. See \"Start a pod once with a recovery flag\" in docs/administration/maintain-on-kubernetes.md." $name) -}}
+{{- else if and (hasKey $settings $name) (hasKey $secretFiles $name) -}}
 {{- fail (printf "%s is in both settings and secretFiles. Remove one of them." $name) -}}
 {{- end -}}
+{{- end -}}
+{{- if not (regexMatch "^[a-z]" (include "holdfast.fullname" .)) -}}
+{{- fail "The names of Kubernetes Services must start with a letter. Choose another name for the release, or set fullnameOverride." -}}
 {{- end -}}
 {{- if ne (empty .Values.admin.email) (empty .Values.admin.existingSecret) -}}
 {{- fail "Set both admin.email and admin.existingSecret, or neither of them." -}}

@@ -76,9 +76,20 @@ secret:
   items: [{ key: {{ .Values.joinSecret.key | quote }}, path: join-secret }]
 {{- end }}
 
-{{/* The value of a setting as Holdfast reads it. Without toJson, Helm would write a large number as 4e+09. */}}
+{{/*
+The value of a setting as Holdfast reads it. It takes a list of the name and the value. YAML turns the unquoted words
+off, yes and no into booleans, so they are turned back. Without toJson, Helm would write a large number as 4e+09.
+*/}}
 {{- define "holdfast.settingText" -}}
-{{- if kindIs "slice" . }}{{ join "," . }}{{ else if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end -}}
+{{- $words := dict "https=false" "off" "ocr=false" "off" "master=true" "yes" "master=false" "no" -}}
+{{- $value := last . -}}
+{{- if kindIs "slice" $value -}}
+{{ join "," $value }}
+{{- else if kindIs "string" $value -}}
+{{ $value }}
+{{- else -}}
+{{ get $words (printf "%s=%v" (first .) $value) | default (toJson $value) }}
+{{- end -}}
 {{- end }}
 
 {{/* The fields that the pods of the machines and of the init Job have in common. */}}

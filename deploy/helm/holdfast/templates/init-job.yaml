@@ -4,7 +4,7 @@ are ready, but the pods are not ready until the Job has run. A Job is immutable,
 */}}
 {{- define "holdfast.initPod" -}}
 metadata:
-  labels: {{- merge (include "holdfast.releaseLabels" . | fromYaml) (dict "app.kubernetes.io/component" "init") .Values.podLabels | toYaml | nindent 4 }}
+  labels: {{- merge (include "holdfast.releaseLabels" . | fromYaml) (dict "app.kubernetes.io/component" "init") (.Values.podLabels | default dict) | toYaml | nindent 4 }}
   {{- with .Values.podAnnotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -24,9 +24,9 @@ spec:
     matchLabels: {{- include "holdfast.machineLabels" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- merge (include "holdfast.machineLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      labels: {{- merge (include "holdfast.machineLabels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       {{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" "7400" "prometheus.io/path" "/metrics" }}
-      {{- with merge (dict) .Values.podAnnotations (ternary $scrape (dict) .Values.metrics.annotations) }}
+      {{- with merge (dict) (.Values.podAnnotations | default dict) (ternary $scrape (dict) .Values.metrics.annotations) }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
@@ -60,11 +60,23 @@ spec:
           {{- if .Values.maintenanceMode }}
           command: [sleep, infinity]
           {{- else }}
+          # The file /data/start-once holds recovery flags for the next start of this pod only.
+          command:
+            - sh
+            - -efc
+            - |
+              flags=
+              if [ -f /data/start-once ]; then
+                flags=`cat /data/start-once`
+                rm /data/start-once
+              fi
+              exec holdfast "$@" $flags
+            - holdfast
           # These are flags rather than environment variables, so that a misspelt setting is reported.
           args:
             - start
             {{- range $setting, $value := .Values.settings }}
-            - {{ printf "--%s=%s" $setting (include "holdfast.settingText" $value) | quote }}
+            - {{ printf "--%s=%s" $setting (include "holdfast.settingText" (list $setting $value)) | quote }}
             {{- end }}
             {{- range $setting, $_ := .Values.secretFiles }}
             - --{{ $setting }}=/run/holdfast/{{ $setting }}
