@@ -56,6 +56,13 @@ export function freshBundle({ source, folder }) {
   }
 }
 
+// Linux discards a signal for the first process of a container unless that process handles it. A container that is
+// stopped while the program is still loading would otherwise keep running until it is killed.
+if (process.pid === 1) {
+  for (const [signal, exitCode] of Object.entries({ SIGINT: 130, SIGTERM: 143 }))
+    process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(exitCode));
+}
+
 const program = programs.find(({ source }) => source === process.argv[1]);
 // Debuggers, profilers and planted defects need the sources.
 const isExamined = !isRelease && process.execArgv.some((flag) => /^--(import|inspect|cpu-prof)/.test(flag));
