@@ -16,3 +16,4 @@ export { Semaphore } from "./semaphore.ts";
 export { replaceFile } from "./replace-file.ts";
 export { decodeSpare, SpareCopies, sparePathOf } from "./spare-copies.ts";
 export type { Reconcile } from "./spare-copies.ts";
+export { isVolumeFolder } from "./volume-folders.ts";

@@ -22,6 +22,13 @@ async function writeMasterFormat(format: number): Promise<void> {
 }
 
 describe("the data directory", () => {
+  it("may contain the folders that file systems and NAS devices add to a new volume", async () => {
+    const names = ["lost+found", ".snapshot", ".zfs", "@eaDir", "#recycle", "@Recently-Snapshot"];
+    for (const name of names) await mkdir(path.join(folder, name));
+    await (await claimDataDirectory(folder, wanted)).release();
+    expect(await readdir(folder)).toEqual(expect.arrayContaining([...names, "holdfast.json"]));
+  });
+
   it("keeps its identity when it is claimed again", async () => {
     const first = await claimDataDirectory(path.join(folder, "a/b"), wanted);
     await first.release();

@@ -11,6 +11,7 @@ import {
   ignoringCodes,
   parseObject,
 } from "@holdfast/base";
+import { isVolumeFolder } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import { explainFullDisk } from "./full-disk.ts";
 import { lockRunFolder, pidName } from "./run-lock.ts";
@@ -52,7 +53,7 @@ const formatOldest = 12;
  * leave them behind, or an administrator can add them for a restore.
  */
 const allowedWithoutIdentity =
-  /^(run|tls|backups|lost\+found|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|node-\d+)(\.spare)?$/;
+  /^(run|tls|backups|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|node-\d+)(\.spare)?$/;
 
 /**
  * Creates or opens the data directory and locks it for this process. `prepare` runs under the lock, before the identity
@@ -160,7 +161,7 @@ async function makeFolders(folder: string): Promise<void> {
 async function refuseForeign(dataPath: string): Promise<void> {
   const names = await readdir(dataPath);
   if (names.length === 0 || names.includes(identityName)) return;
-  const foreign = names.filter((name) => !allowedWithoutIdentity.test(name));
+  const foreign = names.filter((name) => !allowedWithoutIdentity.test(name) && !isVolumeFolder(name));
   if (foreign.length === 0) return;
   if (foreign.includes("join.secret")) throw lostIdentity(path.join(dataPath, identityName), "missing");
   throw new HoldfastError(

@@ -12,7 +12,7 @@ import {
   splitAddress,
 } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
-import { decodeSpare, sparePathOf } from "@holdfast/runtime";
+import { decodeSpare, isVolumeFolder, sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";
 import { backupFile } from "./backups/backup-checksum.ts";
 import { backupKeyCopyName } from "./backups/backup-key-file.ts";
@@ -230,7 +230,7 @@ async function mastersIn(dataPath: string): Promise<readonly string[]> {
 async function mayHoldData(folder: string): Promise<boolean> {
   try {
     const names = (await readdir(folder).catch(ignoreMissingFile)) ?? [];
-    return names.some((name) => name !== "lost+found");
+    return names.some((name) => !isVolumeFolder(name));
   } catch (error) {
     if (isSystemError(error)) return true;
     throw error;

@@ -1,8 +1,8 @@
 import { HoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
-import { replaceFile, SpareCopies, type Disk, type Reconcile } from "@holdfast/runtime";
+import { isVolumeFolder, replaceFile, SpareCopies, type Disk, type Reconcile } from "@holdfast/runtime";
 import { overwrite } from "./overwrite.ts";
 
-/** Names that a chunkserver creates in a data directory, and `lost+found`, which a new file system contains. */
+/** Names that a chunkserver creates in a data directory. */
 const ownNames = new Set([
   "node.json",
   "term.json",
@@ -17,7 +17,6 @@ const ownNames = new Set([
   "quarantine",
   "labels",
   "log",
-  "lost+found",
 ]);
 /** Matches the suffixes of spare copies and of unfinished writes. */
 const ownSuffixes = /(\.spare)?(\.new|\.tmp)?$/;
@@ -132,7 +131,7 @@ export class DataDirectories {
   async assertOwn(directory: string): Promise<void> {
     const names = await this.#list(directory);
     if (names.includes("node.json")) return;
-    const foreign = names.filter((name) => !ownNames.has(name.replace(ownSuffixes, "")));
+    const foreign = names.filter((name) => !ownNames.has(name.replace(ownSuffixes, "")) && !isVolumeFolder(name));
     if (foreign.length > 0) {
       throw new HoldfastError(
         "precondition",

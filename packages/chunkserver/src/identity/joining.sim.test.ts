@@ -108,6 +108,13 @@ describe("joining", () => {
     }),
   );
 
+  it("starts in a directory that contains only the file system's snapshots", () =>
+    inWorld(async (fleet) => {
+      await put(fleet, "/data/.snapshot/hourly", "something");
+      await ready(fleet, await fleet.startNode("node-1"));
+      expect(await read(fleet, "/data/.snapshot/hourly")).toBe("something");
+    }));
+
   it("repairs a damaged identity from its spare copy", () =>
     inWorld(async (fleet) => {
       const first = await fleet.startNode("node-1");
