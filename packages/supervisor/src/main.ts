@@ -156,7 +156,12 @@ async function prepareStart(environment: EnvironmentSettings, directory: string)
     return exitCodes.ok;
   }
   // Recovery flags apply to a single start, and must not be repeated when the launcher restarts after a crash.
-  const once = restartReasonOf(environment) && { restore: "", recoverAccount: "", rolledBack: false };
+  const once = restartReasonOf(environment) && {
+    restore: "",
+    recoverAccount: "",
+    rolledBack: false,
+    newBackupKey: false,
+  };
   return { ...read, values: { ...read.values, ...once } };
 }
 

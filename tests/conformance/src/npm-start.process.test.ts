@@ -151,12 +151,13 @@ describe.skipIf(!hasProc)("npm start", () => {
   });
 
   it("continues with nohup, and starts again after kill -9, with nothing lost and the crash as an event", async () => {
-    const start = await NpmStart.create((words) => [...words, "--recover-account", email]);
+    const start = await NpmStart.create((words) => [...words, "--recover-account", email, "--new-backup-key"]);
     process.kill(-(start.child.pid ?? 0), "SIGHUP");
     await start.exited;
     const client = await signIn(start.origins[0] ?? "");
     const files = [randomBytes(100), randomBytes(20_000), randomBytes(5_000_000)];
     for (const [position, bytes] of files.entries()) expect((await client.put(`${position}`, bytes)).status).toBe(201);
+    await waitFor("the backup key", () => start.output.includes("Backups are saved to"), 60_000);
     // The launcher would notice that npm has exited before the restart completes, so a successful restart also shows
     // that the cluster outlives npm.
     process.kill(await start.pid("supervisor"), "SIGKILL");
@@ -172,5 +173,6 @@ describe.skipIf(!hasProc)("npm start", () => {
     process.kill(await start.pid("supervisor"), "SIGTERM");
     await start.allEnd();
     expect(start.output).toContain("Stopped. All data is safe on disk.");
+    expect(start.output).not.toContain("is already the backup key");
   });
 });
