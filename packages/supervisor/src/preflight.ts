@@ -150,16 +150,30 @@ function requireAccess(dataPath: string, mode: number): void {
   try {
     accessSync(existing, mode);
   } catch (error) {
-    if (errorCodeOf(error) !== "EROFS")
-      refuse(
-        cannot(errorMessageOf(error)),
-        "If it belongs to the service's user, run this command with sudo. Otherwise fix its permissions, or choose another folder with --data.",
-      );
+    const isReadOnly = errorCodeOf(error) === "EROFS";
     // systemd sets this variable for its services.
     const isService = process.env["INVOCATION_ID"] !== undefined;
-    const sandbox = ` If only the service cannot write there, run "systemctl edit holdfast" and add ReadWritePaths=${dataPath} under [Service].`;
-    refuse(cannot("its file system is read-only"), `Mount a writable disk or volume there.${isService ? sandbox : ""}`);
+    refuse(
+      cannot(isReadOnly ? "its file system is read-only" : errorMessageOf(error)),
+      accessRemedy(dataPath, { isReadOnly, isService }),
+    );
   }
+}
+
+/** Returns the advice for a data folder that cannot be written. The cause may be the sandbox of the systemd service. */
+export function accessRemedy(
+  dataPath: string,
+  { isReadOnly, isService }: Readonly<Record<"isReadOnly" | "isService", boolean>>,
+): string {
+  const editService = (lines: string): string =>
+    isService
+      ? ` If only the service cannot write there, run "systemctl edit holdfast" and add ${lines} under [Service].`
+      : "";
+  if (isReadOnly) return `Mount a writable disk or volume there.${editService(`ReadWritePaths=${dataPath}`)}`;
+  // ReadWritePaths= cannot reveal a folder that ProtectHome=yes hides.
+  if (isService && /^\/(home|root)\//.test(dataPath))
+    return `Check the folder's permissions.${editService(`the lines ProtectHome=tmpfs and BindPaths=${dataPath}`)}`;
+  return "If it belongs to the service's user, run this command with sudo. Otherwise fix its permissions, or choose another folder with --data.";
 }
 
 function nearestExisting(place: string): string {

@@ -4,6 +4,7 @@ import path from "node:path";
 import type { EnvironmentSettings } from "@holdfast/runtime/node";
 import { afterEach, assert, beforeEach, describe, expect, it } from "vitest";
 import {
+  accessRemedy,
   findGatewayProblems,
   findMachineProblems,
   findUnreadableFiles,
@@ -124,4 +125,10 @@ describe("the data folder", () => {
     await requireVolume(await settingsOf("", ["--data", data]), data, "");
     expect(await readdir(folder)).toEqual(["a.conf"]);
   });
+});
+
+it("tells a service how to reach a data folder in /home, which its sandbox hides", () => {
+  const remedy = (isService: boolean): string => accessRemedy("/home/nas/holdfast", { isReadOnly: false, isService });
+  expect(remedy(true)).toContain("ProtectHome=tmpfs and BindPaths=/home/nas/holdfast");
+  expect(remedy(false)).toContain("run this command with sudo");
 });
