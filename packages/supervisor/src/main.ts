@@ -155,14 +155,10 @@ async function prepareStart(environment: EnvironmentSettings, directory: string)
     );
     return exitCodes.ok;
   }
+  if ((restartReasonOf(environment) ?? "") === "") return read;
   // Recovery flags apply to a single start, and must not be repeated when the launcher restarts after a crash.
-  const once = restartReasonOf(environment) && {
-    restore: "",
-    recoverAccount: "",
-    rolledBack: false,
-    newBackupKey: false,
-  };
-  return { ...read, values: { ...read.values, ...once } };
+  const once = { restore: "", recoverAccount: "", rolledBack: false, newBackupKey: false };
+  return { ...read, values: { ...read.values, ...once }, given: { ...read.given, ...once } };
 }
 
 /** Runs the cluster until it is stopped. Returns the exit code. */
