@@ -85,7 +85,7 @@ ingress:
     enabled: true
     # The Secret with the certificate for all host names. The default is the name of the release followed by -tls.
     secretName: ""
-  # The default annotations let ingress-nginx stream large uploads, and keep paused downloads open.
+  # The default annotations let ingress-nginx stream large uploads and downloads.
   annotations:
     nginx.ingress.kubernetes.io/proxy-body-size: "0"
     nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
