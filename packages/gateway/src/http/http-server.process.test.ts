@@ -4,6 +4,7 @@ import { connect } from "node:net";
 import { expect, test } from "vitest";
 
 const openFilesMax = 200;
+const connectionsMax = openFilesMax / 4;
 
 /** A server that prints its port and opens a file for every request. */
 const program = `
@@ -22,7 +23,13 @@ test.runIf(process.platform === "linux")(
     const server = cleanup.use(spawn("sh", ["-c", command, process.execPath, program], { cwd: import.meta.dirname }));
     const port = Number(String(await once(server.stdout, "data")));
     const open = () => cleanup.adopt(connect(port, "127.0.0.1"), (socket) => socket.destroy());
-    await Promise.all(Array.from({ length: openFilesMax }, () => once(open(), "connect")));
+    // The server has several listening sockets, so it does not accept connections in their order. It has accepted all
+    // of them once it has closed the surplus.
+    const { promise: allAccepted, resolve } = Promise.withResolvers<void>();
+    let openCount = openFilesMax;
+    const countClose = () => --openCount === connectionsMax && resolve();
+    for (let count = 0; count < openFilesMax; count++) open().resume().once("close", countClose);
+    await allAccepted;
     const last = open();
     last.write("GET / HTTP/1.1\r\nHost: drive\r\n\r\n");
     expect(String(await once(last, "data"))).toMatch(/opened$/);
