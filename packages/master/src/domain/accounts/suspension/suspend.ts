@@ -25,8 +25,9 @@ interface Ancestry {
   /** The log positions from which past recoveries continued, oldest first. */
   readonly positions: readonly LogPosition[];
   /**
-   * The machines that ran a master before the last recovery, identified by the hashes of their secrets (see
-   * `RecoveryNoted`). The list is emptied as soon as any machine reports a change that the recovery lost.
+   * The machines that ran a master before the last recovery, identified by the SHA-256 of their secrets. Their recovery
+   * records can show that the recovery lost a change. Once one such change is found, no more records have to be
+   * compared, so the list becomes empty.
    */
   readonly witnesses: readonly Uint8Array[];
   /** The witnesses that have confirmed that they know of no change that the recovery lost. */
