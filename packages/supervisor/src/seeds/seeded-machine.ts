@@ -49,6 +49,11 @@ export class SeededMachine {
   masterAddresses: readonly string[] = [];
   readonly #options: SeededMachineOptions;
   readonly #becameMember = Promise.withResolvers<void>();
+  /**
+   * Cancels the questions of a waiting machine when it is chosen to create the cluster. It also asks itself, and would
+   * not answer until the cluster exists.
+   */
+  readonly #chosen = new AbortController();
   #clusterId: string;
   /** Only a machine that is `waiting` can confirm that it has no cluster, or create one. */
   #phase: "starting" | "waiting" | "founding" | "joining" = "starting";
@@ -85,9 +90,10 @@ export class SeededMachine {
    */
   async untilInvited(): Promise<JoinToken | undefined> {
     const { ownSeed, onWaiting, signal } = this.#options;
+    const askingSignal = AbortSignal.any([signal, this.#chosen.signal]);
     if (this.#phase === "starting") this.#phase = "waiting";
     for (; !this.#isFounding(); await pause(pollMs, signal)) {
-      const answers = await this.#askAll();
+      const answers = await this.#askAll(askingSignal);
       if (this.#isFounding()) break;
       const joining = judgeJoining(answers, ownSeed);
       if (joining.kind === "wrongSecret") throw new HoldfastError("denied", `${joining.reason} Nothing was changed.`);
@@ -186,6 +192,7 @@ export class SeededMachine {
     if (!this.#isWithoutCluster()) return "It is already creating or joining a cluster.";
     this.#phase = "founding";
     this.#foundingId = foundingId;
+    this.#chosen.abort();
     return "";
   }
 

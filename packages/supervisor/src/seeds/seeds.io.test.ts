@@ -12,6 +12,7 @@ import { choosePorts } from "../ports.ts";
 import { readStartSettings } from "../start-settings.ts";
 import { askSeed, listenAsSeed } from "./channel.ts";
 import { initCluster } from "./init.ts";
+import { SeededMachine } from "./seeded-machine.ts";
 
 const [secret, otherSecret] = ["1f".repeat(32), "2e".repeat(32)] as const;
 const hosts = ["127.0.0.2", "127.0.0.3", "127.0.0.4"] as const;
@@ -173,6 +174,36 @@ it("creates one cluster, however many times init runs, and only once every seed 
     identity: founded instanceof Error ? {} : founded?.identity,
   });
   expect(await init(file)).toMatchObject({ isCreated: false });
+});
+
+it("creates the cluster without waiting for the answer to its own question", async () => {
+  const secretFile = await saveSecrets("secret", secret);
+  const ownSeed = seeds[0] ?? "";
+  const machine = new SeededMachine({
+    seeds: [ownSeed],
+    ownSeed,
+    secretFile,
+    dataPath: folder,
+    name: "first",
+    clusterId: "",
+    report: () => undefined,
+    onWaiting: () => undefined,
+    signal: new AbortController().signal,
+  });
+  // The machine's first question to itself is never answered, like one that arrives while it creates the cluster.
+  let requestCount = 0;
+  const answer: typeof machine.answer = (request) =>
+    requestCount++ === 0 ? Promise.withResolvers<never>().promise : machine.answer(request);
+  const listener = await listenAsSeed({ host: hosts[0], port, secretFile, answer, onError: () => undefined });
+  onTestFinished(async () => listener[Symbol.asyncDispose]());
+  let isChosen = false;
+  void machine.untilInvited().then(() => (isChosen = true));
+  await expect.poll(() => requestCount).toBe(1);
+
+  const asking = askSeed(ownSeed, secretFile, { foundingId: "1" });
+  await expect.poll(() => isChosen, { timeout: 10_000 }).toBe(true);
+  machine.becomeMember("ours");
+  expect(await asking).toMatchObject({ response: { clusterId: "ours", foundingId: "1" } });
 });
 
 it("creates no cluster while a machine that is not a seed still belongs to one", async () => {
