@@ -29,6 +29,8 @@ export interface GrantPoolOptions {
   readonly random: Random;
   /** The name of the gateway or client that writes the chunks. */
   readonly owner: string;
+  /** Whether the node at this address runs on the writer's machine. By default, no node does. */
+  readonly isLocal?: (address: string) => boolean;
 }
 
 /** How long to avoid a node after a failure. */
@@ -57,6 +59,8 @@ export class GrantPool {
   readonly #avoidUntilMs = new Map<number, number>();
   readonly #waiters: Waiter[] = [];
   #free: GrantedChunk[] = [];
+  /** The nodes that the leader considered slow when it issued the latest grant. */
+  #slowNodeIds: readonly number[] = [];
   #batchCount = batchCountMin;
   #isFetching = false;
   #isFetchOutdated = false;
@@ -98,7 +102,7 @@ export class GrantPool {
   /** Requests a chunk id for a pack that replaces another pack on the same nodes. Passes on `GrantChunks` errors. */
   async takeInPlaceOf(replacedPackId: bigint, signal: AbortSignal): Promise<GrantedChunk> {
     const [chunk] = await this.#ask({ count: 1, replacedPackId }, signal);
-    return must(chunk, "a grant has a chunk");
+    return this.#inChainOrder(must(chunk, "a grant has a chunk"));
   }
 
   /**
@@ -132,16 +136,25 @@ export class GrantPool {
     return (this.#avoidUntilMs.get(nodeId) ?? 0) > this.#options.clock.monotonicMs();
   }
 
-  /**
-   * Takes the free chunk with the fewest avoided nodes, choosing the oldest if there is a tie. The avoided nodes are
-   * moved to the end of the chunk's chain.
-   */
+  /** Takes the free chunk with the fewest avoided nodes, choosing the oldest if there is a tie. */
   #takeBest(): GrantedChunk | undefined {
     const avoidedCounts = this.#free.map(({ places }) => places.filter(({ nodeId }) => this.isAvoided(nodeId)).length);
     const [best] = this.#free.splice(avoidedCounts.indexOf(Math.min(...avoidedCounts)), 1);
-    if (best === undefined) return undefined;
-    const isGood = ({ nodeId }: ChunkPlace): boolean => !this.isAvoided(nodeId);
-    return { ...best, places: [...best.places.filter(isGood), ...best.places.filter((place) => !isGood(place))] };
+    return best && this.#inChainOrder(best);
+  }
+
+  /**
+   * Orders a chunk's nodes for the chain. Nodes on this machine come first, because the data reaches them without
+   * crossing the network. Slow and avoided nodes come last, even on this machine, because a node delays all nodes after
+   * it.
+   */
+  #inChainOrder(chunk: GrantedChunk): GrantedChunk {
+    const rankOf = ({ nodeId, address }: ChunkPlace): number => {
+      if (this.isAvoided(nodeId)) return 3;
+      if (this.#slowNodeIds.includes(nodeId)) return 2;
+      return this.#options.isLocal?.(address) === true ? 0 : 1;
+    };
+    return { ...chunk, places: chunk.places.toSorted((left, right) => rankOf(left) - rankOf(right)) };
   }
 
   #dropExpired(): void {
@@ -197,6 +210,7 @@ export class GrantPool {
     const askedAtMs = clock.monotonicMs();
     const { outcome } = await masters.execute({ case: "grantChunks", value }, this.#scope(signal));
     const grant = must(outcome?.grant, "a grant's outcome holds the grant");
+    this.#slowNodeIds = grant.slowNodeIds;
     const usableUntilMs = askedAtMs + Number(grant.lifetimeMs) * usableLifeShare;
     return grant.chunks.map(({ chunkId, places }) => ({ chunkId, places, usableUntilMs, copiesMin: grant.copiesMin }));
   }

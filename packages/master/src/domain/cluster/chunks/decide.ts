@@ -89,9 +89,11 @@ export function decideGrantChunks(
       address: must(addressById.get(nodeId), "places are nodes of the cluster"),
     })),
   }));
+  const slowNodeIds = nodes.filter(({ hasWarning }) => hasWarning).map(({ nodeId }) => nodeId);
+  const terms = { expiresAtMs, lifetimeMs: grantLifetimeMs, copiesMin: replicasMin, slowNodeIds };
   return ok({
     events: [{ kind: "chunksGranted", grantId, gateway: command.gateway, chunks, expiresAtMs }],
-    outcome: { grant: { grantId, chunks: places, expiresAtMs, lifetimeMs: grantLifetimeMs, copiesMin: replicasMin } },
+    outcome: { grant: { grantId, chunks: places, ...terms } },
   });
 }
 
