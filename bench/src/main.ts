@@ -4,7 +4,6 @@ import { parseArgs } from "node:util";
 import { measureAppPasswords } from "./accounts/app-passwords.ts";
 import { measureMetadataSize } from "./versus/metadata-size.ts";
 import { measureRealInput } from "./files/real-input.ts";
-import { measureS3 } from "./s3/s3.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
 import { measureSearchInside } from "./files/search-inside.ts";
@@ -25,7 +24,7 @@ import { measureWebDav } from "./webdav/webdav.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
-  // These four print tables of their own.
+  // These three print tables of their own.
   async "noisy-neighbour"() {
     const areGoalsMet = await measureNoisyNeighbour({
       attacks: values.attacks.split(",").map((word) => attackOf(word)),
@@ -35,7 +34,6 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
     if (!areGoalsMet) process.exitCode = 1;
     return [];
   },
-  s3: () => measureS3(versusOptions()).then(() => []),
   versus: () => measureVersus(versusOptions()).then(() => []),
   tracing: () => measureTracing(versusOptions()).then(() => []),
   "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
@@ -105,35 +103,45 @@ function versusOptions(): VersusOptions {
   const absolute = (file: string): string => path.resolve(process.env["INIT_CWD"] ?? "", file);
   const existing = (file: string): string =>
     existsSync(absolute(file)) ? absolute(file) : refuse(`there is no ${file}`);
-  if (values.chart !== undefined) {
-    existing(path.dirname(values.chart));
-    if ((values.weed ?? values.minio) === undefined) refuse("--chart needs --weed or --minio");
-  }
+  for (const file of [values.chart, values.report]) if (file !== undefined) existing(path.dirname(file));
+  if (!["1", "3"].includes(values.machines)) refuse(`--machines takes 1 or 3, not "${values.machines}"`);
+  const isWithPeers = values.machines === "3" && !values.http && !values["no-peers"];
+  if (!isWithPeers && (values.minio ?? values.garage ?? values.weed ?? values.chart) !== undefined)
+    refuse("--minio, --garage, --weed and --chart cannot be combined with --machines 1, --http or --no-peers");
+  const { minio, garage, weed } = values;
   return {
     against: values.against.map(existing),
-    weed: values.weed && existing(values.weed),
-    minio: values.minio && existing(values.minio),
-    pattern: new RegExp(values.workloads),
+    peerPrograms: isWithPeers
+      ? { minio: minio && existing(minio), garage: garage && existing(garage), weed: weed && existing(weed) }
+      : undefined,
+    pattern: values.workloads === undefined ? undefined : new RegExp(values.workloads),
     runCount: Math.ceil(numberOf(values.runs, "runs")),
     scale: numberOf(values.scale, "scale"),
+    machineCount: values.machines === "1" ? 1 : 3,
+    isOnLoopback: values.loopback,
+    protocol: values.http ? "http" : "s3",
     hasProcesses: values.processes,
-    hasHosts: values.hosts,
+    reportFile: values.report && absolute(values.report),
     chartFile: values.chart && absolute(values.chart),
   };
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "s3", "tracing", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "tracing", "search-inside", "webdav" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
-  --weed PATH, --minio PATH
-                      the programs of SeaweedFS and MinIO, for "versus" (MinIO then needs curl) and "s3"
-  --workloads REGEX   only these rows of "versus", "s3" or "tracing", such as "16 KiB down|lookups|at rest"
-  --runs N            "versus", "s3" and "tracing" report the median of N runs, each with new stores (1)
-  --processes         "versus", "s3", "tracing" and "noisy-neighbour" start Holdfast with a process for each role
-  --hosts             "versus" starts Holdfast on hosts in network namespaces, with the gateway away from masters and replicas; needs root
+  --minio PATH, --garage PATH, --weed PATH
+                      the programs of the peers of "versus", if they are not in PATH
+  --no-peers          "versus" measures only Holdfast
+  --machines N        "versus" runs on 3 machines (the default), or on 1 with the defaults of "npm start" and no peers
+  --loopback          "versus" puts its machines on loopback addresses, even if it could use network namespaces
+  --http              "versus" uses Holdfast's HTTP API instead of S3, with additional rows and no peers
+  --workloads REGEX   only these rows of "versus" or "tracing", such as "16 KiB GET|HEAD|memory at rest"
+  --runs N            "versus" and "tracing" report the median of N runs, each with new stores (1)
+  --processes         "versus", "tracing" and "noisy-neighbour" start Holdfast with a process for each role
+  --report FILE       "versus" also writes its report to this file, and updates it after each run
   --chart FILE        "versus" writes its comparison with the peers as an SVG
-  --scale N           "versus", "s3" and "tracing" multiply times and sizes by this, such as 0.1 to try it out (1);
+  --scale N           "versus" and "tracing" multiply times and sizes by this, such as 0.1 to try it out (1);
                       "noisy-neighbour" multiplies only its times
   --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
                       ${attackNames.join(", ")}
@@ -196,12 +204,17 @@ function parseWords() {
       "advertise-host": { type: "string" },
       "no-large": { type: "boolean", default: false },
       against: { type: "string", multiple: true, default: [] },
-      workloads: { type: "string", default: "" },
+      workloads: { type: "string" },
       weed: { type: "string" },
       minio: { type: "string" },
       runs: { type: "string", default: "1" },
       processes: { type: "boolean", default: false },
-      hosts: { type: "boolean", default: false },
+      garage: { type: "string" },
+      "no-peers": { type: "boolean", default: false },
+      machines: { type: "string", default: "3" },
+      loopback: { type: "boolean", default: false },
+      http: { type: "boolean", default: false },
+      report: { type: "string" },
       attacks: { type: "string", default: defaultAttacks.join() },
       chart: { type: "string" },
       scale: { type: "string", default: "1" },
@@ -256,7 +269,7 @@ const options: BenchOptions = {
  * These benchmarks run only when requested by name, because they need minutes of time, gigabytes of space or other
  * programs.
  */
-const rare = ["noisy-neighbour", "scale", "s3", "tracing", "search-inside", "webdav", "second-sync"];
+const rare = ["noisy-neighbour", "scale", "tracing", "search-inside", "webdav", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {

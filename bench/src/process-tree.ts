@@ -34,6 +34,12 @@ export function cpuMsOfEach(pids: readonly number[]): number {
   return 10 * ticks.reduce((sum, field) => sum + Number(field), 0);
 }
 
+/** Returns the processor time that the main threads of these processes have used so far. */
+export function mainThreadCpuMsOf(pids: readonly number[]): number {
+  const ticks = pids.flatMap((pid) => readStat(pid, `task/${pid}/stat`).slice(11, 13));
+  return 10 * ticks.reduce((sum, field) => sum + Number(field), 0);
+}
+
 /**
  * Returns the memory that a process tree uses. Unlike the proportional set size (PSS), this figure does not shrink when
  * an unrelated process runs the same executable.
@@ -56,8 +62,8 @@ export function memoryOf(rootPids: readonly number[]): Memory {
 }
 
 /** The fields of `/proc/PID/stat` that follow the program's name. */
-function readStat(pid: number): readonly string[] {
-  const stat = readProcessFile(pid, "stat");
+function readStat(pid: number, name = "stat"): readonly string[] {
+  const stat = readProcessFile(pid, name);
   return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
 }
 

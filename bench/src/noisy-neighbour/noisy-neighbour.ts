@@ -6,11 +6,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { type EdgeClient, signInAsNewUser } from "@holdfast/tests-conformance";
 import { docxOf, run } from "../../../packages/previews/src/testing/documents.ts";
-import type { Lan } from "../../../tests/chaos/src/cluster/lan.ts";
+import { Lan } from "../../../tests/chaos/src/cluster/lan.ts";
 import { cpuMsOf, memoryOf } from "../process-tree.ts";
 import { describeMachine, describeSteal } from "../report.ts";
 import { Connection } from "../versus/connection.ts";
-import { startLan, thisBuild } from "../versus/holdfast.ts";
+import { startMachines, thisBuild } from "../versus/holdfast.ts";
+import { createLan, networkOn } from "../versus/network.ts";
 import { makeScratchFolder, type Place, requireRoom } from "../versus/store.ts";
 import { attackerNames, type AttackerName, type AttackName, type AttackPlan } from "./attacks.ts";
 import { DriveRequests } from "./drive-requests.ts";
@@ -44,7 +45,6 @@ interface Phases {
 
 const phaseMs = 20_000;
 const roundCount = 3;
-const s3Port = 9000;
 
 /** Times one account's requests with and without attacks, and prints the results. Returns whether all goals were met. */
 export async function measureNoisyNeighbour({ attacks, scale, hasProcesses }: NoisyNeighbourOptions): Promise<boolean> {
@@ -88,22 +88,18 @@ export async function measureNoisyNeighbour({ attacks, scale, hasProcesses }: No
 }
 
 async function start(place: Place, hasProcesses: boolean): Promise<{ scene: Scene; ordinary: OrdinaryAccount }> {
-  const { lan, first, admin, pids } = await startLan(thisBuild, { hasProcesses, hasHosts: true }, place, {
-    joining: { two: "--master yes", three: "--master yes" },
-    clients: attackerNames,
-    settings: { HOLDFAST_S3_PORT: String(s3Port) },
-  });
-  await first.until("three masters and three replicas", async () => {
-    const { masters = [], replication } = (await admin.admin.getStatus({})).status ?? {};
-    return masters.filter(({ isLearner }) => !isLearner).length === 3 && replication === 3;
-  });
+  const missing = await Lan.missing();
+  if (missing !== undefined) throw new Error(`Network namespaces are not available: ${missing}`);
+  const lan = await createLan(place.cleanup, attackerNames);
+  const plan = { network: networkOn(lan), hasProcesses, gateway: "auto" } as const;
+  const { admin, pids, s3Origins } = await startMachines(thisBuild, plan, place);
   const hostile = await signInAsNewUser(admin);
-  const targets = await prepareTargets(hostile, path.join(place.folder, "heavy.docx"));
+  const targets = await prepareTargets(hostile, s3Origins[0] ?? "", path.join(place.folder, "heavy.docx"));
   const scene = { lan, pids, hostile, targets, outcomes: new Map<string, number>() };
   return { scene, ordinary: new OrdinaryAccount(await signInAsNewUser(admin)) };
 }
 
-async function prepareTargets(hostile: EdgeClient, documentFile: string): Promise<Targets> {
+async function prepareTargets(hostile: EdgeClient, s3Origin: string, documentFile: string): Promise<Targets> {
   const { origin, token } = hostile;
   await writeFile(documentFile, docxOf(`<w:p>${run("a")}</w:p>`.repeat(1_500_000)));
   const { accessKeyId, secretAccessKey } = await hostile.devices.createS3Key({ name: "bench" });
@@ -118,7 +114,7 @@ async function prepareTargets(hostile: EdgeClient, documentFile: string): Promis
   return {
     origin,
     token,
-    s3: { origin: `http://${new URL(origin).hostname}:${s3Port}`, accessKeyId, secretAccessKey },
+    s3: { origin: s3Origin, accessKeyId, secretAccessKey },
     largeFileId,
     uploadLink: await createLink({ entryId: await drive.idOf(connection, "/inbox"), isUploadOnly: true }),
     downloadLink: await createLink({ entryId: largeFileId }),

@@ -2,8 +2,8 @@ import { formatNumber, type Row } from "./results.ts";
 
 const width = 760;
 const margin = 20;
-const barLeft = 230;
-const barWidthMax = 400;
+const barLeft = 270;
+const barWidthMax = 370;
 const barHeight = 14;
 const groupGap = 14;
 
@@ -11,13 +11,13 @@ const groupGap = 14;
 const style = `
 svg { font: 13px system-ui, sans-serif; fill: #1c1d1f }
 .ground { fill: #ffffff; stroke: #deded8 } .heading { font-weight: 600 } .value { font-size: 11px }
-.store-0 { fill: #1f5fa8 } .store-1 { fill: #e09a62 } .store-2 { fill: #85857c }
+.store-0 { fill: #1f5fa8 } .store-1 { fill: #e09a62 } .store-2 { fill: #85857c } .store-3 { fill: #3d9a7c }
 @media (prefers-color-scheme: dark) {
   svg { fill: #ecedee } .ground { fill: #1b1d20; stroke: #2e3136 }
-  .store-0 { fill: #7fb3ee } .store-1 { fill: #c2773f } .store-2 { fill: #747a83 }
+  .store-0 { fill: #7fb3ee } .store-1 { fill: #c2773f } .store-2 { fill: #747a83 } .store-3 { fill: #4fb596 }
 }`;
 
-/** Draws an SVG chart for up to three stores. Each row becomes a group of bars, which is scaled to its longest bar. */
+/** Draws an SVG chart for up to four stores. Each row becomes a group of bars, which is scaled to its longest bar. */
 export function drawChart(names: readonly string[], rows: readonly Row[]): string {
   const shapes = names.flatMap((name, position) => [
     `<rect class="store-${position}" x="${barLeft + 120 * position}" y="${margin}" width="12" height="12" rx="2"/>`,
@@ -35,7 +35,7 @@ export function drawChart(names: readonly string[], rows: readonly Row[]): strin
   }
   const height = top - groupGap + margin;
   return `<svg xmlns="http://www.w3.org/2000/svg" role="img" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">
-<title>Speed, memory and processor time of ${names.join(", ")}</title>
+<title>Speed, memory and processor time of ${names.join(", ")} on three machines</title>
 <style>${style}
 </style>
 <rect class="ground" x="0.5" y="0.5" width="${width - 1}" height="${height - 1}" rx="8"/>
@@ -45,9 +45,9 @@ ${shapes.join("\n")}
 }
 
 function drawRow({ what, unit, values }: Row, top: number): readonly string[] {
-  const longest = Math.max(...values) || 1;
+  const longest = Math.max(...values.map((value) => value ?? 0)) || 1;
   const bars = values.flatMap((value, position) => {
-    const [y, length] = [top + position * barHeight, Math.max(1, Math.round((barWidthMax * value) / longest))];
+    const [y, length] = [top + position * barHeight, Math.max(1, Math.round((barWidthMax * (value ?? 0)) / longest))];
     return [
       `<rect class="store-${position}" x="${barLeft}" y="${y}" width="${length}" height="${barHeight - 2}" rx="2"/>`,
       `<text class="value" x="${barLeft + length + 6}" y="${y + 10}">${formatNumber(value)} ${unit}</text>`,

@@ -10,6 +10,8 @@ export interface Request {
   readonly body?: readonly Uint8Array[];
   /** Keeps the body of a successful response. Otherwise its bytes are only counted. */
   readonly isBodyKept?: boolean;
+  /** The request fails unless the body of the response consists of exactly these bytes. */
+  readonly expectedBody?: readonly Uint8Array[];
 }
 
 export interface Response {
@@ -19,6 +21,14 @@ export interface Response {
   readonly body: Buffer;
   /** The ETag including its quotes, or an empty string if the response has none. */
   readonly etag: string;
+}
+
+/** A store reported success, but its answer was wrong. Unlike other failures, this ends the benchmark. */
+export class WrongAnswer extends Error {}
+
+/** Throws `WrongAnswer` unless the value is the expected one. */
+export function expectSame<Value extends number | string>(found: Value | undefined, wanted: Value): void {
+  if (found !== wanted) throw new WrongAnswer(`expected ${wanted}, but got ${found}`);
 }
 
 interface Exchange extends PromiseWithResolvers<Response> {
@@ -32,6 +42,9 @@ interface Exchange extends PromiseWithResolvers<Response> {
   /** The bytes that remain of the body, or of its current chunk. */
   remainingBytes: number;
   sizeBytes: number;
+  /** The part of `request.expectedBody` that has not arrived yet, with the next piece last. */
+  readonly awaitedPieces: Uint8Array[];
+  isBodyWrong: boolean;
 }
 
 /** All connections share this read buffer. Each read is processed before the next one starts. */
@@ -44,13 +57,14 @@ const silenceMsMax = 120_000;
  * for every read and creates streams for every request.
  */
 export class Connection {
+  /** The server's host and port, as in the Host header. */
+  readonly host: string;
   readonly #socket: Socket;
-  readonly #host: string;
   #exchange: Exchange | undefined;
   #line = "";
 
   private constructor({ host, hostname, port }: URL) {
-    this.#host = host;
+    this.host = host;
     const callback = (length: number): boolean => {
       this.#read(readBuffer.subarray(0, length));
       return true;
@@ -74,7 +88,7 @@ export class Connection {
 
   /** Rejects unless the status is 2xx and the whole body has arrived. */
   send(request: Request): Promise<Response> {
-    if (this.#socket.destroyed) return Promise.reject(new Error(`${this.#host} closed the connection`));
+    if (this.#socket.destroyed) return Promise.reject(new Error(`${this.host} closed the connection`));
     const { method, target, headers = "", body } = request;
     const { promise, resolve, reject } = Promise.withResolvers<Response>();
     this.#exchange = {
@@ -89,10 +103,12 @@ export class Connection {
       contentLength: undefined,
       remainingBytes: 0,
       sizeBytes: 0,
+      awaitedPieces: request.expectedBody?.filter(({ length }) => length > 0).reverse() ?? [],
+      isBodyWrong: false,
     };
     const length = body === undefined ? "" : `Content-Length: ${sizeOf(body)}\r\n`;
     this.#socket.cork();
-    this.#socket.write(`${method} ${target} HTTP/1.1\r\nHost: ${this.#host}\r\n${headers}${length}\r\n`, "latin1");
+    this.#socket.write(`${method} ${target} HTTP/1.1\r\nHost: ${this.host}\r\n${headers}${length}\r\n`, "latin1");
     for (const piece of body ?? []) this.#socket.write(piece);
     this.#socket.uncork();
     return promise;
@@ -115,6 +131,8 @@ export class Connection {
     const count = Math.min(exchange.remainingBytes, bytes.length - at);
     if (exchange.request.isBodyKept === true || exchange.status >= 300)
       exchange.pieces.push(Buffer.from(bytes.subarray(at, at + count)));
+    if (exchange.request.expectedBody !== undefined)
+      exchange.isBodyWrong ||= !takeAwaited(exchange.awaitedPieces, bytes.subarray(at, at + count));
     exchange.remainingBytes -= count;
     exchange.sizeBytes += count;
     if (exchange.sizeBytes === exchange.contentLength) this.#finish(exchange);
@@ -163,14 +181,46 @@ export class Connection {
     else exchange.remainingBytes = contentLength;
   }
 
-  #finish({ request, status, sizeBytes, etag, pieces, resolve, reject }: Exchange): void {
+  #finish({ request, status, sizeBytes, etag, pieces, awaitedPieces, isBodyWrong, resolve, reject }: Exchange): void {
     this.#exchange = undefined;
     const body = Buffer.concat(pieces);
-    if (status >= 200 && status < 300) resolve({ sizeBytes, body, etag });
-    else reject(new Error(`${request.method} ${request.target}: HTTP ${status} ${body.toString().slice(0, 300)}`));
+    const { method, target } = request;
+    if (status < 200 || status >= 300)
+      reject(new Error(`${method} ${target}: HTTP ${status} ${body.toString().slice(0, 300)}`));
+    else if (isBodyWrong || awaitedPieces.length > 0)
+      reject(new WrongAnswer(`${method} ${target} returned wrong bytes`));
+    else resolve({ sizeBytes, body, etag });
   }
+}
+
+/** Compares bytes with the next awaited pieces without copying them, and removes the pieces that have arrived. */
+function takeAwaited(awaitedPieces: Uint8Array[], bytes: Buffer): boolean {
+  for (let at = 0; at < bytes.length;) {
+    const piece = awaitedPieces.pop();
+    if (piece === undefined) return false;
+    const count = Math.min(piece.length, bytes.length - at);
+    if (bytes.compare(piece, 0, count, at, at + count) !== 0) return false;
+    if (count < piece.length) awaitedPieces.push(piece.subarray(count));
+    at += count;
+  }
+  return true;
 }
 
 function sizeOf(body: readonly Uint8Array[]): number {
   return body.reduce((sum, piece) => sum + piece.length, 0);
+}
+
+/** Does the work for every item, using several connections that are spread over the origins. */
+export async function forEachItem<Item>(
+  origins: readonly string[],
+  connectionCount: number,
+  items: readonly Item[],
+  work: (connection: Connection, item: Item, position: number) => Promise<unknown>,
+): Promise<void> {
+  const waiting = items.entries();
+  const runClient = async (_: unknown, number: number): Promise<void> => {
+    using connection = await Connection.open(origins[number % origins.length] ?? "");
+    for (const [position, item] of waiting) await work(connection, item, position);
+  };
+  await Promise.all(Array.from({ length: connectionCount }, runClient));
 }

@@ -1,42 +1,42 @@
-import { execFileSync } from "node:child_process";
+/** Starts a build of Holdfast on one machine or on three. */
+import { execFile, execFileSync } from "node:child_process";
 import path from "node:path";
-import type * as conformance from "@holdfast/tests-conformance";
-import { type EdgeClient, freePort, signIn, testUser } from "@holdfast/tests-conformance";
-import { Lan } from "../../../tests/chaos/src/cluster/lan.ts";
-import { clearLeftovers } from "../../../tests/chaos/src/cluster/leftovers.ts";
-import { Connection } from "./connection.ts";
-import {
-  binaryContent,
-  deepFolder,
-  type Place,
-  type S3Service,
-  type Server,
-  startServer,
-  type Store,
-} from "./store.ts";
+import { promisify } from "node:util";
+import { type EdgeClient, freePorts, signIn, testUser } from "@holdfast/tests-conformance";
+import { processTree } from "../process-tree.ts";
+import { openDrive } from "./http-api.ts";
+import type { Machine, Network } from "./network.ts";
+import { openBucket } from "./s3-api.ts";
+import { type Place, startServer, type Store } from "./store.ts";
 
 /** A checkout with its packages installed. */
 export interface Build {
   readonly name: string;
   readonly checkout: string;
-  /** Additional environment variables for a cluster on one machine. */
+  /** Additional environment variables. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 
 export interface Layout {
-  /** Starts Holdfast with `--processes`. Builds without that flag always use separate processes. */
+  /** If this is undefined, the whole cluster runs on one machine, with the defaults of `npm start`. */
+  readonly network: Network | undefined;
+  /** Starts Holdfast with `--processes`. */
   readonly hasProcesses: boolean;
-  /** Runs the cluster on hosts in network namespaces instead of on one machine. */
-  readonly hasHosts: boolean;
+  /** The API that the workloads use. */
+  readonly protocol: "s3" | "http";
 }
 
 interface Cluster extends Pick<Store, "pids" | "description" | "verify"> {
-  readonly client: EdgeClient;
+  /** The administrator, signed in at the first machine. */
+  readonly admin: EdgeClient;
+  readonly httpOrigins: readonly string[];
+  readonly s3Origins: readonly string[];
 }
 
 export const thisBuild: Build = { name: "Holdfast", checkout: path.join(import.meta.dirname, "../../..") };
 
 const account = { DFS_DEFAULT_USER_EMAIL: testUser.email, DFS_DEFAULT_USER_PASSWORD: testUser.password };
+const syncs = "It syncs at least two replicas and the log of two masters";
 
 /** Names another checkout by its commit. */
 export function buildOf(checkout: string): Build {
@@ -44,168 +44,112 @@ export function buildOf(checkout: string): Build {
   return { name, checkout: path.resolve(checkout) };
 }
 
-/**
- * Starts a build with its own launcher, as `npm start` does. A single-machine cluster stores its data in the `data`
- * subfolder of `place.folder`.
- */
+/** Starts a build. A cluster on one machine stores its data in the `data` subfolder of `place.folder`. */
 export async function startHoldfast(build: Build, layout: Layout, place: Place): Promise<Store> {
-  return storeOf(build, await (layout.hasHosts ? startHosts : startMachine)(build, layout, place), place);
+  const { network, hasProcesses, protocol } = layout;
+  const { admin, httpOrigins, s3Origins, ...cluster } = await (network === undefined
+    ? startOneMachine(build, hasProcesses, place)
+    : startMachines(build, { network, hasProcesses, gateway: "yes" }, place));
+  const store = { ...cluster, name: build.name, hasMainThread: !hasProcesses };
+  if (protocol === "s3") {
+    const { accessKeyId, secretAccessKey } = await admin.devices.createS3Key({ name: "bench" });
+    return { ...store, origins: s3Origins, api: await openBucket(s3Origins, { accessKeyId, secretAccessKey }) };
+  }
+  const putTree = (localPath: string, name: string) =>
+    runCommandLine(build, admin, place, ["put", "-r", `${localPath}/.`, `/${name}`]);
+  return { ...store, origins: httpOrigins, api: { ...(await openDrive(admin)), putTree } };
 }
 
-/** Starts this build on one machine, and returns clients for its S3 API and its own HTTP API. */
-export async function startHoldfastS3(layout: Layout, place: Place): Promise<{ s3: S3Service; own: Store }> {
-  const s3Port = await freePort();
-  const cluster = await startMachine(thisBuild, layout, place, { HOLDFAST_S3_PORT: String(s3Port) });
-  const own = await storeOf(thisBuild, cluster, place);
-  using connection = await Connection.open(own.origin);
-  const { body } = await connection.send({
-    method: "POST",
-    target: "/holdfast.devices.v1.DeviceService/CreateS3Key",
-    headers: `Authorization: Bearer ${cluster.client.token}\r\nContent-Type: application/json\r\n`,
-    body: [Buffer.from(JSON.stringify({ name: "bench" }))],
-    isBodyKept: true,
-  });
-  const { accessKeyId, secretAccessKey } = JSON.parse(body.toString()) as S3Service;
-  const { name, description, pids } = own;
-  return { own, s3: { name, description, pids, origin: `http://127.0.0.1:${s3Port}`, accessKeyId, secretAccessKey } };
-}
-
-async function storeOf(build: Build, { client, ...cluster }: Cluster, place: Place): Promise<Store> {
-  const authorization = `Authorization: Bearer ${client.token}\r\n`;
-  const call = async <Answer>(connection: Connection, method: string, message: object): Promise<Answer> => {
-    const { body } = await connection.send({
-      method: "POST",
-      target: `/holdfast.drive.v1.DriveService/${method}`,
-      headers: `${authorization}Content-Type: application/json\r\n`,
-      body: [Buffer.from(JSON.stringify(message))],
-      isBodyKept: true,
-    });
-    return JSON.parse(body.toString()) as Answer;
-  };
-  type WithEntry = { readonly entry: { readonly entryId: string; readonly sizeBytes: string } };
-  using first = await Connection.open(client.origin);
-  let folderId = "0";
-  for (const name of deepFolder.split("/").slice(1))
-    folderId = (await call<WithEntry>(first, "CreateFolder", { parentId: folderId, name })).entry.entryId;
+async function startOneMachine(build: Build, hasProcesses: boolean, place: Place): Promise<Cluster> {
+  const machine: Machine = { name: "one", address: "127.0.0.1", inside: (command) => command };
+  const settings = { ...account, HOLDFAST_PROCESSES: String(hasProcesses) };
+  const { pid, httpOrigin, s3Origin } = await launch(build, machine, settings, place);
   return {
-    ...cluster,
-    name: build.name,
-    origin: client.origin,
-    async upload(connection, folder, name, body) {
-      const target = `/api/v1/files?parent=${folder === "" ? 0 : folderId}&name=${name}`;
-      const headers = authorization + binaryContent;
-      const response = await connection.send({ method: "PUT", target, headers, body, isBodyKept: true });
-      const { entryId } = JSON.parse(response.body.toString()) as { readonly entryId: string };
-      return { path: `${folder}/${name}`, target: `/api/v1/files/${entryId}/content` };
-    },
-    download: (connection, { target }, isBodyKept = false) =>
-      connection.send({ method: "GET", target, headers: authorization, isBodyKept }),
-    lookUp: async (connection, file) =>
-      Number((await call<WithEntry>(connection, "GetEntry", { path: file.path })).entry.sizeBytes),
-    createFolder: (connection, name) => call(connection, "CreateFolder", { name }),
-    listPage: async (connection, offset) =>
-      (await call<{ readonly entries: readonly unknown[] }>(connection, "ListFolder", { folderId, offset })).entries
-        .length,
-    putTree: (localPath, name) => runCommandLine(build, client, place, ["put", "-r", `${localPath}/.`, `/${name}`]),
+    description: `\`npm start\`: three masters, four nodes and a gateway; three replicas. ${syncs}.`,
+    pids: [pid],
+    admin: await signIn(httpOrigin),
+    httpOrigins: [httpOrigin],
+    s3Origins: [s3Origin],
   };
 }
 
-async function startMachine(
-  build: Build,
-  layout: Layout,
-  place: Place,
-  settings: Readonly<Record<string, string>> = {},
-): Promise<Cluster> {
-  const port = await freePort();
-  const { pid } = await launch(place, npmStart(build, `--port ${port}`), layout, {
-    ...account,
-    ...build.settings,
-    ...settings,
-  });
-  const description = "`npm start`: three masters, four nodes and a gateway; three replicas";
-  return { pids: [pid], description, client: await signIn(`http://127.0.0.1:${port}`) };
+interface MachinesPlan {
+  readonly network: Network;
+  readonly hasProcesses: boolean;
+  /** The value of `--gateway` for the machines that join. */
+  readonly gateway: "yes" | "auto";
 }
 
-/**
- * Starts three hosts with one master and one node each. The gateway under test runs on a fourth host, whose node is
- * drained. Every call to a master or a node therefore crosses the network, regardless of which master is the leader.
- */
-async function startHosts(build: Build, layout: Layout, place: Place): Promise<Cluster> {
-  const inside = "--master yes --gateway no";
-  const joining = { two: inside, three: inside, front: "--master no --gateway yes" };
-  const { lan, first, admin, pids } = await startLan(build, layout, place, { joining });
-  await runCommandLine(build, admin, place, ["admin", "node", "drain", "front", "--wait", "--yes"]);
+/** Starts a master and a node on each machine. The first machine creates the cluster, and the others join it. */
+export async function startMachines(build: Build, plan: MachinesPlan, place: Place): Promise<Cluster> {
+  const [firstMachine, ...otherMachines] = plan.network.machines;
+  if (firstMachine === undefined) throw new Error("The network has no machines.");
+  const start = (machine: Machine, settings: Readonly<Record<string, string>>) => {
+    const own = {
+      HOLDFAST_NAME: machine.name,
+      HOLDFAST_ADVERTISE_HOST: machine.address,
+      HOLDFAST_PROCESSES: String(plan.hasProcesses),
+    };
+    return launch(build, machine, { ...own, ...settings }, { ...place, folder: path.join(place.folder, machine.name) });
+  };
+  const first = await start(firstMachine, {
+    ...account,
+    HOLDFAST_MASTERS: "1",
+    HOLDFAST_CHUNKSERVERS: "1",
+    HOLDFAST_PRESET: "production",
+  });
+  const admin = await signIn(first.httpOrigin);
+  const started = [first];
+  for (const machine of otherMachines) {
+    const token = /hfj_\S+/.exec(await runCommandLine(build, admin, place, ["admin", "machine", "add"]))?.[0] ?? "";
+    started.push(
+      await start(machine, { HOLDFAST_JOIN: token, HOLDFAST_MASTER: "yes", HOLDFAST_GATEWAY: plan.gateway }),
+    );
+  }
   const isAsDescribed = async (): Promise<boolean> => {
     const { masters = [], nodes = [], replication } = (await admin.admin.getStatus({})).status ?? {};
     const voters = masters.filter(({ role, isLearner }) => ["leader", "follower"].includes(role) && !isLearner);
-    const isFrontEmpty = nodes.some(({ name, chunkCount }) => name === "front" && Number(chunkCount) === 0);
-    return voters.length === 3 && replication === 3 && isFrontEmpty;
+    return voters.length === 3 && nodes.length === 3 && replication === 3;
   };
-  const verify = () => first.until("three masters, three replicas, and none at the gateway", isAsDescribed);
+  const verify = () => first.until("three masters, three nodes and three replicas", isAsDescribed);
   await verify();
-  const description = "three hosts with a master and a node each, the gateway on a fourth; three replicas";
-  return { pids, description, verify, client: await signIn(`http://${lan.addressOf("front")}:8080`) };
-}
-
-interface LanPlan {
-  /** The machines that join the machine "one", by name, with their flags. */
-  readonly joining: Readonly<Record<string, string>>;
-  /** The names of additional hosts, on which nothing is started. */
-  readonly clients?: readonly string[];
-  /** Environment variables for the machine "one". */
-  readonly settings?: Readonly<Record<string, string>>;
-}
-
-/** Starts a cluster whose machines are network namespaces. Gateways listen on port 8080. Rejects without root. */
-export async function startLan(
-  build: Build,
-  layout: Layout,
-  place: Place,
-  { joining, clients = [], settings = {} }: LanPlan,
-): Promise<{ lan: Lan; first: Server; admin: EdgeClient; pids: readonly number[] }> {
-  const missing = await Lan.missing();
-  if (missing !== undefined) throw new Error(`Hosts in network namespaces are not available: ${missing}`);
-  await clearLeftovers();
-  const names = ["one", ...Object.keys(joining), ...clients];
-  const lan = place.cleanup.adopt(await Lan.create(names), (made) => made.destroy());
-  const start = (name: string, flags: string, variables: Readonly<Record<string, string>>) => {
-    const own = `--name ${name} --advertise-host ${lan.addressOf(name)} --host 0.0.0.0 --base-port 7300`;
-    const command = lan.inside(name, npmStart(build, `${own} ${flags}`));
-    return launch({ ...place, folder: path.join(place.folder, name) }, command, layout, variables);
+  return {
+    description: `A master, a node and a gateway on each machine; three replicas; mutual TLS. ${syncs}.`,
+    pids: started.map(({ pid }) => pid),
+    admin,
+    httpOrigins: started.map(({ httpOrigin }) => httpOrigin),
+    s3Origins: started.map(({ s3Origin }) => s3Origin),
+    verify,
   };
-  const first = await start("one", "--masters 1 --chunkservers 1 --preset production", { ...account, ...settings });
-  const admin = await signIn(`http://${lan.addressOf("one")}:8080`);
-  const pids = [first.pid];
-  for (const [name, flags] of Object.entries(joining)) {
-    const line = await runCommandLine(build, admin, place, ["admin", "machine", "add"]);
-    pids.push((await start(name, flags, { HOLDFAST_JOIN: /hfj_\S+/.exec(line)?.[0] ?? "" })).pid);
-  }
-  return { lan, first, admin, pids };
 }
 
-function npmStart({ checkout }: Build, flags: string): readonly string[] {
-  const inCheckout = (file: string): string => path.join(checkout, file);
-  return [inCheckout("node_modules/nodejs/bin/node"), inCheckout("tools/launch.mjs"), "start", ...flags.split(" ")];
-}
-
-async function launch(
-  place: Place,
-  command: readonly string[],
-  { hasProcesses }: Layout,
-  settings: Readonly<Record<string, string>>,
-): Promise<Server> {
+/** Starts one machine with the build's own launcher, which builds what is missing and chooses Node's options. */
+async function launch(build: Build, machine: Machine, settings: Readonly<Record<string, string>>, place: Place) {
+  const [port, s3Port] = await freePorts(2);
+  const command = ["node_modules/nodejs/bin/node", "tools/launch.mjs"].map((file) => path.join(build.checkout, file));
   const own = {
     HOLDFAST_DATA: path.join(place.folder, "data"),
-    // These settings are passed as environment variables, because earlier builds ignore unknown variables but would
-    // refuse unknown flags.
-    HOLDFAST_S3_PORT: "0",
-    ...(hasProcesses ? { HOLDFAST_PROCESSES: "true" } : {}),
+    HOLDFAST_HOST: machine.address,
+    HOLDFAST_PORT: String(port),
+    HOLDFAST_S3_PORT: String(s3Port),
     // The launcher then ends with this process.
     npm_lifecycle_event: "start",
   };
-  const server = await startServer(place, command, { ...own, ...settings }, "SIGTERM");
-  await server.until("its ready line", (output) => output.includes("Holdfast is ready"));
-  return server;
+  const launcher = await startServer(
+    place,
+    machine.inside([...command, "start"]),
+    { ...own, ...build.settings, ...settings },
+    "SIGTERM",
+  );
+  await launcher.until("its ready line", (output) => output.includes("Holdfast is ready"));
+  // The launcher is not measured, because an installed Holdfast runs without it.
+  const [, pid = 0] = processTree([launcher.pid]);
+  return {
+    ...launcher,
+    pid,
+    httpOrigin: `http://${machine.address}:${port}`,
+    s3Origin: `http://${machine.address}:${s3Port}`,
+  };
 }
 
 /** Runs the build's own `holdfast` and returns its output. */
@@ -215,8 +159,14 @@ async function runCommandLine(
   { folder }: Place,
   words: readonly string[],
 ): Promise<string> {
-  const own = (await import(path.join(checkout, "tests/conformance/src/index.ts"))) as typeof conformance;
-  const bundles = `--import=${path.join(checkout, "tools/bundles.mjs")}`;
-  const environment = { HOLDFAST_SERVER: origin, HOLDFAST_TOKEN: token, NODE_OPTIONS: bundles };
-  return (await new own.CommandLine(path.join(folder, "profile")).ok(words, { environment })).stdout.toString();
+  const inCheckout = (file: string): string => path.join(checkout, file);
+  const env = {
+    ...process.env,
+    HOLDFAST_SERVER: origin,
+    HOLDFAST_TOKEN: token,
+    XDG_CONFIG_HOME: path.join(folder, "profile"),
+    NODE_OPTIONS: `--import=${inCheckout("tools/bundles.mjs")}`,
+  };
+  const parameters = [inCheckout("packages/cli/src/main.ts"), ...words];
+  return (await promisify(execFile)(inCheckout("node_modules/nodejs/bin/node"), parameters, { env })).stdout;
 }

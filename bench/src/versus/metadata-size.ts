@@ -1,11 +1,11 @@
-import { randomBytes } from "node:crypto";
 import { mkdtempDisposable, readdir, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { KeyValueChange } from "@holdfast/runtime";
 import { openLevelStore } from "@holdfast/runtime/node";
 import type { Measurement } from "../measurement.ts";
-import { Connection } from "./connection.ts";
+import { forEachItem } from "./connection.ts";
+import { newContent } from "./content.ts";
 import { buildOf, startHoldfast, thisBuild } from "./holdfast.ts";
 
 /**
@@ -23,14 +23,12 @@ export async function measureMetadataSize(
   for (const build of [thisBuild, ...against.map(buildOf)]) {
     await using folder = await mkdtempDisposable(path.join(tmpdir(), "holdfast-metadata-"));
     await using running = new AsyncDisposableStack();
-    const layout = { hasProcesses: false, hasHosts: false };
+    const layout = { network: undefined, hasProcesses: false, protocol: "http" } as const;
     const cluster = await startHoldfast(build, layout, { folder: folder.path, cleanup: running });
-    let number = 0;
-    const runClient = async (): Promise<void> => {
-      using connection = await Connection.open(cluster.origin);
-      while (number < fileCount) await cluster.upload(connection, "", `file-${number++}.jpg`, [randomBytes(16_384)]);
-    };
-    await Promise.all(Array.from({ length: 16 }, runClient));
+    const names = Array.from({ length: fileCount }, (_, number) => `file-${number}.jpg`);
+    await forEachItem(cluster.origins, 16, names, (connection, name) =>
+      cluster.api.upload(connection, "", name, newContent(16_384)),
+    );
     await running.disposeAsync();
     const store = await openLevelStore(path.join(folder.path, "data/master-1/projections"));
     const rows: KeyValueChange[] = [];

@@ -1,168 +1,221 @@
-import { execFile } from "node:child_process";
+/** Starts the other stores on three machines. Each of them survives the loss of one machine, and is asked to sync. */
 import { randomBytes } from "node:crypto";
-import { writeFile } from "node:fs/promises";
+import { existsSync, globSync, rmSync } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { promisify } from "node:util";
 import { freePort, freePorts } from "@holdfast/tests-conformance";
-import { Connection } from "./connection.ts";
-import { binaryContent, type Place, type S3Service, type Server, startServer, type Store } from "./store.ts";
+import { runCommand } from "../../../tests/chaos/src/cluster/run-command.ts";
+import type { Machine, Network } from "./network.ts";
+import { openBucket } from "./s3-api.ts";
+import type { Credentials } from "./signing-client.ts";
+import { type Place, type Server, startServer, type Store } from "./store.ts";
 
-const run = promisify(execFile);
+/** The paths of the peers' programs. A program without a path is looked up in PATH. */
+export type PeerPrograms = Readonly<Record<"minio" | "garage" | "weed", string | undefined>>;
 
-/** Starts a master, four volume servers and a filer. */
-async function launchSeaweed(program: string, { folder, cleanup }: Place) {
-  const start = async (name: string, words: string) => {
-    const [port, grpcPort] = await freePorts(2);
-    const command = [program, ...`-logdir=. ${words} -ip=127.0.0.1 -port=${port} -port.grpc=${grpcPort}`.split(" ")];
-    return { port, grpcPort, ...(await startServer({ folder: path.join(folder, name), cleanup }, command)) };
-  };
-  const master = await start("master", "master -mdir=. -peers=none -defaultReplication=002");
-  const address = `127.0.0.1:${master.port}.${master.grpcPort}`;
-  const pids = [master.pid];
-  for (const number of [1, 2, 3, 4])
-    pids.push((await start(`volume-${number}`, `volume -dir=. -max=20 -mserver=${address}`)).pid);
-  // If volumes were created before all servers had registered, one server would have no work.
-  await master.until("its four volume servers", (output) => output.split("added volume server").length > 4);
-  const filer = await start("filer", `filer -master=${address} -defaultReplicaPlacement=002 -localSocket=filer.sock`);
-  const version = /\d+\.\d+/.exec((await run(program, ["version"])).stdout)?.[0] ?? "";
-  const description = `${version}: a master, four volume servers and a filer; three replicas`;
-  return { master, address, filer, description, pids: [...pids, filer.pid] };
+export interface Peers {
+  readonly starts: readonly ((network: Network, place: Place) => Promise<Store>)[];
+  /** A sentence for each peer that is not installed. */
+  readonly omissions: readonly string[];
 }
 
-/** Starts SeaweedFS. Every upload asks for three replicas and `fsync`. */
-export async function startSeaweed(program: string, place: Place): Promise<Store> {
-  const { filer, description, pids } = await launchSeaweed(program, place);
-  const store: Store = {
-    name: "SeaweedFS",
-    description: `${description}, \`fsync=true\`; no sign-in`,
-    pids,
-    ...byPath(`http://127.0.0.1:${filer.port}`, "", "?fsync=true"),
-  };
-  await filer.until("its first uploads", () => takesUploads(store));
-  return store;
-}
+const peers = [
+  { name: "MinIO", command: "minio", start: startMinio },
+  { name: "Garage", command: "garage", start: startGarage },
+  { name: "SeaweedFS", command: "weed", start: startSeaweed },
+] as const;
 
-/**
- * Starts SeaweedFS with its S3 server and with a storage rule that requests `fsync`. In version 4.18, the S3 server
- * ignores that rule, so uploads only reach the page cache. SeaweedFS fixed this in pull request 10906, in August 2026.
- */
-export async function startSeaweedS3(program: string, place: Place): Promise<S3Service> {
-  const [port, grpcPort] = await freePorts(2);
-  const [accessKey, secretKey] = ["bench", randomBytes(16).toString("hex")];
-  const identity = { name: "bench", credentials: [{ accessKey, secretKey }], actions: ["Admin"] };
-  const { master, address, filer, description, pids } = await launchSeaweed(program, place);
-  const filerFlag = `-filer=127.0.0.1:${filer.port}.${filer.grpcPort}`;
-  await writeFile(path.join(place.folder, "s3.json"), JSON.stringify({ identities: [identity] }));
-  const flags = `-ip.bind=127.0.0.1 -port=${port} -port.grpc=${grpcPort} -port.iceberg=0 -config=s3.json -localSocket=s3.sock`;
-  const s3 = await startServer(place, [program, "-logdir=.", "s3", filerFlag, ...flags.split(" ")]);
-  const origin = `http://127.0.0.1:${port}`;
-  await s3.until("its S3 port", () => isFulfilled(fetch(origin)));
-  const shell = run(program, ["shell", `-master=${address}`, filerFlag]);
-  shell.child.stdin?.end("fs.configure -locationPrefix=/buckets/ -replication=002 -fsync -apply\n");
-  if (!/"fsync": +true/.test((await shell).stdout)) throw new Error("SeaweedFS has not taken the rule for fsync");
-  const hasThreeReplicas = async (): Promise<boolean> => {
-    const volumes = await (await fetch(`http://127.0.0.1:${master.port}/vol/status`)).text();
-    const replicas = [...Map.groupBy(volumes.match(/"Id": ?\d+/g) ?? [], String).values()];
-    return replicas.length > 0 && replicas.every(({ length }) => length === 3);
-  };
+export function findPeers(programs: PeerPrograms): Peers {
+  const folders = (process.env["PATH"] ?? "").split(path.delimiter);
+  const found = peers.map((peer) => ({
+    ...peer,
+    program:
+      programs[peer.command] ??
+      folders.map((folder) => path.resolve(folder, peer.command)).find((file) => existsSync(file)),
+  }));
   return {
-    name: "SeaweedFS",
-    description: `${description}; a rule asks for \`fsync\`, which the S3 of 4.18 ignores`,
-    origin,
-    pids: [...pids, s3.pid],
-    accessKeyId: accessKey,
-    secretAccessKey: secretKey,
-    verify: () => master.until("three replicas of each volume", hasThreeReplicas),
+    starts: found.flatMap(({ program, start }) =>
+      program === undefined ? [] : [(network: Network, place: Place) => start(program, network, place)],
+    ),
+    omissions: found
+      .filter(({ program }) => program === undefined)
+      .map(
+        ({ name, command }) =>
+          `${name} was skipped, because \`${command}\` is not in PATH and \`--${command}\` was not given.`,
+      ),
   };
 }
 
-/** Starts MinIO on four folders. */
-export async function startMinioS3(program: string, place: Place): Promise<S3Service & Pick<Server, "until">> {
-  const address = `127.0.0.1:${await freePort()}`;
-  const password = randomBytes(16).toString("hex");
-  const server = await startServer(place, [program, "server", "--address", address, "./disk-{1...4}"], {
-    MINIO_ROOT_USER: "bench",
-    MINIO_ROOT_PASSWORD: password,
+/** A machine with a folder and an S3 port for one store. */
+interface Site extends Machine {
+  readonly place: Place;
+  readonly s3Port: number;
+  readonly origin: string;
+}
+
+async function sitesOf({ machines }: Network, { folder, cleanup }: Place): Promise<readonly Site[]> {
+  return Promise.all(
+    machines.map(async (machine) => {
+      const [place, s3Port] = [{ folder: path.join(folder, machine.name), cleanup }, await freePort()];
+      await mkdir(place.folder, { recursive: true });
+      return { ...machine, place, s3Port, origin: `http://${machine.address}:${s3Port}` };
+    }),
+  );
+}
+
+/** The key has the format that Garage requires. */
+function newCredentials(): Credentials {
+  return { accessKeyId: `GK${randomBytes(12).toString("hex")}`, secretAccessKey: randomBytes(32).toString("hex") };
+}
+
+/** Waits until every server answers a GET of `target` with a status that `isReady` accepts. */
+async function untilAnswering(
+  sites: readonly Site[],
+  servers: readonly Server[],
+  target: string,
+  isReady: (status: number) => boolean = () => true,
+): Promise<void> {
+  for (const [at, { origin }] of sites.entries())
+    await servers[at]?.until("its S3 port", () =>
+      fetch(origin + target).then(
+        ({ status }) => isReady(status),
+        () => false,
+      ),
+    );
+}
+
+async function accessOf(sites: readonly Site[], servers: readonly Server[], credentials: Credentials) {
+  const origins = sites.map(({ origin }) => origin);
+  return { origins, pids: servers.map(({ pid }) => pid), api: await openBucket(origins, credentials) };
+}
+
+async function startMinio(program: string, network: Network, place: Place): Promise<Store> {
+  const [sites, credentials] = [await sitesOf(network, place), newCredentials()];
+  const drives = sites.flatMap(({ origin, place: { folder } }) =>
+    [1, 2].map((number) => `${origin}${folder}/drive-${number}`),
+  );
+  const settings = {
+    MINIO_ROOT_USER: credentials.accessKeyId,
+    MINIO_ROOT_PASSWORD: credentials.secretAccessKey,
+    // The default for six drives is three parity parts. Two are enough to lose a machine, and are faster.
+    MINIO_STORAGE_CLASS_STANDARD: "EC:2",
     // Without this setting, MinIO refuses to use folders on the system disk.
     MINIO_CI_CD: "on",
     MINIO_BROWSER: "off",
     MINIO_UPDATE: "off",
-  });
-  const version = /\d{4}-\d\d-\d\d/.exec((await run(program, ["--version"])).stdout)?.[0] ?? "";
-  await server.until("its cluster", () =>
-    fetch(`http://${address}/minio/health/cluster`).then(
-      ({ ok }) => ok,
-      () => false,
+  };
+  const servers = await Promise.all(
+    sites.map((site) =>
+      startServer(
+        site.place,
+        site.inside([program, "server", "--address", `${site.address}:${site.s3Port}`, ...drives]),
+        settings,
+      ),
     ),
   );
+  await untilAnswering(sites, servers, "/minio/health/cluster", (status) => status === 200);
+  const version = /\d{4}-\d\d-\d\d/.exec(await runCommand([program, "--version"]))?.[0] ?? "unknown version";
   return {
     name: "MinIO",
-    description: `${version}: four folders, two of data and two of parity`,
-    origin: `http://${address}`,
-    pids: [server.pid],
-    accessKeyId: "bench",
-    secretAccessKey: password,
-    until: (what, condition) => server.until(what, condition),
+    description: `${version}: two drives on each machine; four data parts and two parity parts; no TLS. It syncs all six parts, but not their folders.`,
+    ...(await accessOf(sites, servers, credentials)),
   };
 }
 
-/** Starts MinIO with a public bucket, so that MinIO does not have to check request signatures. */
-export async function startMinio(program: string, place: Place): Promise<Store> {
-  const server = await startMinioS3(program, place);
-  const { name, description, origin, pids, accessKeyId, secretAccessKey } = server;
-  const signedPut = (target: string, body: string) =>
-    run("curl", [
-      ...[
-        "-fsS",
-        "--noproxy",
-        "*",
-        "--aws-sigv4",
-        "aws:amz:us-east-1:s3",
-        "--user",
-        `${accessKeyId}:${secretAccessKey}`,
-      ],
-      ...["-X", "PUT", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "--data", body, origin + target],
-    ]);
-  await run("curl", ["--version"]);
-  await server.until("its bucket", () => isFulfilled(signedPut("/files", "")));
-  const everybody = { Effect: "Allow", Principal: "*", Action: "s3:*", Resource: "arn:aws:s3:::files/*" };
-  await signedPut("/files?policy=", JSON.stringify({ Version: "2012-10-17", Statement: [everybody] }));
-  const store: Store = { name, description: `${description}; no signatures`, pids, ...byPath(origin, "/files", "") };
-  await server.until("its first uploads", () => takesUploads(store));
-  return store;
-}
-
-/** Both SeaweedFS and MinIO accept PUT, GET and HEAD at a file's path. */
-function byPath(
-  origin: string,
-  prefix: string,
-  uploadQuery: string,
-): Pick<Store, "origin" | "upload" | "download" | "lookUp"> {
+async function startGarage(program: string, network: Network, place: Place): Promise<Store> {
+  const [sites, credentials] = [await sitesOf(network, place), newCredentials()];
+  const secret = randomBytes(32).toString("hex");
+  const commandAt = (site: Site, words: string) =>
+    site.inside([program, "-c", path.join(site.place.folder, "garage.toml"), ...words.split(" ")]);
+  const servers: Server[] = [];
+  for (const site of sites) {
+    const rpcAddress = `${site.address}:${await freePort()}`;
+    const configuration = `metadata_dir = "${site.place.folder}/meta"
+data_dir = "${site.place.folder}/data"
+db_engine = "lmdb"
+replication_factor = 3
+metadata_fsync = true
+data_fsync = true
+rpc_bind_addr = "${rpcAddress}"
+rpc_public_addr = "${rpcAddress}"
+rpc_secret = "${secret}"
+[s3_api]
+s3_region = "us-east-1"
+api_bind_addr = "${site.address}:${site.s3Port}"
+`;
+    await writeFile(path.join(site.place.folder, "garage.toml"), configuration, { mode: 0o600 });
+    // By default, Garage logs every request.
+    servers.push(await startServer(site.place, commandAt(site, "server"), { RUST_LOG: "garage=warn" }));
+  }
+  await untilAnswering(sites, servers, "/");
+  const administer = (words: string) => runCommand(commandAt(sites[0] as Site, words));
+  for (const site of sites) {
+    const node = (await runCommand(commandAt(site, "node id -q"))).trim();
+    if (site !== sites[0]) await administer(`node connect ${node}`);
+    await administer(`layout assign -z ${site.name} -c 100G ${node.split("@")[0]}`);
+  }
+  await administer("layout apply --version 1");
+  await administer(`key import --yes -n bench ${credentials.accessKeyId} ${credentials.secretAccessKey}`);
+  await administer("key allow --create-bucket bench");
+  const version = /^garage (\S+)/.exec(await runCommand([program, "--version"]))?.[1] ?? "unknown version";
   return {
-    origin,
-    async upload(connection, folder, name, body) {
-      const target = `${prefix}${folder}/${name}`;
-      await connection.send({ method: "PUT", target: target + uploadQuery, headers: binaryContent, body });
-      return { path: `${folder}/${name}`, target };
+    name: "Garage",
+    description: `${version}: a node with LMDB on each machine; three replicas; encrypted RPC. With \`data_fsync\` and \`metadata_fsync\`, which are off by default, it syncs at least two replicas of the data and the metadata.`,
+    ...(await accessOf(sites, servers, credentials)),
+  };
+}
+
+/**
+ * A storage rule requests `fsync`. In version 4.18, the S3 server ignores that rule, so uploads only reach the page
+ * cache. SeaweedFS fixed this in pull request 10906, in August 2026.
+ */
+async function startSeaweed(program: string, network: Network, place: Place): Promise<Store> {
+  const [sites, credentials] = [await sitesOf(network, place), newCredentials()];
+  const keys = [{ accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey }];
+  const identities = JSON.stringify({ identities: [{ name: "bench", credentials: keys, actions: ["Admin"] }] });
+  const portsOf = await Promise.all(sites.map(() => freePorts(7)));
+  // An address has the form HOST:PORT.GRPC_PORT.
+  const masters = sites.map(({ address }, at) => `${address}:${portsOf[at]?.slice(0, 2).join(".")}`);
+  // SeaweedFS also serves each gRPC port on a Unix socket, and leaves the socket file behind.
+  const socketFiles = `/tmp/seaweedfs-*-grpc-{${portsOf.flat().join()}}.sock`;
+  place.cleanup.defer(() => globSync(socketFiles).forEach((file) => rmSync(file)));
+  const servers: Server[] = [];
+  for (const [at, site] of sites.entries()) {
+    const portFlags = [
+      "master.port",
+      "master.port.grpc",
+      "filer.port",
+      "filer.port.grpc",
+      "volume.port",
+      "volume.port.grpc",
+      "s3.port.grpc",
+    ];
+    const flags = [
+      `-logdir=. server -dir=. -ip=${site.address} -master.peers=${masters.join()} -master.defaultReplication=002`,
+      "-master.volumeSizeLimitMB=1024 -volume.max=100 -filer -filer.defaultReplicaPlacement=002 -filer.localSocket=filer.sock",
+      `-s3 -s3.port=${site.s3Port} -s3.port.iceberg=0 -s3.config=s3.json -s3.localSocket=s3.sock`,
+      ...portFlags.map((flag, position) => `-${flag}=${portsOf[at]?.[position]}`),
+    ];
+    await writeFile(path.join(site.place.folder, "s3.json"), identities);
+    servers.push(await startServer(site.place, site.inside([program, ...flags.join(" ").split(" ")])));
+  }
+  await untilAnswering(sites, servers, "/");
+  const filer = `${sites[0]?.address}:${portsOf[0]?.slice(2, 4).join(".")}`;
+  const runShell = (line: string) =>
+    runCommand([program, "shell", `-master=${masters.join()}`, `-filer=${filer}`], `${line}\n`);
+  const rules = await runShell("fs.configure -locationPrefix=/buckets/ -replication=002 -fsync -apply");
+  if (!/"fsync": +true/.test(rules)) throw new Error(`SeaweedFS has not accepted the rule for fsync: ${rules}`);
+  const version = /\d+\.\d+/.exec(await runCommand([program, "version"]))?.[0] ?? "unknown version";
+  return {
+    name: "SeaweedFS",
+    description: `${version}: a master, a volume server, a filer and S3 on each machine; three replicas; no TLS. The filers exchange names asynchronously. A rule requests \`fsync\`, but version 4.18 syncs nothing through S3.`,
+    isEventuallyConsistent: true,
+    ...(await accessOf(sites, servers, credentials)),
+    async verify() {
+      const volumes = await runShell("volume.list");
+      const replicas = [...Map.groupBy(volumes.match(/volume id:\d+/gi) ?? [], String).values()];
+      if (replicas.length === 0 || replicas.some(({ length }) => length !== 3))
+        throw new Error(`SeaweedFS does not have three replicas of each volume:\n${volumes}`);
     },
-    download: (connection, { target }, isBodyKept = false) => connection.send({ method: "GET", target, isBodyKept }),
-    lookUp: async (connection, { target }) => (await connection.send({ method: "HEAD", target })).sizeBytes,
   };
-}
-
-/** A newly started SeaweedFS filer can accept one upload and then fail several concurrent uploads. */
-async function takesUploads(store: Store): Promise<boolean> {
-  const upload = async (name: string): Promise<void> => {
-    using connection = await Connection.open(store.origin);
-    await store.upload(connection, "", name, [randomBytes(16_384)]);
-  };
-  const uploads = Array.from({ length: 16 }, (_, number) => isFulfilled(upload(`ready-${number}`)));
-  return (await Promise.all(uploads)).every(Boolean);
-}
-
-function isFulfilled(promise: Promise<unknown>): Promise<boolean> {
-  return promise.then(
-    () => true,
-    () => false,
-  );
 }

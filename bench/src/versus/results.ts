@@ -1,93 +1,143 @@
-import type { Figures, StoreRun } from "./turns.ts";
-import type { Workload } from "./workloads.ts";
+/** Turns the results of several runs into rows of medians, and compares them with the goals. */
+import type { Runs, StoreRun } from "./runs.ts";
+import type { Figures } from "./turns.ts";
+import { rowNames, type Workload } from "./workloads.ts";
 
-/** The results of several runs. Every run lists the same stores in the same order, starting with this build. */
-export type Runs = readonly (readonly StoreRun[])[];
-
-/** Describes a measure and how to compare it between stores. */
-export interface Measure extends Pick<Workload, "what" | "goal" | "peer"> {
+/** A figure that is compared between stores. */
+export interface Measure {
+  readonly what: string;
   readonly unit: string;
-  /** Lower values are better, and `goal` is an upper limit for this build instead of a ratio. */
+  /** Lower values are better. */
   readonly isCost?: boolean;
-  /** Undefined if it was not measured. */
+  /** Returns undefined if the figure was not measured. */
   readonly read: (run: StoreRun) => number | undefined;
 }
 
 /** A line of a table, and a group of bars in the chart. */
 export interface Row extends Omit<Measure, "read"> {
   /** The medians of the runs, in the order of the stores. */
-  readonly values: readonly number[];
-  /**
-   * The ratio of this build's value to that of the best other store, or of `peer`. Undefined if there is no such store.
-   */
-  readonly ratio: number | undefined;
-  /** The ratio for each individual run. */
-  readonly runRatios: readonly number[];
-  /** Undefined if there is no goal, or if the store that the goal refers to was not measured. */
-  readonly isGoalMet: boolean | undefined;
+  readonly values: readonly (number | undefined)[];
 }
 
-/** The measure of a workload. */
-export function rateOf({ what, unit, goal, peer }: Pick<Workload, "what" | "unit" | "goal" | "peer">): Measure {
-  const read = (run: StoreRun) => run.figures.get(what)?.rate;
-  return {
-    what,
-    unit: `${unit}/s`,
-    read,
-    ...(goal === undefined ? {} : { goal }),
-    ...(peer === undefined ? {} : { peer }),
-  };
+export interface Goal {
+  readonly measure: Measure;
+  /** The store that the goal is relative to. If it is undefined, the limit is in the measure's unit. */
+  readonly relativeTo?: "MinIO" | "earlier build";
+  /** An upper limit for a cost, and a lower limit for a rate. */
+  readonly limit: number;
 }
 
-export const costs: readonly Measure[] = [
-  { what: "memory at rest", unit: "MiB", goal: 280, isCost: true, read: ({ rest }) => rest?.mebibytes },
-  { what: "memory after these runs", unit: "MiB", goal: 600, isCost: true, read: (run) => run.memoryAfter.mebibytes },
-  { what: "processor at rest", unit: "% of a core", goal: 2, isCost: true, read: ({ rest }) => rest?.cpuPercent },
+export interface Verdict extends Goal {
+  /** This build's median, or the ratio of the medians. It is undefined if a figure was not measured. */
+  readonly value: number | undefined;
+  readonly runValues: readonly number[];
+  readonly isMet: boolean | undefined;
+}
+
+type NumericFigure = Exclude<keyof Figures, "roundP50sMs">;
+
+export function readFigure(what: string, key: NumericFigure): Measure["read"] {
+  return ({ figures }) => figures.get(what)?.[key];
+}
+
+export function rateOf({ what, unit }: Pick<Workload, "what" | "unit">): Measure {
+  return { what, unit: `${unit}/s`, read: readFigure(what, "rate") };
+}
+
+export function cpuOf({ what, unit }: Pick<Workload, "what" | "unit">): Measure {
+  const amount = unit === "MB" ? "GB" : `1,000 ${unit}`;
+  return { what, unit: `core-seconds per ${amount}`, isCost: true, read: readFigure(what, "cpuMs") };
+}
+
+/** The measures other than the rate and the processor time of a workload. */
+export const costs = {
+  distantGet: {
+    what: rowNames.distantGet,
+    unit: "ms at the slowest machine",
+    isCost: true,
+    read: ({ figures }) => figures.get(rowNames.distantGet)?.roundP50sMs.reduce((left, right) => Math.max(left, right)),
+  },
+  mainThread: {
+    what: `main thread in a ${rowNames.largePut}`,
+    unit: "% of processor time",
+    isCost: true,
+    read: readFigure(rowNames.largePut, "mainThreadPercent"),
+  },
+  memoryAtRest: { what: "memory at rest", unit: "MiB", isCost: true, read: ({ rest }) => rest?.mebibytes },
+  memoryAfterLoad: {
+    what: "memory two minutes after load",
+    unit: "MiB",
+    isCost: true,
+    read: (run) => run.memoryAfterLoad?.mebibytes,
+  },
+  cpuAtRest: { what: "processor at rest", unit: "% of a core", isCost: true, read: ({ rest }) => rest?.cpuPercent },
+} as const satisfies Record<string, Measure>;
+
+/** The goals for three machines and S3. Those for the earlier build were set against commit 2acd47bc. */
+export const goals: readonly Goal[] = [
+  ...(
+    [
+      { what: rowNames.smallGet, unit: "files", cpu: 0.65, rate: 3 },
+      { what: rowNames.head, unit: "files", cpu: 0.65, rate: 3.2 },
+      { what: rowNames.smallPut, unit: "files", cpu: 0.75, rate: 1.25 },
+      { what: rowNames.photoPut, unit: "MB", cpu: 0.72, rate: 0.58 },
+      { what: rowNames.largePut, unit: "MB", cpu: 0.65, rate: 0.5 },
+    ] as const
+  ).flatMap((row): Goal[] => [
+    { measure: cpuOf(row), relativeTo: "earlier build", limit: row.cpu },
+    { measure: rateOf(row), relativeTo: "MinIO", limit: row.rate },
+  ]),
+  { measure: rateOf({ what: rowNames.photoGet, unit: "MB" }), relativeTo: "earlier build", limit: 1 },
+  { measure: rateOf({ what: rowNames.largeGet, unit: "MB" }), relativeTo: "earlier build", limit: 1 },
+  { measure: costs.distantGet, limit: 5 },
+  { measure: costs.mainThread, limit: 40 },
+  { measure: costs.memoryAtRest, limit: 330 },
+  { measure: costs.memoryAfterLoad, limit: 520 },
 ];
 
-/** Returns a row for each measure that has results. */
+/** Judges a goal. If `hasEarlierBuild` is set, the second store of each run is that build. */
+export function judge(runs: Runs, goal: Goal, hasEarlierBuild: boolean): Verdict {
+  const { measure, relativeTo, limit } = goal;
+  const earlierPosition = hasEarlierBuild ? 1 : -1;
+  const position = relativeTo === "earlier build" ? earlierPosition : namesOf(runs).indexOf(relativeTo ?? "");
+  const valueOf = (some: Runs): number | undefined => {
+    const values = mediansOf(some, measure.read);
+    return relativeTo === undefined ? values[0] : ratioOf(values[0], values[position]);
+  };
+  const value = valueOf(runs);
+  const isMet = value === undefined ? undefined : measure.isCost === true ? value <= limit : value >= limit;
+  return { ...goal, value, isMet, runValues: runs.flatMap((run) => valueOf([run]) ?? []) };
+}
+
+export function ratioOf(own: number | undefined, other: number | undefined): number | undefined {
+  return own === undefined || other === undefined || other === 0 ? undefined : own / other;
+}
+
+/** Returns a row for each measure that has results for this build. */
 export function rowsOf(runs: Runs, measures: readonly Measure[]): readonly Row[] {
-  const names = namesOf(runs);
-  return measures.flatMap(({ read, ...measure }) => {
-    const values = mediansOf(runs, read);
-    const [own] = values;
-    if (own === undefined) return [];
-    const { goal, peer, isCost = false } = measure;
-    const ratioOf = ([first = 0, ...others]: readonly number[]): number | undefined => {
-      const counted = others.filter((_, position) => peer === undefined || names[position + 1] === peer);
-      const best = isCost ? Math.min(...counted) : Math.max(...counted);
-      return counted.length === 0 || best === 0 ? undefined : first / best;
-    };
-    const ratio = ratioOf(values);
-    const runRatios = runs.flatMap((run) => ratioOf(mediansOf([run], read)) ?? []);
-    const isJudged = goal !== undefined && (isCost || ratio !== undefined);
-    const isGoalMet = isJudged ? (isCost ? own <= goal : (ratio ?? 0) >= goal) : undefined;
-    return [{ ...measure, values, ratio, runRatios, isGoalMet }];
-  });
+  return measures
+    .map(({ read, ...measure }) => ({ ...measure, values: mediansOf(runs, read) }))
+    .filter(({ values }) => values[0] !== undefined);
 }
 
 export function namesOf([run = []]: Runs): readonly string[] {
   return run.map(({ name }) => name);
 }
 
-/** For each store, the median of its runs. Empty if it was not measured. */
-export function mediansOf(runs: Runs, read: Measure["read"]): readonly number[] {
-  return namesOf(runs).flatMap((_, position) => {
+/** Returns the median of each store's runs, or undefined for a store that was not measured. */
+export function mediansOf(runs: Runs, read: Measure["read"]): readonly (number | undefined)[] {
+  return namesOf(runs).map((_, position) => {
     const sorted = runs
       .flatMap((run) => (run[position] && read(run[position])) ?? [])
       .sort((left, right) => left - right);
     const middle = sorted.slice(Math.floor((sorted.length - 1) / 2), Math.floor(sorted.length / 2) + 1);
-    return middle.length === 0 ? [] : [middle.reduce((sum, value) => sum + value) / middle.length];
+    return middle.length === 0 ? undefined : middle.reduce((sum, value) => sum + value) / middle.length;
   });
 }
 
-/** For each store, the median of one figure of a workload. */
-export function figureOf(runs: Runs, what: string, key: keyof Figures): readonly number[] {
-  return mediansOf(runs, ({ figures }) => figures.get(what)?.[key]);
-}
-
-/** Formats a number for display, such as 1,234, 56, 7.8 or 0.12. */
-export function formatNumber(value: number): string {
+/** Formats a number for display, such as 1,234, 56, 7.8 or 0.12. An unknown value is shown as a dash. */
+export function formatNumber(value: number | undefined): string {
+  if (value === undefined) return "-";
   const digits = value >= 10 ? 0 : value >= 1 ? 1 : 2;
   return value.toLocaleString("en", { minimumFractionDigits: digits, maximumFractionDigits: digits });
 }

@@ -5,44 +5,51 @@ import { mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { waitFor } from "@holdfast/tests-conformance";
-import type { Connection, Response } from "./connection.ts";
+import type { Connection } from "./connection.ts";
+import type { Content } from "./content.ts";
 
 export interface StoredFile {
+  /** The path without a leading slash, which is also the S3 key. */
   readonly path: string;
-  /** The path from which the file is downloaded. */
-  readonly target: string;
+  /** The identifier by which the API downloads the file. */
+  readonly id: string;
+  readonly content: Content;
 }
 
-/** The parts of a store that timing needs, regardless of its protocol. */
-export interface Running {
+/** The requests of the workloads, in one protocol. Each of them rejects if its answer is wrong. */
+export interface FileApi {
+  /** `folder` is "" or `deepFolder`. */
+  upload(connection: Connection, folder: string, name: string, content: Content): Promise<StoredFile>;
+  /** Downloads a file and compares every byte. */
+  download(connection: Connection, file: StoredFile): Promise<unknown>;
+  /** Looks up a file by its path and compares its size. */
+  lookUp(connection: Connection, file: StoredFile): Promise<unknown>;
+  /** Lists `deepFolder`, which must contain exactly these files. They are sorted by path. */
+  list(connection: Connection, files: readonly StoredFile[]): Promise<unknown>;
+  /** Only S3 has multipart uploads. */
+  readonly uploadInParts?: (connection: Connection, name: string, content: Content) => Promise<StoredFile>;
+  /** Only Holdfast's HTTP API creates folders. */
+  readonly createFolder?: (connection: Connection, name: string) => Promise<unknown>;
+  /** Uploads a local folder into an existing folder, with Holdfast's command line. */
+  readonly putTree?: (localPath: string, name: string) => Promise<unknown>;
+}
+
+/** A running storage system. */
+export interface Store {
   readonly name: string;
-  /** Describes the store's version, replicas and sync behaviour. */
+  /** Describes the store's version, its replicas, and what it syncs before it answers an upload. */
   readonly description: string;
-  readonly origin: string;
-  /** Every process of the store is one of these or a descendant of one. */
+  /** The URL of the API on each machine. */
+  readonly origins: readonly string[];
+  /** One process for each machine. All other processes of the store are their descendants. */
   readonly pids: readonly number[];
+  readonly api: FileApi;
+  /** Whether each machine runs all its roles on the main thread of its process. */
+  readonly hasMainThread?: boolean;
+  /** Whether a new file may be missing at the other machines for a while. */
+  readonly isEventuallyConsistent?: boolean;
   /** Rejects if the store has not run as described. */
   readonly verify?: () => Promise<void>;
-}
-
-/** A running store that serves S3 at its origin. */
-export interface S3Service extends Running {
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string;
-}
-
-/** A running store. Operations that it does not support are omitted. */
-export interface Store extends Running {
-  /** `folder` is "" or `deepFolder`. */
-  upload(connection: Connection, folder: string, name: string, body: readonly Uint8Array[]): Promise<StoredFile>;
-  download(connection: Connection, file: StoredFile, isBodyKept?: boolean): Promise<Response>;
-  /** Asks for a file by its path. Returns its size. */
-  lookUp(connection: Connection, file: StoredFile): Promise<number>;
-  readonly createFolder?: (connection: Connection, name: string) => Promise<unknown>;
-  /** Lists up to 200 entries of `deepFolder`. Returns how many it got. */
-  readonly listPage?: (connection: Connection, offset: number) => Promise<number>;
-  /** Uploads a local folder into a folder that exists. */
-  readonly putTree?: (localPath: string, name: string) => Promise<unknown>;
 }
 
 /** Makes a folder for the stores, which is removed with `cleanup` or when this process is interrupted. */
@@ -72,7 +79,7 @@ export interface Place {
 }
 
 /** The folder of the small files that are read. */
-export const deepFolder = "/photos/2026/summer";
+export const deepFolder = "photos/2026/summer/";
 
 export const binaryContent = "Content-Type: application/octet-stream\r\n";
 
@@ -84,6 +91,10 @@ export interface Server {
    */
   until(what: string, condition: (output: string) => boolean | Promise<boolean>): Promise<void>;
 }
+
+/** The functions that stop the servers if this process exits early. */
+const runningServers = new Set<() => void>();
+process.on("exit", () => runningServers.forEach((stop) => stop()));
 
 /**
  * Starts a program in a new folder. The program's output is written to a file in that folder, so that the benchmark
@@ -105,9 +116,9 @@ export async function startServer(
   closeSync(log);
   await once(child, "spawn");
   const stop = (): boolean => child.kill(stopSignal);
-  process.on("exit", stop);
+  runningServers.add(stop);
   cleanup.defer(async () => {
-    process.off("exit", stop);
+    runningServers.delete(stop);
     if (stop()) await once(child, "exit");
   });
   const output = (): string => readFileSync(logFile, "utf8");

@@ -1,103 +1,90 @@
-import { figureOf, formatNumber, mediansOf, namesOf, type Row, type Runs } from "./results.ts";
-import type { Figures } from "./turns.ts";
+/** Formats the results as Markdown. */
+import { formatNumber, mediansOf, namesOf, ratioOf, readFigure, type Row, type Verdict } from "./results.ts";
+import type { Runs } from "./runs.ts";
+import type { Workload } from "./workloads.ts";
 
-/** Returns a Markdown table with a column for each store, followed by the ratio and the goal. */
-export function summaryTable(runs: Runs, rows: readonly Row[]): string {
-  const names = namesOf(runs);
-  const heading = names.length === 2 ? `ratio to ${names[1]}` : "ratio to the better peer";
-  const lines = rows.map(({ what, unit, values, ratio, peer, goal, isCost, isGoalMet }) => [
+/** Returns a table with a column for each store, followed by this build's ratio to each other store. */
+export function comparisonTable(title: string, names: readonly string[], rows: readonly Row[]): string {
+  const lines = rows.map(({ what, unit, values }) => [
     `${what}, ${unit}`,
     ...values.map(formatNumber),
-    ratio === undefined || isCost === true ? "" : `**${ratio.toFixed(2)}**${peer === undefined ? "" : ` to ${peer}`}`,
-    isGoalMet === undefined ? "" : `${isCost === true ? "at most " : ""}${goal}: ${isGoalMet ? "met" : "**missed**"}`,
+    ...values.slice(1).map((other) => ratioOf(values[0], other)?.toFixed(2) ?? "-"),
   ]);
-  return table([["", ...names, heading, "goal"], ...lines]);
+  return table([[title, ...names, ...names.slice(1).map((name) => `ratio to ${name}`)], ...lines]);
 }
 
-/**
- * Returns Markdown that lists the rows in which another store is better, even if that store does not count towards the
- * goal.
- */
-export function whereBehind(runs: Runs, rows: readonly Row[]): string {
-  const names = namesOf(runs);
+/** Returns a table that says whether each goal was met, missed or not measured. */
+export function goalTable(verdicts: readonly Verdict[]): string {
+  const lines = verdicts.map(({ measure: { what, unit, isCost }, relativeTo, limit, value, runValues, isMet }) => {
+    const format = (one: number): string => (relativeTo === undefined ? formatNumber(one) : one.toFixed(2));
+    const other = relativeTo === "earlier build" ? "the earlier build" : relativeTo;
+    return [
+      other === undefined
+        ? `${what}, ${unit}`
+        : `${what}: ${isCost === true ? "processor time" : "rate"} relative to ${other}`,
+      value === undefined ? "-" : format(value),
+      runValues.map(format).join(", "),
+      `${isCost === true ? "at most" : "at least"} ${limit}`,
+      isMet === undefined ? "not measured" : isMet ? "met" : "**missed**",
+    ];
+  });
+  return table([["goals", "measured", "in each run", "goal", "result"], ...lines]);
+}
+
+/** Lists the rows in which another store is better. */
+export function whereBehind(names: readonly string[], rows: readonly Row[]): string {
   const lines = rows.flatMap(({ what, unit, values, isCost = false }) => {
-    const [own = 0] = values;
-    const best = isCost ? Math.min(...values) : Math.max(...values);
-    const figures = `${formatNumber(best)} ${unit} to our ${formatNumber(own)}`;
-    return best === own ? [] : [`- ${what}: ${names[values.indexOf(best)]} has ${figures}.`];
+    const known = values.filter((value) => value !== undefined);
+    const best = isCost ? Math.min(...known) : Math.max(...known);
+    const figures = `${formatNumber(best)} ${unit}, and ${names[0]} has ${formatNumber(values[0])}`;
+    return best === values[0] ? [] : [`- ${what}: ${names[values.indexOf(best)]} has ${figures}.`];
   });
   return lines.length === 0 ? `${names[0]} is behind in no row.` : `${names[0]} is behind in:\n${lines.join("\n")}`;
 }
 
-/** Returns one line of Markdown each for small downloads, small uploads and memory. */
-export function headlines(runs: Runs, rows: readonly Row[]): string {
-  const names = namesOf(runs);
-  const titles: Readonly<Record<string, string>> = {
-    "16 KiB down, 16 clients": "Downloads of 16 KiB files by 16 clients",
-    "16 KiB up, 16 clients": "Uploads of 16 KiB files by 16 clients",
-    "memory at rest": "Memory at rest",
-  };
-  const lines = rows.flatMap(({ what, unit, values }) => {
-    const [own, ...others] = values.map(formatNumber);
-    const peers = others.map((value, position) => `${names[position + 1]} ${value}`).join(", ");
-    return what in titles ? [`- ${titles[what]}: **${own} ${unit}** (${peers}).`] : [];
+/** Returns a table of each workload's latencies. A workload with a delay also shows the median at each machine. */
+export function latencyTable(runs: Runs, workloads: readonly Workload[]): string {
+  const join = (columns: readonly (readonly (number | undefined)[])[], separator: string): readonly string[] =>
+    namesOf(runs).map((_, position) => columns.map((values) => formatNumber(values[position])).join(separator));
+  const lines = workloads.flatMap(({ what, roundTripMs }) => {
+    const percentiles = (["p50Ms", "p99Ms"] as const).map((key) => mediansOf(runs, readFigure(what, key)));
+    const machines = [0, 1, 2].map((at) => mediansOf(runs, ({ figures }) => figures.get(what)?.roundP50sMs[at]));
+    const atEachMachine = roundTripMs === undefined ? [] : [[`${what}, p50 at each machine`, ...join(machines, ", ")]];
+    return [[what, ...join(percentiles, " / ")], ...atEachMachine];
   });
-  return lines.join("\n");
+  return table([["p50 / p99 in ms", ...namesOf(runs)], ...lines]);
 }
 
-/** Returns a Markdown table of each workload's latencies and processor time. */
-export function detailTable(runs: Runs, rows: readonly Row[]): string {
-  const lines = rows
-    .filter(({ isCost }) => isCost !== true)
-    .map(({ what, unit, runRatios }) => {
-      const of = (key: keyof Figures) => figureOf(runs, what, key).map(formatNumber);
-      const [p50, p99] = [of("p50Ms"), of("p99Ms")];
-      return [
-        what,
-        ...of("cpuMs").map((cpu, position) => `${p50[position]} / ${p99[position]}; ${cpu}`),
-        unit === "MB/s" ? "GB" : `1,000 ${unit.replace("/s", "")}`,
-        runRatios.map((ratio) => ratio.toFixed(2)).join(", "),
-      ];
-    });
-  return table([
-    ["p50 / p99 in ms; core-seconds", ...namesOf(runs), "core-seconds are for", "ratio in each run"],
-    ...lines,
-  ]);
-}
-
-/**
- * Returns Markdown that describes how each store ran, what else used processor time during the run, and what failed.
- */
+/** Describes how each store ran, what else used processor time during its rounds, and which rounds were repeated. */
 export function conditions(runs: Runs): string {
   const [stores = []] = runs;
+  const rss = [
+    mediansOf(runs, ({ rest }) => rest?.rssMebibytes),
+    mediansOf(runs, (run) => run.memoryAfterLoad?.rssMebibytes),
+  ];
   const lines = stores.map(({ name, description, processCount, figures }, position) => {
-    const shares = (key: keyof Figures): string => {
-      const percents = [...figures.keys()].map((what) => figureOf(runs, what, key)[position] ?? 0);
+    const shares = (key: "clientPercent" | "othersPercent"): string => {
+      const percents = [...figures.keys()].flatMap((what) => mediansOf(runs, readFigure(what, key))[position] ?? []);
       return percents.length === 0
-        ? ""
+        ? "-"
         : `${Math.round(Math.min(...percents))} to ${Math.round(Math.max(...percents))}`;
     };
-    const rss = [
-      mediansOf(runs, ({ rest }) => rest?.rssMebibytes),
-      mediansOf(runs, (run) => run.memoryAfter.rssMebibytes),
-    ]
-      .map((values) => (values[position] === undefined ? "-" : formatNumber(values[position])))
-      .join(" / ");
-    return [name, description, String(processCount), rss, shares("clientPercent"), shares("othersPercent")];
+    const memory = rss.map((values) => formatNumber(values[position])).join(" / ");
+    return [name, description, String(processCount), memory, shares("clientPercent"), shares("othersPercent")];
   });
-  const failures = runs.flat().flatMap(({ name, failures }) => failures.map((failure) => `- ${name}, ${failure}`));
+  const reasons = runs.flat().flatMap(({ name, repetitions }) => repetitions.map((reason) => `- ${name}, ${reason}`));
   const headings = [
     "",
     "how it ran",
     "processes",
-    "sum of RSS at rest / after, MiB",
+    "sum of RSS at rest / after load, MiB",
     "the client, % of a core",
     "waiting stores, % of a core",
   ];
-  const repeated = failures.length === 0 ? "" : `\n\nRounds that failed and were repeated:\n${failures.join("\n")}`;
+  const repeated = reasons.length === 0 ? "" : `\n\nRounds that were discarded:\n${reasons.join("\n")}`;
   return table([headings, ...lines]) + repeated;
 }
 
-function table([headings = [], ...lines]: readonly (readonly string[])[]): string {
+export function table([headings = [], ...lines]: readonly (readonly string[])[]): string {
   return [headings, headings.map(() => "---"), ...lines].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }

@@ -1,20 +1,26 @@
-import { rm } from "node:fs/promises";
 import path from "node:path";
 import { percentile, startTraceCollector } from "@holdfast/tests-conformance";
 import { startHoldfast, thisBuild } from "./holdfast.ts";
-import { makeScratchFolder, requireRoom, type Store } from "./store.ts";
-import { type Figures, runByTurns, type StoreRun } from "./turns.ts";
-import { captionOf, storeBytesMax, type VersusOptions } from "./versus.ts";
+import { namesOf } from "./results.ts";
+import { runComparison, type Runs, type StoreRun } from "./runs.ts";
+import { makeScratchFolder } from "./store.ts";
+import { table } from "./tables.ts";
+import { captionOf, type VersusOptions } from "./versus.ts";
 import { type Workload, workloads } from "./workloads.ts";
 
-const rowsDefault = /16 KiB .*16 clients|lookups|3 MB/;
+const rowsDefault = /16 KiB .*16 clients|HEAD|3 MB/;
 
 /**
- * Measures what tracing costs. Four clusters of this build take turns: two without tracing, whose difference shows the
- * noise of the measurement, one with the default sampling ratio, and one that traces every request.
+ * Measures what tracing costs, on one machine and through the HTTP API. Four clusters of this build take turns: two
+ * without tracing, whose difference shows the noise of the measurement, one with the default sampling ratio, and one
+ * that traces every request.
  */
-export async function measureTracing(options: VersusOptions): Promise<void> {
-  if (options.hasHosts) throw new Error("--hosts is not supported, because the hosts cannot reach the collector.");
+export async function measureTracing({
+  pattern = rowsDefault,
+  runCount,
+  scale,
+  hasProcesses,
+}: VersusOptions): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
   const folder = await makeScratchFolder(cleanup);
   const on = { HOLDFAST_TRACE_ENDPOINT: cleanup.use(await startTraceCollector()).endpoint };
@@ -24,47 +30,40 @@ export async function measureTracing(options: VersusOptions): Promise<void> {
     "default ratio": on,
     "every request": { ...on, HOLDFAST_TRACE_RATIO: "1" },
   };
-  const pattern = options.pattern.test("") ? rowsDefault : options.pattern;
-  const chosen = workloads(options.scale, path.join(folder, "tree")).filter(({ what }) => pattern.test(what));
-  await requireRoom(Object.keys(variants).length * storeBytesMax * options.scale);
-  const runs: (readonly StoreRun[])[] = [];
-  while (runs.length < options.runCount) {
-    await using running = new AsyncDisposableStack();
-    running.defer(() => rm(path.join(folder, "stores"), { recursive: true, force: true }));
-    const stores: Store[] = [];
-    for (const [name, settings] of Object.entries(variants)) {
-      const place = { folder: path.join(folder, "stores", String(stores.length)), cleanup: running };
-      stores.push(await startHoldfast({ ...thisBuild, name, settings }, options, place));
-    }
-    runs.push(await runByTurns(stores, chosen, 0));
-  }
-  const names = Object.keys(variants);
-  console.log(`\n${tableOf("Processor time for each operation", "cpuMs", { names, chosen, runs })}`);
-  console.log(`\n${tableOf("Operations per second", "rate", { names, chosen, runs })}\n\n${captionOf(options)}`);
-}
-
-interface Results {
-  readonly names: readonly string[];
-  readonly chosen: readonly Workload[];
-  readonly runs: readonly (readonly StoreRun[])[];
+  const layout = { network: undefined, hasProcesses, protocol: "http" } as const;
+  const chosen = workloads(layout.protocol, scale, path.join(folder, "tree")).filter(
+    ({ what, roundTripMs }) => pattern.test(what) && roundTripMs === undefined,
+  );
+  const runs = await runComparison({
+    starts: Object.entries(variants).map(
+      ([name, settings]) =>
+        (place) =>
+          startHoldfast({ ...thisBuild, name, settings }, layout, place),
+    ),
+    workloads: chosen,
+    network: undefined,
+    folder,
+    runCount,
+    scale,
+    measuresRest: false,
+    measuresMemoryAfterLoad: false,
+  });
+  console.log(`\n${tableOf("Processor time for each operation", "cpuMs", chosen, runs)}`);
+  console.log(`\n${tableOf("Operations per second", "rate", chosen, runs)}`);
+  console.log(`\n${captionOf(runs, { ...layout, scale }, undefined)}`);
 }
 
 /** Returns a Markdown table with the median change of one figure, compared with the first cluster of the same run. */
-function tableOf(title: string, figure: keyof Figures, { names, chosen, runs }: Results): string {
+function tableOf(title: string, figure: "cpuMs" | "rate", chosen: readonly Workload[], runs: Runs): string {
+  const others = namesOf(runs).slice(1);
   const rows = chosen.map(({ what }) => {
     const valueOf = (run: readonly StoreRun[], at: number): number => run[at]?.figures.get(what)?.[figure] ?? NaN;
-    const changes = names.slice(1).map((_name, at) => {
-      const percent =
-        100 *
-        (percentile(
-          runs.map((run) => valueOf(run, at + 1) / valueOf(run, 0)),
-          0.5,
-        ) -
-          1);
+    const changes = others.map((_name, at) => {
+      const ratios = runs.map((run) => valueOf(run, at + 1) / valueOf(run, 0));
+      const percent = 100 * (percentile(ratios, 0.5) - 1);
       return `${percent < 0 ? "" : "+"}${percent.toFixed(1)} %`;
     });
     return [what, ...changes];
   });
-  const head = [`${title}, compared with tracing off`, ...names.slice(1)];
-  return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+  return table([[`${title}, compared with tracing off`, ...others], ...rows]);
 }

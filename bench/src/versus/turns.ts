@@ -1,121 +1,206 @@
+/** Runs the workloads on several stores in turn, and measures each store's rate, latency and processor time. */
 import { execFileSync } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
 import { percentile } from "@holdfast/tests-conformance";
-import { cpuMsOf, type Memory, memoryOf, processTree } from "../process-tree.ts";
-import { Connection } from "./connection.ts";
-import type { Running } from "./store.ts";
-import type { Operation, Workload } from "./workloads.ts";
+import { cpuMsOf, mainThreadCpuMsOf } from "../process-tree.ts";
+import { Connection, WrongAnswer } from "./connection.ts";
+import type { Network } from "./network.ts";
+import type { Store } from "./store.ts";
+import type { Task, Workload } from "./workloads.ts";
 
 /** A store's results for one workload. */
 export interface Figures {
-  /** The median rate over all rounds, in units per second. */
+  /** The rate over all rounds, in units per second. */
   readonly rate: number;
   /** The median latency over all operations in all rounds. */
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** The store's processor time per unit, including work that it deferred until after the round. */
+  /** The median latency of each round. With one client, these are the latencies at each machine. */
+  readonly roundP50sMs: readonly number[];
+  /** The store's processor time per unit, including work that it deferred until after its rounds. */
   readonly cpuMs: number;
+  /** The main threads' share of that time. It is undefined unless the store `hasMainThread`. */
+  readonly mainThreadPercent: number | undefined;
   /** The percentage of one core that the client used during the rounds. */
   readonly clientPercent: number;
   /** The percentage of one core that the other stores used during the rounds. */
   readonly othersPercent: number;
 }
 
-/** All measurements of a store, from start to shutdown. */
-export interface StoreRun extends Pick<Running, "name" | "description"> {
-  readonly processCount: number;
+/** A store that is ready to be measured, and its results so far. */
+export interface Contestant {
+  readonly store: Store;
+  readonly tasks: ReadonlyMap<Workload, Task>;
+  /** The share of one core that the store uses while it has nothing to do. */
+  idleShare: number;
   /** By `Workload.what`. */
-  readonly figures: ReadonlyMap<string, Figures>;
-  /** Undefined if idle measurements were not requested. */
-  readonly rest: (Memory & { readonly cpuPercent: number }) | undefined;
-  readonly memoryAfter: Memory;
-  /** The errors of rounds that were repeated. */
-  readonly failures: readonly string[];
+  readonly figures: Map<string, Figures>;
+  /** The reason for each round that was repeated. */
+  readonly repetitions: string[];
 }
 
 interface Round {
   readonly durationsMs: readonly number[];
   readonly elapsedMs: number;
+  /** The time until the store was idle again. The store's processor times cover this period. */
+  readonly busyMs: number;
   readonly storeCpuMs: number;
+  readonly mainThreadCpuMs: number;
   readonly clientCpuMs: number;
   readonly othersCpuMs: number;
+  /** The error of an operation, if one failed. */
+  readonly failure: string | undefined;
 }
 
-interface Contestant<Store extends Running = Running> {
-  readonly store: Store;
-  /** The process ids of the other stores, which are waiting for their turn. */
-  readonly otherPids: readonly number[];
-  readonly figures: Map<string, Figures>;
-  readonly failures: string[];
-}
-
-const failuresMax = 5;
+/** In each round, the clients move on to the next machine. After three rounds, each client has used every machine. */
+const roundNumbers = [0, 1, 2];
+const repetitionsMax = 3;
+/** A round is repeated if the other stores used this share of a core more than they do when they are idle. */
+const disturbanceShareMax = 0.2;
 
 /**
- * Measures the newly started stores while they are idle for `restMs`, and then runs each workload on one store after
- * another. If `restMs` is 0, the idle measurement is skipped.
+ * Stores the workloads' files, and runs every workload without measuring it. All warm-ups come before the first
+ * measurement, so that one workload does not make Node.js discard the code that it has compiled for another.
  */
-export async function runByTurns<Store extends Running>(
-  stores: readonly Store[],
-  workloads: readonly Workload<Store>[],
-  restMs: number,
-): Promise<readonly StoreRun[]> {
-  const rests = restMs > 0 ? await watchRest(stores, restMs) : [];
-  const contestants = stores.map((store): Contestant<Store> => {
-    const otherPids = stores.flatMap(({ pids }) => pids).filter((pid) => !store.pids.includes(pid));
-    return { store, otherPids, figures: new Map(), failures: [] };
-  });
-  for (const workload of workloads) await runWorkload(workload, contestants);
-  const runs = contestants.map(({ store: { name, description, pids }, figures, failures }, position) => {
-    const processCount = processTree(pids).length;
-    return { name, description, processCount, figures, failures, rest: rests[position], memoryAfter: memoryOf(pids) };
-  });
-  for (const store of stores) await store.verify?.();
-  return runs;
+export async function warmUp(stores: readonly Store[], workloads: readonly Workload[]): Promise<readonly Contestant[]> {
+  const contestants = await Promise.all(
+    stores.map(async (store): Promise<Contestant> => {
+      const tasks = new Map<Workload, Task>();
+      for (const workload of workloads) tasks.set(workload, await workload.prepare(store));
+      return { store, tasks, idleShare: 0, figures: new Map(), repetitions: [] };
+    }),
+  );
+  // The first workload warms up last, so that its code has not been idle for long when the measurement begins.
+  for (const workload of workloads.toReversed())
+    for (const contestant of contestants)
+      for (const number of workload.warmUpMs === undefined ? [] : roundNumbers) {
+        const { failure } = await runClients(
+          { ...workload, roundMs: workload.warmUpMs ?? 0 },
+          taskOf(contestant, workload),
+          contestant.store,
+          number,
+        );
+        if (failure !== undefined) contestant.repetitions.push(`warm-up of ${workload.what}: ${failure}`);
+      }
+  return contestants;
 }
 
-async function watchRest(stores: readonly Running[], restMs: number): Promise<readonly StoreRun["rest"][]> {
-  // Work that is left over from the start must not count as idle load.
-  await delay(restMs);
+/** Returns the share of one core that each store uses during the given time. */
+export async function watchIdle(stores: readonly Store[], durationMs: number): Promise<readonly number[]> {
   const beforeMs = stores.map(({ pids }) => cpuMsOf(pids));
-  await delay(restMs);
-  const usedMs = stores.map(({ pids }, position) => cpuMsOf(pids) - (beforeMs[position] ?? 0));
-  return stores.map(({ pids }, position) => ({
-    ...memoryOf(pids),
-    cpuPercent: (100 * (usedMs[position] ?? 0)) / restMs,
-  }));
+  await delay(durationMs);
+  return stores.map(({ pids }, position) => (cpuMsOf(pids) - (beforeMs[position] ?? 0)) / durationMs);
 }
 
-async function runWorkload<Store extends Running>(
-  workload: Workload<Store>,
-  contestants: readonly Contestant<Store>[],
+/** Measures the workloads, and adds the results to each contestant's `figures`. */
+export async function runByTurns(
+  contestants: readonly Contestant[],
+  workloads: readonly Workload[],
+  network: Network | undefined,
 ): Promise<void> {
-  const turns: { readonly contestant: Contestant; readonly operation: Operation; readonly rounds: Round[] }[] = [];
-  for (const contestant of contestants) {
-    turns.push({ contestant, operation: await workload.prepare(contestant.store), rounds: [] });
-    await settle(contestant.store);
-  }
-  for (let number = -workload.warmUpCount; number < workload.roundCount; number++)
-    // Every other round goes backwards, so that no store always follows the same one.
-    for (const { contestant, operation, rounds } of number % 2 === 0 ? turns : turns.toReversed()) {
-      const round = await runRound(workload, contestant, operation);
-      if (number >= 0) rounds.push(round);
-    }
-  for (const { contestant, rounds } of turns) {
-    const figures = figuresOf(workload, rounds);
-    contestant.figures.set(workload.what, figures);
-    console.error(`${workload.what}: ${contestant.store.name}: ${Math.round(figures.rate)} ${workload.unit}/s`);
+  for (const workload of workloads) {
+    await using _delay =
+      workload.roundTripMs === undefined ? undefined : await network?.addDelay?.(workload.roundTripMs);
+    for (const contestant of contestants) await settle(contestant);
+    await runWorkload(workload, contestants);
+    await Promise.all(contestants.map(async (contestant) => taskOf(contestant, workload).check?.()));
   }
 }
 
-/** Repeats a round in which an operation fails, and notes that for the report. */
-async function runRound(workload: Workload<never>, contestant: Contestant, operation: Operation): Promise<Round> {
-  const { store, otherPids, failures } = contestant;
+function taskOf({ tasks }: Contestant, workload: Workload): Task {
+  return tasks.get(workload) as Task;
+}
+
+async function runWorkload(workload: Workload, contestants: readonly Contestant[]): Promise<void> {
+  const startedAtMs = performance.now();
+  const turns = contestants.map((contestant) => {
+    const [counted, all]: [Round[], Round[]] = [[], []];
+    return { contestant, counted, all, cpuBeforeMs: cpuMsOf(contestant.store.pids) };
+  });
+  for (const number of roundNumbers)
+    // Every other round goes backwards, so that no store always follows the same one.
+    for (const { contestant, counted, all } of number % 2 === 0 ? turns : turns.toReversed()) {
+      const attempts = await runUntilValid(workload, contestant, contestants, number);
+      all.push(...attempts);
+      counted.push(...attempts.slice(-1));
+    }
+  const rowMs = performance.now() - startedAtMs;
+  for (const { contestant, counted, all, cpuBeforeMs } of turns) {
+    const { store, idleShare } = contestant;
+    // While a store waits for its turn, any processor time above its idle level is work that it has deferred.
+    const waitingCpuMs = cpuMsOf(store.pids) - cpuBeforeMs - total(all, "storeCpuMs");
+    const deferredMs = Math.max(0, waitingCpuMs - idleShare * (rowMs - total(all, "busyMs")));
+    const figures = figuresOf(workload, store, counted, (deferredMs * counted.length) / all.length);
+    contestant.figures.set(workload.what, figures);
+    const { rate, cpuMs, p50Ms } = figures;
+    console.error(
+      `${workload.what}: ${store.name}: ${Math.round(rate)} ${workload.unit}/s, processor time ${cpuMs.toPrecision(3)}, p50 ${p50Ms.toFixed(1)} ms`,
+    );
+  }
+}
+
+/**
+ * Runs a round, and returns all attempts. A round is repeated if an operation fails, and once if the other stores
+ * disturbed it. The report lists every repetition.
+ */
+async function runUntilValid(
+  workload: Workload,
+  contestant: Contestant,
+  contestants: readonly Contestant[],
+  number: number,
+): Promise<readonly Round[]> {
+  const others = contestants.filter((other) => other !== contestant);
+  const idleShare = others.reduce((sum, other) => sum + other.idleShare, 0);
+  // Processor time is counted in steps of 10 ms for each process, which can make a short round look disturbed.
+  const roundingMs = 30 * others.length;
+  const attempts: Round[] = [];
+  for (;;) {
+    const round = await runRound(workload, contestant, others, number);
+    const isDisturbed = round.othersCpuMs > (idleShare + disturbanceShareMax) * round.elapsedMs + roundingMs;
+    const reason = round.failure ?? (isDisturbed && attempts.length === 0 ? "another store was busy" : undefined);
+    attempts.push(round);
+    if (reason === undefined) return attempts;
+    contestant.repetitions.push(`${workload.what}: ${reason}`);
+    if (attempts.length > repetitionsMax)
+      throw new Error(`${contestant.store.name} keeps failing:\n${contestant.repetitions.join("\n")}`);
+    for (const other of others) await settle(other);
+  }
+}
+
+async function runRound(
+  workload: Workload,
+  contestant: Contestant,
+  others: readonly Contestant[],
+  number: number,
+): Promise<Round> {
+  const { store } = contestant;
+  const otherPids = others.flatMap((other) => other.store.pids);
+  const before = { store: cpuMsOf(store.pids), mainThread: mainThreadCpuMsOf(store.pids), others: cpuMsOf(otherPids) };
+  const startedAtMs = performance.now();
+  const outcome = await runClients(workload, taskOf(contestant, workload), store, number);
+  const othersCpuMs = cpuMsOf(otherPids) - before.others;
+  await settle(contestant);
+  return {
+    ...outcome,
+    othersCpuMs,
+    busyMs: performance.now() - startedAtMs,
+    storeCpuMs: cpuMsOf(store.pids) - before.store,
+    mainThreadCpuMs: mainThreadCpuMsOf(store.pids) - before.mainThread,
+  };
+}
+
+/** Lets the clients repeat their operation for one round. Throws `WrongAnswer`, and returns any other failure. */
+async function runClients(
+  { clientCount, roundMs }: Workload,
+  { operation }: Task,
+  { name, origins }: Store,
+  number: number,
+) {
   using connections = new DisposableStack();
   const clients: Connection[] = [];
-  while (clients.length < workload.clientCount) clients.push(connections.use(await Connection.open(store.origin)));
+  while (clients.length < clientCount)
+    clients.push(connections.use(await Connection.open(origins[(number + clients.length) % origins.length] ?? "")));
   const durationsMs: number[] = [];
-  const [storeBeforeMs, othersBeforeMs] = [cpuMsOf(store.pids), cpuMsOf(otherPids)];
   const [clientBefore, startedAtMs] = [process.cpuUsage(), performance.now()];
   const runClient = async (connection: Connection): Promise<void> => {
     let nowMs = performance.now();
@@ -124,49 +209,54 @@ async function runRound(workload: Workload<never>, contestant: Contestant, opera
       await operation(connection);
       nowMs = performance.now();
       durationsMs.push(nowMs - sentAtMs);
-    } while (nowMs - startedAtMs < workload.roundMs);
+    } while (nowMs - startedAtMs < roundMs);
   };
   const outcomes = await Promise.allSettled(clients.map(runClient));
   const elapsedMs = performance.now() - startedAtMs;
   const { user, system } = process.cpuUsage(clientBefore);
-  const othersCpuMs = cpuMsOf(otherPids) - othersBeforeMs;
-  const storeCpuMs = (await settle(store)) - storeBeforeMs;
-  const failed = outcomes.find((outcome) => outcome.status === "rejected");
-  if (failed === undefined)
-    return { durationsMs, elapsedMs, storeCpuMs, othersCpuMs, clientCpuMs: (user + system) / 1000 };
-  if (failures.push(`${workload.what}: ${String(failed.reason)}`) > failuresMax)
-    throw new Error(`${store.name} keeps failing:\n${failures.join("\n")}`);
-  return runRound(workload, contestant, operation);
+  const errors = outcomes.flatMap((outcome): unknown[] => (outcome.status === "rejected" ? [outcome.reason] : []));
+  const cause = errors.find((error) => error instanceof WrongAnswer);
+  if (cause !== undefined) throw new WrongAnswer(`${name} gave a wrong answer`, { cause });
+  return { durationsMs, elapsedMs, clientCpuMs: (user + system) / 1000, failure: errors.map(String)[0] };
 }
 
 /**
- * Waits up to a few seconds until a store is nearly idle, so that its deferred work and unsynced data do not slow down
- * the next store. Returns the processor time that the store had used by the time it became idle.
+ * Waits up to ten seconds until a store is nearly idle, so that its deferred work and unsynced data do not slow down
+ * the next store.
  */
-async function settle({ pids }: Running): Promise<number> {
-  const [momentMs, idleCpuMsMax] = [60, 10];
+async function settle({ store, idleShare }: Contestant): Promise<void> {
+  const momentMs = 100;
   execFileSync("sync");
-  let cpuMs = cpuMsOf(pids);
-  for (let waitedMs = 0; waitedMs < 5000; waitedMs += momentMs) {
-    await delay(momentMs);
-    const laterMs = cpuMsOf(pids);
-    if (laterMs - cpuMs <= idleCpuMsMax) break;
-    cpuMs = laterMs;
+  for (let waitedMs = 0; waitedMs < 10_000; waitedMs += momentMs) {
+    const [share = 0] = await watchIdle([store], momentMs);
+    if (share <= idleShare + disturbanceShareMax) return;
   }
-  return cpuMs;
 }
 
-function figuresOf({ unitsPerOperation }: Workload<never>, rounds: readonly Round[]): Figures {
-  const total = (key: Exclude<keyof Round, "durationsMs">): number =>
-    rounds.reduce((sum, round) => sum + round[key], 0);
-  const rates = rounds.map(({ durationsMs, elapsedMs }) => (1000 * unitsPerOperation * durationsMs.length) / elapsedMs);
+function total(rounds: readonly Round[], key: Exclude<keyof Round, "durationsMs" | "failure">): number {
+  return rounds.reduce((sum, round) => sum + round[key], 0);
+}
+
+function figuresOf(
+  { unitsPerOperation }: Workload,
+  store: Store,
+  rounds: readonly Round[],
+  deferredCpuMs: number,
+): Figures {
   const allMs = rounds.flatMap(({ durationsMs }) => durationsMs);
+  const [units, elapsedMs, cpuMs] = [
+    unitsPerOperation * allMs.length,
+    total(rounds, "elapsedMs"),
+    total(rounds, "storeCpuMs"),
+  ];
   return {
-    rate: percentile(rates, 0.5),
+    rate: (1000 * units) / elapsedMs,
     p50Ms: percentile(allMs, 0.5),
     p99Ms: percentile(allMs, 0.99),
-    cpuMs: total("storeCpuMs") / (unitsPerOperation * allMs.length),
-    clientPercent: (100 * total("clientCpuMs")) / total("elapsedMs"),
-    othersPercent: (100 * total("othersCpuMs")) / total("elapsedMs"),
+    roundP50sMs: rounds.map(({ durationsMs }) => percentile(durationsMs, 0.5)),
+    cpuMs: (cpuMs + deferredCpuMs) / units,
+    mainThreadPercent: store.hasMainThread === true ? (100 * total(rounds, "mainThreadCpuMs")) / cpuMs : undefined,
+    clientPercent: (100 * total(rounds, "clientCpuMs")) / elapsedMs,
+    othersPercent: (100 * total(rounds, "othersCpuMs")) / elapsedMs,
   };
 }

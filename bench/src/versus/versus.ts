@@ -1,139 +1,133 @@
-import { rm, writeFile } from "node:fs/promises";
+/** Compares this build with earlier builds and with other stores, and prints the results as Markdown. */
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describeMachine, describeSteal } from "../report.ts";
 import { drawChart } from "./chart.ts";
-import { type Build, buildOf, type Layout, startHoldfast, thisBuild } from "./holdfast.ts";
-import { startMinio, startSeaweed } from "./peers.ts";
-import { costs, type Measure, namesOf, rateOf, rowsOf } from "./results.ts";
-import { makeScratchFolder, type Place, requireRoom, type Store } from "./store.ts";
-import { conditions, detailTable, headlines, summaryTable, whereBehind } from "./tables.ts";
-import { runByTurns, type StoreRun } from "./turns.ts";
+import { buildOf, type Layout, startHoldfast, thisBuild } from "./holdfast.ts";
+import { type Network, openNetwork } from "./network.ts";
+import { findPeers, type PeerPrograms } from "./peers.ts";
+import { costs, cpuOf, goals, judge, namesOf, rateOf, rowsOf } from "./results.ts";
+import { runComparison, type Runs } from "./runs.ts";
+import { makeScratchFolder, type Place } from "./store.ts";
+import { comparisonTable, conditions, goalTable, latencyTable, whereBehind } from "./tables.ts";
 import { type Workload, workloads } from "./workloads.ts";
 
-export interface VersusOptions extends Layout {
-  /** Other checkouts, with their packages installed. */
+export interface VersusOptions extends Omit<Layout, "network"> {
+  /** Other checkouts, with their packages installed. The goals refer to the first one. */
   readonly against: readonly string[];
-  /** The paths of the SeaweedFS and MinIO executables. */
-  readonly weed: string | undefined;
-  readonly minio: string | undefined;
-  /** Only the rows whose names match. */
-  readonly pattern: RegExp;
+  /** If this is undefined, only Holdfast is measured. */
+  readonly peerPrograms: PeerPrograms | undefined;
+  readonly machineCount: 1 | 3;
+  /** Uses loopback addresses even if network namespaces are available. */
+  readonly isOnLoopback: boolean;
+  /** Selects rows by name. If it is undefined, all rows except the optional ones run. */
+  readonly pattern: RegExp | undefined;
   readonly runCount: number;
   /** See `workloads`. */
   readonly scale: number;
-  /** Where the chart of the comparison with the peers is written. */
+  /** The file that receives the report after each run. */
+  readonly reportFile: string | undefined;
+  /** The file that receives the chart of the comparison with the peers. */
   readonly chartFile: string | undefined;
 }
 
-/** This build and the stores that take turns with it. */
-interface Comparison {
-  readonly others: readonly ((place: Place) => Promise<Store>)[];
-  readonly isWithPeers: boolean;
+interface Setting {
+  readonly options: VersusOptions;
+  readonly network: Network | undefined;
   readonly workloads: readonly Workload[];
-  readonly measures: readonly Measure[];
-  readonly runs: (readonly StoreRun[])[];
+  /** A sentence for each peer or row that was skipped. */
+  readonly omissions: readonly string[];
 }
 
-/** The number of bytes that one store writes during a run, plus a margin. */
-export const storeBytesMax = 8e9;
-
-/**
- * Runs the same workloads on this build and on other stores in turn, and prints the results as Markdown. This build is
- * compared first with the peers and then with each of the other builds, on new clusters each time. The stores do not
- * all run at once, because even an idle store uses processor time (a sixth of a core at commit 4a71fd04). That load
- * would favour Holdfast, because it slows down a peer that uses every core more than a build that uses only one.
- */
 export async function measureVersus(options: VersusOptions): Promise<void> {
+  const { pattern, peerPrograms, reportFile, chartFile } = options;
   await using cleanup = new AsyncDisposableStack();
   const folder = await makeScratchFolder(cleanup);
-  const caption = captionOf(options);
-  const comparisons = planComparisons(options, path.join(folder, "tree"));
-  for (let number = 1; number <= options.runCount; number++)
-    for (const comparison of comparisons) {
-      console.error(`run ${number} of ${options.runCount}: starting ${comparison.others.length + 1} stores ...`);
-      comparison.runs.push(await runOnce(comparison, options, path.join(folder, "stores")));
-    }
-  for (const comparison of comparisons) await report(comparison, caption, options.chartFile);
-}
-
-function planComparisons(options: VersusOptions, treePath: string): readonly Comparison[] {
-  const { weed, minio, pattern } = options;
-  const all = workloads(options.scale, treePath);
-  const chosen = all.filter(({ what }) => pattern.test(what));
-  if (chosen.length === 0 && !isRestWanted(options))
-    throw new Error(`--workloads matches none of: ${[...all.map(({ what }) => what), "at rest"].join("; ")}`);
-  const peers = [
-    ...(weed === undefined ? [] : [(place: Place) => startSeaweed(weed, place)]),
-    ...(minio === undefined ? [] : [(place: Place) => startMinio(minio, place)]),
-  ];
-  const shared = chosen.filter(({ isHoldfastOnly }) => isHoldfastOnly !== true);
-  const isApart = options.hasProcesses || options.hasHosts;
-  const withoutGoal = ({ goal: _goal, ...cost }: Measure): Measure => cost;
-  const withPeers: Comparison = {
-    others: peers,
-    isWithPeers: true,
-    workloads: shared,
-    // The cost goals apply only when all roles share one process.
-    measures: [...shared.map(rateOf), ...(isApart ? costs.map(withoutGoal) : costs)],
-    runs: [],
-  };
-  const withBuilds = (builds: readonly Build[]): Comparison => ({
-    others: builds.map((build) => (place) => startHoldfast(build, options, place)),
-    isWithPeers: false,
-    workloads: chosen,
-    measures: [
-      ...chosen.map(({ what, unit, goalApart = 1 }) => rateOf({ what, unit, goal: isApart ? goalApart : 1 })),
-      ...costs.map(withoutGoal),
+  const network = options.machineCount === 3 ? await openNetwork(cleanup, options.isOnLoopback) : undefined;
+  const all = workloads(options.protocol, options.scale, path.join(folder, "tree"));
+  const isChosen = ({ what, isOptional }: Pick<Workload, "what" | "isOptional">): boolean =>
+    pattern?.test(what) ?? isOptional !== true;
+  const choices = [...all, costs.memoryAtRest, costs.cpuAtRest, costs.memoryAfterLoad];
+  if (!choices.some(isChosen))
+    throw new Error(`--workloads matches none of: ${choices.map(({ what }) => what).join("; ")}`);
+  const canRun = ({ roundTripMs }: Workload): boolean => roundTripMs === undefined || network?.addDelay !== undefined;
+  const peers = peerPrograms === undefined ? { starts: [], omissions: [] } : findPeers(peerPrograms);
+  const skipped = all.filter((workload) => isChosen(workload) && !canRun(workload));
+  const setting: Setting = {
+    options,
+    network,
+    workloads: all.filter((workload) => isChosen(workload) && canRun(workload)),
+    omissions: [
+      ...peers.omissions,
+      ...skipped.map(({ what }) => `"${what}" was skipped, because it needs network namespaces.`),
     ],
-    runs: [],
+  };
+  for (const omission of setting.omissions) console.error(omission);
+  const builds = [thisBuild, ...options.against.map(buildOf)];
+  const runs = await runComparison({
+    ...options,
+    ...setting,
+    folder,
+    starts: [
+      ...builds.map((build) => (place: Place) => startHoldfast(build, { ...options, network }, place)),
+      ...(network === undefined ? [] : peers.starts.map((start) => (place: Place) => start(network, place))),
+    ],
+    measuresRest: [costs.memoryAtRest, costs.cpuAtRest].some(isChosen),
+    measuresMemoryAfterLoad: isChosen(costs.memoryAfterLoad),
+    async onProgress(runsSoFar) {
+      if (reportFile !== undefined) await writeFile(reportFile, `${reportOf(runsSoFar, setting)}\n`);
+      if (chartFile !== undefined) await writeFile(chartFile, chartOf(runsSoFar, setting));
+    },
   });
-  const planned = [
-    ...(peers.length > 0 ? [withPeers] : []),
-    ...options.against.map((checkout) => withBuilds([buildOf(checkout)])),
+  console.log(`\n${reportOf(runs, setting)}`);
+}
+
+function reportOf(runs: Runs, setting: Setting): string {
+  const { options, network, omissions } = setting;
+  const names = namesOf(runs);
+  const undelayed = setting.workloads.filter(({ roundTripMs }) => roundTripMs === undefined);
+  const [rates, cpu, others] = [
+    rowsOf(runs, undelayed.map(rateOf)),
+    rowsOf(runs, undelayed.map(cpuOf)),
+    rowsOf(runs, Object.values(costs)),
   ];
-  return planned.length > 0 ? planned : [withBuilds([])];
+  const hasGoals = network !== undefined && options.protocol === "s3" && !options.hasProcesses;
+  const tables = [
+    ["rate (more is better)", rates],
+    ["processor time (less is better)", cpu],
+    ["other costs (less is better)", others],
+  ] as const;
+  return [
+    [captionOf(runs, options, network), describeSteal(), ...omissions].join(" "),
+    ...tables.filter(([, rows]) => rows.length > 0).map(([title, rows]) => comparisonTable(title, names, rows)),
+    ...(setting.workloads.length > 0 ? [latencyTable(runs, setting.workloads)] : []),
+    ...(hasGoals ? [goalTable(goals.map((goal) => judge(runs, goal, options.against.length > 0)))] : []),
+    ...(names.length > 1 ? [whereBehind(names, [...rates, ...others])] : []),
+    conditions(runs),
+  ].join("\n\n");
 }
 
-function isRestWanted({ pattern }: VersusOptions): boolean {
-  return pattern.test("at rest");
-}
-
-async function runOnce(comparison: Comparison, options: VersusOptions, folder: string): Promise<readonly StoreRun[]> {
-  const starts = [(place: Place) => startHoldfast(thisBuild, options, place), ...comparison.others];
-  await requireRoom(starts.length * storeBytesMax * options.scale);
-  await using cleanup = new AsyncDisposableStack();
-  cleanup.defer(() => rm(folder, { recursive: true, force: true }));
-  const stores: Store[] = [];
-  for (const start of starts) stores.push(await start({ folder: path.join(folder, String(stores.length)), cleanup }));
-  return await runByTurns(stores, comparison.workloads, isRestWanted(options) ? 10_000 * options.scale : 0);
-}
-
-async function report(
-  { runs, measures, isWithPeers }: Comparison,
-  caption: string,
-  chartFile: string | undefined,
-): Promise<void> {
-  const rows = rowsOf(runs, measures);
-  const parts = [
-    summaryTable(runs, rows),
-    `${caption} ${describeSteal()}`,
-    ...(namesOf(runs).length > 1 ? [whereBehind(runs, rows)] : []),
-  ];
-  console.log(`\n${[...parts, detailTable(runs, rows), conditions(runs)].join("\n\n")}`);
-  if (!isWithPeers || chartFile === undefined) return;
-  await writeFile(chartFile, drawChart(namesOf(runs), rows));
-  console.log(`\nFor the README:\n${headlines(runs, rows)}`);
+/** Draws this build and the peers, without the earlier builds. */
+function chartOf(runs: Runs, { options, workloads: chosen }: Setting): string {
+  const shown = runs.map((run) => run.toSpliced(1, options.against.length));
+  const rates = chosen.filter(({ roundTripMs }) => roundTripMs === undefined).map(rateOf);
+  return drawChart(
+    namesOf(shown),
+    rowsOf(shown, [...rates, costs.memoryAtRest, costs.memoryAfterLoad, costs.cpuAtRest]),
+  );
 }
 
 /** Returns a caption that states what was run, where and when. */
-export function captionOf({
-  runCount,
-  hasProcesses,
-  hasHosts,
-  scale,
-}: Layout & Pick<VersusOptions, "runCount" | "scale">): string {
-  const flags = `${hasProcesses ? " with `--processes`" : ""}${hasHosts ? " on hosts in network namespaces" : ""}`;
-  const count = runCount === 1 ? "One run" : `Medians of ${runCount} runs`;
+export function captionOf(
+  { length }: Runs,
+  { hasProcesses, protocol, scale }: Pick<VersusOptions, "hasProcesses" | "protocol" | "scale">,
+  network: Network | undefined,
+): string {
+  const count = length === 1 ? "One run" : `Medians of ${length} runs`;
+  const where = network === undefined ? "on one machine" : `on three machines ${network.description}`;
+  const api =
+    protocol === "s3" ? "signed S3 requests (uploads have an unsigned body and a CRC-32 trailer)" : "the HTTP API";
   const warning = scale === 1 ? "" : ` **Sizes and times were scaled by ${scale}: these figures are not comparable.**`;
-  return `${count} of ${buildOf(thisBuild.checkout).name}${flags}. ${describeMachine()}.${warning}`;
+  const build = `${buildOf(thisBuild.checkout).name}${hasProcesses ? " with `--processes`" : ""}`;
+  return `${count} of ${build} ${where}, using ${api}. ${describeMachine()}.${warning}`;
 }

@@ -1,212 +1,222 @@
-import { randomBytes, randomInt } from "node:crypto";
+/** The rows of the benchmark: what the clients do, and for how long. */
+import { waitFor } from "@holdfast/tests-conformance";
 import { makeTree } from "../files/real-input.ts";
-import { Connection } from "./connection.ts";
-import { deepFolder, type Store, type StoredFile } from "./store.ts";
+import { type Connection, expectSame, forEachItem } from "./connection.ts";
+import { type Content, mebibyte, newContent, newName, withEtag } from "./content.ts";
+import { deepFolder, type FileApi, type Store, type StoredFile } from "./store.ts";
 
-/** One operation of a client. It rejects if the response is wrong. */
-export type Operation = (connection: Connection) => Promise<unknown>;
+/** What the clients of one store do. */
+export interface Task {
+  /** One operation of a client. It rejects if the response is wrong. */
+  readonly operation: (connection: Connection) => Promise<unknown>;
+  /** Checks the effects of the operations, after they have been measured. */
+  readonly check?: () => Promise<void>;
+}
 
-/** A row of the tables. */
-export interface Workload<Subject = Store> {
+export interface Workload {
   readonly what: string;
-  readonly unit: "files" | "folders" | "pages" | "keys" | "MB";
+  readonly unit: "files" | "folders" | "MB";
   readonly unitsPerOperation: number;
   readonly clientCount: number;
   /** How long each client repeats its operation in a round. With 0, it runs the operation once. */
   readonly roundMs: number;
-  readonly roundCount: number;
-  /** The number of warm-up rounds, which are not measured. */
-  readonly warmUpCount: number;
-  /** The ratio to reach against the faster peer. */
-  readonly goal?: number;
-  /** If set, the goal is measured only against the peer with this name. */
-  readonly peer?: string;
-  /** The target ratio against commit 4a71fd04 when roles run in separate processes. The default is 1. */
-  readonly goalApart?: number;
-  /** The other stores do not support this operation. */
-  readonly isHoldfastOnly?: boolean;
+  /** The duration of each warm-up round. If it is undefined, `prepare` is the only warm-up. */
+  readonly warmUpMs: number | undefined;
+  /** The delay that is added to each round trip between the machines. */
+  readonly roundTripMs?: number;
+  /** The workload runs only if `--workloads` selects it. */
+  readonly isOptional?: boolean;
   /** Stores what the operation needs. */
-  prepare(store: Subject): Operation | Promise<Operation>;
+  prepare(store: Store): Promise<Task>;
 }
+
+/** The names of the rows that have goals. */
+export const rowNames = {
+  smallPut: "16 KiB PUT, 16 clients",
+  smallGet: "16 KiB GET, 16 clients",
+  head: "HEAD, 16 clients",
+  photoPut: "3 MB PUT, 4 clients",
+  photoGet: "3 MB GET, 4 clients",
+  largePut: "256 MiB PUT",
+  largeGet: "256 MiB GET",
+  distantGet: "GET with 20 ms between machines",
+} as const;
 
 const smallBytes = 16_384;
 const photoBytes = 3_000_000;
-const mebibyte = 2 ** 20;
-const noise = randomBytes(32 * mebibyte);
+
+type Files = (store: Store) => Promise<readonly StoredFile[]>;
 
 /**
- * Returns all workloads in the order in which they run. A `scale` below 1 shortens the rounds and shrinks the test
- * data, so results are comparable only if `scale` is 1. Local files are created under `treePath`.
+ * Returns the workloads of a protocol in the order in which they run. A `scale` below 1 shortens the rounds and shrinks
+ * the test data, so results are comparable only if `scale` is 1. Local files are created under `treePath`.
  */
-export function workloads(scale: number, treePath: string): readonly Workload[] {
+export function workloads(protocol: "s3" | "http", scale: number, treePath: string): readonly Workload[] {
   const scaled = (count: number): number => Math.ceil(count * scale);
-  const largeBytes = scaled(512) * mebibyte;
-  const smallFiles = perStore((store: Store) => storeFiles(store, deepFolder, scaled(2000), smallBytes));
-  const photos = perStore((store: Store) => storeFiles(store, "", scaled(40), photoBytes));
-  const largeFiles = new Map<Store, StoredFile>();
-  const uploadLarge = (store: Store) => async (connection: Connection) => {
-    const file = await store.upload(connection, "", newName(), newContent(largeBytes));
-    largeFiles.set(store, file);
-    return file;
-  };
-  let tree: Promise<number> | undefined;
-
+  const [smallCount, largeBytes] = [scaled(2000), scaled(256) * mebibyte];
+  const smallFiles = storedOnce(deepFolder, smallCount, smallBytes);
+  const photos = storedOnce("", scaled(24), photoBytes);
+  const largeFile = storedOnce("", 1, largeBytes);
   // The speed of a shared machine drifts by a third within a minute, so rounds are short.
-  const many = {
-    unit: "files",
-    unitsPerOperation: 1,
-    clientCount: 16,
-    roundMs: scaled(600),
-    roundCount: 5,
-    warmUpCount: 2,
-  } as const;
-  const alone = { ...many, clientCount: 1, warmUpCount: 1 };
-  const photo = {
-    ...alone,
+  const timed = (clientCount: number, roundMs: number, warmUpMs: number) =>
+    ({
+      unit: "files",
+      unitsPerOperation: 1,
+      clientCount,
+      roundMs: scaled(roundMs),
+      warmUpMs: scaled(warmUpMs),
+    }) as const;
+  const photo = { unit: "MB", unitsPerOperation: photoBytes / 1e6 } as const;
+  const large = {
     unit: "MB",
-    unitsPerOperation: photoBytes / 1e6,
-    clientCount: 4,
-    roundMs: scaled(800),
+    unitsPerOperation: largeBytes / 1e6,
+    clientCount: 1,
+    roundMs: 0,
+    warmUpMs: undefined,
   } as const;
-  const large = { unit: "MB", unitsPerOperation: largeBytes / 1e6, clientCount: 1, roundMs: 0, roundCount: 3 } as const;
-  const downloadSmall = async (store: Store) => downloading(store, await smallFiles(store), smallBytes);
-  // MinIO uses parity, so it writes only two thirds as many bytes as three replicas need.
-  const likeForLike = { goal: 1.1, peer: "SeaweedFS" };
-  return [
-    { ...many, what: "16 KiB down, 16 clients", goal: 1.3, goalApart: 2.5, warmUpCount: 3, prepare: downloadSmall },
-    { ...alone, what: "16 KiB down, one client", goal: 1.3, goalApart: 2.5, prepare: downloadSmall },
-    {
-      ...many,
-      what: "lookups by path, 16 clients",
-      goalApart: 2.5,
-      async prepare(store) {
-        const next = inRandomOrder(await smallFiles(store));
-        return async (connection) => expectSame(await store.lookUp(connection, next()), smallBytes);
-      },
-    },
-    { ...many, what: "16 KiB up, 16 clients", goal: 1.3, prepare: uploading(smallBytes) },
-    { ...alone, what: "16 KiB up, one client", goal: 0.8, prepare: uploading(smallBytes) },
-    { ...many, what: "empty files up, 16 clients", warmUpCount: 1, prepare: uploading(0) },
-    {
-      ...photo,
-      what: "3 MB down, 4 clients",
-      goal: 1.1,
-      prepare: async (store) => downloading(store, await photos(store), photoBytes),
-    },
-    { ...photo, ...likeForLike, what: "3 MB up, 4 clients", prepare: uploading(photoBytes) },
-    { ...large, ...likeForLike, what: "512 MiB up", warmUpCount: 0, prepare: uploadLarge },
-    {
-      ...large,
-      what: "512 MiB down",
-      goal: 0.9,
-      // If a store reads from its three replicas in rotation, three downloads are needed to load every replica into the
-      // page cache.
-      warmUpCount: 3,
-      async prepare(store) {
-        using connection = await Connection.open(store.origin);
-        return downloading(store, [largeFiles.get(store) ?? (await uploadLarge(store)(connection))], largeBytes);
-      },
-    },
-    {
-      ...many,
-      what: "new folders, 16 clients",
-      unit: "folders",
-      warmUpCount: 1,
-      isHoldfastOnly: true,
-      prepare: (store) => async (connection) => store.createFolder?.(connection, newName()),
-    },
-    {
-      ...many,
-      what: "listings of 200 entries, 4 clients",
-      unit: "pages",
-      clientCount: 4,
-      isHoldfastOnly: true,
-      async prepare(store) {
-        const { length } = await smallFiles(store);
-        const pageLength = Math.min(200, length);
-        return async (connection) =>
-          expectSame(await store.listPage?.(connection, randomInt(length - pageLength + 1)), pageLength);
-      },
-    },
+  const putSmall = uploading(smallBytes, smallFiles);
+  const getSmall = reading(smallFiles, "download");
+  const list = async (store: Store): Promise<Task> => {
+    const files = await smallFiles(store);
+    return { operation: (connection) => store.api.list(connection, files) };
+  };
+  const inParts = uploading(largeBytes, photos, (api, connection, content) =>
+    supported(api.uploadInParts)(connection, newName(), content),
+  );
+  const s3Only = [{ ...large, what: "256 MiB PUT in parts of 16 MiB", isOptional: true, prepare: inParts }];
+  const httpOnly: readonly Workload[] = [
+    { ...timed(16, 600, 300), what: "empty PUT, 16 clients", prepare: uploading(0, smallFiles) },
+    { ...timed(16, 600, 300), what: "new folders, 16 clients", unit: "folders", prepare: creatingFolders },
     {
       ...large,
       what: "put -r of real files up to 128 KiB",
       unit: "files",
       unitsPerOperation: scaled(2500),
-      warmUpCount: 0,
-      isHoldfastOnly: true,
-      async prepare(store) {
-        expectSame(await (tree ??= makeTree(treePath, scaled(2500), 128 * 1024)), scaled(2500));
-        return async (connection) => {
-          const name = newName();
-          await store.createFolder?.(connection, name);
-          await store.putTree?.(treePath, name);
-        };
-      },
+      prepare: puttingTree(treePath, scaled(2500)),
     },
+  ];
+  return [
+    { ...timed(16, 1200, 1500), what: rowNames.smallPut, prepare: putSmall },
+    { ...timed(1, 500, 200), what: "16 KiB PUT, one client", prepare: putSmall },
+    { ...timed(16, 900, 1300), what: rowNames.smallGet, prepare: getSmall },
+    { ...timed(1, 400, 200), what: "16 KiB GET, one client", prepare: getSmall },
+    { ...timed(16, 800, 700), what: rowNames.head, prepare: reading(smallFiles, "lookUp") },
+    { ...timed(1, 300, 200), what: "listing of 2,000 files", unitsPerOperation: smallCount, prepare: list },
+    { ...timed(4, 1000, 400), ...photo, what: rowNames.photoPut, prepare: uploading(photoBytes, photos) },
+    { ...timed(4, 500, 200), ...photo, what: rowNames.photoGet, prepare: reading(photos, "download") },
+    { ...large, what: rowNames.largePut, prepare: uploading(largeBytes, photos) },
+    // The warm-up downloads the file once from each machine, which loads every replica into the page cache.
+    { ...large, what: rowNames.largeGet, warmUpMs: 0, prepare: reading(largeFile, "download") },
+    ...(protocol === "s3" ? s3Only : httpOnly),
+    { ...timed(1, 500, 100), what: rowNames.distantGet, roundTripMs: 20, prepare: getSmall },
   ];
 }
 
-function uploading(sizeBytes: number): Workload["prepare"] {
-  return (store) => (connection) => store.upload(connection, "", newName(), newContent(sizeBytes));
-}
-
-function downloading(store: Store, files: readonly StoredFile[], sizeBytes: number): Operation {
-  const next = inRandomOrder(files);
-  return async (connection) => expectSame((await store.download(connection, next())).sizeBytes, sizeBytes);
-}
-
-/** Uploads files, then downloads each and compares its bytes, which also warms the store's caches. */
-async function storeFiles(
-  store: Store,
-  folder: string,
-  count: number,
+/** Uploads new files, and reads all of them back afterwards. Storing `warmUpFiles` first warms the store up. */
+function uploading(
   sizeBytes: number,
-): Promise<readonly StoredFile[]> {
-  let startedCount = 0;
-  const runClient = async (): Promise<readonly StoredFile[]> => {
-    using connection = await Connection.open(store.origin);
-    const contents = new Map<StoredFile, readonly Uint8Array[]>();
-    while (startedCount++ < count) {
-      const content = newContent(sizeBytes);
-      contents.set(await store.upload(connection, folder, newName(), content), content);
-    }
-    for (const [file, content] of contents)
-      if (!(await store.download(connection, file, true)).body.equals(Buffer.concat(content)))
-        throw new Error(`${store.name} gave other bytes for ${file.path}`);
-    return [...contents.keys()];
+  warmUpFiles: Files,
+  upload = (api: FileApi, connection: Connection, content: Content) => api.upload(connection, "", newName(), content),
+): Workload["prepare"] {
+  return async (store) => {
+    await warmUpFiles(store);
+    const files: StoredFile[] = [];
+    return {
+      operation: async (connection) => files.push(await upload(store.api, connection, newContent(sizeBytes))),
+      check: () => readBack(store, files.splice(0)),
+    };
   };
-  return (await Promise.all(Array.from({ length: sizeBytes > mebibyte ? 4 : 16 }, runClient))).flat();
 }
 
-/** Returns unique, incompressible content for a file, using almost none of the client's processor time. */
-export function newContent(sizeBytes: number): readonly Uint8Array[] {
-  return Array.from({ length: Math.ceil(sizeBytes / mebibyte) }, (_, position) => {
-    const start = randomInt(noise.length - mebibyte);
-    return noise.subarray(start, start + Math.min(mebibyte, sizeBytes - position * mebibyte));
-  });
+/** Reads every file once before repeating any. The names are random, so this is not the order on disk. */
+function reading(stored: Files, request: "download" | "lookUp"): Workload["prepare"] {
+  return async (store) => {
+    const files = await stored(store);
+    // The step is a prime number, so that consecutive requests do not access adjacent keys either.
+    let count = 0;
+    return {
+      operation: (connection) => store.api[request](connection, files[(7919 * count++) % files.length] as StoredFile),
+    };
+  };
 }
 
-/** A random name for a file. */
-export function newName(): string {
-  return `${randomInt(2 ** 47).toString(36)}.bin`;
+async function creatingFolders({ api }: Store): Promise<Task> {
+  return { operation: (connection) => supported(api.createFolder)(connection, newName()) };
 }
 
-/** Returns every file once before repeating any, in an order that does not follow their position on disk. */
-function inRandomOrder(files: readonly StoredFile[]): () => StoredFile {
-  // Sorting by path shuffles the files, because their names are random.
-  const shuffled = files.toSorted((left, right) => (left.path < right.path ? -1 : 1));
-  let position = 0;
-  return () => shuffled[position++ % shuffled.length] as StoredFile;
+function puttingTree(treePath: string, fileCount: number): Workload["prepare"] {
+  let tree: Promise<number> | undefined;
+  return async ({ api }) => {
+    expectSame(await (tree ??= makeTree(treePath, fileCount, 128 * 1024)), fileCount);
+    return {
+      async operation(connection) {
+        const name = newName();
+        await supported(api.createFolder)(connection, name);
+        await supported(api.putTree)(treePath, name);
+      },
+    };
+  };
 }
 
-/** Creates a value once for each store, and caches it. */
-export function perStore<Subject, Value>(make: (store: Subject) => Value): (store: Subject) => Value {
-  const made = new Map<Subject, Value>();
-  return (store) => made.get(store) ?? (made.set(store, make(store)).get(store) as Value);
+function supported<Request>(request: Request | undefined): Request {
+  if (request === undefined) throw new Error("The store's API does not support this workload.");
+  return request;
 }
 
-/** Throws unless the value is the expected one. */
-export function expectSame<Value extends number | string>(found: Value | undefined, wanted: Value): void {
-  if (found !== wanted) throw new Error(`expected ${wanted}, but got ${found}`);
+/** Returns a function that uploads the same files to each store on first use, and returns them sorted by path. */
+function storedOnce(folder: string, count: number, sizeBytes: number): Files {
+  let contents: readonly Content[] | undefined;
+  const stored = new WeakMap<Store, Promise<readonly StoredFile[]>>();
+  const upload = async (store: Store): Promise<readonly StoredFile[]> => {
+    contents ??= Array.from({ length: count }, () => withEtag(newContent(sizeBytes)));
+    const files: StoredFile[] = [];
+    await forEachItem(store.origins, sizeBytes > mebibyte ? 3 : 16, contents, async (connection, content) =>
+      files.push(await uploadWithRetries(store, connection, folder, content)),
+    );
+    await readBack(store, files);
+    return files.sort((left, right) => (left.path < right.path ? -1 : 1));
+  };
+  return (store) => {
+    const files = stored.get(store) ?? upload(store);
+    stored.set(store, files);
+    return files;
+  };
+}
+
+/** Tries three times after a server error, as the AWS SDKs do. Measured uploads are never retried. */
+async function uploadWithRetries(
+  store: Store,
+  connection: Connection,
+  folder: string,
+  content: Content,
+): Promise<StoredFile> {
+  const name = newName();
+  for (let attempt = 1; ; attempt++)
+    try {
+      return await store.api.upload(connection, folder, name, content);
+    } catch (error) {
+      if (attempt === 3 || !String(error).includes("HTTP 5")) throw error;
+      console.error(`${store.name}: retrying an upload after ${String(error).split("<", 1)[0]}`);
+    }
+}
+
+/** Downloads the files and compares every byte. The machine is chosen regardless of which one received the upload. */
+async function readBack(
+  { name, origins, api, isEventuallyConsistent }: Store,
+  files: readonly StoredFile[],
+): Promise<void> {
+  if (isEventuallyConsistent === true)
+    for (const origin of origins)
+      await forEachItem([origin], 6, files, (connection, file) =>
+        waitFor(`${file.path} at every machine of ${name}`, () =>
+          api.lookUp(connection, file).then(() => true, falseIfNotFound),
+        ),
+      );
+  await forEachItem(origins, 6, files, (connection, file) => api.download(connection, file));
+}
+
+/** Returns false for HTTP 404, and throws any other error again. */
+function falseIfNotFound(error: unknown): false {
+  if (String(error).includes("HTTP 404")) return false;
+  throw error;
 }
