@@ -37,9 +37,9 @@ export interface RaftConfig {
    */
   readonly mayBeRolledBack?: boolean;
   /**
-   * If true (the default), a leader serves reads without asking the other members while its lease is valid. This
-   * requires clocks that run within 10% of real time. If false, this node does not rely on any member's clock, and no
-   * member relies on this node's clock.
+   * If true (the default), a leader or follower serves reads without asking the other members while its lease is valid.
+   * This requires clocks that run within 10% of real time. If false, this node neither holds nor grants a lease, does
+   * not rely on any member's clock, and no member relies on this node's clock.
    */
   readonly hasLease?: boolean;
   /** Absolute path of the log's folder, which is created if necessary. Nothing else may write to it. */
@@ -215,6 +215,8 @@ export interface RaftStatus {
   readonly incoming: { readonly from: PeerId; readonly index: LogIndex; readonly percent: number } | undefined;
   /** The last election that this node has won since its start. */
   readonly election?: RaftElection | undefined;
+  /** While this node holds a follower lease, the index that it must apply before it answers a read that arrives now. */
+  readonly leaseIndex?: LogIndex | undefined;
 }
 
 /** An election, as its winner saw it. */
@@ -306,6 +308,23 @@ export interface RaftNode {
    * read.
    */
   canReadLocally(): boolean;
+  /**
+   * Resolves when a linearizable read may be answered from this follower's state (ADR 93). The call waits briefly if
+   * the log has entries that are not applied yet. Throws `notLeader`, with the leader's address if known, if the read
+   * must go to the leader instead. A follower asks for a lease only while it receives such calls, so the first one
+   * after a quiet period is refused.
+   */
+  readAsFollower(): Promise<void>;
+  /**
+   * Whether this node's state is at most about half a second old. This is false on a member that is cut off or cannot
+   * keep up. It is an estimate for choosing a member, and does not make a read linearizable.
+   */
+  isCurrent(): boolean;
+  /**
+   * Sets a condition under which this node, as the leader, grants leases to followers. Use it if the application
+   * sometimes refuses reads on the leader. Leases that were already granted end within one lease period.
+   */
+  grantLeasesWhile(isAllowed: () => boolean): void;
   /** Resolves when this node has applied `index`. Errors: `cancelled`. */
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void>;
   /**

@@ -51,7 +51,8 @@ for (const bug of chosen) {
   const finder = (values.finder as FinderName | undefined) ?? "random";
   // The random finder cannot detect lease bugs, because it runs only the Raft cores and the lease is implemented in the
   // node.
-  const found = finder === "random" && bug.finder === "lease" ? undefined : await measure(bug, finder);
+  const isOfLease = bug.finder === "lease" || bug.finder === "followerLease";
+  const found = finder === "random" && isOfLease ? undefined : await measure(bug, finder);
   const also = await alsoFoundBy(bug, bug.also ?? bug.finder);
   if (found !== undefined) killedByRandom++;
   if (found !== undefined || (also !== undefined && also !== "")) killed++;

@@ -86,7 +86,7 @@ const used: readonly FaultKind[] = kinds ?? faultKinds;
 out(
   `${count} seeds at commit ${commit()}: ${red} red; ${sum(({ faults }) => faults)} faults of ${used.length} kinds, ` +
     `${sum(({ acknowledged }) => acknowledged)} writes acknowledged, ${sum(({ reads }) => reads)} reads ` +
-    `(${sum(({ leasedReads }) => leasedReads)} by a lease), ` +
+    `(${sum(({ leasedReads }) => leasedReads)} by the leader's lease, ${sum(({ followerReads }) => followerReads)} at followers), ` +
     `all histories linearizable (${reports.filter(({ isUndecided }) => isUndecided).length} undecided), ` +
     `${sum(({ terms }) => terms)} terms led; ${sum(({ repairedEntries }) => repairedEntries)} lost entries given back; healed quorum serves after ${Math.max(0, ...reports.map(({ liveAfterTimeouts }) => liveAfterTimeouts)).toFixed(1)} ` +
     `election timeouts at most; ${seconds.toFixed(1)} s, ${((seconds * 1000) / count).toFixed(0)} ms a seed`,

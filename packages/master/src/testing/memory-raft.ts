@@ -71,6 +71,16 @@ export class MemoryRaft implements RaftNode {
     return false;
   }
 
+  async readAsFollower(): Promise<void> {
+    await this.readIndex();
+  }
+
+  isCurrent(): boolean {
+    return true;
+  }
+
+  grantLeasesWhile(): void {}
+
   async waitApplied(index: LogIndex): Promise<void> {
     while (this.stateMachine.appliedIndex() < index) await this.applying;
   }

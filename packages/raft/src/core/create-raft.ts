@@ -1,7 +1,8 @@
 import { assert, exhaustive } from "@holdfast/base";
-import { sendFetched, membershipAt } from "./append-sender.ts";
+import { broadcastAppend, sendFetched, membershipAt } from "./append-sender.ts";
 import { applyFetched, onApplied, takeApply } from "./apply.ts";
 import { cloneState } from "./clone.ts";
+import { advanceCommit } from "./commit.ts";
 import type { Config, DurableState } from "./config.ts";
 import { activateThrough } from "./configuration.ts";
 import { digestState } from "./digest.ts";
@@ -73,6 +74,9 @@ function dispatch(state: RaftState, input: Input): void {
       return onChangeConfiguration(state, input);
     case "read":
       return onRead(state, input.ref);
+    case "leaseHolders":
+      state.leaseHolders = input.peers;
+      return state.role === "leader" && advanceCommit(state) ? broadcastAppend(state) : undefined;
     case "transfer":
       return onTransfer(state, input);
     case "campaign":

@@ -13,7 +13,7 @@ export function digestState(state: RaftState): bigint {
   mix.value([log.missing, log.repairs, state.regained.entries]);
   mix.value([state.membership, state.activatedIndex, state.pendingConfigurationIndex, state.snapshotIndex]);
   mix.value([state.electionElapsed, state.heartbeatElapsed, state.randomizedElectionTicks]);
-  mix.value([state.extensionTicks, state.quorumOverdueTicks]);
+  mix.value([state.extensionTicks, state.quorumOverdueTicks, ...state.leaseHolders]);
   mix.value([...state.votes].sort(([left], [right]) => left - right));
   for (const id of state.peerIds) {
     const progress = state.progress.get(id);

@@ -34,6 +34,11 @@ export type Input =
   | { readonly kind: "changeConfiguration"; readonly ref: number; readonly change: ConfigurationChange }
   /** Requests an index for a linearizable read (§6.4): a majority must answer the leader after the request. */
   | { readonly kind: "read"; readonly ref: number }
+  /**
+   * Names the followers that may be answering reads under a lease. As the leader, this node commits an entry only when
+   * a majority and all of these followers have it.
+   */
+  | { readonly kind: "leaseHolders"; readonly peers: readonly PeerId[] }
   /** Transfers the leadership to another member (§3.10). */
   | { readonly kind: "transfer"; readonly ref: number; readonly to: PeerId }
   /** Starts an election now. */

@@ -119,6 +119,8 @@ export interface RaftState {
   pendingConfigurationIndex: LogIndex;
   uncommittedBytes: number;
   reads: ReadState;
+  /** The followers that must have an entry before this node commits it as the leader. */
+  leaseHolders: readonly PeerId[];
   openProposals: OpenProposal[];
   /**
    * The tick at which a former leader answers its open proposals with `unknown`, or undefined if no such deadline is
@@ -195,6 +197,7 @@ export function createState(config: Config, boot: DurableState, random: Random):
     pendingConfigurationIndex: 0 as LogIndex,
     uncommittedBytes: 0,
     reads: emptyReads(0),
+    leaseHolders: [],
     openProposals: [],
     resolveAtTick: undefined,
     openPersists: [],

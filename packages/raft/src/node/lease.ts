@@ -9,7 +9,12 @@ import type { LogIndex, PeerId, Term } from "../core/types.ts";
  * drift. If every clock runs within 10% of real time, the slowest clock measures at least 0.9 / 1.1 = 0.82 of the time
  * that the fastest clock measures.
  */
-const reliedShare = 0.8;
+export const reliedShare = 0.8;
+/**
+ * The leader shares its lease only while at least this fraction of it is left. A shorter lease would expire before the
+ * next heartbeat could renew it.
+ */
+const sharedShareMin = 0.6;
 /** The number of heartbeat rounds that the leader remembers. It ignores answers to older rounds. */
 const roundsMax = 64;
 
@@ -23,9 +28,14 @@ export interface LeaseOptions {
 }
 
 /** A point in time, as read from both clocks. */
-interface Moment {
+export interface Moment {
   readonly monotonicMs: number;
   readonly wallMs: number;
+}
+
+/** Reads both clocks. */
+export function momentOf(clock: Clock): Moment {
+  return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
 }
 
 const never: Moment = { monotonicMs: -Infinity, wallMs: -Infinity };
@@ -86,6 +96,20 @@ export class Lease {
   }
 
   /**
+   * Shares the rest of this lease with a follower, and returns its length in ms. Returns undefined if too little is
+   * left. The lease counts on this node's own vote, so the node promises not to vote either, even if it stops leading.
+   */
+  share(): number | undefined {
+    if (this.index() === undefined) return undefined;
+    const now = momentOf(this.#options.clock);
+    const fullMs = reliedShare * this.#options.promiseMs;
+    const leftMs = Math.min(this.#end.monotonicMs - now.monotonicMs, this.#end.wallMs - now.wallMs, fullMs);
+    if (leftMs < sharedShareMin * fullMs) return undefined;
+    this.#promisedMs = now.monotonicMs;
+    return Math.floor(leftMs);
+  }
+
+  /**
    * Checks the lease against the wall clock. If the lease appears to have more time left than any member ever promised,
    * the wall clock must have been set back, which could hide the fact that the machine was suspended.
    */
@@ -132,8 +156,7 @@ export class Lease {
 
   #noteRound(round: number): void {
     if (this.#rounds.at(-1)?.round === round) return;
-    const { clock } = this.#options;
-    this.#rounds.push({ round, start: { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() } });
+    this.#rounds.push({ round, start: momentOf(this.#options.clock) });
     if (this.#rounds.length > roundsMax) this.#rounds.shift();
   }
 

@@ -3,12 +3,16 @@ import type { RaftConfig, RaftPorts, JoinState, StateMachine } from "../api.ts";
 import type { SnapshotMeta } from "../core/entries.ts";
 import type { RaftCore, RaftView } from "../core/raft-core.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
-import type { LogIndex, Term } from "../core/types.ts";
+import type { LogIndex, PeerId, Term } from "../core/types.ts";
+import type { LeaseMessage } from "../transport/lease-message.ts";
 import { NetworkTransport } from "../transport/network-transport.ts";
 import type { PeerHello } from "../transport/transport.ts";
 import { AppliedIndex } from "./applied-index.ts";
 import { Applier } from "./applier.ts";
 import { ElectionHistory } from "./election-history.ts";
+import { LeaseGrantor } from "./follower-lease/lease-grantor.ts";
+import { LeaseHolder } from "./follower-lease/lease-holder.ts";
+import { Freshness } from "./freshness.ts";
 import { Lease } from "./lease.ts";
 import { LogWriter } from "./log-writer.ts";
 import { Bootstrap } from "./membership/bootstrap.ts";
@@ -16,6 +20,7 @@ import { ConfChanges } from "./membership/conf-changes.ts";
 import { Members } from "./membership/members.ts";
 import type { Post } from "./node-input.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
+import { Outbox } from "./outbox.ts";
 import { PeerListener } from "./peer-listener.ts";
 import type { RaftSettings } from "./settings.ts";
 import { SnapshotInstaller } from "./snapshot/snapshot-installer.ts";
@@ -86,10 +91,46 @@ export function createNodeDeps(opened: OpenedNode, post: Post, core: () => RaftC
   const listener = new PeerListener({ ...ports, members, bootstrap, confChanges, post });
   const transport = createTransport(opened, { listener, bootstrap, receiver: snapshots.receiver, core });
   const elections = new ElectionHistory(ports.clock);
-  const lease = new Lease({ ...ports, self: id, promiseMs: promiseMsOf(settings), isOn: config.hasLease ?? true });
+  const leases = createLeases(opened, post, { applied, applier, transport, core });
   const extension = new TimeoutExtension(ports.clock, settings);
   const membership = { members, confChanges, bootstrap };
-  return { applied, applier, ...membership, ...snapshots, writer, listener, transport, elections, lease, extension };
+  const outbox = new Outbox((message) => {
+    const { grantor } = leases;
+    if (message.kind === "voteRequest") for (const observer of [elections, extension]) observer.noteSent(message);
+    if (message.kind === "timeoutNow") return grantor.transferAfterLeases(() => transport.send(message));
+    // Reads at a lease holder wait for the commit index.
+    if (message.kind !== "snapshotRequest") return transport.send(message, grantor.holders.includes(message.to));
+    const { term, firstIndex } = core().view();
+    snapshots.sender.send({ peer: message.to, address: members.addressOf(message.to), term, firstIndex });
+  });
+  const messaging = { listener, transport, outbox };
+  const freshness = new Freshness(ports.clock, applied, settings);
+  const timing = { elections, extension, freshness };
+  return { applied, applier, ...membership, ...snapshots, ...messaging, ...leases, ...timing, writer };
+}
+
+function createLeases(
+  { config, settings, ports, metrics }: OpenedNode,
+  post: Post,
+  known: {
+    readonly applied: AppliedIndex;
+    readonly applier: Applier;
+    readonly transport: NetworkTransport;
+    readonly core: () => RaftCore;
+  },
+) {
+  const { applied, applier, transport, core } = known;
+  const isOn = config.hasLease ?? true;
+  const send = (message: LeaseMessage): void => transport.sendLease(message);
+  const wake = (): void => post({ kind: "wake" });
+  const setHolders = (peers: readonly PeerId[]): void => {
+    core().step({ kind: "leaseHolders", peers });
+    wake();
+  };
+  const lease = new Lease({ ...ports, self: config.id, promiseMs: promiseMsOf(settings), isOn });
+  const grantor = new LeaseGrantor({ ...ports, lease, metrics, send, setHolders, wake });
+  const holder = new LeaseHolder({ ...ports, applied, applier, isOn, send });
+  return { lease, grantor, holder };
 }
 
 /**

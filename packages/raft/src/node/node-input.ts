@@ -3,6 +3,7 @@ import type { Input, Tick } from "../core/input.ts";
 import type { Message } from "../core/messages.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { PeerId } from "../core/types.ts";
+import type { LeaseMessage } from "../transport/lease-message.ts";
 import type { PeerAnswer } from "../transport/transport.ts";
 import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 
@@ -11,6 +12,10 @@ export type NodeInput =
   | Input
   /** A member sent a message. See `TransportListener.onMessage` for `promiseMs`. */
   | { readonly kind: "arrived"; readonly message: Message; readonly promiseMs: number }
+  /** A member sent a message about a follower lease. */
+  | { readonly kind: "leaseMessage"; readonly message: LeaseMessage }
+  /** Nothing has happened, but a turn is needed. */
+  | { readonly kind: "wake" }
   /** A member answered this node's hello. */
   | { readonly kind: "answered"; readonly peer: PeerId; readonly answer: PeerAnswer }
   /** A snapshot replaced the state and the log. */

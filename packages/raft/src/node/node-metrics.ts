@@ -10,6 +10,8 @@ export class NodeMetrics {
   readonly #syncBytes: Histogram;
   readonly #repaired: Counter;
   readonly #stalls: Counter;
+  readonly #followerReads: Readonly<Record<"local" | "forwarded", Counter>>;
+  readonly #leaseDelaySeconds: Histogram;
   readonly #events = new Map<RaftEvent["kind"], Counter>();
   readonly #metrics: Metrics;
 
@@ -32,6 +34,20 @@ export class NodeMetrics {
       name: "holdfast_raft_loop_stalls_total",
       help: "Number of times that the process stalled.",
     });
+    const followerReads = (outcome: string): Counter =>
+      metrics.counter({
+        name: "holdfast_raft_follower_reads_total",
+        help: "Reads that this follower answered under its lease (local) or left to the leader (forwarded).",
+        labels: { outcome },
+      });
+    this.#followerReads = { local: followerReads("local"), forwarded: followerReads("forwarded") };
+    this.#leaseDelaySeconds = metrics.histogram(
+      {
+        name: "holdfast_raft_lease_delay_seconds",
+        help: "How long a commit waited for followers with a lease after a majority had stored its entries.",
+      },
+      secondsBounds,
+    );
   }
 
   /** Updates the gauges. Called whenever ticks have passed. */
@@ -45,6 +61,7 @@ export class NodeMetrics {
     this.#gauges.snapshotIndex.set(status.snapshotIndex);
     this.#gauges.snapshotPercent.set(status.incoming?.percent ?? 100);
     this.#gauges.missingEntries.set(status.missingEntries);
+    this.#gauges.hasFollowerLease.set(status.leaseIndex === undefined ? 0 : 1);
     this.#gauges.isVoter.set(status.voters.includes(status.id) ? 1 : 0);
   }
 
@@ -52,6 +69,16 @@ export class NodeMetrics {
   synced(sync: { readonly durationMs: number; readonly bytes: number }): void {
     this.#syncSeconds.observe(sync.durationMs / 1000);
     this.#syncBytes.observe(sync.bytes);
+  }
+
+  /** Counts a read that this node received as a follower. */
+  readAsFollower(isAnswered: boolean): void {
+    this.#followerReads[isAnswered ? "local" : "forwarded"].add();
+  }
+
+  /** Records that a commit had to wait for a follower with a lease. */
+  delayedByLease(delayMs: number): void {
+    this.#leaseDelaySeconds.observe(delayMs / 1000);
   }
 
   /** Counts events by kind, except commits. */
@@ -80,6 +107,7 @@ function createGauges(metrics: Metrics) {
     logEntries: gauge("log_entries", "Entries in the log, excluding compacted entries."),
     snapshotIndex: gauge("snapshot_index", "Last entry that was removed from the log by compaction."),
     snapshotPercent: gauge("snapshot_percent", "Progress of the incoming snapshot, or 100 if there is none."),
+    hasFollowerLease: gauge("has_follower_lease", "1 if this follower may answer reads under a lease."),
     isVoter: gauge("is_voter", "1 if this node is a voter according to its own log."),
     missingEntries: gauge("missing_entries", "Damaged log entries that have not been restored from the leader yet."),
     openProposals: gauge("open_proposals", "Proposals that are waiting for their outcome."),

@@ -3,6 +3,7 @@ import type { Clock } from "@holdfast/runtime";
 import type { EntryId } from "../core/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
+import type { LeaseMessage } from "../transport/lease-message.ts";
 import {
   isOfLeader,
   type PeerAnswer,
@@ -54,6 +55,10 @@ export class PeerListener implements TransportListener {
     if (message.kind === "voteRequest" && !bootstrap.mayVote) return;
     members.note(message, incarnation);
     post({ kind: "arrived", message, promiseMs });
+  }
+
+  onLeaseMessage(message: LeaseMessage): void {
+    this.#options.post({ kind: "leaseMessage", message });
   }
 
   onUnreachable(peer: PeerId): void {

@@ -10,7 +10,6 @@ import { logEvent, toRaftEvent } from "./events.ts";
 import { joiningStart } from "./membership/bootstrap.ts";
 import type { LoopOwner, NodeInput } from "./node-input.ts";
 import { appliedIndexOf, createNodeDeps, type NodeDeps, type OpenedNode } from "./node-deps.ts";
-import { Outbox } from "./outbox.ts";
 import { Proposals } from "./proposals.ts";
 import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 
@@ -39,7 +38,6 @@ export class RaftLoop {
   readonly #openRequests = new Map<number, (reply: Reply) => void>();
   /** Number of leadership transfers in progress. */
   #transferCount = 0;
-  readonly #outbox = new Outbox((message) => this.#send(message));
 
   constructor(opened: OpenedNode, owner: LoopOwner) {
     this.#opened = opened;
@@ -72,11 +70,13 @@ export class RaftLoop {
       this.#core.step({ kind: "read", ref });
     }
 
-    // 2. Take the core's output. The lease is updated first, so that it ends before a transfer request is sent.
+    // 2. Take the core's output. The leases are updated first, because they limit what may be sent.
     const ready = this.#core.drain();
     const view = this.view();
-    const { lease, installer, members, applier } = this.deps;
+    const { lease, grantor, holder, installer, outbox, members, applier } = this.deps;
     lease.follow(view, ready.send);
+    grantor.follow(view);
+    holder.follow(view, ready);
 
     // 3. Persist. One sync covers everything that arrives during the previous one. A received snapshot is discarded if
     // the core does not request its installation now.
@@ -84,11 +84,11 @@ export class RaftLoop {
     if (ready.persist !== undefined) this.#persist(ready.persist, ready.send);
 
     // 4. Send. Appends are sent immediately, so that followers write in parallel with this node.
-    this.#outbox.add(ready);
+    outbox.add(ready);
 
     // 5. Apply committed entries in the background. `members` keeps track of the membership changes among them.
     members.applying(ready.apply);
-    if (view.role === "follower") applier.pushLater(ready.apply);
+    if (view.role === "follower" && !holder.isInUse) applier.pushLater(ready.apply);
     else applier.push(ready.apply);
 
     // 6. Read the entries that lagging members need, and compact the log.
@@ -109,8 +109,14 @@ export class RaftLoop {
         return this.#core.step(input);
       case "arrived":
         this.deps.extension.noteMessage(input.message);
+        this.deps.freshness.noteMessage(input.message);
         if (!this.deps.lease.admit(input.message, input.promiseMs)) return undefined;
         return this.#core.step({ kind: "receive", message: input.message });
+      case "leaseMessage":
+        this.deps.grantor.receive(input.message);
+        return this.deps.holder.receive(input.message);
+      case "wake":
+        return undefined;
       case "applied":
         if (this.deps.members.applied(input.index)) this.refreshPeers();
         return this.#core.step(input);
@@ -149,7 +155,7 @@ export class RaftLoop {
   #persist(request: PersistRequest, sent: readonly Message[]): void {
     this.deps.writer.write(request, sent).then(
       () => {
-        this.#outbox.persisted(request.token);
+        this.deps.outbox.persisted(request.token);
         this.post({ kind: "persisted", token: request.token });
       },
       (error: unknown) => this.fail(writeFailed, error),
@@ -159,14 +165,6 @@ export class RaftLoop {
   #decideSnapshot(taken: SnapshotMeta | undefined): void {
     const decided = this.deps.installer.decided(taken, this.view().commitIndex);
     this.watch(decided, "a refused snapshot could not be removed");
-  }
-
-  #send(message: Message): void {
-    const { transport, sender, members, elections, extension } = this.deps;
-    if (message.kind === "voteRequest") for (const observer of [elections, extension]) observer.noteSent(message);
-    if (message.kind !== "snapshotRequest") return transport.send(message);
-    const { term, firstIndex } = this.view();
-    sender.send({ peer: message.to, address: members.addressOf(message.to), term, firstIndex });
   }
 
   #fetch(request: FetchRequest): void {
@@ -384,6 +382,7 @@ export class RaftLoop {
   #end(state: "failed" | "stopped"): void {
     this.#state = state;
     this.#owner.onEnd();
+    this.deps.grantor.stop();
     this.#proposals.end();
     this.#read?.resolve({ ref: 0, kind: "unknown" });
     for (const [ref, resolve] of this.#openRequests) resolve({ ref, kind: "unknown" });

@@ -89,6 +89,21 @@ export class LocalRaftNode implements RaftNode {
     return this.#loop.isRunning && (lease.index() ?? Infinity) <= applied.value;
   }
 
+  async readAsFollower(): Promise<void> {
+    this.#requireRunning();
+    const isAnswered = await this.#loop.deps.holder.read();
+    this.#opened.metrics.readAsFollower(isAnswered);
+    if (!isAnswered) throw notLeader(this.#loop.view().leader, this.addressOf);
+  }
+
+  isCurrent(): boolean {
+    return this.#loop.isRunning && this.#loop.deps.freshness.isCurrent(this.#loop.view());
+  }
+
+  grantLeasesWhile(isAllowed: () => boolean): void {
+    this.#loop.deps.grantor.isAllowed = isAllowed;
+  }
+
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void> {
     return this.#loop.deps.applied.wait(index, signal);
   }
@@ -120,7 +135,7 @@ export class LocalRaftNode implements RaftNode {
   status(): RaftStatus {
     const status = this.#currentStatus();
     if (this.#loop.isTakingPart) return status;
-    return { ...status, role: "follower", leader: undefined, isReadyLeader: false, peers: [] };
+    return { ...status, role: "follower", leader: undefined, isReadyLeader: false, peers: [], leaseIndex: undefined };
   }
 
   subscribe(subscriber: (event: RaftEvent) => void): () => void {
@@ -141,6 +156,7 @@ export class LocalRaftNode implements RaftNode {
   }
 
   async #stop(): Promise<void> {
+    if (this.#loop.isRunning) await this.#loop.deps.holder.releaseBeforeStop();
     await this.#transferBeforeStop();
     await this.#loop.stop();
     await this.#compacting;
@@ -214,6 +230,7 @@ export class LocalRaftNode implements RaftNode {
       transfers: sender.transfers(),
       incoming: receiver.progress,
       election: this.#loop.deps.elections.won,
+      leaseIndex: this.#loop.deps.holder.index(),
     });
   }
 

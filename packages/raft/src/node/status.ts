@@ -5,7 +5,7 @@ import type { LogIndex } from "../core/types.ts";
 /** The part of the status that the core does not know. */
 type NodeStatus = Pick<
   RaftStatus,
-  "appliedIndex" | "logBytes" | "joinState" | "incarnation" | "transfers" | "incoming" | "election"
+  "appliedIndex" | "logBytes" | "joinState" | "incarnation" | "transfers" | "incoming" | "election" | "leaseIndex"
 >;
 
 /** Builds the status that callers see from the core's view and the node's own fields. */

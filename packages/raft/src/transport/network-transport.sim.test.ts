@@ -86,6 +86,7 @@ class Pair {
     transport.start({
       onMessage: (message) => end.received.push(message),
       onUnreachable: (peer) => end.unreachable.push(peer),
+      onLeaseMessage: () => undefined,
       onEveryoneHas: (index) => end.everyoneHas.push(index),
       onHeld: (peer, incarnation, held) => end.held.push({ peer, incarnation, ...held }),
       onHello: (peer, said) => end.hellos.push({ peer, ...said }) > 0,

@@ -11,6 +11,7 @@ import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { decodeMessage } from "./codec.ts";
 import { bytesOfHex, cofoundersToWire, peerStatusToWire } from "./hello-codec.ts";
+import { leaseMessageFromWire, type LeaseMessage } from "./lease-message.ts";
 import { PeerSender, type SenderOptions } from "./peer-sender.ts";
 import { isOfLeader, type PeerHello, type PeerStatus, type TransportListener } from "./transport.ts";
 
@@ -94,9 +95,17 @@ export class NetworkTransport {
     for (const sender of this.#senders.values()) sender.hello();
   }
 
-  /** Queues a message without waiting or failing. A message to an unknown receiver is dropped. */
-  send(message: Message): void {
-    this.#senders.get(message.to)?.send(message);
+  /**
+   * Queues a message without waiting or failing. A message to an unknown receiver is dropped. A new commit index is
+   * held back briefly unless `isUrgent` is set.
+   */
+  send(message: Message, isUrgent = false): void {
+    this.#senders.get(message.to)?.send(message, isUrgent);
+  }
+
+  /** Queues a message about a follower lease, like `send`. */
+  sendLease(message: LeaseMessage): void {
+    this.#senders.get(message.peer)?.sendLease(message);
   }
 
   /** Closes all streams. Nothing is delivered afterwards. Idempotent. */
@@ -142,11 +151,7 @@ export class NetworkTransport {
         const message = this.#decode(bytes, from);
         if (peerStatus === "member" || isOfLeader(message)) listener.onMessage(message, incarnation, frame.promiseMs);
       }
-      if (peerStatus === "member" && !frame.isHello && frame.durableTerm > 0n) {
-        const held = { term: Number(frame.durableTerm) as Term, index: Number(frame.durableIndex) as LogIndex };
-        listener.onHeld(from, incarnation, held);
-      }
-      if (peerStatus === "member") listener.onEveryoneHas(Number(frame.everyoneHasIndex) as LogIndex);
+      if (peerStatus === "member") reportMemberFields(listener, frame, incarnation);
       if (frame.isHello || peerStatus !== reportedStatus) {
         const { round } = frame;
         const cofounders = frame.isUndecided ? cofoundersToWire(listener.cofounders()) : [];
@@ -232,6 +237,20 @@ export class NetworkTransport {
       "invalidArgument",
       `The stream from master ${from} was closed because of an invalid message: ${problem}.`,
     );
+  }
+}
+
+/** Passes on the fields of a frame that count only if the sender's log is trusted. */
+function reportMemberFields(listener: TransportListener, frame: ExchangeRequest, incarnation: string): void {
+  const from = frame.from as PeerId;
+  if (!frame.isHello && frame.durableTerm > 0n) {
+    const held = { term: Number(frame.durableTerm) as Term, index: Number(frame.durableIndex) as LogIndex };
+    listener.onHeld(from, incarnation, held);
+  }
+  listener.onEveryoneHas(Number(frame.everyoneHasIndex) as LogIndex);
+  for (const wire of frame.leases) {
+    const message = leaseMessageFromWire(wire, from);
+    if (message !== undefined) listener.onLeaseMessage(message);
   }
 }
 

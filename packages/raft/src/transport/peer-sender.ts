@@ -13,6 +13,7 @@ import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { encodeMessage } from "./codec.ts";
 import { bytesOfHex, cofoundersFromWire, peerStatusFromWire } from "./hello-codec.ts";
+import { leaseMessageToWire, type LeaseMessage } from "./lease-message.ts";
 import { isBareAppend, PeerQueue, type PeerQueueLimits } from "./peer-queue.ts";
 import type { PeerAnswer, PeerHello } from "./transport.ts";
 
@@ -24,6 +25,9 @@ const frameBytesMax = 1024 * 1024;
  * little, because followers already wait longer before applying committed entries (`followerApplyDelayMsMax`).
  */
 const commitLingerMs = 20;
+
+/** The number of lease messages that may wait for a stream. Older ones are dropped, because they are outdated. */
+const leaseMessagesMax = 4;
 
 /** The options that the senders to all peers share. */
 export interface SenderOptions {
@@ -62,6 +66,7 @@ export interface PeerSenderOptions extends SenderOptions {
 export class PeerSender {
   readonly #options: PeerSenderOptions;
   readonly #queue: PeerQueue;
+  readonly #leaseMessages: LeaseMessage[] = [];
   #abort: AbortController | undefined;
   #retry: Timer | undefined;
   #wake: (() => void) | undefined;
@@ -98,14 +103,23 @@ export class PeerSender {
     this.#flush();
   }
 
-  /** Queues a message. If the queue overflows, messages are dropped and the peer is reported as unreachable. */
-  send(message: Message): void {
+  /**
+   * Queues a message. If the queue overflows, messages are dropped and the peer is reported as unreachable. A new
+   * commit index is held back briefly unless `isUrgent` is set.
+   */
+  send(message: Message, isUrgent: boolean): void {
     if (this.#isStopped) return;
     const dropped = this.#queue.push(message);
     if (dropped > 0) this.#options.onUnreachable();
-    if (isBareAppend(message)) this.#linger(message.commit > this.#commitIndex ? commitLingerMs : 0);
+    if (isBareAppend(message) && !isUrgent) this.#linger(message.commit > this.#commitIndex ? commitLingerMs : 0);
     else this.#flush();
     if (message.kind === "appendRequest") this.#commitIndex = message.commit;
+  }
+
+  /** Queues a message about a follower lease. */
+  sendLease(message: LeaseMessage): void {
+    if (this.#leaseMessages.push(message) > leaseMessagesMax) this.#leaseMessages.shift();
+    this.#flush();
   }
 
   async stop(): Promise<void> {
@@ -167,7 +181,7 @@ export class PeerSender {
   async *#frames(signal: AbortSignal): AsyncGenerator<ExchangeRequest> {
     while (!signal.aborted && !this.#isStopped) {
       const messages = this.#queue.take(frameBytesMax);
-      if (messages.length > 0 || this.#isHelloDue) yield this.#frame(messages);
+      if (messages.length > 0 || this.#leaseMessages.length > 0 || this.#isHelloDue) yield this.#frame(messages);
       else await new Promise<void>((resolve) => (this.#wake = resolve));
     }
   }
@@ -182,6 +196,7 @@ export class PeerSender {
       everyoneHasIndex: BigInt(everyoneHas()),
       messages: messages.map(encodeMessage),
       incarnation: this.#incarnation,
+      leases: this.#leaseMessages.splice(0).map(leaseMessageToWire),
     });
     if (messages.some(({ kind }) => kind === "heartbeatRequest")) {
       const { term, durableIndex } = this.#options.ownProgress();

@@ -1,6 +1,7 @@
 import type { EntryId } from "../core/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
+import type { LeaseMessage } from "./lease-message.ts";
 
 /** The state of a member's log, which it announces when it opens a stream. */
 export interface PeerHello {
@@ -49,6 +50,8 @@ export interface TransportListener {
    * promise.
    */
   onMessage(message: Message, incarnation: string, promiseMs: number): void;
+  /** Receives a message about a follower lease from a member whose log is trusted. */
+  onLeaseMessage(message: LeaseMessage): void;
   /** Recent messages to this peer were lost. */
   onUnreachable(peer: PeerId): void;
   /** A leader reports the last entry on its disk. Followers report this in their acknowledgements instead. */

@@ -4,7 +4,7 @@ import { find, search } from "./finders.ts";
 import { scenarios } from "./scenarios.ts";
 
 /** Maximum effort of each finder in this test. For medians over more seeds: `npm run raft:bug-bank`. */
-const effort = { random: 400, explore: 300_000, vopr: 60, lease: 60, script: 1 } as const;
+const effort = { random: 400, explore: 300_000, vopr: 60, lease: 60, followerLease: 60, script: 1 } as const;
 
 /**
  * Some bugs are found by very few seeds, so the search for each of these bugs starts at a seed that is known to find
@@ -16,6 +16,12 @@ const firstSeeds: Readonly<Record<string, number>> = {
   leaseOutlivesHandover: 3,
   leaseFromAnswer: 11,
   leaseTooLong: 7,
+  followerLeaseFromGrant: 38,
+  followerLeaseSurvivesSuspension: 8,
+  grantorIgnoresDrift: 4,
+  transferIgnoresHolders: 2,
+  grantOutlastsOwnLease: 14,
+  grantorVotes: 16,
   membershipSurvivesSnapshot: 42,
 };
 
@@ -23,7 +29,7 @@ describe("every planted historical bug is found", () => {
   for (const { name, about, finder } of [...plantedBugs, canary]) {
     it(`${name}: ${about}`, async () => {
       const found = await find(name, finder, { firstSeed: firstSeeds[name] ?? 1, effort: effort[finder] });
-      expect(found?.message).toMatch(finder === "lease" ? /^stale read/ : /./);
+      expect(found?.message).toMatch(finder === "lease" || finder === "followerLease" ? /^stale read/ : /./);
     });
   }
 

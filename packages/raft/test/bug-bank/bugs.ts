@@ -1,3 +1,4 @@
+import { followerLeaseBugs } from "./follower-lease-bugs.ts";
 import { leaseBugs } from "./lease-bugs.ts";
 import { membershipBugs } from "./membership-bugs.ts";
 import { core, type PlantedBug } from "./planted-bug.ts";
@@ -190,6 +191,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     finder: "script",
   },
   ...leaseBugs,
+  ...followerLeaseBugs,
   ...membershipBugs,
   {
     name: "applySkipsRest",

@@ -2,12 +2,15 @@ import { withPlanted } from "@holdfast/tests-defects";
 import { runRandomly } from "../../src/testing/random-run.ts";
 import type { ExploreBounds } from "../exhaustive/bounds.ts";
 import { Explorer, ExploreViolation } from "../exhaustive/explorer.ts";
-import { leaseKinds } from "../vopr/fault-plan.ts";
+import { followerLeaseKinds, leaseKinds } from "../vopr/fault-plan.ts";
 import { runVopr } from "../vopr/vopr-run.ts";
 import { scenarios } from "./scenarios.ts";
 
-/** The ways to search for a planted bug. "lease" is "vopr" with only the faults that aim at the lease. */
-export type FinderName = "random" | "explore" | "vopr" | "lease" | "script";
+/**
+ * The ways to search for a planted bug. "lease" and "followerLease" are "vopr" with only the faults that aim at the
+ * leader's lease or at the followers' leases.
+ */
+export type FinderName = "random" | "explore" | "vopr" | "lease" | "followerLease" | "script";
 
 /** A successful search. */
 export interface Found {
@@ -23,6 +26,7 @@ const effortMax: Readonly<Record<FinderName, number>> = {
   explore: 2_000_000,
   vopr: 200,
   lease: 200,
+  followerLease: 200,
   script: 1,
 };
 
@@ -32,6 +36,7 @@ export const unitOf: Readonly<Record<FinderName, string>> = {
   explore: "states",
   vopr: "simulated seeds",
   lease: "simulated seeds",
+  followerLease: "simulated seeds",
   script: "scenario",
 };
 
@@ -55,6 +60,7 @@ export async function search(finder: FinderName, options: Search): Promise<Found
     const seed = options.firstSeed + tried - 1;
     const run = (): unknown => {
       if (finder === "random") return runRandomly({ seed, rounds: 500, hasMembershipChanges: seed % 2 === 0 });
+      if (finder === "followerLease") return runVopr(seed, { kinds: followerLeaseKinds });
       return runVopr(seed, finder === "lease" ? { kinds: leaseKinds } : {});
     };
     const found = await failureOf(run, tried);

@@ -2,8 +2,9 @@ import { must } from "@holdfast/base";
 import type { SimNetwork } from "@holdfast/rpc/sim";
 import type { SimWorld } from "@holdfast/runtime/sim";
 import type { PeerId } from "../../src/core/types.ts";
-import { damagingKinds, type BrokenKind, type Fault, type FaultKind, type LeaseKind } from "./fault-plan.ts";
-import { injectLeaseFault, isLeaseKind } from "./lease-faults.ts";
+import { damagingKinds, type BrokenKind, type Fault, type FaultKind } from "./fault-plan.ts";
+import { injectFollowerLeaseFault, isFollowerLeaseKind } from "./follower-lease-faults.ts";
+import { injectLeaseFault, isLeaseKind, type LeaseTarget } from "./lease-faults.ts";
 import type { VoprMember } from "./vopr-member.ts";
 import type { WitnessWatch } from "./witness-watch.ts";
 
@@ -92,24 +93,27 @@ export class FaultInjector {
     if (damagingKinds.has(fault.kind) && !this.#mayDamage(member)) return;
     if (ailingKinds.has(fault.kind)) this.#witnesses.unwell(member, this.#world.nowMs() + fault.forMs);
     this.injected.set(fault.kind, (this.injected.get(fault.kind) ?? 0) + 1);
-    if (isLeaseKind(fault.kind)) return this.#injectAtLeader(fault.kind, fault);
+    if (isLeaseKind(fault.kind) || isFollowerLeaseKind(fault.kind)) return this.#injectAtLease(fault);
     if (this.#injectCrash(fault, member) || this.#injectNetwork(fault, member)) return;
     if (!this.#injectDisk(fault, member)) this.#injectCommands(fault, member);
   }
 
-  #injectAtLeader(kind: LeaseKind, fault: Fault): void {
+  #injectAtLease(fault: Fault): void {
+    const { kind } = fault;
     const leader = this.#members.find(({ node }) => node?.status().isReadyLeader === true);
     if (leader === undefined) return;
     const nowMs = (): number => this.#world.nowMs();
-    injectLeaseFault(kind, fault, {
+    const target: LeaseTarget = {
       leader,
       followers: this.#members.filter((member) => member !== leader),
       network: this.#network,
       after: (delayMs, act) => this.#after(delayMs, kind, act),
       isQuiet: () => nowMs() < this.#quietUntilMs,
-      holdWrites: () => (this.#writesHeldUntilMs = nowMs() + fault.forMs),
+      holdWrites: (forMs) => (this.#writesHeldUntilMs = nowMs() + forMs),
       unwell: (member) => this.#witnesses.unwell(member, nowMs() + fault.forMs),
-    });
+    };
+    if (isLeaseKind(kind)) injectLeaseFault(kind, fault, target);
+    if (isFollowerLeaseKind(kind)) injectFollowerLeaseFault(kind, fault, target);
   }
 
   /** Whether the disk may lose something that no other member remembers. */

@@ -5,6 +5,18 @@ export const leaseKinds = ["pauseLeader", "suspendLeader", "unheardTransfer", "l
 
 export type LeaseKind = (typeof leaseKinds)[number];
 
+/** Faults that target a follower with a lease. */
+export const followerLeaseKinds = [
+  "cutOffHolder",
+  "suspendHolder",
+  "lateGrants",
+  "transferPastHolder",
+  "leaderStaysWithHolder",
+  "grantorStepsDown",
+] as const;
+
+export type FollowerLeaseKind = (typeof followerLeaseKinds)[number];
+
 /** All kinds of faults. Members are numbered from 1; times are virtual ms. */
 export const faultKinds = [
   "crash",
@@ -30,6 +42,7 @@ export const faultKinds = [
   "removeAndAdd",
   "demoteAndPromote",
   ...leaseKinds,
+  ...followerLeaseKinds,
 ] as const;
 
 export type FaultKind = (typeof faultKinds)[number];
@@ -60,8 +73,10 @@ export interface VoprPlan {
   /** Average delay of a connection, and the probability that a message breaks it. */
   readonly delayMs: number;
   readonly breakProbability: number;
-  /** Reads use the leader's lease, and the clocks are within its bound. */
+  /** Reads use leases, and the clocks are within their bound. */
   readonly hasLease: boolean;
+  /** Clients send most reads to followers. Otherwise the leader's lease is the only one, and nothing hides its bugs. */
+  readonly hasFollowerReads: boolean;
   /** Speed of each member's clock. */
   readonly clockRates: readonly number[];
   /** Number of applied entries kept in the log. Small numbers force snapshots. */
@@ -134,6 +149,7 @@ export function drawPlan(random: SeededRandom, seed: number, kinds: readonly Fau
     troubleMs,
     ...timing,
     hasLease,
+    hasFollowerReads: hasLease && seed % 3 !== 0,
     clockRates,
     retainedEntries: random.pick([5, 30, 1000]),
     faults: faults.map((fault, number) => ({ number, ...fault })),

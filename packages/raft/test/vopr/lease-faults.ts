@@ -12,8 +12,8 @@ export interface LeaseTarget {
   readonly after: (delayMs: number, act: () => void) => void;
   /** Whether all members must stay healthy for now, because one member's disk has lost data. */
   readonly isQuiet: () => boolean;
-  /** Makes the clients only read during the fault. */
-  readonly holdWrites: () => void;
+  /** Makes the clients only read for this long. */
+  readonly holdWrites: (forMs: number) => void;
   /** Notes that a member stores nothing during the fault. */
   readonly unwell: (member: VoprMember) => void;
 }
@@ -62,7 +62,7 @@ export function injectLeaseFault(kind: LeaseKind, fault: Fault, target: LeaseTar
     // Half of the followers stop hearing from the leader and campaign. The lease depends on the other followers, which
     // keep restarting. Nothing is written, so that the candidates' logs stay up to date.
     case "flappingVoter":
-      holdWrites();
+      holdWrites(fault.forMs);
       return after(100, () => {
         if (isQuiet()) return;
         const half = followers.length / 2;

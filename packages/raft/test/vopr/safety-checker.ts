@@ -87,15 +87,15 @@ export class SafetyChecker {
     this.#statuses.set(process, status);
   }
 
-  /** Call this when a member would answer a read under its lease. */
-  leased({ id, term, appliedIndex }: RaftStatus): void {
+  /** Call this when a member would answer a read under its lease, after applying `readIndex`. */
+  leased({ id, term }: RaftStatus, readIndex: number): void {
     const later = [...this.#leaders].find(([ledTerm]) => ledTerm > term);
     if (later !== undefined)
       this.fail(
         `stale read: member ${id} holds a lease of term ${term}, and member ${later[1]} leads term ${later[0]}`,
       );
-    if (appliedIndex < this.highestIndex)
-      this.fail(`stale read: member ${id} holds a lease at ${appliedIndex}, and ${this.highestIndex} is applied`);
+    if (readIndex < this.highestIndex)
+      this.fail(`stale read: member ${id} holds a lease at ${readIndex}, and ${this.highestIndex} is applied`);
   }
 
   /** Call it at the end: the member must have all acknowledged commands up to its applied index. */

@@ -19,6 +19,7 @@ export interface ClientSurroundings {
   readonly checker: SafetyChecker;
   readonly keys: number;
   readonly pauseMs: number;
+  readonly hasFollowerReads: boolean;
   readonly mayWrite: () => boolean;
 }
 
@@ -37,6 +38,7 @@ export class VoprClients {
   acknowledged = 0;
   reads = 0;
   leasedReads = 0;
+  followerReads = 0;
 
   constructor(deps: ClientSurroundings) {
     this.#deps = deps;
@@ -79,9 +81,10 @@ export class VoprClients {
     const { world, members, keys } = this.#deps;
     const running = members.filter((one) => one.node !== undefined && !this.#avoided.has(one));
     const leaders = running.filter(({ node }) => node?.status().role === "leader");
-    const choice = leaders.length > 0 && !random.chance(0.1) ? leaders : running;
     const key = `k${random.integer(keys)}`;
     const input = this.#drawInput(random);
+    const anywhereShare = input.kind === "read" && this.#deps.hasFollowerReads ? 0.7 : 0.1;
+    const choice = leaders.length > 0 && !random.chance(anywhereShare) ? leaders : running;
     if (choice.length === 0) {
       this.#next(name, random);
       return;
@@ -116,12 +119,21 @@ export class VoprClients {
     member: VoprMember,
     { open, goOn }: { readonly open: OpenOperation<RegisterInput>; readonly goOn: () => void },
   ): void {
-    const { world } = this.#deps;
-    if (member.node?.canReadLocally() === true) this.leasedReads++;
-    member.node?.readIndex().then(
+    const { world, checker } = this.#deps;
+    const { node, state, name } = member;
+    if (node === undefined) return;
+    if (node.canReadLocally()) this.leasedReads++;
+    const isFollower = this.#deps.hasFollowerReads && node.status().role !== "leader";
+    const visibleIndex = checker.highestIndex;
+    (isFollower ? node.readAsFollower() : node.readIndex()).then(
       () => {
         this.reads++;
-        this.#recorder.end(open, { kind: "value", value: member.state.read(open.key) }, world.nowMs());
+        if (isFollower) this.followerReads++;
+        if (state.appliedIndex() < visibleIndex)
+          checker.fail(
+            `stale read: ${name} answers at ${state.appliedIndex()}, and ${visibleIndex} was applied before`,
+          );
+        this.#recorder.end(open, { kind: "value", value: state.read(open.key) }, world.nowMs());
         goOn();
       },
       () => {

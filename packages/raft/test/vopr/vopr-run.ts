@@ -15,6 +15,8 @@ export interface VoprReport {
   readonly reads: number;
   /** The number of reads that needed no heartbeat round. */
   readonly leasedReads: number;
+  /** The number of reads that followers answered. */
+  readonly followerReads: number;
   readonly faults: number;
   /** Number of injected faults by kind. */
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
@@ -86,8 +88,8 @@ class VoprRun {
     const group = { world, network, checker: this.#checker, size: plan.size, hasLease: plan.hasLease, settings };
     this.#world = world;
     this.#members = plan.clockRates.map((rate, place) => new VoprMember(group, place + 1, rate));
-    const { keys, pauseMs } = plan;
-    const surroundings = { world, members: this.#members, checker: this.#checker };
+    const { keys, pauseMs, hasFollowerReads } = plan;
+    const surroundings = { world, members: this.#members, checker: this.#checker, hasFollowerReads };
     this.#clients = new VoprClients({ ...surroundings, keys, pauseMs, mayWrite: () => this.#injector.mayWrite });
     this.#injector = new FaultInjector({ world, network, members: this.#members, witnesses: this.#witnesses });
   }
@@ -111,6 +113,7 @@ class VoprRun {
       seed,
       acknowledged: this.#clients.acknowledged,
       reads: this.#clients.reads,
+      followerReads: this.#clients.followerReads,
       leasedReads: this.#clients.leasedReads,
       faults: [...this.#injector.injected.values()].reduce((total, count) => total + count, 0),
       faultsByKind: Object.fromEntries(this.#injector.injected),
@@ -132,9 +135,11 @@ class VoprRun {
       for (const member of this.#supervised) if (member.refusal === undefined) member.boot();
       for (const { node, process } of this.#members) {
         if (node === undefined || process === undefined) continue;
-        this.#checker.looked(process.name, node.status());
+        const status = node.status();
+        this.#checker.looked(process.name, status);
         // Check paused members too, because a member may serve a read immediately after resuming.
-        if (node.canReadLocally()) this.#checker.leased(node.status());
+        if (node.canReadLocally()) this.#checker.leased(status, status.appliedIndex);
+        if (status.leaseIndex !== undefined) this.#checker.leased(status, status.leaseIndex);
       }
       if (this.#checker.violation !== undefined) throw this.#checker.violation;
     }

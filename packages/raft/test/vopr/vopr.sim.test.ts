@@ -1,4 +1,6 @@
 import { describe, expect, inject, it } from "vitest";
+import { faultKinds } from "./fault-plan.ts";
+import { isFollowerLeaseKind } from "./follower-lease-faults.ts";
 import { shrink } from "./shrink.ts";
 import { planOf, runVopr } from "./vopr-run.ts";
 
@@ -11,11 +13,13 @@ describe("a simulated group under all kinds of faults", () => {
     let faults = 0;
     let repaired = 0;
     let leasedReads = 0;
+    let followerReads = 0;
     for (let seed = 1; seed <= seedCount; seed++) {
       const report = await runVopr(seed);
       acknowledged += report.acknowledged;
       faults += report.faults;
       leasedReads += report.leasedReads;
+      followerReads += report.followerReads;
       repaired += report.repairedEntries;
       expect(report.isUndecided).toBe(false);
     }
@@ -26,11 +30,13 @@ describe("a simulated group under all kinds of faults", () => {
     expect(acknowledged).toBeGreaterThan(seedCount * 40);
     expect(faults).toBeGreaterThan(seedCount * 5);
     expect(leasedReads).toBeGreaterThan(seedCount * 10);
+    expect(followerReads).toBeGreaterThan(seedCount * 5);
     expect(repaired).toBeGreaterThan(0);
   });
 
   it("is founded although a member's new log was damaged", async () => {
-    expect((await runVopr(185, { faults: new Set([0]) })).acknowledged).toBeGreaterThan(0);
+    const kinds = faultKinds.filter((kind) => !isFollowerLeaseKind(kind));
+    expect((await runVopr(185, { kinds, faults: new Set([0]) })).acknowledged).toBeGreaterThan(0);
   });
 
   it("is reproducible with the same seed and faults", async () => {

@@ -13,7 +13,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/raft/v1/raft.proto.
  */
 export const file_holdfast_raft_v1_raft: GenFile = /*@__PURE__*/
-  fileDesc("Chtob2xkZmFzdC9yYWZ0L3YxL3JhZnQucHJvdG8SEGhvbGRmYXN0LnJhZnQudjEirwIKD0V4Y2hhbmdlUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEgwKBGZyb20YAiABKA0SCgoCdG8YAyABKA0SEAoIbWVzc2FnZXMYBCADKAwSGgoSZXZlcnlvbmVfaGFzX2luZGV4GAUgASgEEhMKC2luY2FybmF0aW9uGAYgASgMEhQKDGR1cmFibGVfdGVybRgHIAEoBBIUCgxkdXJhYmxlX3ZvdGUYCCABKA0SFQoNZHVyYWJsZV9pbmRleBgJIAEoBBIUCgxpc191bmRlY2lkZWQYCiABKAgSEAoIaXNfaGVsbG8YCyABKAgSDAoEbGlmZRgMIAEoDBINCgVyb3VuZBgNIAEoDRIPCgdhZGRyZXNzGA4gASgJEhIKCnByb21pc2VfbXMYDyABKA0i+AEKEEV4Y2hhbmdlUmVzcG9uc2USEgoKY2x1c3Rlcl9pZBgBIAEoCRIMCgRmcm9tGAIgASgNEhMKC2luY2FybmF0aW9uGAMgASgMEiwKCHN0YW5kaW5nGAQgASgOMhouaG9sZGZhc3QucmFmdC52MS5TdGFuZGluZxIUCgxpc191bmRlY2lkZWQYBSABKAgSEwoLaGFzX2hpc3RvcnkYBiABKAgSDQoFcm91bmQYByABKA0SLwoKY29mb3VuZGVycxgIIAMoCzIbLmhvbGRmYXN0LnJhZnQudjEuQ29mb3VuZGVyEhQKDGxlYWRpbmdfdGVybRgJIAEoBCIwCglDb2ZvdW5kZXISDgoGbWVtYmVyGAEgASgNEhMKC2luY2FybmF0aW9uGAIgASgMIqsBChRPZmZlclNuYXBzaG90UmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEgwKBGZyb20YAiABKA0SCgoCdG8YAyABKA0SEwoLaW5jYXJuYXRpb24YBCABKAwSDAoEdGVybRgFIAEoBBITCgtzbmFwc2hvdF9pZBgGIAEoDBIQCghwb3NpdGlvbhgHIAEoDBIbChNzaXplX2J5dGVzX2VzdGltYXRlGAggASgEImoKFU9mZmVyU25hcHNob3RSZXNwb25zZRIMCgR0ZXJtGAEgASgEEhEKCWlzX3dhbnRlZBgCIAEoCBINCgVwaWVjZRgDIAEoDRISCgpyZXN1bWVfa2V5GAQgASgMEg0KBWNoYWluGAUgASgMIvsBChZJbnN0YWxsU25hcHNob3RSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSDAoEZnJvbRgCIAEoDRIMCgR0ZXJtGAMgASgEEhIKCmxhc3RfaW5kZXgYBCABKAQSEQoJbGFzdF90ZXJtGAUgASgEEhUKDWNvbmZpZ3VyYXRpb24YBiABKAwSDQoFcGllY2UYByABKA0SDAoEZGF0YRgIIAEoDBINCgVjcmMzMhgJIAEoBxIPCgdpc19sYXN0GAogASgIEhIKCnJlc3VtZV9rZXkYCyABKAwSEwoLc25hcHNob3RfaWQYDCABKAwSDQoFY2hhaW4YDSABKAwiUQoXSW5zdGFsbFNuYXBzaG90UmVzcG9uc2USDAoEdGVybRgBIAEoBBIUCgxpc19pbnN0YWxsZWQYAiABKAgSEgoKcmVzdW1lX2tleRgDIAEoDCpqCghTdGFuZGluZxIYChRTVEFORElOR19VTlNQRUNJRklFRBAAEhMKD1NUQU5ESU5HX01FTUJFUhABEhUKEVNUQU5ESU5HX1NUUkFOR0VSEAISGAoUU1RBTkRJTkdfUk9MTEVEX0JBQ0sQAzKwAgoLUmFmdFNlcnZpY2USVQoIRXhjaGFuZ2USIS5ob2xkZmFzdC5yYWZ0LnYxLkV4Y2hhbmdlUmVxdWVzdBoiLmhvbGRmYXN0LnJhZnQudjEuRXhjaGFuZ2VSZXNwb25zZSgBMAESYAoNT2ZmZXJTbmFwc2hvdBImLmhvbGRmYXN0LnJhZnQudjEuT2ZmZXJTbmFwc2hvdFJlcXVlc3QaJy5ob2xkZmFzdC5yYWZ0LnYxLk9mZmVyU25hcHNob3RSZXNwb25zZRJoCg9JbnN0YWxsU25hcHNob3QSKC5ob2xkZmFzdC5yYWZ0LnYxLkluc3RhbGxTbmFwc2hvdFJlcXVlc3QaKS5ob2xkZmFzdC5yYWZ0LnYxLkluc3RhbGxTbmFwc2hvdFJlc3BvbnNlKAFiBnByb3RvMw");
+  fileDesc("Chtob2xkZmFzdC9yYWZ0L3YxL3JhZnQucHJvdG8SEGhvbGRmYXN0LnJhZnQudjEi3wIKD0V4Y2hhbmdlUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEgwKBGZyb20YAiABKA0SCgoCdG8YAyABKA0SEAoIbWVzc2FnZXMYBCADKAwSGgoSZXZlcnlvbmVfaGFzX2luZGV4GAUgASgEEhMKC2luY2FybmF0aW9uGAYgASgMEhQKDGR1cmFibGVfdGVybRgHIAEoBBIUCgxkdXJhYmxlX3ZvdGUYCCABKA0SFQoNZHVyYWJsZV9pbmRleBgJIAEoBBIUCgxpc191bmRlY2lkZWQYCiABKAgSEAoIaXNfaGVsbG8YCyABKAgSDAoEbGlmZRgMIAEoDBINCgVyb3VuZBgNIAEoDRIPCgdhZGRyZXNzGA4gASgJEhIKCnByb21pc2VfbXMYDyABKA0SLgoGbGVhc2VzGBAgAygLMh4uaG9sZGZhc3QucmFmdC52MS5MZWFzZU1lc3NhZ2UijQEKDExlYXNlTWVzc2FnZRIpCgRzdGVwGAEgASgOMhsuaG9sZGZhc3QucmFmdC52MS5MZWFzZVN0ZXASDAoEdGVybRgCIAEoBBIQCghsZWFzZV9pZBgDIAEoBBIOCgZzZXJpYWwYBCABKAQSEwoLZHVyYXRpb25fbXMYBSABKA0SDQoFaW5kZXgYBiABKAQi+AEKEEV4Y2hhbmdlUmVzcG9uc2USEgoKY2x1c3Rlcl9pZBgBIAEoCRIMCgRmcm9tGAIgASgNEhMKC2luY2FybmF0aW9uGAMgASgMEiwKCHN0YW5kaW5nGAQgASgOMhouaG9sZGZhc3QucmFmdC52MS5TdGFuZGluZxIUCgxpc191bmRlY2lkZWQYBSABKAgSEwoLaGFzX2hpc3RvcnkYBiABKAgSDQoFcm91bmQYByABKA0SLwoKY29mb3VuZGVycxgIIAMoCzIbLmhvbGRmYXN0LnJhZnQudjEuQ29mb3VuZGVyEhQKDGxlYWRpbmdfdGVybRgJIAEoBCIwCglDb2ZvdW5kZXISDgoGbWVtYmVyGAEgASgNEhMKC2luY2FybmF0aW9uGAIgASgMIqsBChRPZmZlclNuYXBzaG90UmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEgwKBGZyb20YAiABKA0SCgoCdG8YAyABKA0SEwoLaW5jYXJuYXRpb24YBCABKAwSDAoEdGVybRgFIAEoBBITCgtzbmFwc2hvdF9pZBgGIAEoDBIQCghwb3NpdGlvbhgHIAEoDBIbChNzaXplX2J5dGVzX2VzdGltYXRlGAggASgEImoKFU9mZmVyU25hcHNob3RSZXNwb25zZRIMCgR0ZXJtGAEgASgEEhEKCWlzX3dhbnRlZBgCIAEoCBINCgVwaWVjZRgDIAEoDRISCgpyZXN1bWVfa2V5GAQgASgMEg0KBWNoYWluGAUgASgMIvsBChZJbnN0YWxsU25hcHNob3RSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSDAoEZnJvbRgCIAEoDRIMCgR0ZXJtGAMgASgEEhIKCmxhc3RfaW5kZXgYBCABKAQSEQoJbGFzdF90ZXJtGAUgASgEEhUKDWNvbmZpZ3VyYXRpb24YBiABKAwSDQoFcGllY2UYByABKA0SDAoEZGF0YRgIIAEoDBINCgVjcmMzMhgJIAEoBxIPCgdpc19sYXN0GAogASgIEhIKCnJlc3VtZV9rZXkYCyABKAwSEwoLc25hcHNob3RfaWQYDCABKAwSDQoFY2hhaW4YDSABKAwiUQoXSW5zdGFsbFNuYXBzaG90UmVzcG9uc2USDAoEdGVybRgBIAEoBBIUCgxpc19pbnN0YWxsZWQYAiABKAgSEgoKcmVzdW1lX2tleRgDIAEoDCqEAQoJTGVhc2VTdGVwEhoKFkxFQVNFX1NURVBfVU5TUEVDSUZJRUQQABIWChJMRUFTRV9TVEVQX1JFUVVFU1QQARIUChBMRUFTRV9TVEVQX0dSQU5UEAISFgoSTEVBU0VfU1RFUF9SRUxFQVNFEAMSFQoRTEVBU0VfU1RFUF9SRVZPS0UQBCpqCghTdGFuZGluZxIYChRTVEFORElOR19VTlNQRUNJRklFRBAAEhMKD1NUQU5ESU5HX01FTUJFUhABEhUKEVNUQU5ESU5HX1NUUkFOR0VSEAISGAoUU1RBTkRJTkdfUk9MTEVEX0JBQ0sQAzKwAgoLUmFmdFNlcnZpY2USVQoIRXhjaGFuZ2USIS5ob2xkZmFzdC5yYWZ0LnYxLkV4Y2hhbmdlUmVxdWVzdBoiLmhvbGRmYXN0LnJhZnQudjEuRXhjaGFuZ2VSZXNwb25zZSgBMAESYAoNT2ZmZXJTbmFwc2hvdBImLmhvbGRmYXN0LnJhZnQudjEuT2ZmZXJTbmFwc2hvdFJlcXVlc3QaJy5ob2xkZmFzdC5yYWZ0LnYxLk9mZmVyU25hcHNob3RSZXNwb25zZRJoCg9JbnN0YWxsU25hcHNob3QSKC5ob2xkZmFzdC5yYWZ0LnYxLkluc3RhbGxTbmFwc2hvdFJlcXVlc3QaKS5ob2xkZmFzdC5yYWZ0LnYxLkluc3RhbGxTbmFwc2hvdFJlc3BvbnNlKAFiBnByb3RvMw");
 
 /**
  * Raft messages, encoded by packages/raft/src/transport/codec.ts.
@@ -129,6 +129,13 @@ export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
    * @generated from field: uint32 promise_ms = 15;
    */
   promiseMs: number;
+
+  /**
+   * Messages about follower leases. Earlier versions ignore them, so they neither hold nor grant such a lease.
+   *
+   * @generated from field: repeated holdfast.raft.v1.LeaseMessage leases = 16;
+   */
+  leases: LeaseMessage[];
 };
 
 /**
@@ -137,6 +144,60 @@ export type ExchangeRequest = Message<"holdfast.raft.v1.ExchangeRequest"> & {
  */
 export const ExchangeRequestSchema: GenMessage<ExchangeRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_raft_v1_raft, 0);
+
+/**
+ * A message about a lease under which a follower answers reads (ADR 93).
+ *
+ * @generated from message holdfast.raft.v1.LeaseMessage
+ */
+export type LeaseMessage = Message<"holdfast.raft.v1.LeaseMessage"> & {
+  /**
+   * @generated from field: holdfast.raft.v1.LeaseStep step = 1;
+   */
+  step: LeaseStep;
+
+  /**
+   * The term in which the follower asked for the lease.
+   *
+   * @generated from field: uint64 term = 2;
+   */
+  term: bigint;
+
+  /**
+   * A random number that the follower chooses. It names a lease together with all its renewals.
+   *
+   * @generated from field: uint64 lease_id = 3;
+   */
+  leaseId: bigint;
+
+  /**
+   * The number of a request. A grant repeats it.
+   *
+   * @generated from field: uint64 serial = 4;
+   */
+  serial: bigint;
+
+  /**
+   * In a grant, how long the lease lasts from the moment at which the follower sent the request.
+   *
+   * @generated from field: uint32 duration_ms = 5;
+   */
+  durationMs: number;
+
+  /**
+   * In a grant, an index that the follower must apply before it answers a read.
+   *
+   * @generated from field: uint64 index = 6;
+   */
+  index: bigint;
+};
+
+/**
+ * Describes the message holdfast.raft.v1.LeaseMessage.
+ * Use `create(LeaseMessageSchema)` to create a new message.
+ */
+export const LeaseMessageSchema: GenMessage<LeaseMessage> = /*@__PURE__*/
+  messageDesc(file_holdfast_raft_v1_raft, 1);
 
 /**
  * The receiver sends this message when it accepts the stream, and again whenever one of the fields changes.
@@ -216,7 +277,7 @@ export type ExchangeResponse = Message<"holdfast.raft.v1.ExchangeResponse"> & {
  * Use `create(ExchangeResponseSchema)` to create a new message.
  */
 export const ExchangeResponseSchema: GenMessage<ExchangeResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_raft_v1_raft, 1);
+  messageDesc(file_holdfast_raft_v1_raft, 2);
 
 /**
  * A founder of the group and its log folder.
@@ -240,7 +301,7 @@ export type Cofounder = Message<"holdfast.raft.v1.Cofounder"> & {
  * Use `create(CofounderSchema)` to create a new message.
  */
 export const CofounderSchema: GenMessage<Cofounder> = /*@__PURE__*/
-  messageDesc(file_holdfast_raft_v1_raft, 2);
+  messageDesc(file_holdfast_raft_v1_raft, 3);
 
 /**
  * @generated from message holdfast.raft.v1.OfferSnapshotRequest
@@ -304,7 +365,7 @@ export type OfferSnapshotRequest = Message<"holdfast.raft.v1.OfferSnapshotReques
  * Use `create(OfferSnapshotRequestSchema)` to create a new message.
  */
 export const OfferSnapshotRequestSchema: GenMessage<OfferSnapshotRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_raft_v1_raft, 3);
+  messageDesc(file_holdfast_raft_v1_raft, 4);
 
 /**
  * @generated from message holdfast.raft.v1.OfferSnapshotResponse
@@ -351,7 +412,7 @@ export type OfferSnapshotResponse = Message<"holdfast.raft.v1.OfferSnapshotRespo
  * Use `create(OfferSnapshotResponseSchema)` to create a new message.
  */
 export const OfferSnapshotResponseSchema: GenMessage<OfferSnapshotResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_raft_v1_raft, 4);
+  messageDesc(file_holdfast_raft_v1_raft, 5);
 
 /**
  * A piece of a snapshot.
@@ -452,7 +513,7 @@ export type InstallSnapshotRequest = Message<"holdfast.raft.v1.InstallSnapshotRe
  * Use `create(InstallSnapshotRequestSchema)` to create a new message.
  */
 export const InstallSnapshotRequestSchema: GenMessage<InstallSnapshotRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_raft_v1_raft, 5);
+  messageDesc(file_holdfast_raft_v1_raft, 6);
 
 /**
  * @generated from message holdfast.raft.v1.InstallSnapshotResponse
@@ -485,7 +546,60 @@ export type InstallSnapshotResponse = Message<"holdfast.raft.v1.InstallSnapshotR
  * Use `create(InstallSnapshotResponseSchema)` to create a new message.
  */
 export const InstallSnapshotResponseSchema: GenMessage<InstallSnapshotResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_raft_v1_raft, 6);
+  messageDesc(file_holdfast_raft_v1_raft, 7);
+
+/**
+ * What a LeaseMessage means.
+ *
+ * @generated from enum holdfast.raft.v1.LeaseStep
+ */
+export const LeaseStep = {
+  /**
+   * @generated from enum value: LEASE_STEP_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED: 0,
+
+  /**
+   * A follower asks for a lease, or for its renewal.
+   *
+   * @generated from enum value: LEASE_STEP_REQUEST = 1;
+   */
+  REQUEST: 1,
+
+  /**
+   * The leader grants a request. Until the lease ends, it commits only entries that the follower has acknowledged.
+   *
+   * @generated from enum value: LEASE_STEP_GRANT = 2;
+   */
+  GRANT: 2,
+
+  /**
+   * The follower will never use the lease again.
+   *
+   * @generated from enum value: LEASE_STEP_RELEASE = 3;
+   */
+  RELEASE: 3,
+
+  /**
+   * The leader asks the follower to release the lease, or confirms the release.
+   *
+   * @generated from enum value: LEASE_STEP_REVOKE = 4;
+   */
+  REVOKE: 4,
+} as const;
+
+/**
+ * What a LeaseMessage means.
+ *
+ * @generated from enum holdfast.raft.v1.LeaseStep
+ */
+export type LeaseStep = (typeof LeaseStep)[keyof typeof LeaseStep] | UnknownEnum;
+
+/**
+ * Describes the enum holdfast.raft.v1.LeaseStep.
+ */
+export const LeaseStepSchema: GenEnum<LeaseStep> = /*@__PURE__*/
+  enumDesc(file_holdfast_raft_v1_raft, 0);
 
 /**
  * Whether one member accepts another as a member of the group.
@@ -533,7 +647,7 @@ export type Standing = (typeof Standing)[keyof typeof Standing] | UnknownEnum;
  * Describes the enum holdfast.raft.v1.Standing.
  */
 export const StandingSchema: GenEnum<Standing> = /*@__PURE__*/
-  enumDesc(file_holdfast_raft_v1_raft, 0);
+  enumDesc(file_holdfast_raft_v1_raft, 1);
 
 /**
  * @generated from service holdfast.raft.v1.RaftService
