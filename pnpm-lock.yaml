@@ -512,9 +512,6 @@ importers:
       acme-client:
         specifier: 'catalog:'
         version: 5.4.0
-      hash-wasm:
-        specifier: 'catalog:'
-        version: 4.13.0
       jose:
         specifier: 'catalog:'
         version: 6.3.1
@@ -768,6 +765,9 @@ importers:
       '@zxcvbn-ts/language-common':
         specifier: 'catalog:'
         version: 4.1.3
+      hash-wasm:
+        specifier: 'catalog:'
+        version: 4.13.0
       level:
         specifier: 'catalog:'
         version: 10.0.0

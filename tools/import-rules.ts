@@ -83,7 +83,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "node",
   ],
   raft: ["core", "transport", "log-store", "node"],
-  runtime: ["ports", "contract", "ballast", "node", "sim"],
+  runtime: ["ports", "hashes", "contract", "ballast", "node", "sim"],
   rpc: ["errors", "contract", "binding", "node", "sim"],
   gateway: [
     "fs",

@@ -1,7 +1,9 @@
+import { hash } from "node:crypto";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { once } from "../../gateway/src/fs/incoming-bytes.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../../gateway/src/testing/http-gateway.ts";
 import { exitCodeOf } from "./exit-code.ts";
 import { requireCommand } from "./find-command.ts";
@@ -55,6 +57,19 @@ async function contentOf(remote: string): Promise<string> {
   await run(["get", remote, local]);
   return readFile(local, "utf8");
 }
+
+test("a file that was stored without a SHA-256 is downloaded, and stat has it computed", async () => {
+  const text = "0123456789".repeat(15_000);
+  const files = cluster.gateway.files(cluster.caller, cluster.scope());
+  const stored = await files.write(
+    { parent: { path: "/" }, name: "long" },
+    { source: once(Buffer.from(text)), skipsSha256: true },
+  );
+  expect(stored.sha256).toHaveLength(0);
+  expect(await contentOf("/long")).toBe(text);
+  expect(await linesOf("stat", "/long")).toContain(hash("sha256", text));
+  await run(["rm", "--forever", "/long"]);
+});
 
 test("files are listed, shown, moved, deleted and restored", async () => {
   await run(["mkdir", "-p", "/docs/2026"]);

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import { ChunkDataService, WriteChunkRequestSchema, WriteHeaderSchema } from "@holdfast/proto/chunk/v1/chunk";
+import { ChunkDataService, WriteChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest, WriteChunkResponse } from "@holdfast/proto/chunk/v1/chunk";
 import type { ChunkPlace } from "@holdfast/proto/master/v1/content";
 import { errorKindFromWire } from "@holdfast/rpc";
@@ -25,6 +25,12 @@ export interface SendLimits {
   readonly lingerMs: number;
 }
 
+/** The checksums of a chunk. They must come from one pass over the same memory, because nodes verify only the CRC-32. */
+export interface ChunkChecksums {
+  readonly sha256: Uint8Array;
+  readonly crc32: number;
+}
+
 /**
  * A chunk and its data. The caller must not modify `pieces` until the calls to the nodes have ended, which may be after
  * `sendChunk` has returned.
@@ -35,8 +41,8 @@ export interface ChunkToSend {
   readonly generation: number;
   /** The data, in order. */
   readonly pieces: readonly Uint8Array[];
-  /** The SHA-256 of `pieces`. It must be correct, because nodes in the same process do not hash the data again. */
-  readonly sha256: Uint8Array;
+  /** The checksums of `pieces`. The data is sent while they are being computed. */
+  readonly checksums: Promise<ChunkChecksums>;
   /** If set, the nodes may use their reserved disk space for this chunk. See `WriteHeader` for details. */
   readonly reserveReplicaCount?: number;
 }
@@ -70,14 +76,12 @@ export interface SendOutcome {
   readonly confirmedNodeIds: readonly number[];
   /** The nodes that answered with an error, and the first node in each chain that did not answer. */
   readonly failures: ReadonlyMap<number, HoldfastError>;
-  /** The CRC-32 of the data, as computed by a node. */
-  readonly crc32: number | undefined;
 }
 
 /**
  * Makes one attempt to send a chunk to its nodes. Once the minimum number of replicas is durable, it waits up to
  * `graceMs` for the other replicas and then lets them finish in the background. The promise also resolves when the
- * attempt has failed, so the caller must check the outcome. Errors: cancelled.
+ * attempt has failed, so the caller must check the outcome. Errors: cancelled, and those of `checksums`.
  */
 export function sendChunk(
   options: ChunkSenderOptions,
@@ -122,7 +126,6 @@ class SendOnce {
   readonly #failures = new Map<number, HoldfastError>();
   readonly #cancel = new AbortController();
   readonly #outcome = Promise.withResolvers<SendOutcome>();
-  #crc32: number | undefined;
   #isSettled = false;
   #stall: Timer | undefined;
   #grace: Timer | undefined;
@@ -140,7 +143,7 @@ class SendOnce {
   run(): Promise<SendOutcome> {
     const { signal } = this.#scope;
     if (signal.aborted) return Promise.reject(cancelledError());
-    const onAbort = (): void => this.#abandon();
+    const onAbort = (): void => this.#abandon(cancelledError());
     signal.addEventListener("abort", onAbort, { once: true });
     this.#noteProgress();
     // `#call` never rejects; it records errors in the outcome.
@@ -165,19 +168,28 @@ class SendOnce {
     }
   }
 
-  *#frameValues(chain: Chain): Generator<WriteChunkRequest["frame"]> {
-    const { clusterId, chunkId, generation, pieces, sha256, reserveReplicaCount = 0 } = this.#chunk;
+  async *#frames(chain: Chain): AsyncGenerator<WriteChunkRequest> {
+    const { clusterId, chunkId, generation, pieces, reserveReplicaCount = 0 } = this.#chunk;
     const forward = chain.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
     const header = { clusterId, chunkId, generation, lengthBytes: lengthOf(pieces), forward, reserveReplicaCount };
-    yield { case: "header", value: create(WriteHeaderSchema, { ...header, isHashedBySender: true }) };
-    for (const value of dataFramesOf(this.#chunk.pieces)) yield { case: "data", value };
-    yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: { sha256 } } }).frame;
+    yield create(WriteChunkRequestSchema, { frame: { case: "header", value: { ...header, hasCrc32: true } } });
+    for (const value of dataFramesOf(pieces)) {
+      this.#noteProgress();
+      yield create(WriteChunkRequestSchema, { frame: { case: "data", value } });
+    }
+    yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: await this.#waitForChecksums() } });
   }
 
-  async *#frames(chain: Chain): AsyncGenerator<WriteChunkRequest> {
-    for (const frame of this.#frameValues(chain)) {
+  /** Waits for the chunk's checksums. No node is blamed if they are late or cannot be computed. */
+  async #waitForChecksums(): Promise<ChunkChecksums> {
+    this.#stall?.cancel();
+    try {
+      return await this.#chunk.checksums;
+    } catch (error) {
+      this.#abandon(error);
+      throw error;
+    } finally {
       this.#noteProgress();
-      yield create(WriteChunkRequestSchema, { frame });
     }
   }
 
@@ -186,10 +198,8 @@ class SendOnce {
     // A different node may now be running at this address. Ignore an acknowledgement from such a node, because the
     // masters did not assign the replica to it.
     if (!chain.some(({ nodeId }) => nodeId === ack.nodeId)) this.#failFirstUnanswered(chain, wrongNodeAnswered);
-    else if (ack.isDurable) {
-      this.#confirmed.add(ack.nodeId);
-      this.#crc32 ??= ack.crc32;
-    } else this.#failures.set(ack.nodeId, new HoldfastError(errorKindFromWire(ack.errorKind), ack.errorMessage));
+    else if (ack.isDurable) this.#confirmed.add(ack.nodeId);
+    else this.#failures.set(ack.nodeId, new HoldfastError(errorKindFromWire(ack.errorKind), ack.errorMessage));
     this.#finishIfDecided();
   }
 
@@ -230,20 +240,16 @@ class SendOnce {
     this.#stall?.cancel();
     this.#grace?.cancel();
     this.#linger = this.#options.timers.after(this.#options.limits.lingerMs, () => this.#timeOut());
-    this.#outcome.resolve({
-      confirmedNodeIds: [...this.#confirmed],
-      failures: new Map(this.#failures),
-      crc32: this.#crc32,
-    });
+    this.#outcome.resolve({ confirmedNodeIds: [...this.#confirmed], failures: new Map(this.#failures) });
   }
 
-  #abandon(): void {
+  #abandon(error: unknown): void {
     if (this.#isSettled) return;
     this.#isSettled = true;
     this.#stall?.cancel();
     this.#grace?.cancel();
     this.#cancel.abort();
-    this.#outcome.reject(cancelledError());
+    this.#outcome.reject(error);
   }
 
   #noteProgress(): void {

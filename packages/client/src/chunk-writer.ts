@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import {
   backOffMs,
@@ -15,8 +15,9 @@ import { endSpanAfter, type Logger } from "@holdfast/observability";
 import { WrittenChunkSchema } from "@holdfast/proto/master/v1/content";
 import type { ChunkPlace, WrittenChunk } from "@holdfast/proto/master/v1/content";
 import type { Random } from "@holdfast/runtime";
+import { crc32 } from "@node-rs/crc32";
 import { isWorthFanningOut, lengthOf, sendChunk } from "./chunk-sender.ts";
-import type { ChunkSenderOptions, Destination, SendOutcome } from "./chunk-sender.ts";
+import type { ChunkChecksums, ChunkSenderOptions, Destination, SendOutcome } from "./chunk-sender.ts";
 import type { ClusterInfo } from "./cluster-info.ts";
 import type { GrantedChunk, GrantPool } from "./grant-pool.ts";
 import { nodesBusyError, retryTransientErrors, withSpan, type RequestScope } from "./request-scope.ts";
@@ -51,8 +52,8 @@ export interface ChunkWriterOptions extends ChunkSenderOptions {
 export interface ChunkContent {
   /** The data, in order. The caller must not modify it until `onUnused` has been called. */
   readonly pieces: readonly Uint8Array[];
-  /** The SHA-256 of `pieces`. */
-  readonly sha256: Uint8Array;
+  /** The checksums of `pieces`, which may still be being computed. */
+  readonly checksums: Promise<ChunkChecksums>;
   /**
    * Called when no node or connection can still read `pieces`, so that the memory can be reused. It is not called if
    * any attempt has failed.
@@ -60,10 +61,11 @@ export interface ChunkContent {
   readonly onUnused?: (() => void) | undefined;
 }
 
-/** Concatenates pieces of data into the content of one chunk, and computes its hash. */
+/** Concatenates the contents of small files into one chunk, and computes its checksums. */
 export function chunkContentOf(pieces: readonly Uint8Array[]): ChunkContent {
   const bytes = concatBytes(pieces);
-  return { pieces: [bytes], sha256: createHash("sha256").update(bytes).digest() };
+  const sha256 = new Uint8Array(hash("sha256", bytes, "buffer"));
+  return { pieces: [bytes], checksums: Promise.resolve({ sha256, crc32: crc32(bytes) }) };
 }
 
 /** Writes each chunk to the nodes that its grant names, and tries other nodes if any of them fail. */
@@ -121,7 +123,7 @@ export class ChunkWriter {
         const outcome = await sendChunk(this.#options, chunk, destination, scope);
         this.#noteFailedNode(attempt.note(outcome), chunk.chunkId);
         if (attempt.isDone) {
-          const written = attempt.writtenChunk(content);
+          const written = await attempt.writtenChunk(content);
           attempt = undefined;
           // Let the caller reuse the memory only if no node can still be reading it. A node that has not answered yet,
           // or that was part of an earlier attempt, might still be reading.
@@ -158,7 +160,7 @@ export class ChunkWriter {
         await sendChunk(this.#options, chunk, { places, writeCopiesMin: places.length }, scope),
       );
       if (!attempt.isDone) throw tooFewReplicas(failed?.error);
-      return attempt.writtenChunk(content);
+      return await attempt.writtenChunk(content);
     } catch (error) {
       this.release([granted]);
       throw error;
@@ -196,7 +198,6 @@ class GrantAttempt {
   readonly #confirmed = new Set<number>();
   #places: readonly ChunkPlace[];
   #isChunkIdUsable = true;
-  #crc32: number | undefined;
 
   constructor(granted: GrantedChunk, defaultReplicasMin: number) {
     this.granted = granted;
@@ -213,8 +214,7 @@ class GrantAttempt {
   }
 
   /** Records the outcome of an attempt. Returns the node that failed, if any. */
-  note({ confirmedNodeIds, failures, crc32 }: SendOutcome): FailedNode | undefined {
-    this.#crc32 ??= crc32;
+  note({ confirmedNodeIds, failures }: SendOutcome): FailedNode | undefined {
     for (const nodeId of confirmedNodeIds) this.#confirmed.add(nodeId);
     // A checksum mismatch can mean that a node has other data under this chunk id, so the retry needs a new grant.
     if ([...failures.values()].some(({ kind }) => kind === "checksumMismatch")) this.#isChunkIdUsable = false;
@@ -232,15 +232,14 @@ class GrantAttempt {
     return this.#isChunkIdUsable && this.#places.length >= this.writeCopiesMin;
   }
 
-  writtenChunk(content: ChunkContent): WrittenChunk {
+  async writtenChunk(content: ChunkContent): Promise<WrittenChunk> {
     return create(WrittenChunkSchema, {
       chunkId: this.granted.chunkId,
       generation: firstGeneration,
       lengthBytes: lengthOf(content.pieces),
-      sha256: content.sha256,
+      ...(await content.checksums),
       nodeIds: this.granted.places.map(({ nodeId }) => nodeId),
       confirmedNodeIds: [...this.#confirmed],
-      ...(this.#crc32 === undefined ? {} : { crc32: this.#crc32 }),
     });
   }
 }

@@ -3,6 +3,7 @@ import type { GetFileReplicasResponse, WrittenChunk } from "@holdfast/proto/mast
 import type { FileReplicas } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
+import { startLocalHash, type StartHash } from "@holdfast/runtime/hashes";
 import { BufferPool } from "./buffer-pool.ts";
 import type { ByteRange } from "./chunk-plan.ts";
 import { ChunkReader } from "./chunk-reader.ts";
@@ -11,6 +12,7 @@ import type { SendLimits } from "./chunk-sender.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
 import { ClusterInfoSource } from "./cluster-info.ts";
 import { compactPacks, isCompactionPending, salvagePacks } from "./compact-packs.ts";
+import { ContentHasher } from "./content-hasher.ts";
 import { checksumOfFile } from "./file-checksum.ts";
 import { readAtOnce, readBytes, type LocatedFile } from "./file-reader.ts";
 import { writeBytes, type FileWriterOptions } from "./file-writer.ts";
@@ -52,8 +54,12 @@ export interface FileBytes {
   write(
     source: AsyncIterable<Uint8Array>,
     scope: RequestScope,
-    options?: Pick<FileWriterOptions, "isHashedByCaller" | "tryReserve">,
+    options?: Partial<Pick<FileWriterOptions, "hasher" | "onSourceRead" | "tryReserve">>,
   ): Promise<WrittenBytes>;
+  /** Starts a hash of file content, which runs on another thread if the content is large. */
+  readonly startHash: StartHash;
+  /** Returns the cluster's feature level as of the latest grant, or 0 if it is not known. */
+  knownFeatureLevel(): number;
   /** Returns the cluster's chunk size. Errors: unavailable. */
   chunkSizeBytes(): Promise<number>;
   /** Commits small files and folders in groups. */
@@ -99,6 +105,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const limits = { ...defaultLimits, ...options.limits };
   const clusterInfo = new ClusterInfoSource(masters);
   const { machine } = options;
+  const startHash = machine?.startHash ?? startLocalHash;
   const buffers = new BufferPool(timers);
   const localReplicas = machine && new LocalReplicas({ network, clock, timers, machine, buffers });
   const isLocal = (address: string): boolean => localReplicas?.isLocal(address) === true;
@@ -112,7 +119,12 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const compaction = { ...options, clusterInfo, reader: reader.chunks, writer: toAllReplicas };
   const exhaustedPacks = new Set<string>();
   return {
-    write: (source, scope, own) => writeBytes({ ...writer, buffers, machine, ...own }, source, scope),
+    write(source, scope, own) {
+      const hasher = own?.hasher ?? new ContentHasher(startHash, { needsSha256: false });
+      return writeBytes({ ...writer, buffers, ...own, hasher }, source, scope);
+    },
+    startHash,
+    knownFeatureLevel: () => grants.featureLevel,
     chunkSizeBytes: async () => (await clusterInfo.get()).chunkSizeBytes,
     groups: new GroupWriter({ ...writer, masters, timers, clock }),
     compact: (signal) => compactPacks(compaction, signal),

@@ -1,5 +1,8 @@
+import { crc32 } from "node:zlib";
 import { HoldfastError, must } from "@holdfast/base";
+import { startLocalHash, type StartHash } from "@holdfast/runtime/hashes";
 import { describe, expect, it } from "vitest";
+import { ContentHasher } from "./content-hasher.ts";
 import {
   collect,
   inPieces,
@@ -16,12 +19,13 @@ describe("writing", () => {
     (sizeBytes) =>
       withClient(async ({ bytes, scope, nodes, masters }) => {
         const content = sampleBytes(sizeBytes);
-        const written = await bytes.write(inPieces(content, 65_536), scope);
+        const hasher = new ContentHasher(bytes.startHash, { needsSha256: true });
+        const written = await bytes.write(inPieces(content, 65_536), scope, { hasher });
         expect(written.sizeBytes).toBe(sizeBytes);
-        expect(new Uint8Array(written.sha256)).toEqual(sha256Of(content));
+        expect(await hasher.sha256()).toEqual(sha256Of(content));
         written.chunks.forEach((chunk, index) => {
           const expected = content.subarray(index * testChunkSizeBytes, (index + 1) * testChunkSizeBytes);
-          expect(chunk).toMatchObject({ lengthBytes: expected.length, generation: 1 });
+          expect(chunk).toMatchObject({ lengthBytes: expected.length, generation: 1, crc32: crc32(expected) });
           expect(new Uint8Array(chunk.sha256)).toEqual(sha256Of(expected));
           expect(chunk.nodeIds).toHaveLength(3);
           expect(new Set(chunk.confirmedNodeIds)).toEqual(new Set(chunk.nodeIds));
@@ -39,12 +43,49 @@ describe("writing", () => {
       }),
   );
 
-  it("hashes the chunks' hashes in file order for a caller that hashes the stream", () =>
+  it.each([
+    { chunkCount: 1, needsSha256: false, passCount: 1, isKnown: true },
+    { chunkCount: 1, needsSha256: true, passCount: 1, isKnown: true },
+    { chunkCount: 3, needsSha256: false, passCount: 3, isKnown: false },
+    { chunkCount: 3, needsSha256: true, passCount: 5, isKnown: true },
+  ])("hashes $passCount chunks to write $chunkCount if needsSha256 is $needsSha256", (expected) =>
     withClient(async ({ bytes, scope }) => {
-      const chunks = [1, 2, 3, 4, 5].map((seed) => sampleBytes(testChunkSizeBytes, seed));
-      const written = await bytes.write(inPieces(Buffer.concat(chunks), 65_536), scope, { isHashedByCaller: true });
-      expect(new Uint8Array(written.sha256)).toEqual(sha256Of(Buffer.concat(chunks.map(sha256Of))));
-    }));
+      let hashedBytes = 0;
+      const counting: StartHash = (algorithm) => {
+        const hash = startLocalHash(algorithm);
+        const update: typeof hash.update = (steps) => {
+          for (const step of steps) if (typeof step !== "string") hashedBytes += step.length;
+          return hash.update(steps);
+        };
+        return { ...hash, update };
+      };
+      const content = sampleBytes(expected.chunkCount * testChunkSizeBytes);
+      const hasher = new ContentHasher(counting, expected);
+      await bytes.write(inPieces(content, 65_536), scope, { hasher });
+      expect(await hasher.sha256()).toEqual(expected.isKnown ? sha256Of(content) : new Uint8Array());
+      expect(hashedBytes).toBe(expected.passCount * testChunkSizeBytes);
+    }),
+  );
+
+  it.each(["late", "failed"])("blames no node for a hash that is %s", (kind) =>
+    withClient(async ({ bytes, scope, masters, process }) => {
+      const faulty: StartHash = (algorithm) => ({
+        async update(steps) {
+          await process.timers.sleep(10_000);
+          if (kind === "failed") throw new HoldfastError("unavailable", "The thread failed.");
+          return startLocalHash(algorithm).update(steps);
+        },
+        close: () => undefined,
+      });
+      const hasher = new ContentHasher(faulty, { needsSha256: false });
+      const written = bytes.write(inPieces(sampleBytes(10), 10), scope, { hasher });
+      if (kind === "failed") await expect(written).rejects.toThrow("The thread failed.");
+      else expect((await written).chunks[0]?.confirmedNodeIds).toHaveLength(3);
+      bytes.dropGrants();
+      await bytes.write(inPieces(sampleBytes(10), 10), scope);
+      expect(masters.grants.flatMap(({ avoidNodeIds }) => avoidNodeIds)).toEqual([]);
+    }),
+  );
 
   it("succeeds with two durable replicas and waits only briefly for the third", () =>
     withClient(async ({ bytes, scope, nodes, process }) => {

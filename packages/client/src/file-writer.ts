@@ -1,12 +1,10 @@
-import { createHash } from "node:crypto";
-import type { Hash } from "node:crypto";
 import type { WrittenChunk } from "@holdfast/proto/master/v1/content";
 import { linkAbort } from "@holdfast/runtime";
 import type { BufferPool } from "./buffer-pool.ts";
 import { lengthOf } from "./chunk-sender.ts";
 import type { ChunkWriter } from "./chunk-writer.ts";
-import type { ClusterInfoSource } from "./cluster-info.ts";
-import type { OwnMachine } from "./local-replicas.ts";
+import type { ClusterInfo, ClusterInfoSource } from "./cluster-info.ts";
+import type { ContentHasher } from "./content-hasher.ts";
 import { throwIfCancelled } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
@@ -18,8 +16,6 @@ export interface WrittenBytes {
   /** The chunks in file order. Each has the minimum number of durable replicas. */
   readonly chunks: readonly WrittenChunk[];
   readonly sizeBytes: number;
-  /** The SHA-256 of the whole stream, unless `isHashedByCaller` was set. */
-  readonly sha256: Uint8Array;
 }
 
 /** The dependencies and settings of `writeBytes`. */
@@ -27,12 +23,10 @@ export interface FileWriterOptions {
   readonly chunks: ChunkWriter;
   readonly clusterInfo: ClusterInfoSource;
   readonly buffers: BufferPool;
-  readonly machine: Pick<OwnMachine, "sha256InThread"> | undefined;
-  /**
-   * Set this if the caller hashes the stream itself. The writer then saves a pass over the data, and the `sha256` that
-   * it returns is only a hash of the chunk hashes.
-   */
-  readonly isHashedByCaller?: boolean;
+  /** Receives the chunks in order. Several writes can share a hasher if each begins after the last `onSourceRead`. */
+  readonly hasher: ContentHasher;
+  /** Called when the source has ended and the hasher has all chunks. The last chunks may not be durable yet. */
+  readonly onSourceRead?: () => void;
   /**
    * Reserves memory for a full chunk, so that the next chunk can be filled while this one is being written. Returns a
    * function that releases the memory. If no memory is available it returns undefined, and reading from the source
@@ -73,8 +67,6 @@ class Upload {
   readonly #written: Promise<WrittenChunk>[] = [];
   readonly #inFlight = new Set<Promise<unknown>>();
   #failure: { readonly error: unknown } | undefined;
-  /** The running hash of the whole stream. Undefined if the result can be derived from the hashes of the chunks. */
-  #streamHash: Hash | undefined;
   #sizeBytes = 0;
 
   constructor(options: FileWriterOptions, scope: RequestScope) {
@@ -83,22 +75,18 @@ class Upload {
   }
 
   async run(source: AsyncIterable<Uint8Array>): Promise<WrittenBytes> {
-    const { chunkSizeBytes } = await this.#options.clusterInfo.get();
-    for await (const pieces of cutIntoChunks(source, chunkSizeBytes, this.#options.buffers)) {
+    const clusterInfo = await this.#options.clusterInfo.get();
+    for await (const pieces of cutIntoChunks(source, clusterInfo.chunkSizeBytes, this.#options.buffers)) {
       this.#throwIfStopped();
-      // A stream that is shorter than one chunk has the same hash as its only chunk, so a separate hash of the stream
-      // is started only once a chunk is full.
-      if (this.#options.isHashedByCaller !== true && lengthOf(pieces) === chunkSizeBytes)
-        this.#streamHash ??= createHash("sha256");
       const { tryReserve } = this.#options;
       const release = tryReserve?.(lengthOf(pieces));
-      const over = this.#startChunk(pieces, release);
+      const over = this.#startChunk(pieces, clusterInfo, release);
       if (tryReserve !== undefined && release === undefined) await over;
       while (this.#inFlight.size >= chunksInFlightMax) await Promise.race(this.#inFlight);
     }
     this.#throwIfStopped();
-    const chunks = await Promise.all(this.#written);
-    return { chunks, sizeBytes: this.#sizeBytes, sha256: this.#hashWhole(chunks) };
+    this.#options.onSourceRead?.();
+    return { chunks: await Promise.all(this.#written), sizeBytes: this.#sizeBytes };
   }
 
   /** Waits for the writes in progress, and then releases every chunk that was written. */
@@ -116,9 +104,13 @@ class Upload {
    * Starts writing a chunk. The promise resolves when the write has ended. It never rejects: an error is stored in
    * `#failure` instead.
    */
-  #startChunk(pieces: readonly Uint8Array[], release: (() => void) | undefined): Promise<void> {
+  #startChunk(
+    pieces: readonly Uint8Array[],
+    clusterInfo: ClusterInfo,
+    release: (() => void) | undefined,
+  ): Promise<void> {
     this.#sizeBytes += lengthOf(pieces);
-    const written = this.#writeChunk(pieces).finally(release);
+    const written = this.#writeChunk(pieces, clusterInfo).finally(release);
     this.#written.push(written);
     const over = written.then(
       () => void this.#inFlight.delete(over),
@@ -131,31 +123,15 @@ class Upload {
     return over;
   }
 
-  async #writeChunk(pieces: readonly Uint8Array[]): Promise<WrittenChunk> {
-    const { chunks, clusterInfo, buffers } = this.#options;
-    const sha256 = await this.#hashChunk(pieces);
-    const onUnused = (): void => {
-      for (const piece of pieces) buffers.recycle(piece);
-    };
-    return chunks.write({ pieces, sha256, onUnused }, await clusterInfo.get(), this.#scope);
-  }
-
-  /**
-   * Returns the hash of a chunk, and adds the chunk to the hash of the whole stream. The stream's hash is updated
-   * before the first `await`, so that it receives the chunks in order.
-   */
-  async #hashChunk(pieces: readonly Uint8Array[]): Promise<Uint8Array> {
-    const stream = this.#streamHash;
-    // For the first chunk, the hash of the stream so far is the hash of the chunk.
-    if (stream !== undefined && this.#written.length === 0) return updated(stream, pieces).copy().digest();
-    const inThread = this.#options.machine?.sha256InThread?.(pieces);
-    if (stream !== undefined) updated(stream, pieces);
-    return (await inThread) ?? sha256Of(pieces);
-  }
-
-  #hashWhole(chunks: readonly WrittenChunk[]): Uint8Array {
-    if (this.#options.isHashedByCaller === true) return sha256Of(chunks.map(({ sha256 }) => sha256));
-    return this.#streamHash?.digest() ?? chunks[0]?.sha256 ?? sha256Of([]);
+  async #writeChunk(pieces: readonly Uint8Array[], clusterInfo: ClusterInfo): Promise<WrittenChunk> {
+    const { chunks, buffers, hasher } = this.#options;
+    // This happens before the first `await`, so that the hasher receives the chunks in order.
+    const { checksums, finished } = hasher.addChunk(pieces);
+    let isUnused = false;
+    const content = { pieces, checksums, onUnused: () => void (isUnused = true) };
+    const [written] = await Promise.all([chunks.write(content, clusterInfo, this.#scope), finished]);
+    if (isUnused) for (const piece of pieces) buffers.recycle(piece);
+    return written;
   }
 }
 
@@ -187,13 +163,4 @@ async function* cutIntoChunks(
   }
   if (buffer !== undefined) pieces.push(buffer.subarray(0, filledBytes));
   if (pieces.length > 0) yield pieces;
-}
-
-function sha256Of(pieces: readonly Uint8Array[]): Uint8Array {
-  return updated(createHash("sha256"), pieces).digest();
-}
-
-function updated(hash: Hash, pieces: readonly Uint8Array[]): Hash {
-  for (const piece of pieces) hash.update(piece);
-  return hash;
 }

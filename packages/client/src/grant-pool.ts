@@ -55,6 +55,8 @@ interface Waiter {
  * unused. When a node fails, unused grants that include the node are dropped, and new grants avoid it for a while.
  */
 export class GrantPool {
+  /** The cluster's feature level as of the latest grant, or 0 if it is not known. */
+  featureLevel = 0;
   readonly #options: GrantPoolOptions;
   readonly #avoidUntilMs = new Map<number, number>();
   readonly #waiters: Waiter[] = [];
@@ -211,6 +213,7 @@ export class GrantPool {
     const { outcome } = await masters.execute({ case: "grantChunks", value }, this.#scope(signal));
     const grant = must(outcome?.grant, "a grant's outcome holds the grant");
     this.#slowNodeIds = grant.slowNodeIds;
+    this.featureLevel = grant.featureLevel;
     const usableUntilMs = askedAtMs + Number(grant.lifetimeMs) * usableLifeShare;
     return grant.chunks.map(({ chunkId, places }) => ({ chunkId, places, usableUntilMs, copiesMin: grant.copiesMin }));
   }

@@ -2,6 +2,8 @@ export { planChunkReads } from "./chunk-plan.ts";
 export type { ByteRange, ChunkRead } from "./chunk-plan.ts";
 export { smallExtentBytesMax } from "./chunk-reader.ts";
 export { isWorthFanningOut, sendChunk } from "./chunk-sender.ts";
+export { chunkContentOf } from "./chunk-writer.ts";
+export { ContentHasher } from "./content-hasher.ts";
 export { createFileBytes } from "./file-bytes.ts";
 export type { FileBytes, FileBytesOptions } from "./file-bytes.ts";
 export type { LocatedFile } from "./file-reader.ts";

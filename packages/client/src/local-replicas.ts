@@ -3,6 +3,7 @@ import { ignoreHoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/b
 import { ChunkFileService, LocateChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { CallOptions, Network } from "@holdfast/rpc";
 import { Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
+import type { StartHash } from "@holdfast/runtime/hashes";
 import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
 import { cancelledError } from "./request-scope.ts";
 
@@ -24,11 +25,8 @@ export interface OwnMachine {
   readonly disk: Pick<Disk, "open">;
   /** Whether a host:port address belongs to this machine. The promise never rejects. */
   readonly hasAddress: (address: string) => Promise<boolean>;
-  /**
-   * Computes the SHA-256 of the pieces in a worker thread. Resolves to undefined if no thread did the work, in which
-   * case the caller must compute the hash. The promise never rejects.
-   */
-  readonly sha256InThread?: (pieces: readonly Uint8Array[]) => Promise<Uint8Array | undefined>;
+  /** Starts a hash that may run on another thread. Without this function, the event loop computes all hashes. */
+  readonly startHash?: StartHash;
 }
 
 /** The dependencies of `LocalReplicas`. */

@@ -21,6 +21,7 @@ import type { SingleSignOn } from "./auth/single-sign-on/single-sign-on.ts";
 import type { FailureReporter } from "./failure-reporter.ts";
 import type { Archives } from "./fs/archive/archives.ts";
 import type { Caller } from "./fs/caller.ts";
+import type { StartHash } from "@holdfast/runtime/hashes";
 import type { FileHasher } from "./fs/file-hasher.ts";
 import type { FileSystem } from "./fs/file-system.ts";
 import type { Masters, RequestScope } from "./fs/ports.ts";
@@ -45,6 +46,8 @@ export interface Gateway {
   readonly files: (caller: Caller, scope: RequestScope) => FileSystem;
   readonly archives: Archives;
   readonly hasher: FileHasher;
+  /** Starts a hash of a request's body, which runs on another thread if the body is large. */
+  readonly startHash: StartHash;
   readonly thumbnails: Thumbnails;
   /** Undefined if search covers only file names. */
   readonly indexer: Indexer | undefined;

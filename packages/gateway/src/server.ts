@@ -225,7 +225,7 @@ function assembleFiles(
   config: GatewayConfig,
   gatewayDeps: GatewayDeps,
   feed: ChangeFeed,
-): Pick<Gateway, "files" | "archives" | "hasher" | "indexer" | "isReceiving"> & {
+): Pick<Gateway, "files" | "archives" | "hasher" | "startHash" | "indexer" | "isReceiving"> & {
   readonly isTransferring: () => boolean;
   readonly early: EarlyThumbnails | undefined;
 } {
@@ -281,6 +281,7 @@ function assembleFiles(
     indexer: index && thumbnails && new Indexer({ ...deps, ...ownBudgets, index, thumbnails, pace, metrics }),
     archives: createArchives(deps),
     hasher: new FileHasher({ ...deps, ...ownBudgets, gatewayName: config.name, pace }),
+    startHash: bytes.startHash,
     isReceiving: () => uploadMemory.held > 0,
     isTransferring,
   };

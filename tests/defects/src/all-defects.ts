@@ -4,6 +4,7 @@ import { canary, plantedBugs } from "../../../packages/raft/test/bug-bank/bugs.t
 import { furtherBugs } from "../../../packages/raft/test/bug-bank/further-bugs.ts";
 import { chaosDefects } from "../../chaos/src/cluster/chaos-defects.ts";
 import { defectBank } from "../../simulation/src/defects/bank.ts";
+import { transferDefects } from "../../simulation/src/defects/transfer-defects.ts";
 import type { Defect } from "./patch.ts";
 
 /**
@@ -14,6 +15,7 @@ export const allDefects: readonly Defect[] = [
   canary,
   ...furtherBugs,
   ...defectBank,
+  ...transferDefects,
   ...chaosDefects,
   ...tableDefects,
   ...hostileDefects,

@@ -57,10 +57,9 @@ export class MeasuredStore implements ChunkStore {
         await timed(() => write.append(bytes));
         meter.addWrittenBytes(bytes.length);
       },
-      async commit(sha256) {
-        const checksum = await timed(() => write.commit(sha256));
+      async commit(checksums) {
+        await timed(() => write.commit(checksums));
         if (isTimed) meter.noteWrite(waitedMs);
-        return checksum;
       },
       abort: () => write.abort(),
     };

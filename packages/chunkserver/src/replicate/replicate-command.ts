@@ -15,6 +15,8 @@ export interface ReplicaSource {
 
 export interface ReplicateCommand {
   readonly chunk: ChunkInfo;
+  /** The chunk's CRC-32 in the log. It is undefined if the log has none, or if the leader runs version 0.1.0. */
+  readonly crc32: number | undefined;
   /** The best source comes first. */
   readonly sources: readonly ReplicaSource[];
   /** The rate limit for all fetches of this node together; 0 means unlimited. */
@@ -28,5 +30,5 @@ export function replicateCommandFromWire(wire: ReplicateChunk): ReplicateCommand
   if (chunk.sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
   const sources = wire.sources.slice(0, sourcesMax).map(({ nodeId, address }) => ({ nodeId, address }));
   if (sources.length === 0) throw invalid("a replicate command must have at least one source");
-  return { chunk, sources, bytesPerSecondMax: safeInteger(wire.bytesPerSecondMax) };
+  return { chunk, crc32: wire.crc32, sources, bytesPerSecondMax: safeInteger(wire.bytesPerSecondMax) };
 }

@@ -1,3 +1,4 @@
+import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
 import { ReplicateChunkSchema } from "@holdfast/proto/master/v1/nodes";
 import { describe, expect, test } from "vitest";
@@ -23,6 +24,7 @@ function sendCommand(fleet: FleetInWorld, target: NodeInWorld, replica: CopyComm
     lengthBytes: chunkBytes,
     nodeId,
     sha256: replica.sha256 ?? sha256Of(bytes),
+    crc32: crc32(bytes),
     term: BigInt(replica.term ?? 1),
     sources: replica.sources.map(({ address, chunkserver }) => ({ nodeId: chunkserver.node().nodeId, address })),
     bytesPerSecondMax: BigInt(replica.bytesPerSecondMax ?? 0),
@@ -68,6 +70,34 @@ describe("a command to fetch a replica", () => {
       first.process.crash();
       sendCommand(fleet, third, { chunkId: 8, sources: [first, second] });
       await fleet.until(() => addedBy(fleet, third).includes(8));
+    }));
+
+  test("copies data whose recorded SHA-256 is wrong if all sources agree, and reports none of them", () =>
+    inFleet(3, async (fleet, nodes) => {
+      const [first, second, third] = three(nodes);
+      const sha256 = sha256Of(bytes.subarray(1));
+      await sendChunk(fleet.client, { chunkId: 7, bytes, sha256, nodes: [first] });
+      sendCommand(fleet, third, { sources: [first, second], sha256 });
+      await fleet.sleep(3000);
+      expect(third.chunkserver.status().chunkCount).toBe(0);
+      await sendChunk(fleet.client, { chunkId: 7, bytes, sha256, nodes: [second] });
+      sendCommand(fleet, third, { sources: [first, second], sha256 });
+      await fleet.until(() => addedBy(fleet, third).includes(7));
+      expect(fleet.leader.badReplicas).toEqual([]);
+    }));
+
+  test("reports a source whose damage only the SHA-256 reveals, once another source has sent intact data", () =>
+    inFleet(3, async (fleet, nodes) => {
+      const [first, second, third] = three(nodes);
+      // Adding the CRC's polynomial changes the data but not its CRC-32.
+      const polynomial = [0x41, 0x06, 0x71, 0xdb, 0x01];
+      const damaged = bytes.map((byte, index) => byte ^ (polynomial[index] ?? 0));
+      expect(crc32(damaged)).toBe(crc32(bytes));
+      await sendChunk(fleet.client, { chunkId: 7, bytes: damaged, sha256: sha256Of(bytes), nodes: [first] });
+      await sendChunk(fleet.client, { chunkId: 7, bytes, nodes: [second] });
+      sendCommand(fleet, third, { sources: [first, second] });
+      await fleet.until(() => addedBy(fleet, third).includes(7) && fleet.leader.badReplicas.length > 0);
+      expect(fleet.leader.badReplicas).toMatchObject([{ nodeId: first.chunkserver.node().nodeId }]);
     }));
 
   test("a damaged source quarantines and reports its replica, and the next one is asked", () =>

@@ -5,7 +5,8 @@ import { ChunkDataService, ReadChunkRequestSchema } from "@holdfast/proto/chunk/
 import type { Network } from "@holdfast/rpc";
 import { Semaphore, type Clock, type Timers } from "@holdfast/runtime";
 import { chunkFileName } from "../store/chunk-paths.ts";
-import type { ChunkInfo, ChunkKey, ChunkStore, InventoryListener } from "../store/chunk-store.ts";
+import type { ChunkChecksums, ChunkInfo, ChunkKey, ChunkStore, InventoryListener } from "../store/chunk-store.ts";
+import { differentSha256, HashedWrite } from "../store/hashed-write.ts";
 import type { BadSource } from "./bad-source-reporter.ts";
 import { RateLimiter } from "./rate-limiter.ts";
 import type { ThrottlePolicy } from "./policy.ts";
@@ -57,6 +58,8 @@ interface Pull extends FetchProgress {
   /** False while the fetch is waiting in the queue. */
   isRunning: boolean;
   ended: Promise<void>;
+  /** The sources whose data matched the CRC-32 in the log but not the SHA-256, with the SHA-256 of that data. */
+  readonly doubted: { readonly nodeId: number; readonly sha256: Uint8Array }[];
 }
 
 /**
@@ -94,6 +97,7 @@ export class Replicator {
       stop: new AbortController(),
       isRunning: false,
       ended: Promise.resolve(),
+      doubted: [],
     };
     this.#pulls.set(key, pull);
     pull.ended = this.#run(command, pull).finally(() => {
@@ -152,7 +156,8 @@ export class Replicator {
         const { kind, message: reason } = error;
         logger.warn("chunkserver.source_failed", { ...keyFields(command), sourceNodeId: source.nodeId, kind, reason });
         // A source reports damaged blocks itself, but it cannot detect a wrong SHA-256.
-        if (kind === "checksumMismatch") this.#options.onBadSource({ chunkId: chunk.chunkId, nodeId: source.nodeId });
+        if (kind === "checksumMismatch" && !pull.doubted.some(({ nodeId }) => nodeId === source.nodeId))
+          this.#options.onBadSource({ chunkId: chunk.chunkId, nodeId: source.nodeId });
       }
     }
     throw new HoldfastError(
@@ -179,19 +184,23 @@ export class Replicator {
     return true;
   }
 
-  async #fetchFrom(source: ReplicaSource, { chunk }: ReplicateCommand, pull: Pull): Promise<void> {
+  async #fetchFrom(source: ReplicaSource, command: ReplicateCommand, pull: Pull): Promise<void> {
+    const { chunk } = command;
     const { signal } = pull.stop;
     pull.fetchedBytes = 0;
     const { store, metrics } = this.#options;
     const write = await store.beginWrite(chunk);
+    const hashed = new HashedWrite(chunk, write);
     try {
       for await (const data of this.#read(source, chunk, signal)) {
-        await write.append(data);
+        await hashed.append(data);
         pull.fetchedBytes += data.length;
         await this.#rateLimiter.pass(data.length, this.#bytesPerSecond(), signal);
       }
       if (signal.aborted) return;
-      await write.commit(chunk.sha256);
+      const found = hashed.checksums();
+      this.#requireIntact({ ...found, nodeId: source.nodeId }, command, pull);
+      await write.commit({ sha256: chunk.sha256, crc32: found.crc32 });
       metrics
         .counter({
           name: "holdfast_chunkserver_fetched_bytes_total",
@@ -201,6 +210,25 @@ export class Replicator {
     } finally {
       await write.abort();
     }
+  }
+
+  /**
+   * Throws `checksumMismatch` unless a source's data may be stored. Data that matches only the CRC-32 can also mean that
+   * the writer recorded a wrong SHA-256. Reporting its sources as damaged would then discard intact replicas, so they
+   * are reported only when another source has sent data that matches. If all sources send the same data instead, that
+   * data is stored (ADR 92).
+   */
+  #requireIntact(found: ChunkChecksums & { readonly nodeId: number }, command: ReplicateCommand, pull: Pull): void {
+    const { onBadSource, logger } = this.#options;
+    const { chunk, sources } = command;
+    if (equalBytes(found.sha256, chunk.sha256)) {
+      for (const { nodeId } of pull.doubted.splice(0)) onBadSource({ chunkId: chunk.chunkId, nodeId });
+      return;
+    }
+    if (found.crc32 === command.crc32) pull.doubted.push(found);
+    const agreeing = pull.doubted.filter(({ sha256 }) => equalBytes(sha256, found.sha256));
+    if (agreeing.length < sources.length) throw differentSha256(chunk);
+    logger.error("chunkserver.recorded_sha256_wrong", { ...keyFields(command), sourceCount: sources.length });
   }
 
   /**

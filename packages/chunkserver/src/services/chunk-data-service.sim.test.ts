@@ -1,17 +1,17 @@
 import { create } from "@bufbuild/protobuf";
-import { concatBytes, must } from "@holdfast/base";
+import { concatBytes } from "@holdfast/base";
 import {
   ChunkControlService,
   ChunkDataService,
   ReadChunkRequestSchema,
   StatChunkRequestSchema,
 } from "@holdfast/proto/chunk/v1/chunk";
-import { errorKindToWire, serve } from "@holdfast/rpc";
-import type { Network, ServedService, ServiceHandlers } from "@holdfast/rpc";
+import { errorKindToWire } from "@holdfast/rpc";
+import type { Network } from "@holdfast/rpc";
 import { describe, expect, it } from "vitest";
 import { chunkserverDefaults } from "../config.ts";
 import { sampleBytes, sha256Of } from "../store/chunk-store.contract.ts";
-import { inFleet, sendChunk, type NodeInWorld } from "../testing/fleet-in-world.ts";
+import { inFleet, sendChunk } from "../testing/fleet-in-world.ts";
 
 const mebibyte = 1024 * 1024;
 
@@ -32,24 +32,6 @@ async function readChunk(
     frames.push(data);
   }
   return concatBytes(frames);
-}
-
-/** Tells the handlers of writes that their callers run in the same process. */
-function asOneProcess(network: Network): Network {
-  const marked = ({ service, handlers }: ServedService): ServedService => {
-    if (service !== ChunkDataService) return { service, handlers };
-    const own = handlers as unknown as ServiceHandlers<typeof ChunkDataService>;
-    return serve(ChunkDataService, {
-      ...own,
-      writeChunk: (requests, { signal, requestId, peer }) =>
-        own.writeChunk(requests, { signal, requestId, peer, isSameProcess: true }),
-    });
-  };
-  return {
-    client: (service, address) => network.client(service, address),
-    listen: (address, services) => network.listen(address, services.map(marked)),
-    close: () => network.close(),
-  };
 }
 
 describe("ChunkDataService", () => {
@@ -81,26 +63,28 @@ describe("ChunkDataService", () => {
       { forward: { ...chunkserverDefaults.forward, ackDelayMs: 1000 } },
     ));
 
-  it("rehashes data only if it has crossed a network, including on later nodes of the chain", () =>
-    inFleet(1, async (fleet, [remote]) => {
-      // To these two nodes, every call seems to come from their own process.
-      const near: NodeInWorld[] = [];
-      for (const name of ["node-2", "node-3"]) {
-        const network = asOneProcess(fleet.hub.forProcess(fleet.world.machine(name).startProcess()));
-        const node = await fleet.startNode(name, {}, { network });
-        await fleet.until(() => node.chunkserver.readiness().isReady);
-        near.push(node);
+  it.each([
+    { checksum: "the CRC-32", wrong: { crc32: 1 }, right: {} },
+    {
+      checksum: "the SHA-256 of a sender of version 0.1.0",
+      wrong: { crc32: "absent", sha256: sha256Of(sampleBytes(3)) },
+      right: { crc32: "absent" },
+    },
+  ] as const)("verifies $checksum on every node of the chain, also if the replica exists", ({ wrong, right }) =>
+    inFleet(2, async ({ client }, nodes) => {
+      const chunk = { chunkId: 1, bytes: sampleBytes(70_000), nodes };
+      const refusals = [1, 2].map((nodeId) => `${nodeId} ${errorKindToWire("checksumMismatch")}`);
+      for (let round = 0; round < 2; round++) {
+        expect((await sendChunk(client, { ...chunk, ...wrong })).sort()).toEqual(refusals);
+        expect((await sendChunk(client, { ...chunk, ...right })).sort()).toEqual(["1 durable", "2 durable"]);
       }
-      const [second, third] = near;
-      const nodes = [second, remote, third].map((node) => must(node, "a node"));
-      const wrong = { bytes: sampleBytes(10), sha256: sha256Of(sampleBytes(3)), nodes };
-      const mismatch = errorKindToWire("checksumMismatch");
-      expect((await sendChunk(fleet.client, { ...wrong, chunkId: 1, isHashedBySender: true })).sort()).toEqual([
-        `1 ${mismatch}`,
-        "2 durable",
-        `3 ${mismatch}`,
-      ]);
-      expect(await sendChunk(fleet.client, { ...wrong, chunkId: 2 })).toContain(`2 ${mismatch}`);
+    }),
+  );
+
+  it("refuses a trailer without the CRC-32 that its header has announced", () =>
+    inFleet(1, async ({ client }, nodes) => {
+      const sent = sendChunk(client, { chunkId: 1, bytes: sampleBytes(10), nodes, crc32: "lost" });
+      await expect(sent).rejects.toMatchObject({ kind: "invalidArgument" });
     }));
 
   it("refuses writes, reads and status requests from another cluster", () =>
@@ -119,7 +103,7 @@ describe("ChunkDataService", () => {
     }));
 
   it.each([
-    { what: "another checksum", change: { sha256: sha256Of(sampleBytes(3)) }, kind: "checksumMismatch" },
+    { what: "another checksum", change: { crc32: 1 }, kind: "checksumMismatch" },
     { what: "a checksum of the wrong size", change: { sha256: new Uint8Array(31) }, kind: "invalidArgument" },
     { what: "too few bytes", change: { lengthBytes: 500_001 }, kind: "invalidArgument" },
     { what: "too many bytes", change: { lengthBytes: 499_999 }, kind: "tooLarge" },

@@ -1,12 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, stackOf, type AsyncQueue } from "@holdfast/base";
+import { HoldfastError, must, stackOf, type AsyncQueue } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
-import type { WriteChunkRequest, WriteChunkResponse, WriteHeader } from "@holdfast/proto/chunk/v1/chunk";
+import type { WriteChunkRequest, WriteChunkResponse, WriteHeader, WriteTrailer } from "@holdfast/proto/chunk/v1/chunk";
 import { errorKindToWire, type CallContext, type Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { NodeInfo } from "../identity/node-identity.ts";
 import { sha256Bytes, type ChunkStore, type ChunkWrite, type NewChunk } from "../store/chunk-store.ts";
+import { HashedWrite } from "../store/hashed-write.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
 import { ChunkForwarder, type ForwardLimits } from "./chunk-forwarder.ts";
 import { checkCluster, frameBytesMax, headerFromWire, newChunkFromWire } from "../wire/chunk-requests-from-wire.ts";
@@ -33,6 +34,8 @@ export class ChunkReceiver {
   #ackTimer: Timer | undefined;
   #forwarder: ChunkForwarder | undefined;
   #write: ChunkWrite | undefined;
+  /** Wraps `#write` if the sender runs version 0.1.0, and will therefore state only a SHA-256. */
+  #hashedWrite: HashedWrite | undefined;
   #localError: HoldfastError | undefined;
 
   constructor(options: ChunkReceiverOptions, acks: AsyncQueue<WriteChunkResponse>) {
@@ -46,9 +49,9 @@ export class ChunkReceiver {
    */
   async receive(requests: AsyncIterable<WriteChunkRequest>, context: CallContext): Promise<void> {
     try {
-      const sha256 = await this.#receiveFrames(requests, context);
+      const trailer = await this.#receiveFrames(requests, context);
       const span = context.span?.child("sync replica");
-      await this.#commit(sha256);
+      await this.#commit(trailer);
       span?.end(this.#localError?.kind);
       await this.#forwarder?.finished();
     } catch (error) {
@@ -60,23 +63,22 @@ export class ChunkReceiver {
     }
   }
 
-  async #receiveFrames(requests: AsyncIterable<WriteChunkRequest>, context: CallContext): Promise<Uint8Array> {
-    let chunk: NewChunk | undefined;
+  async #receiveFrames(requests: AsyncIterable<WriteChunkRequest>, context: CallContext): Promise<WriteTrailer> {
+    let header: WriteHeader | undefined;
     let receivedBytes = 0;
     for await (const request of requests) {
-      if (chunk === undefined) {
-        const header = headerFromWire(request, context.isSameProcess === true);
-        chunk = newChunkFromWire(header);
-        await this.#begin(header, chunk, context);
+      if (header === undefined) {
+        header = headerFromWire(request);
+        await this.#begin(header, newChunkFromWire(header), context);
         continue;
       }
       const { frame } = request;
-      if (frame.case === "trailer") return this.#takeTrailer(request, frame.value.sha256);
+      if (frame.case === "trailer") return this.#takeTrailer(request, frame.value, header);
       if (frame.case !== "data") throw invalid("only data frames and a trailer may follow the header");
       if (frame.value.length > frameBytesMax)
         throw new HoldfastError("tooLarge", `A frame can contain at most ${frameBytesMax} bytes. Nothing was stored.`);
       receivedBytes += frame.value.length;
-      if (receivedBytes > chunk.lengthBytes)
+      if (receivedBytes > header.lengthBytes)
         throw new HoldfastError("tooLarge", "The write sent more bytes than its header announced. Nothing was stored.");
       await this.#takeData(request, frame.value);
     }
@@ -93,26 +95,32 @@ export class ChunkReceiver {
     }
     await this.#runLocalStep(async () => {
       this.#write = await store.beginWrite(chunk);
+      if (!header.hasCrc32) this.#hashedWrite = new HashedWrite(chunk, this.#write);
     });
   }
 
   async #takeData(request: WriteChunkRequest, bytes: Uint8Array): Promise<void> {
     // Forward first, so that both nodes work at the same time.
     const room = this.#forwarder?.push(request);
-    if (this.#localError === undefined) await this.#runLocalStep(async () => this.#write?.append(bytes));
+    if (this.#localError === undefined)
+      await this.#runLocalStep(async () => (this.#hashedWrite ?? this.#write)?.append(bytes));
     if (room !== undefined) await room;
   }
 
-  #takeTrailer(request: WriteChunkRequest, sha256: Uint8Array): Uint8Array {
-    if (sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
+  #takeTrailer(request: WriteChunkRequest, trailer: WriteTrailer, { hasCrc32 }: WriteHeader): WriteTrailer {
+    if (trailer.sha256.length !== sha256Bytes) throw invalid("a SHA-256 must have 32 bytes");
+    if (hasCrc32 && trailer.crc32 === undefined) throw invalid("the trailer lacks the announced CRC-32");
     void this.#forwarder?.push(request);
-    return sha256;
+    return trailer;
   }
 
-  async #commit(sha256: Uint8Array): Promise<void> {
+  async #commit({ sha256, crc32 }: WriteTrailer): Promise<void> {
     let checksum: number | undefined;
     const commit = async (): Promise<void> => {
-      checksum = await this.#write?.commit(sha256);
+      if (this.#hashedWrite === undefined) {
+        await this.#write?.commit({ sha256, crc32: must(crc32, "an announced CRC-32 has arrived") });
+        checksum = crc32;
+      } else checksum = await this.#hashedWrite.commit(sha256);
     };
     if (this.#localError === undefined) await this.#runLocalStep(commit);
     const error = this.#localError;

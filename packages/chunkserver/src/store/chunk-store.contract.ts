@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { concatBytes, equalBytes } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
-import type { ChunkRange, ChunkStore, HeldChunk, InventoryListener } from "./chunk-store.ts";
+import type { ChunkChecksums, ChunkRange, ChunkStore, HeldChunk, InventoryListener } from "./chunk-store.ts";
 
 /** Records the store's notifications in order. */
 export class RecordingInventory implements InventoryListener {
@@ -40,6 +40,11 @@ export function sha256Of(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(hash("sha256", bytes, "buffer"));
 }
 
+/** The checksums that a correct writer states. */
+export function checksumsOf(bytes: Uint8Array): ChunkChecksums {
+  return { sha256: sha256Of(bytes), crc32: crc32(bytes) };
+}
+
 /** Writes a chunk in frames of `frameBytes`. */
 export async function writeChunk(
   store: ChunkStore,
@@ -53,7 +58,7 @@ export async function writeChunk(
     for (let offset = 0; offset < bytes.length; offset += frameBytes) {
       await write.append(bytes.subarray(offset, offset + frameBytes));
     }
-    await write.commit(sha256Of(bytes));
+    await write.commit(checksumsOf(bytes));
   } finally {
     await write.abort();
   }
@@ -136,10 +141,10 @@ export function describeChunkStore(
       run(async ({ store, inventory }) => {
         const wrong = await store.beginWrite(chunkOf(4));
         await wrong.append(sampleBytes(4));
-        await expect(wrong.commit(sha256Of(sampleBytes(5)))).rejects.toMatchObject({ kind: "checksumMismatch" });
+        await expect(wrong.commit(checksumsOf(sampleBytes(5)))).rejects.toMatchObject({ kind: "checksumMismatch" });
         const short = await store.beginWrite(chunkOf(4));
         await short.append(sampleBytes(3));
-        await expect(short.commit(sha256Of(sampleBytes(3)))).rejects.toMatchObject({ kind: "invalidArgument" });
+        await expect(short.commit(checksumsOf(sampleBytes(3)))).rejects.toMatchObject({ kind: "invalidArgument" });
         const long = await store.beginWrite(chunkOf(4));
         await expect(long.append(sampleBytes(5))).rejects.toMatchObject({ kind: "tooLarge" });
         await long.abort();

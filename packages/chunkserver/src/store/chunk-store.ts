@@ -26,11 +26,12 @@ export interface NewChunk extends HeldChunk {
    * the disk's reserve. For all other writes, the field is absent or 0.
    */
   readonly reserveReplicaCount?: number;
-  /**
-   * Whether the sender computed the SHA-256 from the same memory that `append` receives, so that the store can skip
-   * hashing.
-   */
-  readonly isHashed?: boolean;
+}
+
+/** The checksums of a whole chunk. */
+export interface ChunkChecksums {
+  readonly sha256: Uint8Array;
+  readonly crc32: number;
 }
 
 /** The information in the footer of a replica's file. */
@@ -100,11 +101,11 @@ export interface ChunkWrite {
    */
   append(bytes: Uint8Array): Promise<void>;
   /**
-   * Verifies the data, stores the replica durably and returns the CRC-32 of all data. Throws `invalidArgument` if there
-   * is less data than announced, and `checksumMismatch` if the data does not match `sha256` or the chunk already exists
-   * with different data. Also throws `noSpace` or `diskFailed` for disk problems.
+   * Verifies the data against the CRC-32, and stores the replica durably together with the SHA-256. Throws
+   * `invalidArgument` if there is less data than announced, and `checksumMismatch` if the data does not match or the
+   * chunk already exists with different checksums. Also throws `noSpace` or `diskFailed` for disk problems.
    */
-  commit(sha256: Uint8Array): Promise<number>;
+  commit(checksums: ChunkChecksums): Promise<void>;
   /** Deletes the unfinished replica. Idempotent; does nothing after a successful `commit`. */
   abort(): Promise<void>;
 }

@@ -3,6 +3,7 @@ import type { Logger } from "@holdfast/observability";
 import type { Timers } from "@holdfast/runtime";
 import type { ChunkKey, ChunkWrite, HeldChunk } from "./chunk-store.ts";
 import type { FileChunkStore } from "./file-chunk-store.ts";
+import { HashedWrite } from "./hashed-write.ts";
 
 export interface EvacuationOptions {
   readonly timers: Timers;
@@ -95,14 +96,15 @@ export class Evacuation {
       if (info === undefined) return "done";
       isReading = false;
       write = await beginWrite(chunk);
+      const hashed = new HashedWrite(chunk, write);
       isReading = true;
       for await (const piece of source.read({ ...chunk, offsetBytes: 0, lengthBytes: undefined })) {
         isReading = false;
-        await write.append(piece);
+        await hashed.append(piece);
         isReading = true;
       }
       isReading = false;
-      await write.commit(info.sha256);
+      await hashed.commit(info.sha256);
       return "done";
     } catch (error) {
       if (!isHoldfastError(error)) throw error;

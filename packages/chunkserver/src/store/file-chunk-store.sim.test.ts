@@ -4,7 +4,15 @@ import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import { keptFilesMaxFor } from "../config.ts";
 import { inWorld, openStoreInWorld } from "../testing/store-in-world.ts";
-import { describeChunkStore, readAll, sampleBytes, sha256Of, wholeOf, writeChunk } from "./chunk-store.contract.ts";
+import {
+  describeChunkStore,
+  readAll,
+  sampleBytes,
+  checksumsOf,
+  sha256Of,
+  wholeOf,
+  writeChunk,
+} from "./chunk-store.contract.ts";
 
 const fileOf = (chunkId: number): string => `/data/chunks/00/00/${chunkId.toString(16).padStart(16, "0")}.1`;
 
@@ -187,7 +195,7 @@ describe("FileChunkStore", () => {
       await writeChunk(store, 1, sampleBytes(100_000));
       machine.disk.corrupt(fileOf(1), 100_000 + 8 + 20);
       await chunk.append(sampleBytes(100_000));
-      await chunk.commit(sha256Of(sampleBytes(100_000)));
+      await chunk.commit(checksumsOf(sampleBytes(100_000)));
       expect(inventory.events).toEqual(["added 1.1", "corrupt 1.1", "added 1.1"]);
       expect(await store.verify({ chunkId: 1, generation: 1 })).toBe(true);
       expect(store.has({ chunkId: 1, generation: 1 })).toBe(true);
@@ -207,7 +215,7 @@ describe("FileChunkStore", () => {
       const write = await store.beginWrite({ chunkId: 1, generation: 1, lengthBytes: 1000 });
       await write.append(sampleBytes(1000));
       await store.trim({ chunkId: 1, generation: 1 }, 3);
-      await expect(write.commit(sha256Of(sampleBytes(1000)))).rejects.toMatchObject({ kind: "precondition" });
+      await expect(write.commit(checksumsOf(sampleBytes(1000)))).rejects.toMatchObject({ kind: "precondition" });
       expect(inventory.events).toEqual(["trimmed 1.1"]);
       expect(await process.disk.list("/data/tmp")).toEqual([]);
       await writeChunk(store, 1, sampleBytes(1000));

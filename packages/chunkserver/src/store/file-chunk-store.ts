@@ -21,7 +21,7 @@ import { DirectorySyncer } from "./directory-syncer.ts";
 import { DiskHealth } from "./disk-health.ts";
 import type { FileChunkStoreOptions } from "./file-chunk-store-options.ts";
 import { FileChunkWrite } from "./file-chunk-write.ts";
-import { HashOnlyWrite, storedWithOtherBytes } from "./hash-only-write.ts";
+import { RepeatedWrite, storedWithOtherBytes } from "./repeated-write.ts";
 import { KeyedMutex } from "./keyed-mutex.ts";
 import { loadInventory } from "./load-inventory.ts";
 import { PreparedFiles } from "./prepared-files.ts";
@@ -131,7 +131,7 @@ export class FileChunkStore implements ChunkStore {
     };
     const write: ChunkWrite =
       heldBytes !== undefined
-        ? new HashOnlyWrite(chunk, { stored: () => this.info(chunk), ended })
+        ? new RepeatedWrite(chunk, { stored: () => this.info(chunk), ended })
         : new FileChunkWrite(chunk, {
             disk,
             health: this.#health,

@@ -1,10 +1,9 @@
-import { createHash, type Hash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { assert, equalBytes, HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { assert, HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { Disk, DiskFile, Semaphore } from "@holdfast/runtime";
 import { BlockChecksums, crc32OfTable } from "./block-checksums.ts";
 import { chunkFileSizeBytes, encodeFooter } from "./chunk-file.ts";
-import type { ChunkInfo, ChunkWrite, NewChunk } from "./chunk-store.ts";
+import type { ChunkChecksums, ChunkInfo, ChunkWrite, NewChunk } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
 /**
@@ -43,7 +42,6 @@ export interface ChunkWriteHost {
 export class FileChunkWrite implements ChunkWrite {
   readonly #chunk: NewChunk;
   readonly #host: ChunkWriteHost;
-  readonly #sha256: Hash | undefined;
   readonly #checksums = new BlockChecksums();
   #isFileBegun = false;
   #file: DiskFile | undefined;
@@ -59,7 +57,6 @@ export class FileChunkWrite implements ChunkWrite {
   constructor(chunk: NewChunk, host: ChunkWriteHost) {
     this.#chunk = chunk;
     this.#host = host;
-    this.#sha256 = chunk.isHashed === true ? undefined : createHash("sha256");
   }
 
   async append(bytes: Uint8Array): Promise<void> {
@@ -67,7 +64,6 @@ export class FileChunkWrite implements ChunkWrite {
     if (this.#receivedBytes + bytes.length > this.#chunk.lengthBytes) throw tooManyBytes(this.#chunk);
     this.#receivedBytes += bytes.length;
     this.#checksums.update(bytes);
-    this.#sha256?.update(bytes);
     this.#enqueue(bytes);
     if (this.#queuedBytes >= flushBytesMin) void this.#flush();
     const { buffered } = this.#host;
@@ -77,12 +73,11 @@ export class FileChunkWrite implements ChunkWrite {
     }
   }
 
-  async commit(sha256: Uint8Array): Promise<number> {
+  async commit(checksums: ChunkChecksums): Promise<void> {
     this.#assertUsable();
     this.#state = "committing";
-    let checksum: number;
     try {
-      checksum = await this.#commitVerified(sha256);
+      await this.#commitVerified(checksums);
     } catch (error) {
       this.#state = "open";
       await this.abort();
@@ -90,7 +85,6 @@ export class FileChunkWrite implements ChunkWrite {
     }
     this.#state = "committed";
     this.#host.ended();
-    return checksum;
   }
 
   async abort(): Promise<void> {
@@ -102,16 +96,15 @@ export class FileChunkWrite implements ChunkWrite {
     this.#host.ended();
   }
 
-  async #commitVerified(sha256: Uint8Array): Promise<number> {
+  async #commitVerified(stated: ChunkChecksums): Promise<void> {
     if (this.#receivedBytes !== this.#chunk.lengthBytes) throw tooFewBytes(this.#chunk, this.#receivedBytes);
-    const info = { ...this.#chunk, sha256: this.#sha256?.digest() ?? sha256 };
-    if (!equalBytes(info.sha256, sha256)) throw differentBytes(this.#chunk);
     const table = this.#checksums.table();
+    if (crc32OfTable(table, this.#chunk.lengthBytes) !== stated.crc32) throw differentBytes(this.#chunk);
+    const info = { ...this.#chunk, sha256: stated.sha256 };
     this.#enqueue(table);
     this.#enqueue(encodeFooter({ ...info, clusterId: this.#host.clusterId, tableCrc: crc32(table) }));
     if (this.#isFileBegun) await this.#finishFile(info);
     else await this.#createFile(info);
-    return crc32OfTable(table, this.#chunk.lengthBytes);
   }
 
   /** Writes a small chunk in a single step. None of its data was flushed before the commit. */
@@ -242,8 +235,8 @@ export function tooFewBytes(chunk: NewChunk, receivedBytes: number): HoldfastErr
   return new HoldfastError("invalidArgument", message);
 }
 
-/** Error for data that does not match its SHA-256. */
+/** Error for data that does not match its CRC-32. */
 export function differentBytes(chunk: NewChunk): HoldfastError {
-  const message = `The data of chunk ${chunk.chunkId} does not match its SHA-256. Nothing was stored. Send it again.`;
+  const message = `The data of chunk ${chunk.chunkId} does not match its CRC-32. Nothing was stored. Send it again.`;
   return new HoldfastError("checksumMismatch", message);
 }

@@ -9,7 +9,7 @@ import {
   readAll,
   RecordingInventory,
   sampleBytes,
-  sha256Of,
+  checksumsOf,
   wholeOf,
   writeChunk,
 } from "./chunk-store.contract.ts";
@@ -193,7 +193,7 @@ describe("a node of two disks", () => {
       const write = await store.beginWrite({ chunkId: 1, generation: 1, lengthBytes: 1000 });
       await write.append(sampleBytes(1000));
       await store.trim({ chunkId: 1, generation: 1 }, 3);
-      await expect(write.commit(sha256Of(sampleBytes(1000)))).rejects.toMatchObject({ kind: "precondition" });
+      await expect(write.commit(checksumsOf(sampleBytes(1000)))).rejects.toMatchObject({ kind: "precondition" });
       expect(store.status()).toMatchObject({ chunkCount: 0, activeWriteCount: 0 });
     }));
 

@@ -315,10 +315,9 @@ function unopenedDiskStatus(path: string): DiskStatus {
 function tracked(write: ChunkWrite, onEnd: () => void): ChunkWrite {
   return {
     append: (bytes) => write.append(bytes),
-    commit: async (sha256) => {
-      const checksum = await write.commit(sha256);
+    commit: async (checksums) => {
+      await write.commit(checksums);
       onEnd();
-      return checksum;
     },
     abort: async () => {
       await write.abort();

@@ -1,7 +1,7 @@
-import { hash } from "node:crypto";
-import { equalBytes, ignoringKinds, isHoldfastError, toHex } from "@holdfast/base";
+import { ignoringKinds, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Disk, Random, Timer, Timers } from "@holdfast/runtime";
+import { findDamagedBlock } from "./block-checksums.ts";
 import { chunkLengthFromFileSize, decodeFooter, decodeTail, footerSizeBytes } from "./chunk-file.ts";
 import type { ChunkFolders } from "./chunk-folders.ts";
 import { chunkFileName, type ChunkPaths } from "./chunk-paths.ts";
@@ -224,7 +224,8 @@ function completeReplicaIn(bytes: Uint8Array): ChunkKey | undefined {
   const lengthBytes = chunkLengthFromFileSize(bytes.length);
   const footer = decodeFooter(bytes.subarray(-footerSizeBytes));
   if (lengthBytes === undefined || !footer.ok) return undefined;
-  if (!decodeTail(bytes.subarray(lengthBytes), { ...footer.value, lengthBytes }).ok) return undefined;
-  const sha256 = hash("sha256", bytes.subarray(0, lengthBytes), "buffer");
-  return equalBytes(sha256, footer.value.sha256) ? footer.value : undefined;
+  const tail = decodeTail(bytes.subarray(lengthBytes), { ...footer.value, lengthBytes });
+  if (!tail.ok) return undefined;
+  // Use the checksums that this node verified before it acknowledged the replica. The SHA-256 is not one of them.
+  return findDamagedBlock(bytes.subarray(0, lengthBytes), tail.value.table, 0) === undefined ? footer.value : undefined;
 }

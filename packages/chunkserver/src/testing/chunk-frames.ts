@@ -1,3 +1,4 @@
+import { crc32 as crc32Of } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
 import { ForwardTargetSchema, WriteChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest } from "@holdfast/proto/chunk/v1/chunk";
@@ -12,7 +13,8 @@ export interface FramedChunk {
   readonly clusterId?: string;
   readonly lengthBytes?: number;
   readonly sha256?: Uint8Array;
-  readonly isHashedBySender?: boolean;
+  /** The stated CRC-32. "absent" omits it like version 0.1.0, and "lost" omits it although the header announces it. */
+  readonly crc32?: number | "absent" | "lost";
   readonly frameBytes?: number;
   /** The stream ends before its trailer. */
   readonly isCut?: boolean;
@@ -22,10 +24,12 @@ export interface FramedChunk {
 
 /** Yields header, data and trailer of a write. */
 export async function* chunkFrames(chunk: FramedChunk): AsyncGenerator<WriteChunkRequest> {
-  const { bytes, frameBytes = 262_144, clusterId = "c1", lengthBytes = bytes.length, isHashedBySender = false } = chunk;
+  const { bytes, frameBytes = 262_144, clusterId = "c1", lengthBytes = bytes.length, crc32 = crc32Of(bytes) } = chunk;
   const forward = (chunk.forward ?? []).map(({ nodeId, address }) => create(ForwardTargetSchema, { nodeId, address }));
-  const header = { clusterId, chunkId: BigInt(chunk.chunkId), generation: 1, lengthBytes, forward, isHashedBySender };
-  yield create(WriteChunkRequestSchema, { frame: { case: "header", value: header } });
+  const header = { clusterId, chunkId: BigInt(chunk.chunkId), generation: 1, lengthBytes, forward };
+  yield create(WriteChunkRequestSchema, {
+    frame: { case: "header", value: { ...header, hasCrc32: crc32 !== "absent" } },
+  });
   for (let offset = 0; offset < bytes.length; offset += frameBytes) {
     await chunk.beforeFrame?.(offset);
     yield create(WriteChunkRequestSchema, {
@@ -34,6 +38,9 @@ export async function* chunkFrames(chunk: FramedChunk): AsyncGenerator<WriteChun
   }
   if (chunk.isCut === true) return;
   yield create(WriteChunkRequestSchema, {
-    frame: { case: "trailer", value: { sha256: chunk.sha256 ?? sha256Of(bytes) } },
+    frame: {
+      case: "trailer",
+      value: { sha256: chunk.sha256 ?? sha256Of(bytes), ...(typeof crc32 === "number" && { crc32 }) },
+    },
   });
 }

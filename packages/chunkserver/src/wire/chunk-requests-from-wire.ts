@@ -24,8 +24,8 @@ export function chunkKeyFromWire(wire: { readonly chunkId: bigint; readonly gene
 export function newChunkFromWire(header: WriteHeader): NewChunk {
   if (header.forward.length > forwardTargetsMax)
     throw invalid(`a write can be forwarded to at most ${forwardTargetsMax} nodes`);
-  const { lengthBytes, reserveReplicaCount, isHashedBySender } = header;
-  return { ...chunkKeyFromWire(header), lengthBytes, reserveReplicaCount, isHashed: isHashedBySender };
+  const { lengthBytes, reserveReplicaCount } = header;
+  return { ...chunkKeyFromWire(header), lengthBytes, reserveReplicaCount };
 }
 
 /** Converts a read request; length 0 on the wire means "to the end". Errors: invalidArgument. */
@@ -41,14 +41,10 @@ export function extentFromWire(request: ReadExtentRequest): ChunkRange {
   return { chunkId: chunkKeyFromWire(request).chunkId, generation, offsetBytes, lengthBytes };
 }
 
-/**
- * Returns the header of a write. Throws `invalidArgument` if the first frame is not a header. If the data crossed a
- * network, `isHashedBySender` is cleared, so that this node and the later nodes in the chain verify the SHA-256
- * themselves.
- */
-export function headerFromWire(first: WriteChunkRequest | undefined, isSameProcess: boolean): WriteHeader {
+/** Returns the header of a write. Throws `invalidArgument` if the first frame is not a header. */
+export function headerFromWire(first: WriteChunkRequest | undefined): WriteHeader {
   if (first?.frame.case !== "header") throw invalid("a write must begin with a header");
-  return isSameProcess ? first.frame.value : { ...first.frame.value, isHashedBySender: false };
+  return first.frame.value;
 }
 
 /** Throws wrongCluster unless both cluster ids are equal and not empty. */

@@ -18,7 +18,7 @@ import {
 import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { unreadableField, unreadableLabel, withUnreadableLabel } from "../transfer/unreadable.ts";
-import { entryDetails } from "./entry-details.ts";
+import { entryDetails, sha256Of } from "./entry-details.ts";
 
 /** Formats an entry for `--json`. */
 function entryDocument(entry: Entry, path: string): Record<string, unknown> {
@@ -135,10 +135,11 @@ export const stat = defineCommand({
   async run({ path }, { output }) {
     const session = await openSession();
     const entry = await entryAt(session, path);
-    const document = entryDocument(entry, path);
-    const details = await entryDetails(session, entry);
+    const [sha256, details] = await Promise.all([sha256Of(session, entry), entryDetails(session, entry)]);
+    const document = entryDocument({ ...entry, sha256 }, path);
+    const shown = document["sha256"] === "" ? { ...document, sha256: "not computed yet; try again later" } : document;
     output.document({ ...document, ...details.document });
-    for (const [name, value] of [...Object.entries(document), ...details.lines])
+    for (const [name, value] of [...Object.entries(shown), ...details.lines])
       output.line(`${name.padEnd(12)}${String(value)}`);
   },
 });

@@ -32,6 +32,16 @@ export async function entryDetails({ drive, locks }: Session, entry: Entry): Pro
 }
 
 /**
+ * Returns a file's SHA-256, which the server computes if necessary. The result is empty if that takes longer than the
+ * server waits. It is also empty for a folder.
+ */
+export async function sha256Of({ drive }: Session, entry: Entry): Promise<Uint8Array> {
+  if (isFolder(entry) || entry.sha256.length > 0) return entry.sha256;
+  const found = await drive.getFileSha256({ entryId: entry.entryId }).catch(asUnknown);
+  return found?.versionId === entry.versionId ? found.sha256 : entry.sha256;
+}
+
+/**
  * Turns a failed request into an unknown detail, so that the other details are still shown. For example, an older
  * server may not support the request.
  */

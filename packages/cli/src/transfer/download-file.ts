@@ -1,7 +1,6 @@
-import { createHash } from "node:crypto";
 import { open, rename, rm, type FileHandle } from "node:fs/promises";
 import type { Writable } from "node:stream";
-import { equalBytes, HoldfastError, ignoreSystemError } from "@holdfast/base";
+import { HoldfastError, ignoreSystemError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { fileTime } from "../local/file-time.ts";
 import { locally } from "../local/local-failure.ts";
@@ -10,6 +9,7 @@ import type { FileProgress } from "../progress.ts";
 import type { Session } from "../session.ts";
 import { sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
+import { RangeVerifier } from "./same-content.ts";
 import { checkAfterFailure, requireWorthTrying, type ListedVersion } from "./unreadable.ts";
 
 /** Content on the server that never changes, which is either a version of a file or a zip file. */
@@ -47,22 +47,22 @@ export interface DownloadTarget {
 
 /**
  * Downloads to a temporary file next to the target and then renames that file, so that an unfinished file never has the
- * final name. The download resumes if the connection breaks. The SHA-256 is verified if it is known.
+ * final name. The download resumes if the connection breaks. A file is verified with SHA-256 before the rename.
  */
 export async function downloadFile(session: Session, content: RemoteContent, target: DownloadTarget): Promise<void> {
   const { localPath, progress, signal } = target;
   if (content.file !== undefined) requireWorthTrying(session, content.file);
+  const verifier = await verifierOf(session, content, signal);
   const temporary = temporaryPathBeside(localPath);
   const onDisk = <T>(work: () => Promise<T>): Promise<T> => locally(localPath, "written", work);
   const file = await onDisk(() => open(temporary, "wx"));
-  const hash = createHash("sha256");
   try {
     await readResuming(session, content, signal, async (part, offsetBytes) => {
       await onDisk(() => writeFully(file, part, offsetBytes));
-      hash.update(part);
+      verifier?.update(part);
       progress.add(part.length);
     });
-    if (content.sha256.length > 0 && !equalBytes(hash.digest(), content.sha256)) {
+    if (verifier?.isMatch === false) {
       throw new HoldfastError(
         "checksumMismatch",
         `${content.name} was damaged during the download, so it was not saved. Try again.`,
@@ -80,6 +80,23 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
     await rm(temporary, { force: true }).catch(ignoreSystemError);
     throw error;
   }
+}
+
+/**
+ * Returns a verifier for the SHA-256 of the whole content, or for the hashes of its ranges if the server has not
+ * computed that yet. Returns undefined for a zip file, which has no hashes.
+ */
+async function verifierOf(
+  session: Session,
+  { sizeBytes, sha256, file }: RemoteContent,
+  signal: AbortSignal,
+): Promise<RangeVerifier | undefined> {
+  if (sizeBytes === 0) return new RangeVerifier([]);
+  if (sha256.length > 0) return new RangeVerifier([{ lengthBytes: sizeBytes, sha256 }]);
+  if (file === undefined) return undefined;
+  const { entryId, versionId } = file;
+  const { ranges } = await withRetries(() => session.drive.getFileHashes({ entryId, versionId }, { signal }), signal);
+  return new RangeVerifier(ranges);
 }
 
 /** Writes all of the bytes to the file. A single write may store only some of them if the disk is almost full. */

@@ -1,4 +1,4 @@
-import { hash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import { constants } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
 import { equalBytes } from "@holdfast/base";
@@ -17,6 +17,40 @@ export interface HashedRange {
 /** Returns the length and the hash of some bytes. */
 export function hashedRange(bytes: Uint8Array): HashedRange {
   return { lengthBytes: bytes.length, sha256: hash("sha256", bytes, "buffer") };
+}
+
+/** Compares content that arrives in pieces with the hashes of its ranges. */
+export class RangeVerifier {
+  readonly #ranges: readonly HashedRange[];
+  #hash = createHash("sha256");
+  #position = 0;
+  #hashedBytes = 0;
+  #hasMismatch = false;
+
+  /** No range may be empty. */
+  constructor(ranges: readonly HashedRange[]) {
+    this.#ranges = ranges;
+  }
+
+  /** Whether the content so far consists of exactly the expected ranges. */
+  get isMatch(): boolean {
+    return !this.#hasMismatch && this.#position === this.#ranges.length;
+  }
+
+  update(piece: Uint8Array): void {
+    for (let rest = piece; rest.length > 0;) {
+      const range = this.#ranges[this.#position];
+      if (range === undefined) return void (this.#hasMismatch = true);
+      const taken = rest.subarray(0, range.lengthBytes - this.#hashedBytes);
+      this.#hash.update(taken);
+      this.#hashedBytes += taken.length;
+      rest = rest.subarray(taken.length);
+      if (this.#hashedBytes < range.lengthBytes) return;
+      this.#hasMismatch ||= !equalBytes(this.#hash.digest(), range.sha256);
+      [this.#hash, this.#hashedBytes] = [createHash("sha256"), 0];
+      this.#position++;
+    }
+  }
 }
 
 /**

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { createRecordingLogger } from "@holdfast/observability";
 import { createSimNetwork } from "@holdfast/rpc/sim";
 import type { SimNetwork } from "@holdfast/rpc/sim";
+import { startLocalHash } from "@holdfast/runtime/hashes";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
 import { createFileBytes } from "../file-bytes.ts";
@@ -54,17 +55,20 @@ export async function withClient(
   await world.settle(run(), 24 * 3_600_000);
 }
 
-/** A machine without nodes. Its threads accept two out of every three hashing jobs, and finish them out of order. */
+/** A machine without nodes. Its threads read their data late, and finish the jobs of different hashes out of order. */
 function machineOf({ disk, timers }: SimProcess): OwnMachine {
   let hashCount = 0;
   return {
     disk,
     hasAddress: async () => false,
-    async sha256InThread(pieces) {
-      const delayMs = [2, 1, undefined][hashCount++ % 3];
-      if (delayMs === undefined) return undefined;
-      await timers.sleep(delayMs);
-      return sha256Of(Buffer.concat(pieces));
+    startHash(algorithm) {
+      const hash = startLocalHash(algorithm);
+      const delayMs = 3 - (hashCount++ % 3);
+      let previous: Promise<unknown> = Promise.resolve();
+      return {
+        update: (steps) => (previous = previous.then(() => timers.sleep(delayMs))).then(() => hash.update(steps)),
+        close: () => hash.close(),
+      };
     },
   };
 }

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
 import { AsyncQueue, concatBytes, equalBytes, HoldfastError, must } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
@@ -15,6 +16,7 @@ import type {
   WriteChunkRequest,
   WriteChunkResponse,
   WriteHeader,
+  WriteTrailer,
 } from "@holdfast/proto/chunk/v1/chunk";
 import { errorKindToWire, serve } from "@holdfast/rpc";
 import type { SimNetwork } from "@holdfast/rpc/sim";
@@ -53,9 +55,9 @@ export class MemoryNode {
   }
 
   /** Stores a whole chunk and returns this node's acknowledgement. */
-  async take(header: WriteHeader, bytes: Uint8Array, sha256: Uint8Array): Promise<WriteChunkResponse> {
+  async take(header: WriteHeader, bytes: Uint8Array, trailer: WriteTrailer): Promise<WriteChunkResponse> {
     if (this.delayMs > 0) await this.process.timers.sleep(this.delayMs);
-    const kind = this.process.isAlive ? this.#verdict(header, bytes, sha256) : "unavailable";
+    const kind = this.process.isAlive ? this.#verdict(header, bytes, trailer) : "unavailable";
     if (kind === undefined) this.chunks.set(header.chunkId, bytes);
     return create(WriteChunkResponseSchema, {
       nodeId: this.nodeId,
@@ -64,11 +66,13 @@ export class MemoryNode {
     });
   }
 
-  #verdict(header: WriteHeader, bytes: Uint8Array, sha256: Uint8Array): ErrorKind | undefined {
+  #verdict(header: WriteHeader, bytes: Uint8Array, trailer: WriteTrailer): ErrorKind | undefined {
     if (this.refusesWith !== undefined) return this.refusesWith;
     const stored = this.chunks.get(header.chunkId);
     if (stored !== undefined && !equalBytes(stored, bytes)) return "checksumMismatch";
-    return equalBytes(createHash("sha256").update(bytes).digest(), sha256) ? undefined : "checksumMismatch";
+    // Unlike a real node, this one also verifies the SHA-256, so that tests notice a wrong one.
+    const isIntact = equalBytes(createHash("sha256").update(bytes).digest(), trailer.sha256);
+    return isIntact && crc32(bytes) === trailer.crc32 ? undefined : "checksumMismatch";
   }
 
   async *#write(requests: AsyncIterable<WriteChunkRequest>): AsyncGenerator<WriteChunkResponse> {
@@ -84,7 +88,7 @@ export class MemoryNode {
       const targets = opened.forward.map(({ nodeId }) => this.#fleet.node(nodeId));
       const answers = new AsyncQueue<WriteChunkResponse>();
       const taking = [this, ...targets].map(
-        async (node) => void answers.push(await node.take(opened, bytes, frame.value.sha256)),
+        async (node) => void answers.push(await node.take(opened, bytes, frame.value)),
       );
       Promise.all(taking).then(
         () => answers.end(),

@@ -7,6 +7,9 @@ import { searchFiles } from "../search/search-files.ts";
 import type { Handlers } from "./call.ts";
 import { putFiles } from "./put-files.ts";
 
+/** How long `GetFileSha256` waits for a hash. It is shorter than the 15 seconds that the web app waits for an answer. */
+const sha256WaitMsMax = 10_000;
+
 const pageRowsMax = 1000;
 
 /**
@@ -35,6 +38,15 @@ export const driveHandlers: Handlers<typeof DriveService> = {
     handle: async ({ entryId, versionId }, { files }) => ({
       ranges: (await files.open({ id: entryId }, versionId)).hashedRanges(),
     }),
+  },
+  getFileSha256: {
+    requires: "read",
+    async handle({ entryId }, { gateway, files, caller }) {
+      const entry = { ...(await files.open({ id: entryId })).entry };
+      if (entry.sha256.length === 0)
+        await gateway.hasher.fill(caller, [entry], { algorithm: "sha256", waitMsMax: sha256WaitMsMax });
+      return { versionId: entry.versionId, sha256: entry.sha256 };
+    },
   },
   search: {
     requires: "read",

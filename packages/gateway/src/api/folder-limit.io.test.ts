@@ -56,6 +56,7 @@ const reachingOut: {
   getCopy: ({ outsideFolderId }) => [{ entryId: outsideFolderId }],
   listVersions: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getFileHashes: ({ outsideFileId }) => [{ entryId: outsideFileId }],
+  getFileSha256: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getFileReplicas: ({ outsideFileId }) => [{ entryId: outsideFileId }],
   getUsageBreakdown: () => [{}],
   purgeOlderVersions: () => [{ replacedBeforeMs: 2n ** 50n }],

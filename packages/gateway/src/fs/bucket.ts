@@ -1,4 +1,4 @@
-import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
+import { create, fromBinary } from "@bufbuild/protobuf";
 import {
   checkKey,
   errorKinds,
@@ -10,7 +10,6 @@ import {
   pageKeysMax,
   toHex,
 } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { ListMultipartUploadsResponse, ListObjectVersionsResponse } from "@holdfast/proto/master/v1/s3";
 import {
   BucketSchema,
@@ -42,13 +41,11 @@ import type { Requester } from "./requester.ts";
 import { MultipartUpload } from "./uploads/multipart-upload.ts";
 import type { FileBody, StoredFile } from "./write/file-commit.ts";
 import { saveContent } from "./write/save-content.ts";
-import { writeFile } from "./write/write-file.ts";
+import { encodeMetadata, writeObject, type ObjectBody, type StatedMetadata } from "./write/write-object.ts";
 
 export type BucketInfo = PlainOf<WireBucket>;
 /** The conditions of a request, with ETags that have no quotes. See `holdfast.model.v1.ObjectConditions`. */
 export type ObjectConditions = Partial<PlainOf<WireConditions>>;
-/** Headers, tags, checksum and parts. See `holdfast.model.v1.ObjectMetadata`. */
-export type StatedMetadata = MessageInitShape<typeof ObjectMetadataSchema>;
 
 export type ObjectLock = PlainOf<WireLock>;
 export type Versioning = PlainOf<WireVersioning>;
@@ -68,12 +65,6 @@ export interface ObjectInfo extends Omit<ListedObject, "key"> {
 export interface OpenObject extends ObjectInfo {
   /** Undefined for a key that ends with "/", which has no content. */
   readonly file: OpenFile | undefined;
-}
-
-export interface ObjectBody extends Pick<FileBody, "source" | "lengthBytes" | "sha256" | "modifiedAtMs"> {
-  /** Called once, when `source` has ended and before anything is visible. If it throws, nothing is stored. */
-  readonly describe: () => { readonly etag: string; readonly metadata: StatedMetadata };
-  readonly lock?: ObjectLock | undefined;
 }
 
 /** The properties of an object that are known when its multipart upload begins. */
@@ -271,13 +262,7 @@ export class Bucket {
    * versionConflict (PreconditionFailed), notFound (NoSuchKey, with `ifMatch`).
    */
   async put(key: string, body: ObjectBody, conditions?: ObjectConditions): Promise<StoredFile> {
-    const object = this.#writeTo(key, conditions, body.lock);
-    const complete = (): void => {
-      const { etag, metadata } = body.describe();
-      object.etag = etag;
-      object.metadata = encodeMetadata(metadata);
-    };
-    return writeFile(this.#deps, this.#requester, { object, conflict: ConflictPolicy.REPLACE }, { ...body, complete });
+    return writeObject(this.#deps, this.#requester, this.#writeTo(key, conditions, body.lock), body);
   }
 
   /** Copies an object into this bucket by sharing its content. Throws the same errors as `put` and `head`. */
@@ -381,10 +366,6 @@ export class Bucket {
       .execute("deleteObjects", { bucket: this.#name, objects, ...options });
     return must(done.outcome, "a deletion has an outcome").objectResults.map(deletionOf);
   }
-}
-
-function encodeMetadata(metadata: StatedMetadata): Uint8Array {
-  return toBinary(ObjectMetadataSchema, create(ObjectMetadataSchema, metadata));
 }
 
 function conditionsMessage(conditions: ObjectConditions | undefined): WireConditions | undefined {

@@ -1,9 +1,9 @@
-import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { gatewayActor, isHoldfastError } from "@holdfast/base";
+import { gatewayActor, isHoldfastError, must, toHex } from "@holdfast/base";
 import { SaveVersionHashSchema } from "@holdfast/proto/master/v1/content";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { Semaphore } from "@holdfast/runtime";
+import { digestsOf } from "@holdfast/runtime/hashes";
 import type { FileSystemDeps } from "./deps.ts";
 import { FileSystem } from "./file-system.ts";
 import type { Caller } from "./caller.ts";
@@ -46,9 +46,8 @@ export function hasChecksum({ sha256, clientChecksums = "" }: Checksums, algorit
 }
 
 /**
- * Computes missing checksums of files, and stores them with their versions. Files that were uploaded in parts have no
- * SHA-256, because their parts can arrive in any order and through different gateways. A file has a SHA-1 only if its
- * uploader stated one.
+ * Computes missing checksums of files, and stores them with their versions. A file of several chunks has a SHA-256 only
+ * if its uploader stated or requested one (ADR 92). A file has a SHA-1 only if its uploader stated one.
  *
  * The hasher works on one file at a time for each account, starting with the smallest file. Accounts take turns after
  * each slice of a file. A file is read with the permissions of the caller who asked for its checksum.
@@ -120,14 +119,11 @@ export class FileHasher {
       if (file.versionId !== versionId) return undefined;
       const { sha256: knownSha256, clientChecksums = "" } = file.entry;
       if (hasChecksum(file.entry, algorithm)) return { sha256: knownSha256, clientChecksums };
-      const sha256Hash = knownSha256.length === 0 ? createHash("sha256") : undefined;
-      const sha1Hash = algorithm === "sha1" ? createHash("sha1") : undefined;
-      await this.#read(file, scope, (bytes) => {
-        sha256Hash?.update(bytes);
-        sha1Hash?.update(bytes);
-      });
-      const sha256 = sha256Hash === undefined ? knownSha256 : new Uint8Array(sha256Hash.digest());
-      const sha1Hex = sha1Hash?.digest("hex");
+      const needed = [knownSha256.length === 0 && "sha256", algorithm === "sha1" && "sha1"] as const;
+      const hashes = needed.filter((one) => one !== false).map(this.#deps.bytes.startHash);
+      const digests = await digestsOf(hashes, this.#read(file, scope), (piece) => file.recycle(piece));
+      const sha256 = knownSha256.length === 0 ? must(digests.shift(), "a SHA-256 was computed") : knownSha256;
+      const sha1Hex = digests[0] && toHex(digests[0]);
       const value = create(SaveVersionHashSchema, { versionId, sha256, ...(sha1Hex !== undefined && { sha1Hex }) });
       await masters.execute({ case: "saveVersionHash", value }, { ...scope, actor: gatewayActor(gatewayName) });
       return {
@@ -142,18 +138,18 @@ export class FileHasher {
     }
   }
 
-  async #read(file: OpenFile, scope: RequestScope, consume: (bytes: Uint8Array) => void): Promise<void> {
+  /** Yields a file's content. It holds one of the slots while the caller processes the pieces of a slice. */
+  async *#read(file: OpenFile, scope: RequestScope): AsyncGenerator<Uint8Array> {
     const { clock, timers, pace } = this.#deps;
     for (let offsetBytes = 0; offsetBytes < file.sizeBytes; offsetBytes += sliceBytes) {
-      const range = { offsetBytes, lengthBytes: Math.min(sliceBytes, file.sizeBytes - offsetBytes) };
-      await this.#slots.run(async () => {
+      const leave = await this.#slots.enter();
+      try {
         const startMs = clock.monotonicMs();
-        for await (const bytes of file.read(range, scope)) {
-          consume(bytes);
-          file.recycle(bytes);
-        }
+        yield* file.read({ offsetBytes, lengthBytes: Math.min(sliceBytes, file.sizeBytes - offsetBytes) }, scope);
         if (pace.isBusy) await timers.sleep(pauseFactor * (clock.monotonicMs() - startMs), scope.signal);
-      });
+      } finally {
+        leave();
+      }
     }
   }
 }

@@ -9,4 +9,4 @@ export type {
   RequestScope,
   WrittenBytes,
 } from "@holdfast/client";
-export { withLongRetries } from "@holdfast/client";
+export { ContentHasher, withLongRetries } from "@holdfast/client";

@@ -56,7 +56,8 @@ export function authenticate(exchange: S3Exchange, claim: Claim, key: S3Key): S3
     throw new S3Error("AccessDenied", "This S3 key is read-only. Nothing was changed.");
   const requestId = isWrite ? repeatableIdOf(exchange, accessKeyId, payload) : undefined;
   const files = gateway.files(caller, requestId === undefined ? scope : { ...scope, requestId });
-  return { ...exchange, caller, files, payload, checkCallerAgain: () => findKey(exchange, accessKeyId) };
+  const checkCallerAgain = () => findKey(exchange, accessKeyId);
+  return { ...exchange, caller, files, payload, mayBeRetried: requestId !== undefined, checkCallerAgain };
 }
 
 /**

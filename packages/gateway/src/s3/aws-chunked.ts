@@ -1,4 +1,6 @@
-import { createHash, hash, type Hash } from "node:crypto";
+import { hash } from "node:crypto";
+import { must, toHex } from "@holdfast/base";
+import { StreamHash, type StartHash } from "@holdfast/runtime/hashes";
 import { S3Error } from "./errors.ts";
 import type { SignatureChain } from "./signature.ts";
 
@@ -12,30 +14,35 @@ const lineFeed = 0x0a;
  * Reference, "Transferring Payload in Multiple Chunks" and "Including Trailing Headers".
  */
 export class AwsChunkedDecoder {
+  /**
+   * Hashes signed chunks, and verifies their signatures when it catches up. The caller must let it catch up between
+   * pieces, and close it at the end.
+   */
+  readonly hash: StreamHash | undefined;
   readonly #chain: SignatureChain | undefined;
   #state: "size" | "data" | "endOfData" | "trailer" = "size";
   /** The part of the current line or trailer that has arrived. */
   #text = "";
   #leftBytes = 0;
-  #signature = "";
-  #hash: Hash | undefined;
+  /** The signatures of the chunks whose hashes are not known yet, oldest first. */
+  readonly #signatures: string[] = [];
 
   /** `chain` is undefined if the chunks are not signed. */
-  constructor(chain: SignatureChain | undefined) {
+  constructor(chain: SignatureChain | undefined, startHash: StartHash) {
     this.#chain = chain;
+    const verifyChunk = (sha256: Uint8Array): void =>
+      chain?.("chunk", toHex(sha256), must(this.#signatures.shift(), "every chunk has a signature"));
+    this.hash = chain && new StreamHash(startHash("sha256"), verifyChunk);
   }
 
-  /**
-   * Decodes the next piece of the body, and returns its data as views into `piece`. Errors: IncompleteBody,
-   * SignatureDoesNotMatch.
-   */
+  /** Decodes the next piece of the body, and returns its data as views into `piece`. Errors: IncompleteBody. */
   push(piece: Uint8Array): Uint8Array[] {
     const data: Uint8Array[] = [];
     for (let at = 0; at < piece.length;) {
       if (this.#state === "data") {
         const taken = piece.subarray(at, at + this.#leftBytes);
         data.push(taken);
-        this.#hash?.update(taken);
+        this.hash?.add(taken);
         at += taken.length;
         this.#leftBytes -= taken.length;
         if (this.#leftBytes === 0) this.#state = "endOfData";
@@ -53,7 +60,8 @@ export class AwsChunkedDecoder {
   }
 
   /** Returns the trailing headers. Errors: IncompleteBody, MalformedTrailerError, SignatureDoesNotMatch. */
-  end(): ReadonlyMap<string, string> {
+  async end(): Promise<ReadonlyMap<string, string>> {
+    await this.hash?.flush();
     if (this.#state !== "trailer") throw badFrames();
     const trailers = new Map<string, string>();
     // Ignore the kind of line ending and any empty lines, because clients differ in both.
@@ -76,21 +84,16 @@ export class AwsChunkedDecoder {
     this.#text = "";
     if (this.#state === "endOfData") {
       if (line !== "\r\n") throw badFrames();
-      this.#verifyChunk();
+      this.hash?.add("finish");
       this.#state = "size";
       return;
     }
     const [, size, signature = ""] = /^([\da-f]{1,12})(?:;chunk-signature=(\w+))?\r\n$/i.exec(line) ?? [];
     if (size === undefined) throw badFrames();
     this.#leftBytes = Number.parseInt(size, 16);
-    this.#signature = signature;
-    this.#hash = this.#chain === undefined ? undefined : createHash("sha256");
+    if (this.hash !== undefined) this.#signatures.push(signature);
     this.#state = this.#leftBytes === 0 ? "trailer" : "data";
-    if (this.#leftBytes === 0) this.#verifyChunk();
-  }
-
-  #verifyChunk(): void {
-    if (this.#hash !== undefined) this.#chain?.("chunk", this.#hash.digest("hex"), this.#signature);
+    if (this.#leftBytes === 0) this.hash?.add("finish");
   }
 }
 

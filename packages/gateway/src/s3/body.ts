@@ -1,8 +1,8 @@
 /**
  * Reads the body of a request. It removes the `aws-chunked` framing, and verifies the signature, length and checksums.
  */
-import { createHash } from "node:crypto";
-import { concatBytes, must, plainBytes } from "@holdfast/base";
+import { assert, concatBytes, must, plainBytes, toHex } from "@holdfast/base";
+import { StreamHash, type StartHash } from "@holdfast/runtime/hashes";
 import { requireSha256, sha256Of } from "../fs/incoming-bytes.ts";
 import { bodyOf, pieceOverheadBytes, readBody } from "../http/exchange.ts";
 import { AwsChunkedDecoder } from "./aws-chunked.ts";
@@ -10,7 +10,7 @@ import {
   algorithmByHeader,
   checksumHeaderOf,
   checksumOf,
-  createHasher,
+  hashAlgorithms,
   parseAlgorithm,
   type Checksum,
   type ChecksumAlgorithm,
@@ -30,18 +30,17 @@ export interface Digests {
 /** A body that is verified while it is read. It can be used as a `FileBody`. */
 export interface VerifiedBody {
   /**
-   * The data. If a check fails, the iterator throws instead of ending, so a reader that reaches the end may store the
-   * data.
+   * The data. If a check fails, the iterator throws instead of ending. Only the checks that need the SHA-256 of the
+   * whole body are left to the reader, because the `FileSystem` has to hash the data anyway.
    */
   readonly source: AsyncIterable<Uint8Array>;
   readonly lengthBytes: number | undefined;
-  /**
-   * The SHA-256 that the client signed. `source` does not verify it. Pass it to the `FileSystem`, which has to hash the
-   * data anyway.
-   */
+  /** The SHA-256 that the client signed. The reader must verify it. */
   readonly sha256: Uint8Array | undefined;
-  /** Call this only after `source` has ended. */
-  readonly digests: () => Digests;
+  /** Whether `digests` needs the SHA-256 of the data. */
+  readonly needsSha256: boolean;
+  /** Call this after `source` has ended and before the data is stored. Errors: BadDigest. */
+  readonly digests: (sha256: Uint8Array) => Digests;
 }
 
 export interface BodyOptions {
@@ -61,12 +60,21 @@ const shortBodyBytesMax = 64 * 1024;
  */
 export function openBody(request: S3Request, options: BodyOptions = {}): VerifiedBody {
   const { headers, payload, checkCallerAgain } = request;
-  const decoder = decoderOf(payload);
+  const { startHash } = request.gateway;
+  const decoder = decoderOf(payload, startHash);
   const lengthBytes = lengthOf(headers, decoder === undefined ? "content-length" : "x-amz-decoded-content-length");
   const isShort = Number(headers["content-length"]) <= shortBodyBytesMax;
   const open = async () => (isShort ? [must(await readBody(request, Infinity), "no limit")] : bodyOf(request));
   const isPresigned = request.address.query.has("X-Amz-Signature");
-  const verified = verify(open, { headers, decoder, lengthBytes, isPresigned, checkCallerAgain, ...options });
+  const verified = verify(open, {
+    headers,
+    decoder,
+    lengthBytes,
+    isPresigned,
+    checkCallerAgain,
+    startHash,
+    ...options,
+  });
   const isHashed = decoder === undefined && payload.contentSha256 !== unsignedPayload;
   return { ...verified, sha256: isHashed ? plainBytes(Buffer.from(payload.contentSha256, "hex")) : undefined };
 }
@@ -78,9 +86,9 @@ export function openBody(request: S3Request, options: BodyOptions = {}): Verifie
 export function verifiedFile(
   file: AsyncIterable<Uint8Array>,
   headers: S3Headers,
-  { checkCallerAgain }: S3Request,
+  { checkCallerAgain, gateway: { startHash } }: S3Request,
 ): VerifiedBody {
-  return { ...verify(async () => file, { headers, checkCallerAgain }), sha256: undefined };
+  return { ...verify(async () => file, { headers, checkCallerAgain, startHash }), sha256: undefined };
 }
 
 /**
@@ -88,7 +96,7 @@ export function verifiedFile(
  * `checksumMismatch` or any error of `openBody`.
  */
 export async function readWholeBody(request: S3Request, bytesMax: number, options?: BodyOptions): Promise<Uint8Array> {
-  const { source, lengthBytes = 0, sha256 } = openBody(request, options);
+  const { source, lengthBytes = 0, sha256, digests } = openBody(request, options);
   const requireShort = (sizeBytes: number): void => {
     if (sizeBytes > bytesMax)
       throw new S3Error("MaxMessageLengthExceeded", `The body has more than ${bytesMax} bytes. Nothing was changed.`);
@@ -104,7 +112,9 @@ export async function readWholeBody(request: S3Request, bytesMax: number, option
   }
   request.usage.setBuffered(0);
   const whole = concatBytes(pieces);
-  if (sha256 !== undefined) requireSha256(sha256, sha256Of(whole));
+  const actual = sha256Of(whole);
+  requireSha256(sha256, actual);
+  digests(actual);
   return whole;
 }
 
@@ -112,11 +122,11 @@ export async function readWholeBody(request: S3Request, bytesMax: number, option
  * Returns a decoder if the body uses `aws-chunked` framing. `Content-Encoding` cannot be used to detect that, because
  * restic and mc send framed bodies without this header.
  */
-function decoderOf({ contentSha256, chain }: Payload): AwsChunkedDecoder | undefined {
+function decoderOf({ contentSha256, chain }: Payload, startHash: StartHash): AwsChunkedDecoder | undefined {
   if (contentSha256 === unsignedPayload || /^[\da-f]{64}$/i.test(contentSha256)) return undefined;
-  if (contentSha256 === "STREAMING-UNSIGNED-PAYLOAD-TRAILER") return new AwsChunkedDecoder(undefined);
+  if (contentSha256 === "STREAMING-UNSIGNED-PAYLOAD-TRAILER") return new AwsChunkedDecoder(undefined, startHash);
   if (chain !== undefined && /^STREAMING-AWS4-HMAC-SHA256-PAYLOAD(-TRAILER)?$/.test(contentSha256))
-    return new AwsChunkedDecoder(chain);
+    return new AwsChunkedDecoder(chain, startHash);
   if (contentSha256.startsWith("STREAMING-")) throw notImplemented(contentSha256);
   const message = `x-amz-content-sha256 must be a SHA-256 in hex, ${unsignedPayload} or STREAMING-.... Nothing was stored.`;
   throw new S3Error("InvalidArgument", message);
@@ -135,47 +145,78 @@ interface Expectations extends BodyOptions {
   readonly lengthBytes?: number | undefined;
   readonly isPresigned?: boolean;
   readonly checkCallerAgain: S3Request["checkCallerAgain"];
+  readonly startHash: StartHash;
 }
 
 function verify(
   open: () => Promise<AsyncIterable<Uint8Array> | Iterable<Uint8Array>>,
   expected: Expectations,
 ): Omit<VerifiedBody, "sha256"> {
-  const { headers, decoder, lengthBytes } = expected;
+  const { headers, decoder, lengthBytes, startHash } = expected;
   const statedMd5 = statedMd5Of(headers);
   const stated = expected.ignoresChecksums === true ? undefined : statedChecksumOf(headers);
   const algorithm = stated?.algorithm ?? expected.algorithm;
-  let digests: Digests | undefined;
+  const needsSha256 = algorithm === "SHA256";
+  let digestsFor: VerifiedBody["digests"] | undefined;
   async function* read(): AsyncGenerator<Uint8Array> {
-    const md5Hash = createHash("md5");
-    const hasher = algorithm === undefined ? undefined : await createHasher(algorithm);
-    let sizeBytes = 0;
-    for await (const piece of await open()) {
-      for (const data of decoder?.push(piece) ?? [piece]) {
-        sizeBytes += data.length;
-        if (sizeBytes > (lengthBytes ?? Infinity)) throw wrongLength();
-        md5Hash.update(data);
-        hasher?.update(data);
-        yield data;
+    // The MD5 and the SHA-256 are computed anyway, so only the other algorithms need a hash of their own.
+    const isExtra = algorithm !== undefined && algorithm !== "MD5" && !needsSha256;
+    const md5Hash = new StreamHash(startHash("md5"));
+    const extraHash = isExtra ? new StreamHash(startHash(hashAlgorithms[algorithm])) : undefined;
+    const hashes = [md5Hash, extraHash, decoder?.hash].filter((hash) => hash !== undefined);
+    try {
+      let sizeBytes = 0;
+      for await (const piece of await open()) {
+        for (const data of decoder?.push(piece) ?? [piece]) {
+          sizeBytes += data.length;
+          if (sizeBytes > (lengthBytes ?? Infinity)) throw wrongLength();
+          md5Hash.add(data);
+          extraHash?.add(data);
+          yield data;
+        }
+        for (const hash of hashes) if (hash.isBehind) await hash.catchUp();
       }
+      const [trailers, md5Digest, extra] = await Promise.all([decoder?.end(), md5Hash.digest(), extraHash?.digest()]);
+      if (lengthBytes !== undefined && sizeBytes !== lengthBytes) throw wrongLength();
+      const md5 = toHex(md5Digest);
+      if (statedMd5 !== undefined && md5 !== statedMd5) throw badDigest("Content-MD5");
+      const values = stated === undefined ? [] : await requiredValuesOf(stated, trailers, expected);
+      const digestsWith = (digest: Uint8Array): Digests => ({
+        md5,
+        checksum: algorithm && verifiedChecksum(algorithm, digest, values),
+      });
+      const digests = needsSha256 ? undefined : digestsWith(extra ?? md5Digest);
+      // Check the S3 key again, because a client could delay sending the body until after the key has been revoked.
+      await expected.checkCallerAgain();
+      digestsFor = (sha256) => digests ?? digestsWith(sha256);
+    } finally {
+      for (const hash of hashes) hash.close();
     }
-    const trailers = decoder?.end();
-    if (lengthBytes !== undefined && sizeBytes !== lengthBytes) throw wrongLength();
-    const md5 = md5Hash.digest("hex");
-    if (statedMd5 !== undefined && md5 !== statedMd5) throw badDigest("Content-MD5");
-    const checksum = algorithm && hasher && { algorithm, value: hasher.digest() };
-    for (const value of stated === undefined ? [] : valuesOf(stated, trailers)) {
-      if (checksum === undefined || value === checksum.value) continue;
-      // Accept the checksum of an empty body for a presigned upload, because the JavaScript SDK puts that checksum in
-      // every URL that it presigns.
-      const isOfEmptyBody = value === (await checksumOf(checksum.algorithm, new Uint8Array()));
-      if (expected.isPresigned !== true || !isOfEmptyBody) throw badDigest(checksum.algorithm);
-    }
-    // Check the S3 key again, because a client could delay sending the body until after the key has been revoked.
-    await expected.checkCallerAgain();
-    digests = { md5, checksum };
   }
-  return { source: read(), lengthBytes, digests: () => must(digests, "the body was read to its end") };
+  const digests = (sha256: Uint8Array) => must(digestsFor, "the body was read to its end")(sha256);
+  return { source: read(), lengthBytes, needsSha256, digests };
+}
+
+/** Returns the stated values that the body's checksum must equal. Errors: MalformedTrailerError. */
+async function requiredValuesOf(
+  stated: StatedChecksum,
+  trailers: ReadonlyMap<string, string> | undefined,
+  { isPresigned = false }: Expectations,
+): Promise<readonly string[]> {
+  const values = valuesOf(stated, trailers);
+  if (!isPresigned) return values;
+  // Accept the checksum of an empty body for a presigned upload, because the JavaScript SDK puts that checksum in every
+  // URL that it presigns.
+  const ofEmptyBody = await checksumOf(stated.algorithm, new Uint8Array());
+  return values.filter((value) => value !== ofEmptyBody);
+}
+
+/** Converts a digest to a checksum. Throws BadDigest if any of the stated values differs from it. */
+function verifiedChecksum(algorithm: ChecksumAlgorithm, digest: Uint8Array, values: readonly string[]): Checksum {
+  assert(digest.length > 0, "the checksum was computed");
+  const value = Buffer.from(digest).toString("base64");
+  if (values.some((stated) => stated !== value)) throw badDigest(algorithm);
+  return { algorithm, value };
 }
 
 function statedMd5Of(headers: S3Headers): string | undefined {

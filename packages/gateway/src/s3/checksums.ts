@@ -1,34 +1,27 @@
 /** Computes the ten kinds of checksum that S3 supports. Source: Amazon S3 User Guide, "Checking object integrity". */
-import { createHash } from "node:crypto";
-import { crc32, crc32c } from "@node-rs/crc32";
-import type * as HashWasm from "hash-wasm";
+import { must } from "@holdfast/base";
+import { digestsOf, startLocalHash, type HashAlgorithm, type StartHash } from "@holdfast/runtime/hashes";
 import { S3Error } from "./errors.ts";
-
-/** Computes one checksum. */
-export interface Hasher {
-  update(bytes: Uint8Array): unknown;
-  /** Returns the checksum in base64, most significant byte first. Call it once. */
-  digest(): string;
-}
 
 /** The CRC polynomials, in reflected bit order. */
 const polynomials = { CRC32: 0xedb88320n, CRC32C: 0x82f63b78n, CRC64NVME: 0x9a6c9329ac4bc9b5n };
 
-const hashers = {
-  CRC32: () => crcHasher(crc32),
-  CRC32C: () => crcHasher(crc32c),
-  CRC64NVME: wasmHashers((library) => library.createCRC64(polynomials.CRC64NVME.toString(16))),
-  SHA1: () => nodeHasher("sha1"),
-  SHA256: () => nodeHasher("sha256"),
-  SHA512: () => nodeHasher("sha512"),
-  MD5: () => nodeHasher("md5"),
-  XXHASH64: wasmHashers((library) => library.createXXHash64()),
-  XXHASH3: wasmHashers((library) => library.createXXHash3()),
-  XXHASH128: wasmHashers((library) => library.createXXHash128()),
-} as const satisfies Record<string, () => Hasher | Promise<Hasher>>;
+/** Maps S3's names of the algorithms to the names that `StartHash` takes. */
+export const hashAlgorithms = {
+  CRC32: "crc32",
+  CRC32C: "crc32c",
+  CRC64NVME: "crc64nvme",
+  SHA1: "sha1",
+  SHA256: "sha256",
+  SHA512: "sha512",
+  MD5: "md5",
+  XXHASH64: "xxhash64",
+  XXHASH3: "xxhash3",
+  XXHASH128: "xxhash128",
+} as const satisfies Record<string, HashAlgorithm>;
 
 /** The name of an algorithm, as it appears in the `x-amz-checksum-algorithm` header. */
-export type ChecksumAlgorithm = keyof typeof hashers;
+export type ChecksumAlgorithm = keyof typeof hashAlgorithms;
 
 export interface Checksum {
   readonly algorithm: ChecksumAlgorithm;
@@ -38,7 +31,7 @@ export interface Checksum {
 
 /** Maps the name of each checksum header to its algorithm. */
 export const algorithmByHeader: ReadonlyMap<string, ChecksumAlgorithm> = new Map(
-  (Object.keys(hashers) as ChecksumAlgorithm[]).map((algorithm) => [checksumHeaderOf(algorithm), algorithm]),
+  (Object.keys(hashAlgorithms) as ChecksumAlgorithm[]).map((algorithm) => [checksumHeaderOf(algorithm), algorithm]),
 );
 
 /** Returns the header of an algorithm, such as "x-amz-checksum-crc32". */
@@ -53,57 +46,19 @@ export function parseAlgorithm(name: string): ChecksumAlgorithm {
   throw new S3Error("InvalidRequest", `"${name}" is not an S3 checksum algorithm. Nothing was stored.`);
 }
 
-/** Creates a hasher for one checksum. */
-export function createHasher(algorithm: ChecksumAlgorithm): Hasher | Promise<Hasher> {
-  return hashers[algorithm]();
-}
-
-/** Returns the checksum of a byte array in base64. */
+/** Returns the checksum of a small byte array in base64. */
 export async function checksumOf(algorithm: ChecksumAlgorithm, bytes: Uint8Array): Promise<string> {
-  const hasher = await createHasher(algorithm);
-  hasher.update(bytes);
-  return hasher.digest();
+  return (await checksumOfStream(startLocalHash, algorithm, [bytes])).value;
 }
 
-/** Computes the checksum of a stream. */
+/** Computes the checksum of stored content. */
 export async function checksumOfStream(
+  startHash: StartHash,
   algorithm: ChecksumAlgorithm,
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
 ): Promise<Checksum> {
-  const hasher = await createHasher(algorithm);
-  for await (const bytes of source) hasher.update(bytes);
-  return { algorithm, value: hasher.digest() };
-}
-
-function nodeHasher(name: string): Hasher {
-  const hash = createHash(name);
-  return { update: (bytes) => hash.update(bytes), digest: () => hash.digest("base64") };
-}
-
-function crcHasher(next: (bytes: Uint8Array, before: number) => number): Hasher {
-  let crc = 0;
-  return { update: (bytes) => (crc = next(bytes, crc)), digest: () => base64Of(BigInt(crc), 32) };
-}
-
-const idleInstancesMax = 16;
-
-/**
- * Returns a function that creates WebAssembly hashers. The library is loaded on first use. Its instances are reused,
- * because creating an instance costs more than hashing a small body.
- */
-function wasmHashers(create: (library: typeof HashWasm) => Promise<HashWasm.IHasher>): () => Promise<Hasher> {
-  const idle: HashWasm.IHasher[] = [];
-  return async () => {
-    const instance = (idle.pop() ?? (await create(await import("hash-wasm")))).init();
-    return {
-      update: (bytes) => instance.update(bytes),
-      digest() {
-        const value = Buffer.from(instance.digest("binary")).toString("base64");
-        if (idle.length < idleInstancesMax) idle.push(instance);
-        return value;
-      },
-    };
-  };
+  const [digest] = await digestsOf([startHash(hashAlgorithms[algorithm])], source);
+  return { algorithm, value: Buffer.from(must(digest, "each hash has a digest")).toString("base64") };
 }
 
 /** Computes a COMPOSITE checksum: the checksum of the parts' checksums, followed by "-" and the number of parts. */

@@ -27,19 +27,21 @@ export async function putObject(request: S3Request): Promise<void> {
 
 /** Stores a body under the request's key, and sets the response headers. Returns the ETag in quotes. */
 export async function storeObject(request: S3Request, body: VerifiedBody, tags: NamedText[]): Promise<string> {
-  const { address, headers, files, response } = request;
+  const { address, headers, files, response, mayBeRetried } = request;
   const kept = keptHeadersOf(headers);
-  const wholeChecksum = () => {
-    const { checksum } = body.digests();
-    return checksum && { ...checksum, type: "FULL_OBJECT" };
+  const describe = (sha256: Uint8Array) => {
+    const { md5, checksum } = body.digests(sha256);
+    const whole = checksum && { ...checksum, type: "FULL_OBJECT" };
+    return { etag: md5, metadata: { headers: kept, tags, checksum: whole } };
   };
-  const describe = () => ({ etag: body.digests().md5, metadata: { headers: kept, tags, checksum: wholeChecksum() } });
-  const described = { ...body, describe, modifiedAtMs: modifiedAtMsOf(headers), lock: lockOfHeaders(headers) };
+  const attributes = { modifiedAtMs: modifiedAtMsOf(headers), lock: lockOfHeaders(headers) };
+  const described = { ...body, ...attributes, describe, mayBeRetried };
   const stored = await files.bucket(address.bucket).put(address.key, described, writeConditionsOf(headers));
-  const etag = `"${body.digests().md5}"`;
+  const { etag: md5, metadata } = describe(stored.sha256);
+  const etag = `"${md5}"`;
   response.setHeader("ETag", etag);
   setNewVersionHeader(response, stored);
-  setChecksumHeaders(response, wholeChecksum());
+  setChecksumHeaders(response, metadata.checksum);
   return etag;
 }
 
@@ -122,7 +124,10 @@ export async function copyObject(request: S3Request): Promise<void> {
  * The copy then succeeds only if the source has not changed since it was read. Throws PreconditionFailed or
  * InvalidRequest, and passes on errors from `Bucket.open`.
  */
-async function newChecksumRulesOf({ headers, files, scope }: S3Request, source: CopySource): Promise<CopyRules> {
+async function newChecksumRulesOf(
+  { headers, files, scope, gateway }: S3Request,
+  source: CopySource,
+): Promise<CopyRules> {
   const name = headers["x-amz-checksum-algorithm"];
   if (name === undefined) return {};
   const algorithm = parseAlgorithm(name);
@@ -134,7 +139,7 @@ async function newChecksumRulesOf({ headers, files, scope }: S3Request, source: 
   const type = "FULL_OBJECT";
   if (own?.algorithm === algorithm && own.type === type) return {};
   const content = object.file?.read({ offsetBytes: 0, lengthBytes: object.sizeBytes }, scope) ?? [];
-  const checksum = { ...(await checksumOfStream(algorithm, content)), type };
+  const checksum = { ...(await checksumOfStream(gateway.startHash, algorithm, content)), type };
   return { checksum, sourceConditions: { ifMatch: [object.etag] } };
 }
 

@@ -1,5 +1,6 @@
 /** Uses the examples in Amazon's S3 reference and user guide. Their key is not a real key. */
 import { expect, test } from "vitest";
+import { startLocalHash } from "@holdfast/runtime/hashes";
 import type { S3Key } from "../auth/s3-keys.ts";
 import type { IncomingMessage } from "../http/exchange.ts";
 import { parseAddress, serviceNamesOf } from "./address.ts";
@@ -73,7 +74,7 @@ test("a presigned URL is valid until it expires", () => {
   expect(judge(0, target.replace("86400", "604801"))).toBe("AuthorizationQueryParametersError");
 });
 
-test("signed chunks are verified, however the body is split", () => {
+test("signed chunks are verified, however the body is split", async () => {
   const headers = {
     "content-encoding": "aws-chunked",
     "content-length": "66824",
@@ -89,19 +90,24 @@ test("signed chunks are verified, however the body is split", () => {
     `400;chunk-signature=0055627c9e194cb4542bae2aa5492e3c1575bbb81b612b7d234b86a503ef5497\r\n${"a".repeat(1024)}\r\n`,
     "0;chunk-signature=b6c6ea8a5354eaf15b3cb7646744f4275b71ea724fed81ceb9323e279d449df9\r\n\r\n",
   ];
-  const decode = (text: string, pieceBytes = 1000): string => {
+  const decode = async (text: string, pieceBytes = 1000): Promise<string> => {
     const parts = partsOf("PUT", "s3.amazonaws.com", "/examplebucket/chunkObject.txt", headers);
-    const decoder = new AwsChunkedDecoder(headerClaimV4(parts, authorization, thenMs).verify(key).chain);
+    const decoder = new AwsChunkedDecoder(
+      headerClaimV4(parts, authorization, thenMs).verify(key).chain,
+      startLocalHash,
+    );
     const body = Buffer.from(text);
     const data: Uint8Array[] = [];
     for (let at = 0; at < body.length; at += pieceBytes) data.push(...decoder.push(body.subarray(at, at + pieceBytes)));
-    decoder.end();
+    await decoder.end();
     return Buffer.concat(data).toString();
   };
-  for (const pieceBytes of [3, 87, 100_000]) expect(decode(chunks.join(""), pieceBytes)).toBe("a".repeat(66_560));
-  expect(codeOf(() => decode(chunks.join("").replace("aaaa", "aaab")))).toBe("SignatureDoesNotMatch");
-  expect(codeOf(() => decode(`${chunks[0]}${chunks[2]}`))).toBe("SignatureDoesNotMatch");
-  expect(codeOf(() => decode(`${chunks[0]}${chunks[1]}`))).toBe("IncompleteBody");
+  for (const pieceBytes of [3, 87, 100_000]) expect(await decode(chunks.join(""), pieceBytes)).toBe("a".repeat(66_560));
+  await expect(decode(chunks.join("").replace("aaaa", "aaab"))).rejects.toMatchObject({
+    code: "SignatureDoesNotMatch",
+  });
+  await expect(decode(`${chunks[0]}${chunks[2]}`)).rejects.toMatchObject({ code: "SignatureDoesNotMatch" });
+  await expect(decode(`${chunks[0]}${chunks[1]}`)).rejects.toMatchObject({ code: "IncompleteBody" });
 });
 
 test("Signature V2 works in a header and in a URL, and no operation can be added to a signed URL", () => {

@@ -1,7 +1,8 @@
 /** UploadPart and UploadPartCopy. */
+import { must } from "@holdfast/base";
 import type { OpenObject } from "../fs/bucket.ts";
 import type { ByteRange } from "../fs/ports.ts";
-import { partsMax, type PartDigests } from "../fs/uploads/multipart-upload.ts";
+import { partsMax, type MultipartUpload, type PartDigests } from "../fs/uploads/multipart-upload.ts";
 import { openBody, statedChecksumOf, verifiedFile, type VerifiedBody } from "./body.ts";
 import { checksumHeaderOf, checksumOfStream } from "./checksums.ts";
 import { requireSourceConditions } from "./conditions.ts";
@@ -26,17 +27,20 @@ export async function uploadPart(request: S3Request): Promise<void> {
   const stated = statedChecksumOf(headers)?.algorithm;
   if (algorithm !== undefined && stated !== undefined && stated !== algorithm)
     throw new S3Error("InvalidRequest", `The upload has ${algorithm} checksums, not ${stated}. Nothing was stored.`);
-  const body = openBody(request, { algorithm });
-  await upload.storePart(number, { ...body, describe: () => digestsOf(body) });
-  const { etag, checksum } = digestsOf(body);
+  const { etag, checksum } = await storePart(upload, number, openBody(request, { algorithm }));
   response.setHeader("ETag", `"${etag}"`);
   if (checksum !== undefined) response.setHeader(checksumHeaderOf(checksum.algorithm), checksum.value);
   sendEmpty(response, 200);
 }
 
-function digestsOf(body: Pick<VerifiedBody, "digests">): PartDigests {
-  const { md5, checksum } = body.digests();
-  return { etag: md5, checksum };
+async function storePart(upload: MultipartUpload, number: number, body: VerifiedBody): Promise<PartDigests> {
+  let digests: PartDigests | undefined;
+  const describe = (sha256: Uint8Array): PartDigests => {
+    const { md5, checksum } = body.digests(sha256);
+    return (digests = { etag: md5, checksum });
+  };
+  await upload.storePart(number, { ...body, describe });
+  return must(digests, "a stored part has been described");
 }
 
 /** Serves UploadPartCopy, which stores an object or a range of an object as a part. */
@@ -73,13 +77,12 @@ async function copyRange(
   const isEtagMd5 = !object.etag.includes("-");
   const describeShared = async (standIn: string) => ({
     etag: isEtagMd5 && range.lengthBytes === object.sizeBytes ? object.etag : standIn,
-    checksum: algorithm && (await checksumOfStream(algorithm, read())),
+    checksum: algorithm && (await checksumOfStream(request.gateway.startHash, algorithm, read())),
   });
   const shared = file && (await upload.sharePart(number, { file, range }, describeShared));
   if (shared !== undefined) return shared;
   const body = verifiedFile(read(), { "x-amz-checksum-algorithm": algorithm }, request);
-  await upload.storePart(number, { ...body, lengthBytes: range.lengthBytes, describe: () => digestsOf(body) });
-  return digestsOf(body);
+  return storePart(upload, number, { ...body, lengthBytes: range.lengthBytes });
 }
 
 /**

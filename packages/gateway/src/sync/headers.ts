@@ -3,7 +3,7 @@ import { checkModifiedAt, secondMs } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { TransferRules, WriteRules } from "../fs/refs.ts";
-import { verifiableChecksums, verifying } from "../fs/uploads/client-checksums.ts";
+import { verifiableChecksums, withChecksums } from "../fs/uploads/client-checksums.ts";
 import type { FileBody } from "../fs/write/file-commit.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
@@ -72,8 +72,8 @@ export function prepareWrite(request: DavRequest, { body, rules }: Write): Write
     throw new DavError(400, "Chunks must be uploaded to remote.php/dav/uploads. Nothing was stored.");
   const attributes = attributesOf(incoming);
   const { clientChecksums } = attributes;
-  const source = clientChecksums === undefined ? body.source : verifying(body.source, clientChecksums);
-  return { body: { ...body, ...attributes, source }, rules: uploadRulesOfClient(request, rules) };
+  const verified = clientChecksums === undefined ? body : withChecksums(request.startHash, body, clientChecksums);
+  return { body: { ...verified, ...attributes }, rules: uploadRulesOfClient(request, rules) };
 }
 
 /** Implements `Dialect.prepareTransfer`: applies the stated times to the moved or copied entry. */

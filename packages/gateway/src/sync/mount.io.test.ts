@@ -102,6 +102,8 @@ describe("files", () => {
 
   test.each([
     { "OC-Checksum": sha1("other") },
+    { "OC-Checksum": `SHA256:${hash("sha256", "other")}` },
+    { "OC-Checksum": "SHA256:1234" },
     { "OC-Checksum": `md5:${hash("md5", "other")}` },
     { "X-OC-Mtime": "yesterday" },
     { "OC-Chunked": "1" },

@@ -1,4 +1,5 @@
-import { createHash } from "node:crypto";
+import { must, toHex } from "@holdfast/base";
+import { digestsOf } from "@holdfast/runtime/hashes";
 import { checksumAlgorithms } from "../fs/uploads/client-checksums.ts";
 import { header } from "../http/exchange.ts";
 import { placeOf } from "../webdav/addresses.ts";
@@ -21,10 +22,7 @@ export async function recalculateHash(request: DavRequest): Promise<void> {
     );
   }
   const file = await request.files.open({ path: placeOf(request).path });
-  const hash = createHash(algorithm);
-  for await (const bytes of file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, scope)) {
-    hash.update(bytes);
-    file.recycle(bytes);
-  }
-  response.writeHead(204, { "OC-Checksum": `${name}:${hash.digest("hex")}` }).end();
+  const content = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, scope);
+  const [digest] = await digestsOf([request.startHash(algorithm)], content, (piece) => file.recycle(piece));
+  response.writeHead(204, { "OC-Checksum": `${name}:${toHex(must(digest, "each hash has a digest"))}` }).end();
 }

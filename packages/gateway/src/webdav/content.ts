@@ -93,7 +93,8 @@ export async function put(request: DavRequest, place: Place): Promise<void> {
   if (target === undefined || exchange.sentPath.endsWith("/")) throw notAFile();
   const asked = { body: uploadOf(exchange), rules: { ...(await writeRulesOf(request, place)), isSaving } };
   const { body, rules } = dialect.prepareWrite?.(request, asked) ?? asked;
-  const stored = await files.write(target, body, rules).catch(async (thrown: unknown) => {
+  // A WebDAV client cannot choose the request id, and the response has no SHA-256.
+  const stored = await files.write(target, { ...body, skipsSha256: true }, rules).catch(async (thrown: unknown) => {
     await drainIfFull(exchange, thrown);
     if (!isHoldfastError(thrown, "nameTaken")) throw await explainMissingFolder(request, target, thrown);
     throw rules.onConflict === ConflictPolicy.REPLACE ? notAFile() : conditionFailed();

@@ -8,6 +8,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Clock } from "@holdfast/runtime";
 import type { Thumbnails } from "@holdfast/previews";
 import type { Caller } from "../fs/caller.ts";
+import type { StartHash } from "@holdfast/runtime/hashes";
 import type { FileHasher } from "../fs/file-hasher.ts";
 import type { Attributes, FileSystem } from "../fs/file-system.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
@@ -84,6 +85,7 @@ export interface DavRequest {
   readonly masters: Masters;
   readonly thumbnails: Thumbnails;
   readonly hasher: FileHasher;
+  readonly startHash: StartHash;
   readonly clock: Clock;
 }
 

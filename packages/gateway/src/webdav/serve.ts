@@ -51,6 +51,7 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
     masters,
     thumbnails,
     hasher,
+    startHash: gateway.startHash,
     clock,
     usage: () => (usage ??= files.usage()),
   };

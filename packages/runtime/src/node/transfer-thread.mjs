@@ -1,9 +1,9 @@
 // The worker thread that transfer-threads.ts starts. It is written in plain JavaScript, because stripping TypeScript
 // types would double the thread's memory use.
-import { createHash } from "node:crypto";
 import { dlopen, toBuffer } from "node:ffi";
 import { parentPort } from "node:worker_threads";
 import { crc32 } from "@node-rs/crc32";
+import { startLocalHash } from "../hashes/local-hash.mjs";
 
 const { preadv2 } = dlopen(null, {
   preadv2: { arguments: ["int32", "pointer", "int32", "int64", "int32"], return: "int64" },
@@ -36,15 +36,20 @@ function readAll({ descriptor, regions }) {
   return checksum;
 }
 
-function sha256({ regions }) {
-  const hash = createHash("sha256");
-  for (const { address, lengthBytes } of regions) hash.update(toBuffer(address, lengthBytes, false));
-  return new Uint8Array(hash.digest());
+/** The open hashes by their ids. */
+const hashes = new Map();
+
+/** Implements `RunningHash.update`. The data in `steps` is given as addresses. */
+function hash({ hashId, algorithm, steps }) {
+  if (!hashes.has(hashId)) hashes.set(hashId, startLocalHash(algorithm));
+  const resolve = (step) => (typeof step === "string" ? step : toBuffer(step.address, step.lengthBytes, false));
+  // An empty array may have no address.
+  return hashes.get(hashId).update(steps.filter((step) => step.lengthBytes !== 0).map(resolve));
 }
 
-const jobs = { readAll, sha256 };
-parentPort.on("message", ({ kind, input }) => {
-  const result = jobs[kind](input);
-  parentPort.postMessage(result, result instanceof Uint8Array ? [result.buffer] : []);
+const jobs = { readAll, hash };
+parentPort.on("message", async ({ jobId, kind, input }) => {
+  if (kind === "closeHash") hashes.delete(input.hashId);
+  else parentPort.postMessage({ jobId, result: await jobs[kind](input) });
 });
 parentPort.postMessage("ready");

@@ -4,15 +4,16 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { beforeEach, describe, expect, test } from "vitest";
+import { digestsOf, startLocalHash, StreamHash } from "../hashes/index.ts";
 import { systemCalls } from "./system-calls.ts";
-import { readInThread, sha256InThread } from "./transfer-threads.ts";
+import { readInThread, startThreadedHash } from "./transfer-threads.ts";
 
 const content = randomBytes(700_001);
 
 describe.runIf(systemCalls() !== undefined && availableParallelism() > 1)("a transfer thread", () => {
   beforeEach(async () => {
-    // The first call starts a thread.
-    await expect.poll(() => sha256InThread([content]), { timeout: 10_000 }).toBeDefined();
+    // A hash waits until its thread has started.
+    await digestsOf([startThreadedHash("crc32")], [content]);
   });
 
   test("reads a file with its checksum, but not one that is too short", async ({ skip }) => {
@@ -26,10 +27,24 @@ describe.runIf(systemCalls() !== undefined && availableParallelism() > 1)("a tra
     expect(await readInThread(file.fd, [...targets, new Uint8Array(1)])).toBeUndefined();
   });
 
-  test("hashes pieces, and leaves a backlog of them to the caller", async () => {
-    const pieces = [content.subarray(3, 1000), content.subarray(1000)];
-    const hashes = await Promise.all(Array.from({ length: 9 }, () => sha256InThread(pieces)));
-    expect(hashes[0]).toEqual(new Uint8Array(hash("sha256", content.subarray(3), "buffer")));
-    expect(hashes.at(-1)).toBeUndefined();
+  test("leaves reads to the caller while it has a backlog of data to hash", async () => {
+    const hashing = Array.from({ length: 4 }, () => startThreadedHash("crc32"));
+    const updates = hashing.map((running) => running.update([content, content]));
+    // A thread would fail to read from this descriptor too, but only after the hashes.
+    const read = readInThread(-1, [new Uint8Array(content.length)]).then(() => "read");
+    expect(await Promise.race([read, ...updates])).toBe("read");
+    await Promise.all(updates);
+    for (const running of hashing) running.close();
   });
+});
+
+test("interleaved streams get the same digests on threads as on the event loop", async () => {
+  const algorithms = ["md5", "sha256", "crc32c", "crc64nvme", "sha256AndCrc32"] as const;
+  const pieces = [content.subarray(3, 1000), new Uint8Array(), content, content.subarray(7), Uint8Array.of(1)];
+  const hashes = algorithms.map((algorithm) => new StreamHash(startThreadedHash(algorithm)));
+  for (const piece of pieces) for (const stream of hashes) stream.add(piece);
+  const digests = await Promise.all(hashes.map((stream) => stream.digest()));
+  for (const stream of hashes) stream.close();
+  expect(digests).toEqual(await digestsOf(algorithms.map(startLocalHash), pieces));
+  expect(digests[0]).toEqual(new Uint8Array(hash("md5", Buffer.concat(pieces), "buffer")));
 });

@@ -128,7 +128,7 @@ export const defectBank: readonly PlantedDefect[] = [
     what: "repair copies damaged bytes and keeps them, whatever their hash",
     patches: [
       inStore("verified-reader.ts", "findDamagedBlock(bytes, table, pieceStart / blockSizeBytes)", "undefined"),
-      inStore("file-chunk-write.ts", "!equalBytes(info.sha256, sha256)", "false"),
+      inFolder("packages/chunkserver/src/replicate")("replicator.ts", "equalBytes(found.sha256, chunk.sha256)", "true"),
     ],
   },
   {

@@ -25,7 +25,7 @@ import type { ByteRange } from "../ports.ts";
 import type { OpenFile } from "../read-file.ts";
 import { derivedRequestId } from "../request-id.ts";
 import type { CommandFields, Requester } from "../requester.ts";
-import type { FileBody } from "../write/file-commit.ts";
+import type { StreamedBody } from "../write/file-commit.ts";
 import { saveContent } from "../write/save-content.ts";
 import { newWriteId, writePiece } from "../write/write-piece.ts";
 
@@ -45,9 +45,9 @@ export interface PartDigests {
   readonly checksum: Pick<ObjectChecksum, "algorithm" | "value"> | undefined;
 }
 
-export interface PartBody extends Pick<FileBody, "source" | "lengthBytes" | "sha256"> {
-  /** Called when `source` has ended. */
-  readonly describe: () => PartDigests;
+export interface PartBody extends StreamedBody {
+  /** Called when `source` has ended, with the SHA-256 as in `StoredFile`. If it throws, the part is not stored. */
+  readonly describe: (sha256: Uint8Array) => PartDigests;
 }
 
 export interface UploadedParts {
@@ -118,15 +118,15 @@ export class MultipartUpload {
     const peeked = mayBeInline ? await peekBytes(body.source, deps.inlineBytesMax) : undefined;
     const { whole, source = body.source } = peeked ?? {};
     if (whole === undefined)
-      return writePiece(deps, this.#requester, { ...body, source }, (requester, segment, isLast) =>
-        this.#store(requester, { ...segment, number }, isLast ? body.describe() : undefined),
+      return writePiece(deps, this.#requester, { ...body, source }, (requester, segment, piece) =>
+        this.#store(requester, { ...segment, number }, piece && body.describe(piece.sha256)),
       );
     const content = { inlineContent: whole, inlineSha256: sha256Of(whole), lengthBytes: whole.length };
     requireSha256(body.sha256, content.inlineSha256);
     await this.#store(
       this.#requester.withNewId(this.#deps.random),
       { ...content, number, writeId: newWriteId(deps) },
-      body.describe(),
+      body.describe(content.inlineSha256),
     );
   }
 

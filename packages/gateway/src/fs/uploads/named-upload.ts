@@ -12,7 +12,7 @@ import type { Requester } from "../requester.ts";
 import type { FileBody } from "../write/file-commit.ts";
 import { saveContent } from "../write/save-content.ts";
 import { writePiece } from "../write/write-piece.ts";
-import { verifying } from "./client-checksums.ts";
+import { verifyStored } from "./client-checksums.ts";
 import { asCommitted } from "./uploads.ts";
 import { verifiedBytesMax } from "./verify-upload.ts";
 
@@ -25,7 +25,7 @@ export interface IncomingPiece extends Pick<FileBody, "source" | "lengthBytes"> 
 }
 
 /** The information that the client supplies about the whole file when it commits the upload. */
-export interface JoinedFile extends Omit<FileBody, "source" | "lengthBytes" | "sha256"> {
+export interface JoinedFile extends Omit<FileBody, "source" | "lengthBytes" | "sha256" | "skipsSha256"> {
   /** Checks the stored pieces, and throws if it can tell that a piece is missing. */
   readonly requireComplete: (pieces: readonly StoredPiece[]) => void;
 }
@@ -81,8 +81,8 @@ export class NamedUpload {
    */
   async storePiece({ number, name, ...body }: IncomingPiece): Promise<void> {
     const piece = { uploadId: await this.#id(), number: BigInt(number) };
-    await writePiece(this.#deps, this.#requester, body, ({ execute }, segment, isLast) =>
-      execute("storeUploadPiece", { ...piece, ...segment, pieceName: isLast ? name : undefined }),
+    await writePiece(this.#deps, this.#requester, body, ({ execute }, segment, whole) =>
+      execute("storeUploadPiece", { ...piece, ...segment, pieceName: whole && name }),
     );
   }
 
@@ -108,7 +108,7 @@ export class NamedUpload {
     if (clientChecksums !== undefined && layout !== undefined && sizeBytes <= verifiedBytesMax) {
       const whole = { file: requester.located(layout), range: { offsetBytes: 0, lengthBytes: Number(sizeBytes) } };
       const content = boundedRead(deps, clientOf(caller), whole, scope);
-      for await (const bytes of verifying(content, clientChecksums)) deps.bytes.recycle(bytes);
+      await verifyStored(deps.bytes, content, clientChecksums);
     }
     const { modifiedAtMs = 0n } = attributes;
     const file = create(CommitFileSchema, { ...place, ...attributes, modifiedAtMs, sizeBytes });

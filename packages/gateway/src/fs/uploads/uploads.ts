@@ -6,7 +6,7 @@ import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/mod
 import type { FileSystemDeps } from "../deps.ts";
 import { entryAfter } from "../entry-after.ts";
 import { atMost, requireConnected, requireSha256 } from "../incoming-bytes.ts";
-import type { RequestScope, WrittenBytes } from "../ports.ts";
+import { ContentHasher, type RequestScope, type WrittenBytes } from "../ports.ts";
 import { clientIdOf, writeFields, type SavingRules, type Target, type WriteRules } from "../refs.ts";
 import { derivedRequestId } from "../request-id.ts";
 import type { Requester } from "../requester.ts";
@@ -102,9 +102,11 @@ export class Uploads {
       await requester.with(inner).query("getUpload", { uploadId });
     };
     const memory = new UploadMemory(deps, requester, { source: atMost(source, deps.partSizeBytes), lengthBytes });
+    // Clients compare the SHA-256 of each stored part when they resume or commit an upload.
+    const hasher = new ContentHasher(deps.bytes.startHash, { needsSha256: true });
     let chunks: WrittenBytes["chunks"] = [];
     const write = async (inner: RequestScope): Promise<WrittenBytes> => {
-      const written = await deps.bytes.write(memory.source, inner, { tryReserve: memory.tryReserve });
+      const written = await deps.bytes.write(memory.source, inner, { hasher, tryReserve: memory.tryReserve });
       ({ chunks } = written);
       return written;
     };
@@ -112,11 +114,13 @@ export class Uploads {
       const written = await writeGuarded({ write, memory, check }, requester.scope);
       if (written.sizeBytes === 0)
         throw new HoldfastError("invalidArgument", "A part must not be empty. Nothing was stored.");
-      requireSha256(sha256, written.sha256);
+      const actual = await hasher.sha256();
+      requireSha256(sha256, actual);
       requireConnected(requester.scope.signal);
-      await commitPart(requester, { uploadId, part }, written);
-      return { part, lengthBytes: written.sizeBytes, sha256: written.sha256 };
+      await commitPart(requester, { uploadId, part, sha256: actual }, written);
+      return { part, lengthBytes: written.sizeBytes, sha256: actual };
     } finally {
+      hasher.close();
       deps.bytes.release(chunks);
     }
   }

@@ -1,6 +1,6 @@
-import { createHash } from "node:crypto";
 import { equalBytes, HoldfastError, ignoringKinds, phrase, sumOf } from "@holdfast/base";
 import type { CommitUpload, GetUploadResponse } from "@holdfast/proto/master/v1/uploads";
+import { digestsOf } from "@holdfast/runtime/hashes";
 import { clientOf } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";
 import { boundedRead } from "../read-file.ts";
@@ -37,10 +37,10 @@ export async function verifyUpload(
   const lengthBytes = sumOf(parts, (part) => part.lengthBytes);
   const isComplete = BigInt(lengthBytes) === stated.sizeBytes && parts.every(({ part }, number) => part === number);
   if (layout === undefined || !isComplete) return undefined;
-  const hash = createHash("sha256");
   const whole = { file: requester.located(layout), range: { offsetBytes: 0, lengthBytes } };
-  for await (const bytes of boundedRead(deps, clientOf(requester.caller), whole, requester.scope)) hash.update(bytes);
-  if (!equalBytes(hash.digest(), stated.sha256))
+  const content = boundedRead(deps, clientOf(requester.caller), whole, requester.scope);
+  const [sha256] = await digestsOf([deps.bytes.startHash("sha256")], content, deps.bytes.recycle);
+  if (sha256 === undefined || !equalBytes(sha256, stated.sha256))
     throw new HoldfastError(
       "checksumMismatch",
       phrase(

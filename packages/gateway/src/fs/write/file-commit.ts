@@ -11,6 +11,11 @@ export interface FileBody {
   readonly lengthBytes?: number | undefined;
   /** The SHA-256 that the client has stated, if any. It is verified before the file becomes visible. */
   readonly sha256?: Uint8Array | undefined;
+  /**
+   * Stores a file of several chunks without its SHA-256 if none is stated, which saves a second pass. The masters use the
+   * SHA-256 to notice a request id that is reused for other content, so set this only if they do not have to.
+   */
+  readonly skipsSha256?: boolean | undefined;
   /** Modification time on the client, if known. */
   readonly modifiedAtMs?: bigint | undefined;
   /** Creation time on the client, if known. */
@@ -19,6 +24,11 @@ export interface FileBody {
   readonly clientChecksums?: string | undefined;
   /** Called when `source` has ended, before the commit is sent. It may add to the commit, or throw to prevent it. */
   readonly complete?: (commit: CommitFile) => void;
+}
+
+/** Content that is hashed as a whole only if the client has stated a SHA-256, or if `needsSha256` is set. */
+export interface StreamedBody extends Pick<FileBody, "source" | "lengthBytes" | "sha256"> {
+  readonly needsSha256?: boolean | undefined;
 }
 
 export interface StoredFile {
@@ -31,6 +41,7 @@ export interface StoredFile {
   /** The name under which the file was stored. With the policy "keep both", it can differ from the requested name. */
   readonly name: string;
   readonly sizeBytes: number;
+  /** Empty for a file of several chunks whose SHA-256 was skipped. */
   readonly sha256: Uint8Array;
   /** Whether the file replaced an existing one. */
   readonly isReplaced: boolean;
@@ -63,10 +74,10 @@ export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredF
 /** Registers a part of an upload that is durable on the nodes. Errors: notFound, unavailable (send it again). */
 export async function commitPart(
   { execute }: Requester,
-  which: { readonly uploadId: string; readonly part: number },
-  { chunks, sizeBytes, sha256 }: WrittenBytes,
+  which: { readonly uploadId: string; readonly part: number; readonly sha256: Uint8Array },
+  { chunks, sizeBytes }: WrittenBytes,
 ): Promise<void> {
-  await registerChunks(execute("storeUploadPart", { ...which, sha256, chunks: [...chunks], lengthBytes: sizeBytes }));
+  await registerChunks(execute("storeUploadPart", { ...which, chunks: [...chunks], lengthBytes: sizeBytes }));
 }
 
 /**

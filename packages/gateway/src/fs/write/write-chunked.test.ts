@@ -97,9 +97,9 @@ describe("a file that is longer than a segment", () => {
     const held = new Promise<void>((resolve) => (letGo = resolve));
     const { write: writeBytes } = bytes;
     let writeCount = 0;
-    bytes.write = async (source, scope) => {
+    bytes.write = async (source, scope, options) => {
       const isFirst = writeCount++ === 0;
-      const written = await writeBytes(source, scope);
+      const written = await writeBytes(source, scope, options);
       if (isFirst) await held;
       return written;
     };
@@ -135,18 +135,17 @@ test("the segments add up to the original stream", async () => {
         async function* stream(): AsyncGenerator<Uint8Array> {
           yield* pieces;
         }
-        const source = new SegmentedSource(stream(), { segmentBytes: size, isHashed: true });
+        const source = new SegmentedSource(stream(), size);
         const segments: Uint8Array[] = [];
         while (!source.isExhausted) {
           const read: Uint8Array[] = [];
-          for await (const piece of source.next().source) read.push(piece);
+          for await (const piece of source.next()) read.push(piece);
           segments.push(concatBytes(read));
         }
         const whole = concatBytes(pieces);
         expect(concatBytes(segments)).toEqual(whole);
         expect(segments).toHaveLength(Math.max(1, Math.ceil(whole.length / size)));
         expect(segments.slice(0, -1).every((segment) => segment.length === size)).toBe(true);
-        expect(source.sha256()).toEqual(new Uint8Array(createHash("sha256").update(whole).digest()));
       },
     ),
   );

@@ -1,8 +1,8 @@
-import { formatBytes, HoldfastError, ignoringKinds, isHoldfastError, must, phrase, toHex } from "@holdfast/base";
+import { concatBytes, formatBytes, HoldfastError, ignoringKinds, isHoldfastError, phrase, toHex } from "@holdfast/base";
 import type { CommitFile } from "@holdfast/proto/master/v1/content";
 import type { FileSystemDeps } from "../deps.ts";
-import { requireConnected, requireSha256 } from "../incoming-bytes.ts";
-import type { RequestScope, WrittenBytes } from "../ports.ts";
+import { requireConnected, requireSha256, sha256Of } from "../incoming-bytes.ts";
+import { ContentHasher, type RequestScope, type WrittenBytes } from "../ports.ts";
 import { derivedRequestId } from "../request-id.ts";
 import { ownRequestId, type Requester } from "../requester.ts";
 import { commitPart, registerChunks, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
@@ -29,9 +29,10 @@ export async function writeChunked(
 ): Promise<StoredFile> {
   const { lengthBytes } = body;
   const statedBytes = BigInt(lengthBytes ?? 0);
-  const isMaybeLong = (lengthBytes ?? Infinity) > deps.segmentBytes;
   const memory = new UploadMemory(deps, requester, body);
-  const source = new SegmentedSource(memory.source, { segmentBytes: deps.segmentBytes, isHashed: isMaybeLong });
+  const source = new SegmentedSource(memory.source, deps.segmentBytes);
+  const needsSha256 = body.sha256 !== undefined || body.skipsSha256 !== true;
+  const hasher = new ContentHasher(deps.bytes.startHash, { needsSha256 });
   const long = new LongUpload(deps, requester, plannedFile, statedBytes);
   let onlySegment: WrittenBytes | undefined;
   const onSegment: OnSegment = async ({ number, isOnly, written }) => {
@@ -44,14 +45,14 @@ export async function writeChunked(
   const check = (inner: RequestScope) =>
     requireAcceptable(requester.with(inner), { ...plannedFile, sizeBytes: statedBytes });
   const write = (inner: RequestScope): Promise<void> =>
-    writeSegments({ bytes: deps.bytes, source, memory, onSegment }, inner);
+    writeSegments({ bytes: deps.bytes, source, memory, hasher, onSegment }, inner);
   try {
     await writeGuarded({ write, memory, ...(isWorthACheck ? { check } : {}) }, requester.scope);
     const commit: CommitFile = {
       ...plannedFile,
       chunks: [...(onlySegment?.chunks ?? [])],
       sizeBytes: BigInt(source.sizeBytes),
-      sha256: source.sha256() ?? must(onlySegment, "a source that is not hashed has a single segment").sha256,
+      sha256: await hasher.sha256(),
     };
     requireSha256(body.sha256, commit.sha256);
     body.complete?.(commit);
@@ -59,6 +60,7 @@ export async function writeChunked(
     if (long.isBegun) return await long.commit(commit);
     return storedFileOf(commit, await registerChunks(saveContent(deps, requester, "commitFile", commit)));
   } finally {
+    hasher.close();
     deps.bytes.release(onlySegment?.chunks ?? []);
     // Delete any leftover parts. A successful commit leaves no parts behind, unless an earlier attempt at the same
     // request had already committed the file.
@@ -130,7 +132,10 @@ class LongUpload {
     try {
       this.#begun ??= this.#begin();
       await this.#begun;
-      if (!this.#isRepeated) await commitPart(this.#forThisAttempt(), { uploadId: this.#uploadId, part }, written);
+      // The masters need a value that identifies the part's content. It never becomes the SHA-256 of the file.
+      const fingerprint = sha256Of(concatBytes(written.chunks.map(({ sha256 }) => sha256)));
+      const which = { uploadId: this.#uploadId, part, sha256: fingerprint };
+      if (!this.#isRepeated) await commitPart(this.#forThisAttempt(), which, written);
     } finally {
       this.#deps.bytes.release(written.chunks);
     }

@@ -1,9 +1,9 @@
 import { toHex } from "@holdfast/base";
 import type { FileSystemDeps } from "../deps.ts";
 import { requireConnected, requireSha256 } from "../incoming-bytes.ts";
-import type { RequestScope, WrittenBytes } from "../ports.ts";
+import { ContentHasher, type RequestScope, type WrittenBytes } from "../ports.ts";
 import type { Requester } from "../requester.ts";
-import { registerChunks, type FileBody } from "./file-commit.ts";
+import { registerChunks, type StreamedBody } from "./file-commit.ts";
 import { writeGuarded } from "./guarded-write.ts";
 import { SegmentedSource } from "./segmented-source.ts";
 import { UploadMemory } from "./upload-memory.ts";
@@ -17,11 +17,14 @@ interface WrittenSegment {
   readonly lengthBytes: number;
 }
 
-/** Sends the command for one segment. `requester` has a new request id. The last segment completes the piece. */
+/**
+ * Sends the command for one segment. `requester` has a new request id. `whole` is set only for the last segment, which
+ * completes the piece. Its `sha256` may be empty, as in `StoredFile`.
+ */
 type StoreSegment = (
   requester: Requester,
   segment: WrittenSegment,
-  isLast: boolean,
+  whole: { readonly sha256: Uint8Array } | undefined,
 ) => ReturnType<Requester["execute"]>;
 
 /** Returns a random id for one attempt to store a piece. The first hex digit is always 1, so the id is never 0. */
@@ -36,20 +39,22 @@ export function newWriteId({ random }: FileSystemDeps): bigint {
 export async function writePiece(
   deps: FileSystemDeps,
   requester: Requester,
-  { lengthBytes, sha256, ...body }: Pick<FileBody, "source" | "lengthBytes" | "sha256">,
+  body: StreamedBody,
   store: StoreSegment,
 ): Promise<void> {
   const writeId = newWriteId(deps);
-  const isHashed = sha256 !== undefined && (lengthBytes ?? Infinity) > deps.segmentBytes;
-  const memory = new UploadMemory(deps, requester, { ...body, lengthBytes });
-  const source = new SegmentedSource(memory.source, { segmentBytes: deps.segmentBytes, isHashed });
+  const memory = new UploadMemory(deps, requester, body);
+  const source = new SegmentedSource(memory.source, deps.segmentBytes);
+  const needsSha256 = body.sha256 !== undefined || body.needsSha256 === true;
+  const hasher = new ContentHasher(deps.bytes.startHash, { needsSha256 });
   const storeWritten = async (segment: number, written: WrittenBytes, isLast: boolean): Promise<void> => {
     const sender = requester.withNewId(deps.random);
     try {
-      if (isLast) requireSha256(sha256, source.sha256() ?? written.sha256);
+      const whole = isLast ? { sha256: await hasher.sha256() } : undefined;
+      if (whole !== undefined) requireSha256(body.sha256, whole.sha256);
       requireConnected(requester.scope.signal);
       const fields = { writeId, segment, chunks: [...written.chunks], lengthBytes: written.sizeBytes };
-      await registerChunks(store(sender, fields, isLast));
+      await registerChunks(store(sender, fields, whole));
     } finally {
       deps.bytes.release(written.chunks);
     }
@@ -59,10 +64,13 @@ export async function writePiece(
     segmentCount++;
     await storeWritten(number, written, isOnly);
   };
-  const parts = { bytes: deps.bytes, source, memory, onSegment, skipsHash: sha256 === undefined };
-  const write = (inner: RequestScope) => writeSegments(parts, inner);
-  await writeGuarded({ write, memory }, requester.scope);
-  // Segments become durable in any order, so a piece with several segments is completed by an additional, empty
-  // segment.
-  if (segmentCount > 1) await storeWritten(segmentCount, { chunks: [], sizeBytes: 0, sha256: new Uint8Array(0) }, true);
+  const write = (inner: RequestScope) => writeSegments({ bytes: deps.bytes, source, memory, hasher, onSegment }, inner);
+  try {
+    await writeGuarded({ write, memory }, requester.scope);
+    // Segments become durable in any order, so a piece with several segments is completed by an additional, empty
+    // segment.
+    if (segmentCount > 1) await storeWritten(segmentCount, { chunks: [], sizeBytes: 0 }, true);
+  } finally {
+    hasher.close();
+  }
 }

@@ -1,6 +1,6 @@
 import { linkAbort } from "@holdfast/runtime";
-import type { FileBytes, RequestScope, WrittenBytes } from "../ports.ts";
-import type { Segment, SegmentedSource } from "./segmented-source.ts";
+import type { ContentHasher, FileBytes, RequestScope, WrittenBytes } from "../ports.ts";
+import type { SegmentedSource } from "./segmented-source.ts";
 import type { UploadMemory } from "./upload-memory.ts";
 
 /** Called when a segment is durable. Two segments can be in progress, so calls may be out of order. */
@@ -20,23 +20,25 @@ export async function writeSegments(
     readonly source: SegmentedSource;
     readonly memory: UploadMemory;
     readonly onSegment: OnSegment;
-    /** Set this if the SHA-256 of a segment is not needed. */
-    readonly skipsHash?: boolean;
+    readonly hasher: ContentHasher;
   },
   scope: RequestScope,
 ): Promise<void> {
-  const { bytes, source, memory, onSegment, skipsHash = false } = parts;
+  const { bytes, source, memory, onSegment, hasher } = parts;
   const stop = linkAbort(scope.signal);
   const inner: RequestScope = { ...scope, signal: stop.signal };
   let failure: { readonly thrown: unknown } | undefined;
-  const run = async (number: number, segment: Segment): Promise<void> => {
+  const run = async (number: number, onRead: () => void): Promise<void> => {
+    let isLast = false;
     // Check for the end of the source as soon as this segment has been read. A later check could be wrong, because the
     // next segment may exhaust the source before this one is durable.
-    const isLast = segment.ended.then(() => source.isExhausted);
+    const onSourceRead = (): void => {
+      isLast = source.isExhausted;
+      onRead();
+    };
     try {
-      const options = { isHashedByCaller: skipsHash || source.isHashed, tryReserve: memory.tryReserve };
-      const written = await bytes.write(segment.source, inner, options);
-      await onSegment({ number, isOnly: number === 0 && (await isLast), written });
+      const written = await bytes.write(source.next(), inner, { hasher, onSourceRead, tryReserve: memory.tryReserve });
+      await onSegment({ number, isOnly: number === 0 && isLast, written });
     } catch (thrown) {
       failure ??= { thrown };
       stop.abort();
@@ -44,9 +46,9 @@ export async function writeSegments(
   };
   let draining: Promise<void> = Promise.resolve();
   for (let number = 0; failure === undefined; number++) {
-    const segment = source.next();
-    const running = run(number, segment);
-    await Promise.race([segment.ended, running]);
+    const read = Promise.withResolvers<void>();
+    const running = run(number, read.resolve);
+    await Promise.race([read.promise, running]);
     await draining;
     draining = running;
     if (source.isExhausted) break;

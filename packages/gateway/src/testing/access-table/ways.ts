@@ -144,6 +144,7 @@ export const ways: readonly Way[] = [
     fileRoute(({ olderVersionId }) => `content?version=${olderVersionId}`),
   ),
   way("v", "hashes", allFiles, about("GetFileHashes")),
+  way("v", "SHA-256", allFiles, about("GetFileSha256")),
   way("v", "replicas", allFiles, about("GetFileReplicas")),
   way("v", "activity", alive, about("ListActivity", undefined, "activity")),
   way("v", "search", alive, search),

@@ -82,6 +82,7 @@ export class CommandSender {
       generation: row.generation,
       lengthBytes: row.lengthBytes,
       sha256: row.sha256,
+      ...(row.crc32 !== undefined && { crc32: row.crc32 }),
       term: BigInt(round.term),
       sources: sourceIds.map((nodeId) => ({ nodeId, address: addresses.get(nodeId) ?? "" })),
       bytesPerSecondMax: BigInt(round.rateOf(targetId, sourceIds, purpose)),

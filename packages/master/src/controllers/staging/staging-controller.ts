@@ -1,6 +1,5 @@
-import { createHash } from "node:crypto";
-import { backOffMs, concatBytes, controllerActor, ignoreHoldfastError, must, plainBytes, toHex } from "@holdfast/base";
-import { isWorthFanningOut, sendChunk } from "@holdfast/client";
+import { backOffMs, concatBytes, controllerActor, ignoreHoldfastError, must, toHex } from "@holdfast/base";
+import { chunkContentOf, isWorthFanningOut, sendChunk } from "@holdfast/client";
 import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
 import { untilWoken, type Clock, type KeyValueStore, type Random, type Timers } from "@holdfast/runtime";
@@ -171,8 +170,7 @@ export class StagingController implements Controller {
       this.#tables.get(clusterTable, []),
       "a cluster with files is initialised",
     );
-    const content = { generation: 1, sha256: plainBytes(createHash("sha256").update(bytes).digest()) };
-    const chunk = { ...content, clusterId, chunkId: BigInt(chunkId), pieces: [bytes] };
+    const chunk = { ...chunkContentOf([bytes]), clusterId, chunkId: BigInt(chunkId), generation: 1 };
     const isFannedOut = isWorthFanningOut(chunk.pieces, chunkSizeBytes);
     const destination = { places, writeCopiesMin: grant.copiesMin, isFannedOut };
     // No upload is waiting for this write, so the write can wait for every replica instead of leaving slow replicas to
@@ -180,12 +178,12 @@ export class StagingController implements Controller {
     const timeoutMs = backOffMs(writeTimeouts, this.#failureCount);
     const sender = { network, timers, limits: { stallMs: timeoutMs, graceMs: timeoutMs, lingerMs: timeoutMs } };
     const scope = { requestId: toHex(random.bytes(16)), signal: this.#stopping.signal };
-    const { confirmedNodeIds, failures, crc32 } = await sendChunk(sender, chunk, destination, scope);
+    const { confirmedNodeIds, failures } = await sendChunk(sender, chunk, destination, scope);
     const nodeIds = places.map(({ nodeId }) => nodeId);
     // The pack is forwarded from node to node, so all nodes after a failed node are reported as failed too. Only the
     // first failed node is therefore avoided.
     const failedId = nodeIds.find((nodeId) => failures.has(nodeId));
     if (failedId !== undefined) this.#avoidUntilMs.set(failedId, clock.monotonicMs() + avoidMs);
-    return { ...content, chunkId, lengthBytes: bytes.length, nodeIds, confirmedNodeIds, crc32 };
+    return { ...(await chunk.checksums), chunkId, generation: 1, lengthBytes: bytes.length, nodeIds, confirmedNodeIds };
   }
 }

@@ -17,10 +17,20 @@ export function identifyPlace(file: Omit<CommandOf<"commitFile" | "startUpload">
 
 /**
  * Returns the part of a `RequestIdentity` that covers the content. It is the same for a direct commit and an upload in
- * parts.
+ * parts. An S3 object without a SHA-256 is identified only by `identifyObjectContent`, because another attempt at the
+ * same request may have computed the SHA-256.
  */
-export function identifyContent(file: CommandOf<"commitFile" | "commitUpload">): readonly unknown[] {
+export function identifyContent(
+  file: CommandOf<"commitFile" | "commitUpload">,
+  object: CommandOf<"commitFile">["object"],
+): readonly unknown[] | undefined {
+  if (object !== undefined && file.sha256.length === 0) return undefined;
   return [file.sizeBytes, file.sha256, file.clientChecksums];
+}
+
+/** Returns the part of a `RequestIdentity` that covers the content of an S3 object, whose ETag is its MD5. */
+export function identifyObjectContent(object: CommandOf<"commitFile">["object"]): readonly unknown[] | undefined {
+  return object === undefined || object.etag === "" ? undefined : [object.etag];
 }
 
 /** Returns the `RequestIdentity` of a move or a copy. */

@@ -20,7 +20,12 @@ import { decideMoveEntry, decideMoveOrCopy } from "../changes/move.ts";
 import { decideCreateFolder, decideIn, named } from "../changes/new-entries.ts";
 import { accessToPut } from "../changes/object-access.ts";
 import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "../changes/purge.ts";
-import { identifyContent, identifyMoveOrCopy, identifyPlace } from "../changes/request-identity.ts";
+import {
+  identifyContent,
+  identifyMoveOrCopy,
+  identifyObjectContent,
+  identifyPlace,
+} from "../changes/request-identity.ts";
 import { decideStoreObject } from "../changes/store-object.ts";
 import { isTransfer } from "../changes/transferring-move.ts";
 import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "../changes/trash.ts";
@@ -76,7 +81,9 @@ export const entriesFeature = [
   defineCommand("commitFile", {
     since: "first",
     onFullDisk: "refuse",
-    identify: (file) => ({ aspects: [identifyPlace(file), identifyContent(file)] }),
+    identify: (file) => ({
+      aspects: [identifyPlace(file), identifyContent(file, file.object), identifyObjectContent(file.object)],
+    }),
     access: (file) => (file.object === undefined ? accessToStore(file) : accessToPut(file.object)),
     decide: (tables, file, context) =>
       file.object === undefined

@@ -15,7 +15,7 @@ import { earliestTimeMs } from "../../store/time-key.ts";
 import { holdForUpload, releaseForUpload } from "../changes/holders.ts";
 import { decideIn, named } from "../changes/new-entries.ts";
 import { accessToPut, accessToUpload } from "../changes/object-access.ts";
-import { identifyContent, identifyPlace } from "../changes/request-identity.ts";
+import { identifyContent, identifyObjectContent, identifyPlace } from "../changes/request-identity.ts";
 import { accessToStore, destination, ownView } from "../tree/access.ts";
 import { uploadExpirySet } from "../tree/upload-tables.ts";
 import { accessToContinue, cancellableUpload, ownUpload, ownUploadsNamed, plannedDestination } from "./access.ts";
@@ -178,8 +178,8 @@ function identifyCommit(commit: CommandOf<"commitUpload">): RequestIdentity {
     aspects: [
       wholeFile === undefined ? undefined : identifyPlace(wholeFile),
       // The content is unknown when a gateway asks for the outcome of an earlier attempt before it has read the file.
-      sizeBytes === 0 && sha256.length === 0 ? undefined : identifyContent(commit),
-      partSha256s.length === 0 ? undefined : partSha256s,
+      sizeBytes === 0 && sha256.length === 0 ? undefined : identifyContent(commit, wholeFile?.object),
+      partSha256s.length === 0 ? identifyObjectContent(wholeFile?.object) : partSha256s,
     ],
   };
 }

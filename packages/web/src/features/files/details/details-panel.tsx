@@ -1,8 +1,7 @@
 import { sharedWithMeId, sumOf } from "@holdfast/base";
-import { Check, ChevronDown, Copy, Download, X } from "lucide-react";
-import { useState, type MouseEvent, type ReactNode } from "react";
+import { Download, X } from "lucide-react";
+import { type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
-import { copyText } from "../../../lib/copy-text.ts";
 import { kindName } from "../../../lib/file-kind.ts";
 import { formatMoment, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
@@ -22,6 +21,7 @@ import { formatPlayingTime } from "../model/playing-time.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
 import { Picture } from "../picture.tsx";
 import { useTags, type Tags } from "../preview/use-tags.ts";
+import { Checksum } from "./checksum.tsx";
 import { ReplicaStatus } from "./replica-status.tsx";
 import { itemCountOf, type RowSource } from "../row-source.ts";
 import { toggleDetails, useSelection } from "../selection-store.ts";
@@ -160,34 +160,5 @@ function Facts({ entry, place, tags }: EntryDetailsProps & { readonly tags: Tags
           </div>
         ))}
     </dl>
-  );
-}
-
-function Checksum({ entry: { sha256, sizeBytes } }: { readonly entry: DriveEntry }): ReactNode {
-  const [copied, setCopied] = useState<string>();
-  const copy = (event: MouseEvent<HTMLButtonElement>) =>
-    void copyText(sha256, event.currentTarget).then((isCopied) => setCopied(isCopied ? sha256 : undefined));
-  return (
-    <details className={styles["checksum"]}>
-      <summary className={styles["summary"]}>
-        {t("Checksum and exact size")}
-        <ChevronDown size={14} aria-hidden />
-      </summary>
-      <p>{t("{count, plural, one {# byte} other {# bytes}}", { count: sizeBytes })}</p>
-      {sha256 === "" ? (
-        <p>
-          {t(
-            "No SHA-256 checksum is available for the whole file, because it was uploaded in parts. Each part has its own checksum.",
-          )}
-        </p>
-      ) : (
-        <p className={styles["hash"]}>
-          <code>SHA-256 {sha256}</code>
-          <IconButton label={copied === sha256 ? t("Copied") : t("Copy checksum")} onClick={copy}>
-            {copied === sha256 ? <Check size={16} /> : <Copy size={16} />}
-          </IconButton>
-        </p>
-      )}
-    </details>
   );
 }

@@ -158,6 +158,9 @@ export type StoreUploadPart = Message<"holdfast.master.v1.StoreUploadPart"> & {
   lengthBytes: number;
 
   /**
+   * The SHA-256 of the part. If the gateway has split a long request into parts itself, no client compares this value,
+   * and it is only a fingerprint of the chunks.
+   *
    * @generated from field: bytes sha256 = 6;
    */
   sha256: Uint8Array;

@@ -76,7 +76,8 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   sizeBytes: bigint;
 
   /**
-   * SHA-256 of the current version. Empty for a folder, and for an upload in parts whose SHA-256 was not verified.
+   * SHA-256 of the current version. Empty for a folder. For a file of several chunks, it may be empty until a client
+   * requests it with GetFileSha256.
    *
    * @generated from field: bytes sha256 = 9;
    */

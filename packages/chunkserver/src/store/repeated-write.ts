@@ -1,9 +1,9 @@
-import { createHash } from "node:crypto";
 import { equalBytes, HoldfastError } from "@holdfast/base";
-import type { CheckedInfo, ChunkWrite, HeldChunk } from "./chunk-store.ts";
+import { crc32 } from "@node-rs/crc32";
+import type { CheckedInfo, ChunkChecksums, ChunkWrite, HeldChunk } from "./chunk-store.ts";
 import { differentBytes, tooFewBytes, tooManyBytes } from "./file-chunk-write.ts";
 
-export interface HashOnlyWriteHost {
+export interface RepeatedWriteHost {
   /** The existing replica, or undefined if it was removed meanwhile. */
   stored(): Promise<CheckedInfo | undefined>;
   /** Called once, when the write ends. */
@@ -11,17 +11,17 @@ export interface HashOnlyWriteHost {
 }
 
 /**
- * Handles a repeated write of a replica that already exists. It stores nothing, and only compares the SHA-256 of the
- * data with that of the stored replica.
+ * Handles a repeated write of a replica that already exists. It stores nothing, and only compares the data and the
+ * stated checksums with the checksums of the stored replica.
  */
-export class HashOnlyWrite implements ChunkWrite {
+export class RepeatedWrite implements ChunkWrite {
   readonly #chunk: HeldChunk;
-  readonly #host: HashOnlyWriteHost;
-  readonly #sha256 = createHash("sha256");
+  readonly #host: RepeatedWriteHost;
+  #crc32 = 0;
   #receivedBytes = 0;
   #hasEnded = false;
 
-  constructor(chunk: HeldChunk, host: HashOnlyWriteHost) {
+  constructor(chunk: HeldChunk, host: RepeatedWriteHost) {
     this.#chunk = chunk;
     this.#host = host;
   }
@@ -30,14 +30,13 @@ export class HashOnlyWrite implements ChunkWrite {
     if (this.#hasEnded) throw new HoldfastError("cancelled", "The write was cancelled.");
     this.#receivedBytes += bytes.length;
     if (this.#receivedBytes > this.#chunk.lengthBytes) throw tooManyBytes(this.#chunk);
-    this.#sha256.update(bytes);
+    this.#crc32 = crc32(bytes, this.#crc32);
   }
 
-  async commit(sha256: Uint8Array): Promise<number> {
+  async commit(stated: ChunkChecksums): Promise<void> {
     if (this.#hasEnded) throw new HoldfastError("cancelled", "The write was cancelled.");
     if (this.#receivedBytes !== this.#chunk.lengthBytes) throw tooFewBytes(this.#chunk, this.#receivedBytes);
-    const received = this.#sha256.digest();
-    if (!equalBytes(received, sha256)) throw differentBytes(this.#chunk);
+    if (this.#crc32 !== stated.crc32) throw differentBytes(this.#chunk);
     const stored = await this.#host.stored();
     if (stored === undefined) {
       throw new HoldfastError(
@@ -45,9 +44,9 @@ export class HashOnlyWrite implements ChunkWrite {
         `The stored replica of chunk ${this.#chunk.chunkId} was removed during the write. Send it again.`,
       );
     }
-    if (!equalBytes(stored.sha256, received)) throw storedWithOtherBytes(this.#chunk);
+    if (stored.crc32 !== stated.crc32 || !equalBytes(stored.sha256, stated.sha256))
+      throw storedWithOtherBytes(this.#chunk);
     this.#end();
-    return stored.crc32;
   }
 
   async abort(): Promise<void> {

@@ -1,0 +1,37 @@
+/**
+ * A hash or checksum algorithm. A CRC's digest has its most significant byte first. "sha256AndCrc32" computes both
+ * values in one pass, and its digest is the SHA-256 followed by the CRC-32.
+ */
+export type HashAlgorithm =
+  | "md5"
+  | "sha1"
+  | "sha256"
+  | "sha512"
+  | "sha3-256"
+  | "crc32"
+  | "crc32c"
+  | "crc64nvme"
+  | "xxhash64"
+  | "xxhash3"
+  | "xxhash128"
+  | "sha256AndCrc32";
+
+/**
+ * Data to add to a hash, or a request for the digest of the data so far. After "finish", the hash starts again with no
+ * data. After "peek", which only "sha256AndCrc32" supports, it continues.
+ */
+export type HashStep = Uint8Array | "finish" | "peek";
+
+/** A hash whose data arrives over time. It may be computed on another thread, directly from the caller's memory. */
+export interface RunningHash {
+  /**
+   * Performs the steps after those of all earlier calls, and returns the digests that they request. The data must not
+   * change until the promise settles. Throws `unavailable` if the thread has failed.
+   */
+  update(steps: readonly HashStep[]): Promise<Uint8Array[]>;
+  /** Frees the hash once the pending updates are done. No update may follow. Idempotent. */
+  close(): void;
+}
+
+/** The port for hashing file content (ADR 92). */
+export type StartHash = (algorithm: HashAlgorithm) => RunningHash;
