@@ -26,7 +26,7 @@ export const followerLeaseBugs: readonly PlantedBug[] = [
   bug(
     "holderReadsAtCommitIndex",
     "a holder ignores entries that it has acknowledged but does not know to be committed",
-    inHolder("grant.index, this.#view.lastIndex", "grant.index, this.#view.commitIndex"),
+    inHolder("Math.max(grant.index, this.#view.lastIndex)", "Math.max(grant.index, this.#view.commitIndex)"),
   ),
   bug(
     "holderReadsBeforeApply",
