@@ -81,9 +81,10 @@ export const entriesFeature = [
   defineCommand("commitFile", {
     since: "first",
     onFullDisk: "refuse",
-    identify: (file) => ({
-      aspects: [identifyPlace(file), identifyContent(file, file.object), identifyObjectContent(file.object)],
-    }),
+    identify(file) {
+      const aspects = [identifyPlace(file), identifyContent(file, file.object)];
+      return { aspects: file.object === undefined ? aspects : [...aspects, identifyObjectContent(file.object)] };
+    },
     access: (file) => (file.object === undefined ? accessToStore(file) : accessToPut(file.object)),
     decide: (tables, file, context) =>
       file.object === undefined
