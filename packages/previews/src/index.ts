@@ -4,6 +4,7 @@ export type { DocumentText } from "./core/document-text.ts";
 export type { FailureReason } from "./core/failure.ts";
 export { heapMebibytesFor } from "./core/memory-budget.ts";
 export { parseDocumentText } from "./jobs.ts";
+export { screenForText } from "./text-screening.ts";
 export { noThumbnails } from "./thumbnails.ts";
 export type { Capabilities, Wanted } from "./jobs.ts";
 export type { CachedOrigins, Origin } from "./cached-origins.ts";

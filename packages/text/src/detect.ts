@@ -3,6 +3,13 @@ import { createDecoder, type Encoding } from "./encodings.ts";
 /** The size of the sample that is examined. */
 const sampleBytes = 64 * 1024;
 
+/** The largest share of control codes in text. */
+const controlShareMax = 1 / 100;
+/** The largest share of unprintable characters in UTF-16 text without a byte order mark. */
+const unprintableShareMax = 1 / 1000;
+const unprintable = /[^\P{Cc}\t-\r]|[\p{Cn}\p{Co}\ufffd]/gu;
+const utf16Encodings = ["utf-16le", "utf-16be"] as const;
+
 /** UTF-32 comes first, because its byte order mark begins with that of UTF-16. */
 const byteOrderMarks: readonly (readonly [Encoding, readonly number[]])[] = [
   ["utf-32le", [0xff, 0xfe, 0, 0]],
@@ -49,13 +56,13 @@ const guessable: Readonly<Record<string, Encoding>> = {
  * characters.
  */
 export async function detectEncoding(bytes: Uint8Array): Promise<Encoding | undefined> {
-  const marked = byteOrderMarks.find(([, mark]) => mark.every((byte, at) => bytes[at] === byte));
-  if (marked !== undefined) return marked[0];
+  const marked = markedEncodingOf(bytes);
+  if (marked !== undefined) return marked;
   const start = bytes.subarray(0, sampleBytes);
   const controlCount = start.filter(isControl).length;
   const utf16 = controlCount > 0 ? utf16Of(start) : undefined;
   if (utf16 !== undefined) return utf16;
-  if (controlCount > start.length / 100) return undefined;
+  if (controlCount > start.length * controlShareMax) return undefined;
   const firstNonAscii = bytes.findIndex((byte) => byte >= 0x80);
   if (firstNonAscii < 0) return hasJapaneseEscape(start) ? "iso-2022-jp" : "utf-8";
   // ASCII is the same in most encodings, so take the sample around the first non-ASCII byte. An even offset keeps
@@ -63,6 +70,28 @@ export async function detectEncoding(bytes: Uint8Array): Promise<Encoding | unde
   const from = Math.max(0, firstNonAscii - 1024) & ~1;
   const sample = bytes.subarray(from, from + sampleBytes);
   return isUtf8(sample) ? "utf-8" : await guess(sample);
+}
+
+/**
+ * Returns true if the first bytes of a file of `sizeBytes` prove that `detectEncoding` would find no text in it. For
+ * compressed or encrypted data, 8 KiB are usually enough.
+ */
+export function isCertainlyBinary(prefix: Uint8Array, sizeBytes: number): boolean {
+  if (markedEncodingOf(prefix) !== undefined) return false;
+  const examinedBytes = Math.min(sizeBytes, sampleBytes);
+  let controlCount = 0;
+  for (let at = 0; at < Math.min(prefix.length, examinedBytes); at++) if (isControl(prefix[at] ?? 0)) controlCount++;
+  if (controlCount <= examinedBytes * controlShareMax) return false;
+  // Decoding is slower than counting, and binary data exceeds this limit within a few hundred characters.
+  const start = prefix.subarray(0, 2048);
+  return utf16Encodings.every((encoding) => {
+    const text = createDecoder(encoding).decode(start, { stream: true });
+    return countOf(text, unprintable) > (examinedBytes / 2) * unprintableShareMax;
+  });
+}
+
+function markedEncodingOf(bytes: Uint8Array): Encoding | undefined {
+  return byteOrderMarks.find(([, mark]) => mark.every((byte, at) => bytes[at] === byte))?.[0];
 }
 
 /** Decodes a file or its first bytes, without the byte order mark. Returns undefined if the file is not text. */
@@ -84,12 +113,12 @@ function isControl(code: number): boolean {
  * either be mostly ASCII or contain some ASCII with spaces or line breaks.
  */
 function utf16Of(bytes: Uint8Array): Encoding | undefined {
-  return (["utf-16le", "utf-16be"] as const).find((encoding) => {
+  return utf16Encodings.find((encoding) => {
     const text = createDecoder(encoding).decode(bytes, { stream: true });
-    const unprintableCount = countOf(text, /[^\P{Cc}\t-\r]|[\p{Cn}\p{Co}\ufffd]/gu);
+    const unprintableCount = countOf(text, unprintable);
     const asciiCount = countOf(text, /[\t-~]/g);
     const isPlausible = asciiCount > text.length / 2 || (/[ \n]/.test(text) && asciiCount > text.length / 500);
-    return isPlausible && unprintableCount <= text.length / 1000;
+    return isPlausible && unprintableCount <= text.length * unprintableShareMax;
   });
 }
 

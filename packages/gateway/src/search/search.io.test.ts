@@ -66,6 +66,7 @@ test("each content is read once, scans last, and only current versions outside t
   await edge.api().copyEntry({ entryId, targetName: "copy.txt" });
   await edge.api().moveEntry({ entryId, targetName: "renamed.txt" });
   for (const name of ["damaged.docx", "film.mkv", "disk.bin"]) await edge.write(name, "badger!");
+  await edge.write("binary data", `badger ${"\0".repeat(50_000)}`);
   expect(await edge.names("badger")).toEqual(["copy.txt", "renamed.txt"]);
   expect(edge.jobs.toSorted()).toEqual([
     "ocr photo.jpg",

@@ -8,7 +8,14 @@ import {
   type HoldfastError,
 } from "@holdfast/base";
 import { linkAbort, type Timer } from "@holdfast/runtime";
-import { parseDocumentText, searchableText, type FailureReason, type Outcome, type Priority } from "@holdfast/previews";
+import {
+  parseDocumentText,
+  screenForText,
+  searchableText,
+  type FailureReason,
+  type Outcome,
+  type Priority,
+} from "@holdfast/previews";
 import type { Caller } from "../fs/caller.ts";
 import { openFile } from "../fs/read-file.ts";
 import { Requester } from "../fs/requester.ts";
@@ -153,8 +160,10 @@ async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Resul
     const which = { entryId: BigInt(entryId), versionId: BigInt(versionId) };
     const file = await openFile(deps, requester, which).catch(ignoringKinds("notFound"));
     if (file === undefined) return { isGone: true };
-    const wanted = step === "scan" ? "ocr" : "text";
-    const outcome = await thumbnails.get(thumbnailSourceOf(file, requestId), wanted, signal, priority);
+    const whole = thumbnailSourceOf(file, requestId);
+    const source = step === "text" ? await screenForText(whole, signal) : whole;
+    if (source === undefined) return {};
+    const outcome = await thumbnails.get(source, step === "scan" ? "ocr" : "text", signal, priority);
     return resultOf(outcome, step, clock.wallMs());
   } catch (error) {
     if (signal.aborted || !isHoldfastError(error)) throw error;

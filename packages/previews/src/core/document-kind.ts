@@ -1,5 +1,5 @@
 import { kindOf, toHex } from "@holdfast/base";
-import { isNamedText, recognise } from "./file-kind.ts";
+import { isNamedText, recogniseSignature } from "./file-kind.ts";
 
 /** The format that a file's first bytes indicate. A zip or a compound file has to be opened to learn more. */
 export type Container = "zip" | "compound" | "pdf" | "rtf" | "picture";
@@ -17,7 +17,7 @@ export function recogniseContainer(head: Uint8Array, name: string): Container | 
   if (hex === "d0cf11e0a1b11ae1") return "compound";
   const start = String.fromCharCode(...head.subarray(0, 1024));
   if (/^(\xef\xbb\xbf)?\s*\{\\rtf/.test(start)) return "rtf";
-  const kind = recognise(head, name);
+  const kind = recogniseSignature(head, name);
   // If other bytes precede the PDF signature, the file must be named .pdf or have zero bytes near its start, because a
   // text file can contain the signature anywhere.
   if (kind === "pdf")

@@ -28,16 +28,11 @@ export const recognisedBytes = 4096;
  * that happen to begin with a signature.
  */
 export function recognise(head: Uint8Array, name: string): FileKind | undefined {
-  const hex = toHex(head.subarray(0, signatureBytes));
+  const kind = recogniseSignature(head, name);
+  if (kind !== undefined) return kind;
   const text = latin1(head.subarray(0, recognisedBytes));
-  if (isNamedText(head, name)) return isSvg(text) ? "svg" : undefined;
-  for (const [kind, signature] of signatures) if (signature.test(hex)) return kind;
-  if (text.startsWith("OggS")) return /\.og[vm]$/i.test(name) ? "video" : "music";
-  if (hex.startsWith("d0cf11e0") && /\.(doc|xls|ppt|pps)[xm]$/i.test(name)) return "lockedOffice";
-  if (hex.startsWith("3026b275")) return /\.wma$/i.test(name) ? "music" : "video";
-  if (text.slice(4, 8) === "ftyp") return kindByBrands(text);
-  if (isPdf(head, text, name)) return "pdf";
   if (isSvg(text)) return "svg";
+  if (isNamedText(head, name)) return undefined;
   if (magickFormatOf(head, name) !== undefined) return "rarePicture";
   // Any other file that is named like a video is passed to ffmpeg, which knows many more formats. The file must contain
   // a zero byte, which excludes text files such as playlists and TypeScript modules (.mts).
@@ -45,6 +40,22 @@ export function recognise(head: Uint8Array, name: string): FileKind | undefined 
     kindOf({ kind: "file", name }) === "video" ||
     /\.(m?ts|swf|flc|fli|bik|smk|mjpe?g|h?26[1-6]|hevc|vc1|obu)$/i.test(name);
   return isVideo && text.includes("\0") ? "video" : undefined;
+}
+
+/**
+ * Works like `recognise`, but only for the common binary formats. It compares signatures and parses nothing, so the
+ * gateway can call it outside a worker.
+ */
+export function recogniseSignature(head: Uint8Array, name: string): FileKind | undefined {
+  if (isNamedText(head, name)) return undefined;
+  const hex = toHex(head.subarray(0, signatureBytes));
+  for (const [kind, signature] of signatures) if (signature.test(hex)) return kind;
+  const text = latin1(head.subarray(0, recognisedBytes));
+  if (text.startsWith("OggS")) return /\.og[vm]$/i.test(name) ? "video" : "music";
+  if (hex.startsWith("d0cf11e0") && /\.(doc|xls|ppt|pps)[xm]$/i.test(name)) return "lockedOffice";
+  if (hex.startsWith("3026b275")) return /\.wma$/i.test(name) ? "music" : "video";
+  if (text.slice(4, 8) === "ftyp") return kindByBrands(text);
+  return isPdf(head, text, name) ? "pdf" : undefined;
 }
 
 /**
