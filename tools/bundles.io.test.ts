@@ -1,5 +1,8 @@
 import { spawnSync } from "node:child_process";
-import { describe, expect, it } from "vitest";
+import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
 
 const namespaces = ["--user", "--map-root-user", "--pid", "--fork"];
 const canCreateNamespaces = spawnSync("unshare", [...namespaces, "true"]).status === 0;
@@ -19,4 +22,30 @@ describe.runIf(canCreateNamespaces)("the first process of a container", () => {
   it("leaves SIGTERM to a program that handles it", () => {
     expect(exitCodeAfterSigterm('process.once("SIGTERM", () => setImmediate(() => process.exit(9)))')).toBe(9);
   });
+});
+
+it("a server still loads a module on first use after an upgrade has deleted its release", () => {
+  const release = realpathSync(mkdtempSync(path.join(tmpdir(), "holdfast-bundle-")));
+  onTestFinished(() => rmSync(release, { recursive: true, force: true }));
+  const [source, bundle] = ["packages/gateway/src/main.ts", "node_modules/.cache/bundles/gateway"];
+  const manifest = { entries: { [source]: "main.mjs" }, files: ["main.mjs", "mail.mjs", "shared.mjs"] };
+  const files = {
+    "release.json": "{}",
+    "tools/bundles.mjs": "",
+    [source]: "export {};",
+    [`${bundle}/manifest.json`]: JSON.stringify(manifest),
+    [`${bundle}/shared.mjs`]: 'export const version = "old";',
+    [`${bundle}/mail.mjs`]: 'import { version } from "./shared.mjs"; console.log(version, "mail");',
+    [`${bundle}/main.mjs`]: `import "./shared.mjs";
+      process.getBuiltinModule("fs").rmSync(${JSON.stringify(release)}, { recursive: true });
+      await import("./mail.mjs");`,
+  };
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(release, name)), { recursive: true });
+    writeFileSync(path.join(release, name), text);
+  }
+  const loader = path.join(release, "tools/bundles.mjs");
+  copyFileSync(new URL("bundles.mjs", import.meta.url), loader);
+  const { stdout, stderr } = spawnSync(process.execPath, ["--import", loader, path.join(release, source)], { env: {} });
+  expect(`${stdout}${stderr}`).toBe("old mail\n");
 });

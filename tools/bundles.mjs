@@ -25,11 +25,12 @@ const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${
  * The programs that users run, with the folders of their bundles. `embedded` lists other programs that a program
  * may run in its own process. They are included in its bundle, so that no module is loaded twice. With
  * `leavesLibraries`, the libraries of the program's package are not bundled, and stay beside their native code and
- * WebAssembly.
+ * WebAssembly. With `isServer`, the program may keep running while an upgrade replaces its bundle.
  */
 export const programs = [...roles, "cli", "supervisor", "recovery", "previews", "init"].map((name) => ({
   source: sourceOf(name),
   leavesLibraries: name === "previews",
+  isServer: [...roles, "supervisor"].includes(name),
   embedded: name === "supervisor" ? roles.map(sourceOf) : [],
   folder: path.join(root, "node_modules/.cache/bundles", name),
 }));
@@ -63,11 +64,38 @@ if (process.pid === 1) {
     process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(exitCode));
 }
 
+/**
+ * Opens all files of a bundle now, and later loads modules from these open files. A server loads some modules on first
+ * use, and by then an upgrade may have deleted them (ADR 95).
+ */
+function keepBundleOpen(folder, files) {
+  const folderUrl = `${pathToFileURL(folder).href}/`;
+  const descriptors = new Map(files.map((file) => [folderUrl + file, fs.openSync(path.join(folder, file), "r")]));
+  module.registerHooks({
+    resolve(specifier, context, next) {
+      const isInBundle = specifier.startsWith(".") && context.parentURL?.startsWith(folderUrl);
+      // Node's own resolution would check that the file still exists.
+      return isInBundle
+        ? { url: new URL(specifier, context.parentURL).href, shortCircuit: true }
+        : next(specifier, context);
+    },
+    load(url, context, next) {
+      const descriptor = descriptors.get(url);
+      if (descriptor === undefined) return next(url, context);
+      const source = fs.readFileSync(descriptor);
+      descriptors.delete(url);
+      fs.closeSync(descriptor);
+      return { format: "module", source, shortCircuit: true };
+    },
+  });
+}
+
 const program = programs.find(({ source }) => source === process.argv[1]);
 // Debuggers, profilers and planted defects need the sources.
 const isExamined = !isRelease && process.execArgv.some((flag) => /^--(import|inspect|cpu-prof)/.test(flag));
 const bundle = program === undefined || isExamined ? undefined : freshBundle(program);
 if (bundle !== undefined) {
+  if (program.isServer) keepBundleOpen(program.folder, bundle.files);
   const files = new Map(
     Object.entries(bundle.entries).map(([source, file]) => [pathToFileURL(path.join(root, source)).href, file]),
   );

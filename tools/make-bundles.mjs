@@ -91,8 +91,14 @@ for (const { source, embedded, leavesLibraries, folder } of stale) {
     preserveEntrySignatures: leavesLibraries ? "strict" : embedded.length === 0 ? false : "allow-extension",
     write: false,
     logLevel: "silent",
-    // Older files stay, because a running process may load them later.
-    output: { entryFileNames: "[name]-[hash].mjs", chunkFileNames: "[name]-[hash].mjs", comments: false },
+    output: {
+      // Older files stay, because a process that is starting may still need them.
+      entryFileNames: "[name]-[hash].mjs",
+      chunkFileNames: "[name]-[hash].mjs",
+      comments: false,
+      // V8 keeps the source in memory, with two bytes for each character if the file has any that is not Latin-1.
+      charset: "ascii",
+    },
   });
   if (!leavesLibraries && output.some(({ code }) => code.includes("import.meta.resolve(")))
     throw new Error(

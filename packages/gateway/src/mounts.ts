@@ -7,9 +7,7 @@ import type { Gateway } from "./gateway.ts";
 import type { HttpConfig } from "./http/http-config.ts";
 import { createServing, serveMounts, servePort, type HttpDeps, type Mounts } from "./http/http-handler.ts";
 import type { HttpHandler } from "./http/http-server.ts";
-import { createS3Mount } from "./s3/mount.ts";
-import { createSyncMount, syncPrefixes } from "./sync/mount.ts";
-import { createWebDavMount, withWebDavParent } from "./webdav/mount.ts";
+import { syncPrefixes } from "./sync/prefixes.ts";
 
 /** Creates the request handlers of the main port and the S3 port. Errors: invalidArgument (wrong configuration). */
 export function createHttpHandlers(
@@ -18,18 +16,30 @@ export function createHttpHandlers(
   deps: HttpDeps,
 ): Readonly<Record<"drive" | "s3", HttpHandler>> {
   const connect = createConnectMount(gateway, config, deps.logger);
-  const sync = createSyncMount(gateway, deps.logger);
+  const routes = createRoutesMount(gateway);
+  const links = createLinkMount(gateway, config, deps);
+  const page = createPageMount(gateway, config, deps);
+  const sync = onFirstUse(async () => (await import("./sync/mount.ts")).createSyncMount(gateway, deps.logger));
+  const webDav = onFirstUse(async () => (await import("./webdav/mount.ts")).createWebDavMount(gateway));
+  const webDavParent = onFirstUse(async () => (await import("./webdav/mount.ts")).withWebDavParent(gateway, page));
   const mounts: Mounts = [
-    ["/api/", createRoutesMount(gateway)],
-    ["/s/", createLinkMount(gateway, config, deps)],
-    ...connectPrefixes.map((prefix) => [prefix, connect] as const),
-    ["/dav/", createWebDavMount(gateway)],
+    ["/api/", () => routes],
+    ["/s/", () => links],
+    ...connectPrefixes.map((prefix) => [prefix, () => connect] as const),
+    ["/dav/", webDav],
     ...syncPrefixes.map((prefix) => [prefix, sync] as const),
-    ["/", withWebDavParent(gateway, createPageMount(gateway, config, deps))],
+    ["/", ({ method }) => (method === "OPTIONS" || method === "PROPFIND" ? webDavParent() : page)],
   ];
   const serving = createServing(config, { ...deps, onFailure: () => gateway.failures.noteFailure() });
   const hostNames = [config.publicAddress?.origin ?? "", config.s3PublicUrl].flatMap(
     (url) => URL.parse(url)?.hostname ?? [],
   );
-  return { drive: serveMounts(mounts, serving), s3: servePort(createS3Mount(gateway, hostNames), serving) };
+  const s3 = onFirstUse(async () => (await import("./s3/mount.ts")).createS3Mount(gateway, hostNames));
+  return { drive: serveMounts(mounts, serving), s3: servePort(s3, serving) };
+}
+
+/** Loads a protocol when its first request arrives, so that an unused protocol takes no memory (ADR 95). */
+function onFirstUse<M>(load: () => Promise<M>): () => M | Promise<M> {
+  let mount: M | Promise<M> | undefined;
+  return () => (mount ??= load().then((loaded) => (mount = loaded)));
 }

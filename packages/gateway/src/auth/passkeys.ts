@@ -1,15 +1,11 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8, HoldfastError, must, parseObject, phrase } from "@holdfast/base";
 import { ListPasskeysRequestSchema, type Passkey } from "@holdfast/proto/master/v1/sign_in";
-import {
-  generateAuthenticationOptions,
-  generateRegistrationOptions,
-  verifyAuthenticationResponse,
-  verifyRegistrationResponse,
-  type AuthenticationResponseJSON,
-  type AuthenticatorTransport,
-  type RegistrationResponseJSON,
-  type WebAuthnCredential,
+import type {
+  AuthenticationResponseJSON,
+  AuthenticatorTransport,
+  RegistrationResponseJSON,
+  WebAuthnCredential,
 } from "@simplewebauthn/server";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
@@ -52,6 +48,9 @@ export interface Passkeys {
 
 type PasskeysDeps = SessionsDeps & { readonly passkeyDomain: string };
 
+/** The library is loaded on first use, because it takes several MiB and many servers have no passkeys. */
+const loadWebAuthn = () => import("@simplewebauthn/server");
+
 const challengeBytes = 32;
 /** The COSE ids of Ed25519, ES256 and RS256. Some supported Node.js versions cannot verify newer algorithms. */
 const algorithms = [-8, -7, -257];
@@ -60,6 +59,7 @@ const algorithms = [-8, -7, -257];
 export function createPasskeys(deps: PasskeysDeps): Passkeys {
   return {
     async beginSignIn(address, scope) {
+      const { generateAuthenticationOptions } = await loadWebAuthn();
       const options = await generateAuthenticationOptions({
         rpID: rpIdOf(deps, address),
         challenge: copied(deps.random.bytes(challengeBytes)),
@@ -73,6 +73,7 @@ export function createPasskeys(deps: PasskeysDeps): Passkeys {
 
     async prepare({ userId, email }, address, scope) {
       const known = await listPasskeys(deps, { userId }, scope);
+      const { generateRegistrationOptions } = await loadWebAuthn();
       const options = await generateRegistrationOptions({
         rpName: "Holdfast",
         rpID: rpIdOf(deps, address),
@@ -146,6 +147,7 @@ async function verifiedCredential(
   scope: RequestScope,
 ): Promise<WebAuthnCredential> {
   const { challenge } = await challengeOf(deps, { purpose: "new passkey", state }, scope);
+  const { verifyRegistrationResponse } = await loadWebAuthn();
   const { registrationInfo } = await verifyRegistrationResponse({
     response: parseAnswer<RegistrationResponseJSON>(response),
     expectedChallenge: challenge,
@@ -163,6 +165,7 @@ async function verifiedCounter(
   challenge: string,
   address: string,
 ): Promise<number> {
+  const { verifyAuthenticationResponse } = await loadWebAuthn();
   const { verified, authenticationInfo } = await verifyAuthenticationResponse({
     response,
     expectedChallenge: challenge,

@@ -56,7 +56,10 @@ export interface Mount {
  * The mounts by path prefix. The first match wins, and a path also matches without the prefix's trailing slash. One
  * prefix must be "/".
  */
-export type Mounts = readonly (readonly [prefix: string, mount: Mount])[];
+export type Mounts = readonly (readonly [prefix: string, mount: MountSource<Mount>])[];
+
+/** Returns the mount for a request. The result is a promise only while the mount's code is being loaded. */
+export type MountSource<M> = (request: IncomingMessage) => M | Promise<M>;
 
 /** A protocol that is served to apps on a separate port. Its handler receives URLs exactly as the client sent them. */
 export interface PortMount extends Pick<Mount, "sendError"> {
@@ -93,7 +96,10 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
     // The mount is chosen from the raw path, before normalisation, so that ".." cannot lead from one protocol into
     // another.
     const folderPath = `${sentPath}/`;
-    const mount = url === undefined ? undefined : mounts.find(([prefix]) => folderPath.startsWith(prefix))?.[1];
+    const found = url && mounts.find(([prefix]) => folderPath.startsWith(prefix))?.[1](request);
+    const mount = found instanceof Promise ? await found : found;
+    // If the client left while the mount was loading, the events that release a request's resources have already fired.
+    if (response.destroyed) return;
     const route = mount?.nameOf(path) ?? "bad";
     const span = log.follow(response, {
       method: request.method ?? "",
@@ -134,9 +140,12 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
 /**
  * Like `serveMounts`, for a port with one protocol. Requests are retried through short outages, and no cookie is read.
  */
-export function servePort(mount: PortMount, serving: Serving): HttpHandler {
+export function servePort(mountFor: MountSource<PortMount>, serving: Serving): HttpHandler {
   const { site, memory, log } = serving;
   return handlerOf(serving, async (request, response, connection, requestId) => {
+    const found = mountFor(request);
+    const mount = found instanceof Promise ? await found : found;
+    if (response.destroyed) return;
     const route = mount.route(request);
     const span = log.follow(response, { method: request.method ?? "", route: route.name, requestId });
     try {

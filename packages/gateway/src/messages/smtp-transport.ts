@@ -1,5 +1,4 @@
-import { createTransport } from "nodemailer";
-import { HoldfastError } from "@holdfast/base";
+import { handledElsewhere, HoldfastError } from "@holdfast/base";
 import type { MessageTransport } from "./messages.ts";
 
 export interface SmtpSettings {
@@ -25,11 +24,36 @@ const implicitTlsPort = 465;
 /** SMTP reply codes of 500 and above mean that a retry will not help. */
 const firstPermanentFailureCode = 500;
 
-/** Sends e-mail through a mail server. */
+/** Sends e-mail through a mail server. The mail library is loaded when the first message is sent. */
 export function createSmtpTransport(settings: SmtpSettings): MessageTransport {
-  const { host, port, isImplicitTls, login, from, authority } = settings;
+  const { host, port, from } = settings;
+  let pool: ReturnType<typeof openPool> | undefined;
+  return {
+    async send({ to, subject, text }) {
+      const transport = await (pool ??= openPool(settings));
+      try {
+        await transport.sendMail({
+          from: senderOf(from),
+          // Pass the recipient as an object, because nodemailer would treat a comma in a string as the start of another
+          // recipient.
+          to: { name: "", address: to },
+          subject,
+          text,
+          headers: { "Auto-Submitted": "auto-generated" },
+        });
+      } catch (thrown) {
+        throw refusalOf(thrown as SmtpError, `${host}:${port}`);
+      }
+    },
+    close: () => void pool?.then((transport) => transport.close(), handledElsewhere),
+  };
+}
+
+async function openPool(settings: SmtpSettings) {
+  const { createTransport } = await import("nodemailer");
+  const { host, port, isImplicitTls, login, authority } = settings;
   const ownHost = URL.parse(settings.publicUrl ?? "")?.hostname;
-  const transport = createTransport({
+  return createTransport({
     pool: true,
     host,
     port,
@@ -48,24 +72,6 @@ export function createSmtpTransport(settings: SmtpSettings): MessageTransport {
     disableFileAccess: true,
     disableUrlAccess: true,
   });
-  return {
-    async send({ to, subject, text }) {
-      try {
-        await transport.sendMail({
-          from: senderOf(from),
-          // Pass the recipient as an object, because nodemailer would treat a comma in a string as the start of another
-          // recipient.
-          to: { name: "", address: to },
-          subject,
-          text,
-          headers: { "Auto-Submitted": "auto-generated" },
-        });
-      } catch (thrown) {
-        throw refusalOf(thrown as SmtpError, `${host}:${port}`);
-      }
-    },
-    close: () => transport.close(),
-  };
 }
 
 /** Formats the host of a URL for the EHLO command, in which an IP address has brackets (RFC 5321 section 4.1.3). */

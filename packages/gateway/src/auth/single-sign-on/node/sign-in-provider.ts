@@ -1,6 +1,5 @@
 import type { Logger } from "@holdfast/observability";
 import { readSettingsFile, wrongSetting } from "../../../node/settings-files.ts";
-import { createOpenidProvider } from "../openid-provider.ts";
 import type { SignInProvider } from "../single-sign-on.ts";
 
 /** The settings for signing in with an OpenID Connect provider. An empty string means that a setting is not set. */
@@ -33,6 +32,7 @@ export async function openSignInProvider(
     throw wrongSetting(
       "--oidc-issuer requires --oidc-client-id and --oidc-client-secret-file. Your identity provider issues both values.",
     );
+  const { createOpenidProvider } = await import("../openid-provider.ts");
   const provider = createOpenidProvider(
     {
       issuer,
