@@ -9,6 +9,8 @@ import { constants, totalmem } from "node:os";
 import path from "node:path";
 import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { freshBundle, programs } from "./bundles.mjs";
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
@@ -197,6 +199,12 @@ function stop(signal) {
   child.kill(signal);
 }
 
+/** Frees the memory that checking the installation has used, because the launcher now only waits. */
+function releaseMemory() {
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc")({ type: "major", execution: "sync", flavor: "last-resort" });
+}
+
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, stop);
 if (isMachine) process.on("SIGUSR2", () => (isRestarted = true));
 // By default, SIGUSR1 would open Node's debugger to every user of the machine.
@@ -205,10 +213,10 @@ process.on("SIGUSR1", () => undefined);
 // process may exit without stopping the command.
 const parent = process.ppid;
 let followsParent = process.env.npm_lifecycle_event !== undefined;
-setInterval(() => {
-  if (!followsParent || process.ppid === parent) return;
-  followsParent = false;
-  stop("SIGTERM");
+const parentCheck = setInterval(() => {
+  if (followsParent && process.ppid === parent) return;
+  clearInterval(parentCheck);
+  if (followsParent) stop("SIGTERM");
 }, 500);
 // Closing the terminal stops the command. Under `nohup` there is no terminal: npm still exits, but the command
 // continues.
@@ -218,3 +226,4 @@ process.on("SIGHUP", () => {
   else followsParent = false;
 });
 run(undefined);
+if (isMachine) releaseMemory();

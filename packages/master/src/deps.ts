@@ -1,7 +1,7 @@
 import type { Logger } from "@holdfast/observability";
 import type { RaftNode, RaftPorts } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
-import type { KeyValueStore } from "@holdfast/runtime";
+import type { CachedStore } from "./application/cached-store.ts";
 import type { CommandHandler } from "./application/command-handler.ts";
 import type { CommitTimes } from "./application/commit-times.ts";
 import type { CopySetIndex } from "./application/copy-set-index.ts";
@@ -61,7 +61,7 @@ export interface Core {
   readonly ports: MasterPorts;
   readonly tables: StoredTables;
   /** The tables, wrapped in their cache. All reads and writes must use this store. */
-  readonly store: KeyValueStore;
+  readonly store: CachedStore;
   readonly copySets: CopySetIndex;
   readonly digests: NodeDigests;
   readonly packs: PackIndex;

@@ -6,6 +6,7 @@ import { createJsonLogger, createMetrics, openTracing, startHealthServer } from 
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { maintainBallast, type MaintainedBallast, type KeyValueStore } from "@holdfast/runtime";
 import {
+  beforeMemoryRelease,
   createNodeClock,
   createNodeDisk,
   createNodeRandom,
@@ -152,6 +153,7 @@ export const program = defineProgram({
     cleanup.defer(renew);
     cleanup.defer(() => master.stop());
     ballast.start();
+    cleanup.defer(beforeMemoryRelease(() => master.dropCachedRows()));
     cleanup.defer(followAddresses(values.addressesFile, ({ masters }) => master.setAddresses(masters)));
     const address = `${values.healthHost}:${values.healthPort}`;
     const health = await startHealthServer({ address, metrics, logger, readiness: () => master.readiness() });

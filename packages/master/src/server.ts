@@ -51,6 +51,8 @@ export interface Master {
   onApplied(listener: AppliedListener): () => void;
   /** Replaces the addresses of `MasterConfig.peers`. */
   setAddresses(peers: MasterConfig["peers"]): void;
+  /** Frees the memory of rows that can be read from the disk again. */
+  dropCachedRows(): void;
   /** Refuses new calls, ends streams, stops Raft and closes the store. Idempotent. */
   stop(): Promise<void>;
 }
@@ -188,6 +190,7 @@ async function startMaster(
     raft,
     foldedState: () => stateMachine.foldedState(),
     onApplied: (listener) => stateMachine.onApplied(listener),
+    dropCachedRows: () => store.dropCachedRows(),
     setAddresses: (peers) => {
       raft.setAddresses(raftConfigOf({ ...config, peers }).peers);
       deps.fleet.onMastersChanged();

@@ -11,6 +11,7 @@ import {
   installedCommands,
   isShownInTerminal,
   reapOrphans,
+  startReleasingMemory,
   takeSettings,
 } from "@holdfast/runtime/node";
 import { type LocalCluster, startCluster } from "./cluster.ts";
@@ -187,6 +188,7 @@ async function main(): Promise<number> {
     return error.kind === "wrongCluster" ? exitCodes.refused : exitCodes.failed;
   }
   await announceReady(cluster, asked);
+  startReleasingMemory();
   if (!stopWanted.aborted) await Promise.race([once(stopWanted, "abort"), cluster.removed]);
   report("Stopping ...");
   await cluster.stop();

@@ -62,6 +62,14 @@ describe("cached store", () => {
     expect(cached.rowCount()).toBeLessThan(40);
   });
 
+  it("still returns a delayed write after dropping its cached rows", async () => {
+    const cached = new CachedStore(createMemoryStore(), { timers: new ManualTimers() });
+    await cached.write([{ key: key(1), value: key(7) }]);
+    cached.get(key(1));
+    cached.dropCachedRows();
+    expect([cached.rowCount(), cached.get(key(1))]).toEqual([0, key(7)]);
+  });
+
   it("does not cache large values", async () => {
     const cached = new CachedStore(createMemoryStore());
     await cached.write([{ key: key(1), value: new Uint8Array(100_000) }]);

@@ -119,11 +119,16 @@ export class CachedStore implements KeyValueStore, LayeredView {
   forget(): void {
     this.timer?.cancel();
     this.timer = undefined;
+    this.dropCachedRows();
+    this.gathered = new Map();
+    this.gatheredBytes = 0;
+  }
+
+  /** Frees the memory of the cached rows. Delayed writes are kept. */
+  dropCachedRows(): void {
     this.young.clear();
     this.old.clear();
     this.youngBytes = 0;
-    this.gathered = new Map();
-    this.gatheredBytes = 0;
   }
 
   /** Returns the number of cached rows. */

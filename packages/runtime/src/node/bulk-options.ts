@@ -15,10 +15,10 @@ export interface BulkOptions {
  * - File data is held in buffers outside V8's heap. By default, V8 runs a full garbage collection after every few MB of
  *   these buffers, which took a third of a chunkserver's CPU time. The first two flags make the buffers count towards a
  *   heap of the given size in MiB, so that cheap minor collections free them instead.
- * - The next two flags save memory. One limits the size of the young generation, and the other stops the heap from
- *   growing to four times the size of its live data.
- * - About half a minute after startup, V8 normally runs two full garbage collections that release only about 25 MiB.
- *   The fifth flag skips them, so V8 shrinks the heap only after it has been full.
+ * - The semi-space sizes limit the young generation. With a smaller minimum, an idle server would collect it twice a
+ *   second. `--heap-growing-percent` stops the heap from growing to four times the size of its live data.
+ * - V8's memory reducer shrinks an idle heap, but also discards optimised code. It is turned off, because
+ *   `process-memory.ts` releases memory instead. That module needs `--expose-gc`.
  * - A request calls hundreds of functions, but each of them only once, so V8 would be slow to optimise them. The two
  *   `--invocation-count` flags make V8 optimise them three to four times sooner.
  * - The last flag hides the warning that `node:ffi` (see `system-calls.ts`) is experimental, which does not matter

@@ -8,6 +8,7 @@ export type { Connection } from "./connections.ts";
 export { readOpenFilesMax } from "./open-files-limit.ts";
 export { readMemoryLimit } from "./memory-limit.ts";
 export type { MemoryLimit } from "./memory-limit.ts";
+export { beforeMemoryRelease, startReleasingMemory } from "./process-memory.ts";
 export { toDiskError } from "./disk-errors.ts";
 export { createNodeRandom } from "./node-random.ts";
 export { createNodeTimers } from "./node-timers.ts";

@@ -4,11 +4,11 @@ const idleBuffersMax = 8;
 
 /**
  * A pool of aligned buffers for joining the parts of a write. Buffers are reused, because allocating costs more than
- * copying.
+ * copying. The next full garbage collection frees the idle buffers.
  */
 export class JoinBuffers {
   readonly #bufferBytes: number;
-  readonly #idle: Uint8Array[] = [];
+  #idle = new WeakRef<Uint8Array[]>([]);
 
   /** A write longer than `bufferBytes` gets a newly allocated buffer instead of a pooled one. */
   constructor(bufferBytes: number) {
@@ -22,11 +22,13 @@ export class JoinBuffers {
     use: (joined: Uint8Array) => Promise<T>,
   ): Promise<T> {
     if (lengthBytes > this.#bufferBytes) return use(copyInto(allocateAligned(lengthBytes), parts));
-    const buffer = this.#idle.pop() ?? allocateAligned(this.#bufferBytes);
+    const buffer = this.#idle.deref()?.pop() ?? allocateAligned(this.#bufferBytes);
     try {
       return await use(copyInto(buffer.subarray(0, lengthBytes), parts));
     } finally {
-      if (this.#idle.length < idleBuffersMax) this.#idle.push(buffer);
+      const idle = this.#idle.deref();
+      if (idle === undefined) this.#idle = new WeakRef([buffer]);
+      else if (idle.length < idleBuffersMax) idle.push(buffer);
     }
   }
 }

@@ -23,7 +23,8 @@ export async function openLevelStore(path: string, options: LevelStoreOptions = 
   const level = new Level<Buffer, Buffer>(path, {
     keyEncoding: "buffer",
     valueEncoding: "buffer",
-    cacheSize: 32 * 1024 * 1024,
+    // This cache of decompressed blocks never shrinks. The master caches its frequently used rows itself.
+    cacheSize: 8 * 1024 * 1024,
     writeBufferSize: options.writeBufferSizeBytes ?? 8 * 1024 * 1024,
   });
   try {

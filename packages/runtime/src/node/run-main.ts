@@ -1,6 +1,7 @@
 import { errorMessageOf } from "@holdfast/base";
 import { untilNextMultipleMs } from "../aligned-interval.ts";
 import { takeSettings, type EnvironmentSettings } from "./process-settings.ts";
+import { startReleasingMemory } from "./process-memory.ts";
 import { makeFilesPrivate } from "./private-files.ts";
 import type { SettingsTable } from "./settings.ts";
 import { isLasting, logFieldsOf, runProgram, type MainLogger, type MainProgram } from "./run-program.ts";
@@ -35,7 +36,8 @@ export async function runMain<T extends SettingsTable, L extends MainLogger>(
   const logger = program.createLogger(parsed.values);
   endOnUncaught(logger);
   try {
-    await runProgram(program, parsed.values, { logger, stopWanted: stopSignal(logger, environment) });
+    const stopWanted = stopSignal(logger, environment);
+    await runProgram(program, parsed.values, { logger, stopWanted, onStarted: startReleasingMemory });
     process.exit(0);
   } catch (error) {
     process.stderr.write(`${program.name} failed: ${errorMessageOf(error)}\n`);

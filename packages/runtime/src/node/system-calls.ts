@@ -13,12 +13,19 @@ export interface SystemCalls {
   addressOf(bytes: Uint8Array): bigint;
   /** Collects the exit status of a child process if it has exited, so that it does not remain a zombie. */
   reap(pid: number): void;
+  /** Returns the free pages of the C heap to the kernel. Does nothing without glibc. See malloc_trim(3). */
+  trimHeap(): void;
+  /** Turns transparent huge pages off or on again for this process. They stay off if it was started without them. */
+  allowHugePages(isAllowed: boolean): void;
 }
 
 // From linux/fs.h.
 const rwfNowait = 8;
 // From linux/wait.h.
 const wnohang = 1;
+// From linux/prctl.h.
+const prSetThpDisable = 41;
+const prGetThpDisable = 42;
 
 let loaded: { readonly calls: SystemCalls | undefined } | undefined;
 
@@ -33,15 +40,21 @@ function load(): SystemCalls | undefined {
   if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return undefined;
   try {
     const { dlopen, getRawPointer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
-    const { preadv2, waitpid } = dlopen(null, {
+    const { preadv2, prctl, waitpid } = dlopen(null, {
       preadv2: { arguments: ["int32", "pointer", "int32", "int64", "int32"], return: "int64" },
+      prctl: { arguments: ["int32", "uint64", "uint64", "uint64", "uint64"], return: "int32" },
       waitpid: { arguments: ["int32", "pointer", "int32"], return: "int32" },
     }).functions;
+    const hadHugePages = prctl(prGetThpDisable, 0n, 0n, 0n, 0n) === 0;
     const iovec = new BigUint64Array(2);
     const addressOf = ({ buffer, byteOffset }: Uint8Array) => getRawPointer(buffer as ArrayBuffer) + BigInt(byteOffset);
     return {
       addressOf,
       reap: (pid) => void waitpid(pid, 0n, wnohang),
+      trimHeap: loadTrimHeap(dlopen),
+      allowHugePages(isAllowed) {
+        if (hadHugePages) prctl(prSetThpDisable, isAllowed ? 0n : 1n, 0n, 0n, 0n);
+      },
       readFromPageCache(descriptor, positionBytes, target) {
         iovec[0] = addressOf(target);
         iovec[1] = BigInt(target.length);
@@ -51,5 +64,15 @@ function load(): SystemCalls | undefined {
   } catch {
     // The C library lacks one of the calls, or Node.js does not allow foreign functions.
     return undefined;
+  }
+}
+
+function loadTrimHeap(dlopen: typeof ffi.dlopen): () => void {
+  try {
+    const { functions } = dlopen(null, { malloc_trim: { arguments: ["uint64"], return: "int32" } });
+    return () => void functions.malloc_trim(0n);
+  } catch {
+    // The C library lacks the function. musl does not need it, because it returns free memory immediately.
+    return () => undefined;
   }
 }
