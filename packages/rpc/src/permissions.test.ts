@@ -7,6 +7,7 @@ import { FleetService } from "@holdfast/proto/master/v1/nodes";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { WatchService } from "@holdfast/proto/master/v1/watch";
 import { RaftService } from "@holdfast/proto/raft/v1/raft";
+import { BulkConnectionService } from "@holdfast/proto/rpc/v1/rpc";
 import { LocalNodesService } from "@holdfast/proto/supervisor/v1/supervisor";
 import { describe, expect, test } from "vitest";
 import { identityOfUri, uriOfIdentity, type PeerRole } from "./peer-identity.ts";
@@ -28,6 +29,7 @@ describe("call permissions", () => {
     [FleetQueryService, ["master", "gateway"], "master"],
     [ChunkDataService, ["master", "node", "gateway"], "node"],
     [ChunkControlService, ["master", "node", "gateway"], "node"],
+    [BulkConnectionService, ["master", "node", "gateway"], "node"],
     [ChunkScrubService, ["gateway"], "node"],
     [LocalNodesService, ["gateway"], "supervisor"],
     [JoinService, roles, "master"],

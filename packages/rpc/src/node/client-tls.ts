@@ -11,14 +11,14 @@ export interface ClientTlsOptions {
 
 /** Provides the TLS 1.3 options for the outgoing connections of a network. */
 export class ClientTls {
-  readonly #security: NetworkSecurity;
+  readonly #security: Pick<NetworkSecurity, "clusterId" | "current">;
   /**
    * The most recent TLS context. It is reused until the certificates change, because creating a context is expensive
    * and a client may try to connect many times.
    */
   #latest: { readonly certificates: string; readonly context: SecureContext } | undefined;
 
-  constructor(security: NetworkSecurity) {
+  constructor(security: Pick<NetworkSecurity, "clusterId" | "current">) {
     this.#security = security;
   }
 

@@ -1,6 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { ChunkControlService, ChunkDataService, StatChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
+import {
+  ChunkControlService,
+  ChunkDataService,
+  ReadChunkResponseSchema,
+  StatChunkResponseSchema,
+} from "@holdfast/proto/chunk/v1/chunk";
 import { FleetQueryService, GetFleetRequestSchema, GetFleetResponseSchema } from "@holdfast/proto/fleet/v1/fleet";
+import { createNodeTimers } from "@holdfast/runtime/node";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { collect, failure, read, served, stat } from "../contract/network-harness.ts";
 import { networkContract } from "../contract/network.contract.ts";
@@ -57,4 +63,22 @@ test("queries and small chunks share a stream, large chunks get separate streams
   await collect(data.readChunk(read(1)));
   await network.client(FleetQueryService, listener.address).getFleet(create(GetFleetRequestSchema));
   expect(["multiplexed", "http2Bulk", "grpcJs"].map(callCount)).toEqual([2, 2, 1]);
+});
+
+test("a response is completed even if its end takes long to send after the handler has returned", async () => {
+  const real = createNodeTimers();
+  // The server's timer of one second fires at once.
+  const after: typeof real.after = (delayMs, callback) => real.after(delayMs === 1_000 ? 0 : delayMs, callback);
+  const { network } = createTestNetwork({ timers: { ...real, after } });
+  const data = new Uint8Array(900 * 1024);
+  const listener = await network.listen(
+    "127.0.0.1:0",
+    served({
+      async *readChunk() {
+        yield create(ReadChunkResponseSchema, { data });
+      },
+    }),
+  );
+  onTestFinished(() => network.close().then(() => listener.close()));
+  expect(await collect(network.client(ChunkDataService, listener.address).readChunk(read(1)))).toHaveLength(1);
 });

@@ -1,27 +1,31 @@
 import { createServer, type Server, type Socket } from "node:net";
-import { createServer as createTlsServer, type TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import { HoldfastError, joinAddress, must, splitAddress } from "@holdfast/base";
 import type { Listener } from "../network.ts";
 import type { Dispatcher, DispatcherOptions } from "./dispatcher.ts";
 import { grpcJsServerName } from "./grpc-js/grpc-js-options.ts";
 import { GrpcJsServer } from "./grpc-js/grpc-js-server.ts";
 import { Http2Server } from "./http2/http2-server.ts";
-import type { NetworkSecurity } from "./network-security.ts";
+import { ServerTls } from "./server-tls.ts";
+import type { ThreadedServer } from "./threads/threaded-server.ts";
 
 /** How long `close` waits for the last responses to be sent before it destroys the sockets. */
 const lastAnswersMs = 200;
 
 /**
- * Serves other processes on one port. A connection goes to grpc-js if the client has a cluster certificate and requests
- * grpc-js through the TLS server name (SNI). All other connections go to the HTTP/2 server, which can explain why it
- * refuses a call. Throws `precondition` if the address cannot be used.
+ * Serves other processes on one port. A connection that its client has announced goes to a thread. A connection goes to
+ * grpc-js if the client has a cluster certificate and requests grpc-js through the TLS server name (SNI). All other
+ * connections go to the HTTP/2 server, which can explain why it refuses a call. Throws `precondition` if the address
+ * cannot be used.
  */
 export async function listenRemotely(
   address: string,
   dispatcher: Dispatcher,
+  threaded: ThreadedServer,
   ports: DispatcherOptions,
 ): Promise<Listener> {
-  const http2 = new Http2Server(dispatcher, ports);
+  const onFailed = (message: string): void => ports.logger.debug("rpc.session_failed", { message });
+  const http2 = new Http2Server(dispatcher, { ...ports, onFailed });
   let grpcJs: GrpcJsServer | undefined;
   let closing: Promise<void> | undefined;
   const sockets = new Set<Socket>();
@@ -36,11 +40,13 @@ export async function listenRemotely(
     else (grpcJs ??= new GrpcJsServer(dispatcher, ports)).accept(socket);
   };
   const { security } = dispatcher;
-  const server =
-    security === undefined
-      ? createServer((socket) => http2.accept(socket))
-      : createSecureServer(security, acceptSecure);
-  server.on("connection", track);
+  const tls = security && new ServerTls(security.current(), acceptSecure);
+  security?.onChanged(() => tls?.renew(security.current()));
+  const server = createServer((socket) => {
+    if (threaded.takeIfAnnounced(socket, dispatcher)) return;
+    track(socket);
+    (tls ?? http2).accept(socket);
+  });
 
   /** Stops accepting connections. Calls in progress have `graceMs` to finish, and then fail with `unavailable`. */
   const close = async (graceMs: number): Promise<void> => {
@@ -48,33 +54,18 @@ export async function listenRemotely(
     dispatcher.drain();
     http2.drain();
     grpcJs?.drain();
+    const drained = threaded.drain();
     const ending = ports.timers.after(graceMs, () => dispatcher.abortCalls());
     const destroying = ports.timers.after(graceMs + lastAnswersMs, () => {
       // Reverse order destroys each TLS socket before the TCP socket that it wraps.
       for (const socket of [...sockets].reverse()) socket.destroy();
+      threaded.destroy();
     });
-    await closed;
+    await Promise.all([closed, drained]);
     ending.cancel();
     destroying.cancel();
   };
   return { address: await bind(server, address), close: (graceMs = 0) => (closing ??= close(graceMs)) };
-}
-
-/**
- * Creates a TLS server that accepts every connection, with or without a client certificate. Permissions are checked for
- * each call instead, because a refused call can carry an explanation and a failed handshake cannot.
- */
-function createSecureServer(security: NetworkSecurity, accept: (socket: TLSSocket) => void): Server {
-  const current = () => {
-    const { authority, own } = must(security.current(), "a server has a certificate");
-    const { certificate, privateKey } = must(own, "a server has a certificate");
-    return { minVersion: "TLSv1.3", ca: authority, cert: certificate, key: privateKey } as const;
-  };
-  const handshake = { ALPNProtocols: ["h2"], requestCert: true, rejectUnauthorized: false };
-  const server = createTlsServer({ ...handshake, ...current() }, accept);
-  server.on("tlsClientError", (_error, socket) => socket.destroy());
-  security.onChanged(() => server.setSecureContext(current()));
-  return server;
 }
 
 /** Starts listening, and returns the address with the port that was actually bound. */

@@ -11,6 +11,8 @@ export interface SystemCalls {
   readFromPageCache(descriptor: number, positionBytes: number, target: Uint8Array): boolean;
   /** Returns the address of an array's memory, which is valid only while the caller keeps a reference to the array. */
   addressOf(bytes: Uint8Array): bigint;
+  /** Returns a view of memory that another thread has lent to this one. Do not use the view after returning the memory. */
+  bytesAt(address: bigint, lengthBytes: number): Uint8Array;
   /** Collects the exit status of a child process if it has exited, so that it does not remain a zombie. */
   reap(pid: number): void;
   /** Returns the free pages of the C heap to the kernel. Does nothing without glibc. See malloc_trim(3). */
@@ -39,7 +41,7 @@ function load(): SystemCalls | undefined {
   // The layout of `struct iovec` below is only correct on 64-bit systems.
   if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return undefined;
   try {
-    const { dlopen, getRawPointer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
+    const { dlopen, getRawPointer, toBuffer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
     const { preadv2, prctl, waitpid } = dlopen(null, {
       preadv2: { arguments: ["int32", "pointer", "int32", "int64", "int32"], return: "int64" },
       prctl: { arguments: ["int32", "uint64", "uint64", "uint64", "uint64"], return: "int32" },
@@ -50,6 +52,7 @@ function load(): SystemCalls | undefined {
     const addressOf = ({ buffer, byteOffset }: Uint8Array) => getRawPointer(buffer as ArrayBuffer) + BigInt(byteOffset);
     return {
       addressOf,
+      bytesAt: (address, lengthBytes) => toBuffer(address, lengthBytes, false),
       reap: (pid) => void waitpid(pid, 0n, wnohang),
       trimHeap: loadTrimHeap(dlopen),
       allowHugePages(isAllowed) {

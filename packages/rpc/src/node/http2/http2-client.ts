@@ -5,8 +5,8 @@ import {
   type ClientHttp2Stream,
   type IncomingHttpHeaders,
 } from "node:http2";
-import { connect as connectTcp, isIP } from "node:net";
-import { connect as connectTls } from "node:tls";
+import { connect as connectTcp, isIP, type Socket } from "node:net";
+import { connect as connectTls, TLSSocket } from "node:tls";
 import { errorCodeOf, HoldfastError, splitAddress } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
 import { callOver, clientStopping, type ClientCall, type EncodedMessage, type OpenCall } from "../../binding/call.ts";
@@ -19,7 +19,7 @@ import { errorTrailer, fromWireError, requestIdHeader } from "../../errors/wire-
 import { connectMsMax, type RemoteServer } from "../client-tls.ts";
 import { describeChainError } from "../tls-peer.ts";
 import { limitHandshake } from "./limit-handshake.ts";
-import { MessageChannel } from "./message-channel.ts";
+import { MessageChannel, type BorrowingSender } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { formatTimeout } from "./timeout-header.ts";
 
@@ -54,20 +54,18 @@ export class Http2Connection implements WireTransport {
 
   /** Starts a call, whose `receive` reports any error. */
   open(open: OpenCall): ClientCall {
-    const session = this.#connected();
-    const stream = session.request({
-      ":method": "POST",
-      ":path": open.path,
-      "content-type": "application/grpc+proto",
-      te: "trailers",
-      [requestIdHeader]: open.requestId,
-      ...(open.traceparent === undefined ? undefined : { [traceparentHeader]: open.traceparent }),
-      ...(open.timeoutMs === undefined ? {} : { "grpc-timeout": formatTimeout(open.timeoutMs) }),
-    });
-    const call = new Http2ClientCall(stream, open, this.#timers);
+    const call = new Http2ClientCall(this.#connected(), open, this.#timers);
     this.#calls.add(call);
-    stream.on("close", () => this.#calls.delete(call));
+    void call.closed.then(() => this.#calls.delete(call));
     return call;
+  }
+
+  /** Returns the IP addresses of both ends, or undefined if there is no established connection. */
+  addresses(): { readonly local: string; readonly remote: string } | undefined {
+    const session = this.#session;
+    if (session === undefined || session.connecting || session.destroyed) return undefined;
+    const { localAddress: local, remoteAddress: remote } = session.socket;
+    return local === undefined || remote === undefined ? undefined : { local, remote };
   }
 
   close(): void {
@@ -79,24 +77,6 @@ export class Http2Connection implements WireTransport {
   #connected(): ClientHttp2Session {
     const current = this.#session;
     if (current !== undefined && !current.closed && !current.destroyed) return current;
-    const session = this.#connect();
-    const overdue = this.#timers.after(connectMsMax, () =>
-      session.destroy(new Error("the connection attempt timed out")),
-    );
-    session.on("connect", () => {
-      overdue.cancel();
-      configureSession(session, this.#timers);
-    });
-    session.on("close", () => overdue.cancel());
-    // The error is not reported here, because each stream on this connection reports it. The next call opens a new
-    // connection.
-    session.on("error", () => session.destroy());
-    session.on("goaway", () => session.close());
-    this.#session = session;
-    return session;
-  }
-
-  #connect(): ClientHttp2Session {
     const { address, tls } = this.#server;
     const target = splitAddress(address);
     const servername = isIP(target.host) === 0 ? { servername: target.host } : {};
@@ -105,20 +85,46 @@ export class Http2Connection implements WireTransport {
         ? connectTcp(target)
         : connectTls({ ...target, ...servername, ...tls(), ALPNProtocols: ["h2"] });
     limitHandshake(socket, this.#timers);
-    const options = { settings: http2Settings, maxSessionMemory: sessionMemoryMb, createConnection: () => socket };
-    return connect(`${tls === undefined ? "http" : "https"}://${address}`, options);
+    return (this.#session = startSession(socket, address, this.#timers));
   }
 }
 
-class Http2ClientCall implements ClientCall {
+/** Starts an HTTP/2 session on a socket that is connecting to host:port. The session ends if that takes too long. */
+export function startSession(socket: Socket, address: string, timers: Timers): ClientHttp2Session {
+  const options = { settings: http2Settings, maxSessionMemory: sessionMemoryMb, createConnection: () => socket };
+  const session = connect(`${socket instanceof TLSSocket ? "https" : "http"}://${address}`, options);
+  const overdue = timers.after(connectMsMax, () => session.destroy(new Error("the connection attempt timed out")));
+  session.on("connect", () => {
+    overdue.cancel();
+    configureSession(session, timers);
+  });
+  session.on("close", () => overdue.cancel());
+  // The error is not reported here, because each stream on this connection reports it.
+  session.on("error", () => session.destroy());
+  session.on("goaway", () => session.close());
+  return session;
+}
+
+/** A call on its own HTTP/2 stream. The session must not be closed or destroyed when the call is created. */
+export class Http2ClientCall implements ClientCall, BorrowingSender {
+  /** Resolves when the stream has closed. */
+  readonly closed: Promise<void>;
   readonly #stream: ClientHttp2Stream;
   readonly #channel: MessageChannel;
   #unwatch: (() => void) | undefined;
   #error: HoldfastError | undefined;
   #isOver = false;
-  readonly #closed: Promise<void>;
 
-  constructor(stream: ClientHttp2Stream, open: OpenCall, timers: Timers) {
+  constructor(session: ClientHttp2Session, open: OpenCall, timers: Timers) {
+    const stream = session.request({
+      ":method": "POST",
+      ":path": open.path,
+      "content-type": "application/grpc+proto",
+      te: "trailers",
+      [requestIdHeader]: open.requestId,
+      ...(open.traceparent === undefined ? undefined : { [traceparentHeader]: open.traceparent }),
+      ...(open.timeoutMs === undefined ? {} : { "grpc-timeout": formatTimeout(open.timeoutMs) }),
+    });
     this.#stream = stream;
     this.#channel = new MessageChannel(stream, { timers, onBroken: (error) => this.cancel(error) });
     let status: HoldfastError | "ok" | undefined;
@@ -140,7 +146,7 @@ class Http2ClientCall implements ClientCall {
       reason = error.message;
       this.#error ??= certificateErrorOf(error);
     });
-    this.#closed = new Promise((resolve) => {
+    this.closed = new Promise((resolve) => {
       stream.on("close", () => {
         if (status !== "ok") this.#error ??= status ?? fromWireError(grpcStatus.unavailable, reason, undefined);
         this.#end();
@@ -153,6 +159,10 @@ class Http2ClientCall implements ClientCall {
   async send(message: EncodedMessage): Promise<void> {
     if (!this.#isOver) await this.#channel.send(message);
     if (this.#isOver) throw callOver();
+  }
+
+  post(message: EncodedMessage, onReleased: () => void): void {
+    this.#channel.post(message, onReleased);
   }
 
   flush(): void {
@@ -168,7 +178,7 @@ class Http2ClientCall implements ClientCall {
   async receive(): Promise<Uint8Array | undefined> {
     const message = await this.#channel.receive();
     if (message !== undefined) return message;
-    if (!this.#isOver) await this.#closed;
+    if (!this.#isOver) await this.closed;
     if (this.#error !== undefined) throw this.#error;
     return undefined;
   }

@@ -7,33 +7,46 @@ import {
 } from "node:http2";
 import type { Socket } from "node:net";
 import { toHex, type HoldfastError } from "@holdfast/base";
-import type { Timers } from "@holdfast/runtime";
+import type { Random, Timers } from "@holdfast/runtime";
 import { callerGone, deadlinePassed, timeoutMsMax, type EncodedMessage, type RemoteCall } from "../../binding/call.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { traceparentHeader } from "../../binding/call-spans.ts";
 import { errorTrailer, requestIdHeader, toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
-import type { Dispatcher, DispatcherOptions } from "../dispatcher.ts";
-import { identityOf, readPeer } from "../tls-peer.ts";
-import { MessageChannel } from "./message-channel.ts";
+import { identityOf, readPeer, type TlsPeer } from "../tls-peer.ts";
+import { MessageChannel, type BorrowingSender } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { parseTimeout } from "./timeout-header.ts";
 
 /** How long a client may continue to send requests after the server has ended the call. */
 const discardRequestsMs = 1_000;
 
+/** Receives the calls of an `Http2Server`. See `Dispatcher` for the meaning of the members. */
+export interface CallAcceptor {
+  readonly security: { readonly clusterId: string } | undefined;
+  readonly paths: ReadonlySet<string>;
+  accept(path: string, call: RemoteCall & BorrowingSender, peer: TlsPeer | undefined): void;
+}
+
+interface Http2ServerPorts {
+  readonly timers: Timers;
+  readonly random: Random;
+  /** Called when a connection fails. Its calls are aborted too, so the reason is only of interest for debugging. */
+  readonly onFailed: (reason: string) => void;
+}
+
 /** Serves gRPC directly on `node:http2`. It does not listen itself: the caller passes it accepted connections. */
 export class Http2Server {
   readonly #server = createServer({ settings: http2Settings, maxSessionMemory: sessionMemoryMb });
   readonly #sessions = new Set<ServerHttp2Session>();
 
-  constructor(dispatcher: Dispatcher, { timers, random, logger }: DispatcherOptions) {
+  constructor(dispatcher: CallAcceptor, { timers, random, onFailed }: Http2ServerPorts) {
     this.#server.on("session", (session) => {
       this.#sessions.add(session);
       const peer = dispatcher.security && readPeer(session, dispatcher.security);
       const client = { peer: `${session.socket.remoteAddress}:${session.socket.remotePort}`, caller: identityOf(peer) };
       session.on("close", () => this.#sessions.delete(session));
-      session.on("error", (error) => logger.debug("rpc.session_failed", { message: error.message }));
+      session.on("error", (error) => onFailed(error.message));
       session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
         const path = headers[":path"] ?? "";
         if (!dispatcher.paths.has(path)) return refuseUnknown(stream);
@@ -70,7 +83,7 @@ interface CallInfo {
   readonly caller: PeerIdentity | undefined;
 }
 
-class Http2ServerCall implements RemoteCall {
+class Http2ServerCall implements RemoteCall, BorrowingSender {
   readonly requestId: string;
   readonly traceparent: string | undefined;
   readonly peer: string;
@@ -97,7 +110,10 @@ class Http2ServerCall implements RemoteCall {
         if (!stream.headersSent) stream.respond(responseHeaders, { waitForTrailers: true });
       },
     });
-    stream.on("wantTrailers", () => stream.sendTrailers(this.#trailers));
+    stream.on("wantTrailers", () => {
+      stream.sendTrailers(this.#trailers);
+      this.#closeSoon();
+    });
     // Ignore the error, because a close event always follows it and is handled below.
     stream.on("error", () => undefined);
     stream.on("close", () => {
@@ -125,6 +141,11 @@ class Http2ServerCall implements RemoteCall {
     if (this.#isOver()) throw callerGone();
   }
 
+  post(message: EncodedMessage, onReleased: () => void): void {
+    if (this.#isOver()) onReleased();
+    else this.#channel.post(message, onReleased);
+  }
+
   flush(): void {
     this.#channel.flush();
   }
@@ -140,8 +161,11 @@ class Http2ServerCall implements RemoteCall {
       this.#stream.end();
     } else {
       this.#stream.respond({ ...responseHeaders, ...this.#trailers }, { endStream: true });
+      this.#closeSoon();
     }
-    this.#discardRest();
+    // Any data that the client is still sending is discarded.
+    this.#channel.abandon();
+    this.#stream.resume();
   }
 
   abort(error: HoldfastError): void {
@@ -149,10 +173,11 @@ class Http2ServerCall implements RemoteCall {
     this.#controller.abort();
   }
 
-  /** Discards any data that the client is still sending, and closes the stream if the client does not stop soon. */
-  #discardRest(): void {
-    this.#channel.abandon();
-    this.#stream.resume();
+  /**
+   * Closes the stream unless the client does so soon. Call it only after the status has been sent, because Node sends
+   * no trailers on a closed stream, and the response's last data can take long to send.
+   */
+  #closeSoon(): void {
     const stop = this.#timers.after(discardRequestsMs, () => this.#stream.close(constants.NGHTTP2_NO_ERROR));
     this.#stream.once("close", () => stop.cancel());
   }
