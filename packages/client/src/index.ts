@@ -10,6 +10,7 @@ export type { LocatedFile } from "./file-reader.ts";
 export type { WrittenBytes } from "./file-writer.ts";
 export { createMasterClient } from "./master-client.ts";
 export type { CommandCase, CommandOptions, MasterClient, MasterClientOptions } from "./master-client.ts";
+export { isFollowerQuery } from "./own-master.ts";
 export { withLongRetries } from "./request-scope.ts";
 export type { RequestScope } from "./request-scope.ts";
 export type { OwnMachine } from "./local-replicas.ts";

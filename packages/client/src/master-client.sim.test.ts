@@ -16,7 +16,7 @@ import { describe, expect, it } from "vitest";
 import { createMasterClient } from "./master-client.ts";
 import type { MasterClient } from "./master-client.ts";
 
-/** A watch that starts at this index receives no messages, which simulates a paused master. */
+/** A watch that starts at this index receives no messages from m2, which simulates a paused master. */
 const silentIndex = 99n;
 
 async function withMasters(
@@ -56,7 +56,8 @@ async function withMasters(
       } as unknown as ServiceHandlers<typeof QueryService>;
       const watch: ServiceHandlers<typeof WatchService> = {
         async *watch(request, { signal }) {
-          if (request.fromIndex === silentIndex) await new Promise((end) => signal.addEventListener("abort", end));
+          if (request.fromIndex === silentIndex && name === "m2")
+            await new Promise((end) => signal.addEventListener("abort", end));
           yield create(WatchResponseSchema, { index: request.fromIndex + 1n });
           throw new HoldfastError("unavailable", "the watch broke");
         },
@@ -131,17 +132,15 @@ describe("MasterClient", () => {
       }
     }));
 
-  it("ends a watch when another master becomes the leader", () =>
+  it("continues a watch without a gap when another master becomes the leader", () =>
     withMasters(async ({ client }) => {
-      const seen: bigint[] = [];
-      for await (const { index } of client.watch(4n, scope.signal)) {
-        seen.push(index);
-        await client.execute(command, scope);
-      }
-      expect(seen).toEqual([5n]);
+      const watch = client.watch(4n, scope.signal)[Symbol.asyncIterator]();
+      expect((await watch.next()).value).toMatchObject({ index: 5n });
+      await client.execute(command, scope);
+      expect((await watch.next()).value).toMatchObject({ index: 6n });
     }));
 
-  it("ends a silent watch as soon as another master has answered", () =>
+  it("moves a silent watch as soon as another master has answered", () =>
     withMasters(async ({ client, leader, timers }) => {
       await client.execute(command, scope);
       const watching = client.watch(silentIndex, scope.signal)[Symbol.asyncIterator]().next();
@@ -150,7 +149,7 @@ describe("MasterClient", () => {
       expect(await outcome()).toBe("open");
       leader.name = "m3";
       await client.execute(command, scope);
-      expect(await outcome()).toMatchObject({ done: true });
+      expect(await outcome()).toMatchObject({ value: { index: silentIndex + 1n } });
     }));
 
   it("gives up at its deadline with the last error", () =>

@@ -10,7 +10,6 @@ import { BackupRequestSchema, BackupService } from "@holdfast/proto/master/v1/ba
 import { CommandService, ExecuteGroupRequestSchema, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
-import { WatchRequestSchema, WatchService } from "@holdfast/proto/master/v1/watch";
 import type {
   Command,
   ContentComparison,
@@ -23,8 +22,9 @@ import type { Principal } from "@holdfast/proto/master/v1/principal";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { createLeaderCaller, errorKindFromWire } from "@holdfast/rpc";
 import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceClient } from "@holdfast/rpc";
-import { linkAbort } from "@holdfast/runtime";
+import { isFollowerQuery, OwnMaster } from "./own-master.ts";
 import type { RequestScope } from "./request-scope.ts";
+import { watchChanges } from "./watch-changes.ts";
 
 /** One of the commands that the masters can execute. */
 export type CommandCase = Exclude<Command["command"], { case: undefined }>;
@@ -63,7 +63,7 @@ export interface MasterClient {
     pack: WrittenChunk | undefined,
     scope: RequestScope,
   ): Promise<readonly (ExecuteResponse | HoldfastError)[]>;
-  /** Queries about files, accounts and the cluster. They are linearizable, so they see every committed change. */
+  /** Queries about files, accounts and the cluster. They are linearizable, so they see every committed change. Most of them are answered by the master on this machine, if there is one. */
   readonly queries: ServiceClient<typeof QueryService>;
   /** Administrative queries about nodes. */
   readonly fleet: ServiceClient<typeof FleetQueryService>;
@@ -73,8 +73,9 @@ export interface MasterClient {
   readonly overview: ServiceClient<typeof OverviewService>;
   readonly support: ServiceClient<typeof SupportService>;
   /**
-   * Streams the changes after `fromIndex`. The stream ends when another master becomes the leader, and throws if the
-   * connection breaks. In both cases, the next call connects to a different master.
+   * Streams the changes after `fromIndex`. The stream follows the master on this machine, or else the leader. It
+   * ends if the leader stops, and throws if the connection to the leader breaks. The next call then connects to a
+   * different master.
    */
   watch(fromIndex: bigint, signal: AbortSignal): AsyncIterable<WatchResponse>;
   /**
@@ -82,12 +83,16 @@ export interface MasterClient {
    * `BackupService` are passed on.
    */
   backup(recipient: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** Ends the client's background checks. */
+  stop(): void;
 }
 
 /** The dependencies and settings of `createMasterClient`. */
 export interface MasterClientOptions extends Omit<LeaderCallerOptions, "isLeading"> {
   /** The timeout of a query, including all retries. The default is 15 s. */
   readonly timeoutMs?: number;
+  /** Returns the addresses of the masters that run on this machine. By default there are none. */
+  readonly ownAddresses?: () => readonly string[];
 }
 
 /**
@@ -98,17 +103,19 @@ export interface MasterClientOptions extends Omit<LeaderCallerOptions, "isLeadin
 const commandTimeoutMs = 40_000;
 const queryTimeoutMsDefault = 15_000;
 const leaderProbeTimeoutMs = 1000;
+/** How long the master on this machine may work on a query before the leader is asked instead. */
+const ownQueryTimeoutMs = 5000;
 
 /** Creates a client for the masters at the given addresses. */
 export function createMasterClient(options: MasterClientOptions): MasterClient {
   const caller = createLeaderCaller({ ...options, isLeading: (address) => isLeading(options.network, address) });
   const timeoutMs = options.timeoutMs ?? queryTimeoutMsDefault;
-  const commandCall = ({ requestId, signal, span, retryForMs: timeoutMs = commandTimeoutMs }: RequestScope) => ({
-    timeoutMs,
-    requestId,
-    signal,
-    span,
-  });
+  const { network, ownAddresses = () => [] } = options;
+  const own = new OwnMaster({ ...options, ownAddresses, caller });
+  const commandCall = ({ requestId, signal, span, retryForMs: timeoutMs = commandTimeoutMs }: RequestScope) => {
+    own.noteActivity();
+    return { timeoutMs, requestId, signal, span };
+  };
   let takesStaged = false;
   return {
     async execute(command, scope) {
@@ -132,16 +139,17 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
       );
       return answers.map(resultOf);
     },
-    queries: leaderQueries(QueryService, caller, timeoutMs),
+    queries: ownQueriesFirst(leaderQueries(QueryService, caller, timeoutMs), own, network),
     fleet: leaderQueries(FleetQueryService, caller, timeoutMs),
     control: leaderQueries(FleetControlService, caller, timeoutMs),
     history: leaderQueries(HistoryService, caller, timeoutMs),
     fsck: leaderQueries(FsckService, caller, timeoutMs),
     overview: leaderQueries(OverviewService, caller, timeoutMs),
     support: leaderQueries(SupportService, caller, timeoutMs),
-    watch: (fromIndex, signal) => watchFrom({ caller, network: options.network, fromIndex, signal }),
+    watch: (fromIndex, signal) => watchChanges({ caller, own, network }, fromIndex, signal),
+    stop: () => own.stop(),
     async *backup(recipient, signal) {
-      const client = options.network.client(BackupService, caller.leaderAddress());
+      const client = network.client(BackupService, caller.leaderAddress());
       for await (const { data } of client.backup(create(BackupRequestSchema, { recipient }), { signal })) yield data;
     },
   };
@@ -188,36 +196,38 @@ function leaderQueries<S extends DescService>(service: S, caller: LeaderCaller, 
   return methods as unknown as ServiceClient<S>;
 }
 
-interface WatchDeps {
-  readonly caller: LeaderCaller;
-  readonly network: Network;
-  readonly fromIndex: bigint;
-  readonly signal: AbortSignal;
-}
+/** The fields of queries and their answers that decide which master may be asked. */
+type QueryMessage = Message & { readonly atLeastIndex?: bigint; readonly snapshotId?: bigint };
 
-async function* watchFrom({ caller, network, fromIndex, signal }: WatchDeps): AsyncGenerator<WatchResponse> {
-  const address = caller.leaderAddress();
-  const stop = linkAbort(signal);
-  // Stop as soon as another master becomes the leader. If the old leader is paused or offline, it would take many
-  // seconds for the connection to break.
-  const stopListening = caller.onNewLeader(() => {
-    if (caller.leaderAddress() !== address) stop.abort();
-  });
-  try {
-    const request = create(WatchRequestSchema, { fromIndex });
-    for await (const message of network.client(WatchService, address).watch(request, { signal: stop.signal })) {
-      yield message;
-      // The master that is being watched is now a follower, which learns of changes later than the leader. End the
-      // stream, so that the caller connects to the new leader.
-      if (caller.leaderAddress() !== address) return;
-    }
-  } catch (error) {
-    if (signal.aborted) throw error;
-    if (stop.signal.aborted) return;
-    if (caller.leaderAddress() === address) caller.learn(undefined);
-    throw error;
-  } finally {
-    stopListening();
-    stop.release();
+/** The number of unfinished listings to remember. The leader itself keeps fewer snapshots. */
+const leaderSnapshotsMax = 64;
+
+/** Creates a client that tries the master on this machine for the queries that any master can answer. */
+function ownQueriesFirst(
+  atLeader: ServiceClient<typeof QueryService>,
+  own: OwnMaster,
+  network: Network,
+): ServiceClient<typeof QueryService> {
+  const methods = { ...atLeader } as unknown as Record<string, UnaryCall>;
+  /** The snapshots of the listings that the leader is answering. The other pages must come from the same snapshots. */
+  const leaderSnapshots = new Set<bigint | undefined>();
+  for (const [name, askLeader] of Object.entries(methods)) {
+    if (!isFollowerQuery(name)) continue;
+    const askOwn = (address: string, request: Message, options: CallOptions): Promise<Message> => {
+      const client = network.client(QueryService, address) as unknown as Record<string, UnaryCall>;
+      const call = { ...options, timeoutMs: Math.min(options.timeoutMs ?? Infinity, ownQueryTimeoutMs) };
+      return must(client[name], "a client has every method of its service")(request, call);
+    };
+    methods[name] = async (request: QueryMessage, options = {}) => {
+      // With `atLeastIndex`, any master would answer without a lease, even if it has been cut off for a long time.
+      const needsLeader = leaderSnapshots.delete(request.snapshotId) || (request.atLeastIndex ?? 0n) > 0n;
+      const ownAnswer = needsLeader ? undefined : await own.ask((address) => askOwn(address, request, options));
+      if (ownAnswer !== undefined) return ownAnswer;
+      const answer: QueryMessage = await askLeader(request, options);
+      if (answer.snapshotId !== undefined) leaderSnapshots.add(answer.snapshotId);
+      if (leaderSnapshots.size > leaderSnapshotsMax) leaderSnapshots.delete(leaderSnapshots.values().next().value);
+      return answer;
+    };
   }
+  return methods as unknown as ServiceClient<typeof QueryService>;
 }

@@ -175,8 +175,10 @@ export const program = defineProgram({
     const tracer = await openTracing({ ...ports, role: "gateway", name: values.name });
     cleanup.defer(() => tracer?.stop());
     let addresses: ReturnType<Gateway["addresses"]> = { masters: values.masters, gateways: [] };
+    let ownMasters: readonly string[] = [];
     const stopFollowing = followAddresses(values.addressesFile, ({ masters, gateways }) => {
       addresses = { masters: masters.map(({ address }) => address), gateways };
+      ownMasters = masters.filter(({ isOwn }) => isOwn).map(({ address }) => address);
     });
     cleanup.defer(stopFollowing);
     const enrolment = await openEnrolment(values, () => addresses.masters, ports);
@@ -209,6 +211,7 @@ export const program = defineProgram({
       network,
       busyMs: () => performance.eventLoopUtilization().active,
       addresses: () => addresses,
+      ownMasters: () => ownMasters,
       s3Listener: () => s3Listener,
       passwordHasher,
       setupLink: setupLinkOf(values, http),

@@ -97,6 +97,8 @@ export interface GatewayPorts extends Omit<GatewayDeps, "masters" | "bytes" | "a
   readonly supervisor?: Supervisor | undefined;
   /** If this is omitted, the gateway uses the master addresses from its configuration and knows no other gateways. */
   readonly addresses?: GatewayDeps["addresses"];
+  /** Returns the addresses of the masters on this machine. If this is omitted, every query goes to the leader. */
+  readonly ownMasters?: () => readonly string[];
   /** If it is undefined, even the replicas on this machine are read over the network. */
   readonly machine?: OwnMachine;
 }
@@ -106,8 +108,8 @@ export interface GatewayPorts extends Omit<GatewayDeps, "masters" | "bytes" | "a
  * production, HTTP and Connect are served on top of the result. The simulator calls the gateway directly.
  */
 export async function buildGateway(config: GatewayConfig, ports: GatewayPorts): Promise<Gateway> {
-  const { addresses = () => ({ masters: config.masterAddresses, gateways: [] }) } = ports;
-  const masters = createMasterClient({ ...ports, addresses: () => addresses().masters });
+  const { addresses = () => ({ masters: config.masterAddresses, gateways: [] }), ownMasters = () => [] } = ports;
+  const masters = createMasterClient({ ...ports, addresses: () => addresses().masters, ownAddresses: ownMasters });
   const bytes = createFileBytes({ ...ports, masters, owner: config.name });
   const { network, supervisor } = ports;
   const localNodes = createLocalNodes(supervisor === undefined ? undefined : { network, supervisor });
@@ -181,6 +183,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       statusFeed.stop();
       await feed.stop();
       await Promise.all([accounts, compaction.stop(), emails.stopped(), failures.stop()]);
+      masters.stop();
     },
   };
 }

@@ -59,7 +59,7 @@ export function assemble(core: Core): MasterDeps {
   const { config, ports, store, digests, stateMachine } = core;
   const { timers, logger, metrics } = ports;
   const common = createCommon(core);
-  const { clusterClock, clock, leadership, observer, machines, staging, rollbackGuard } = common;
+  const { clusterClock, leadership, observer, machines, staging, rollbackGuard } = common;
   const joinGate = createJoinGate(config.joinSecret);
   const masterAddresses = () => listMembers(config, core.raft).map(({ address }) => address);
   const fleet = createFleet({ ...common, store, digests, joinGate, masterAddresses, timers, logger });
@@ -72,7 +72,7 @@ export function assemble(core: Core): MasterDeps {
   const reserveBytes = config.diskReserveBytes ?? masterReserveBytesDefault;
   const guard = new DiskGuard({ ...ports, path: config.data, reserveBytes });
   const { auditor, upkeep } = checkTables(core, guard, common);
-  const views = viewMasters(core, { clock, clocks, guard, auditor });
+  const views = viewMasters(core, { ...common, clocks, guard, auditor });
   const sendCommand: Fleet["sendCommand"] = (nodeId, command) => fleet.sendCommand(nodeId, command);
   const parts: Parts = { joinGate, fleet, sendCommand, feed, progress, fleetProgress, clocks, guard, views };
   const { controllers, search } = assembleControllers(core, common, parts);
@@ -197,6 +197,7 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   const submit: Submitter["submit"] = (submission) => submitter.submit(submission);
   const rollbackGuard = new RollbackGuard({ ...ports, raft, store, stateMachine, submit });
   const isHolding = (): boolean => rollbackGuard.isHolding;
+  raft.grantLeasesWhile(() => !isHolding());
   const submitter: CommandHandler = new CommandHandler({
     isHolding,
     commitTimes,

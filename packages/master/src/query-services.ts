@@ -38,13 +38,19 @@ interface QueryDeps extends Omit<Common, "submitter"> {
 interface MasterViews {
   readonly self: () => ReturnType<typeof masterToWire>;
   readonly masters: MasterList;
+  /**
+   * Whether this master may answer reads as a follower. It may not while it doubts its own tables, or before it has
+   * compared its clock, on which the expiry of links and sessions depends.
+   */
+  readonly mayReadAsFollower: () => boolean;
 }
 
 /** Creates the views that queries and controllers share. */
 export function viewMasters(
   { config, store, raft, tables: { repaired } }: Core,
-  { clock, clocks, guard, auditor }: Pick<QueryDeps, "clock" | "clocks" | "guard"> & Pick<MasterDeps, "auditor">,
+  deps: Pick<QueryDeps, "clock" | "clusterClock" | "clocks" | "guard" | "rollbackGuard"> & Pick<MasterDeps, "auditor">,
 ): MasterViews {
+  const { clock, clusterClock, clocks, guard, rollbackGuard, auditor } = deps;
   const { self: own, peers } = masterNames(config, raft);
   const tables = readerOf(store);
   const self: MasterViews["self"] = () => {
@@ -58,8 +64,12 @@ export function viewMasters(
       isStateDisputed: auditor.isDisputed,
     });
   };
-  return { self, masters: createMasterList({ clock, self, peers, clocks, raft }) };
+  const mayReadAsFollower = (): boolean =>
+    config.hasLease !== false && clusterClock.isCompared && !auditor.isDisputed && !rollbackGuard.isHolding;
+  return { self, masters: createMasterList({ clock, self, peers, clocks, raft }), mayReadAsFollower };
 }
+
+const nothingObserved = new Map<never, never>();
 
 function queryService(core: Core, deps: QueryDeps & MasterViews, clusterStatus: ClusterStatus): ServedService {
   const { config, ports, store } = core;
@@ -68,7 +78,8 @@ function queryService(core: Core, deps: QueryDeps & MasterViews, clusterStatus: 
     ...deps,
     snapshots: deps.listings,
     machine: ports.clock,
-    rankPlaces: createPlaceRanker(() => deps.observer.observedNodes()),
+    // A follower hears nothing from the nodes. It relies on the log, which says which nodes are offline.
+    rankPlaces: createPlaceRanker(() => (core.raft.isLeader() ? deps.observer.observedNodes() : nothingObserved)),
     hasUnreadableChunks: cached(
       ports.clock,
       async () => unreadableSets(readerOf(store), await core.copySets.sets()).length > 0,

@@ -308,6 +308,8 @@ export interface RaftNode {
    * read.
    */
   canReadLocally(): boolean;
+  /** Whether this node has the role of the leader. This is cheaper than `status()`. */
+  isLeader(): boolean;
   /**
    * Resolves when a linearizable read may be answered from this follower's state (ADR 93). The call waits briefly if
    * the log has entries that are not applied yet. Throws `notLeader`, with the leader's address if known, if the read

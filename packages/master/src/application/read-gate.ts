@@ -7,12 +7,15 @@ export interface ReadRequest {
   /** The master may answer as soon as it has applied this index. The value 0 requests a linearizable read instead. */
   readonly atLeastIndex: number;
   readonly signal: AbortSignal;
+  /** Set if the read needs only the tables, so that a follower may answer it under a lease. */
+  readonly allowsFollower?: boolean;
 }
 
 /**
  * Decides when the applied state may be read. While the leader holds its lease, reads proceed immediately. Otherwise,
  * concurrent linearizable reads share a ReadIndex round. A read that arrives during a round waits for the next round,
- * because the current round may have obtained its index before the read began.
+ * because the current round may have obtained its index before the read began. A follower answers only the reads that
+ * allow it, and only under its own lease (ADR 93).
  */
 export class ReadGate {
   private readonly raft: RaftNode;
@@ -38,7 +41,9 @@ export class ReadGate {
       await this.raft.waitApplied(request.atLeastIndex as LogIndex, request.signal);
       return;
     }
-    if (!this.raft.canReadLocally()) await untilAborted(this.round(), request.signal);
+    if (this.raft.canReadLocally()) return;
+    if (request.allowsFollower === true && !this.raft.isLeader()) return this.raft.readAsFollower();
+    await untilAborted(this.round(), request.signal);
   }
 
   private round(): Promise<number> {

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, phrase } from "@holdfast/base";
+import { isFollowerQuery } from "@holdfast/client";
 import type { FoundEntry, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -45,6 +46,8 @@ import type { ListingSnapshots } from "./listing-snapshots.ts";
 export interface QueryServiceOptions {
   readonly raft: RaftNode;
   readonly gate: ReadGate;
+  /** Whether this master may use a follower lease at the moment. */
+  readonly mayReadAsFollower: () => boolean;
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly scheduler: ClientScheduler;
@@ -87,7 +90,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     [...queryRules].map(([method, rules]) => [
       method,
       async (request: Read, context: CallContext) => {
-        await untilFresh(options, request, context.signal);
+        await untilFresh(options, method, request, context);
         const call = { client: clientOfPrincipal(request.principal), context };
         if (request.isListing === true) return answerListing(options, request, call);
         const slicesOn = (on: TableReader) => slicesOf(options, on, { method, request });
@@ -99,33 +102,38 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
       },
     ]),
   ) as unknown as Pick<ServiceHandlers<typeof QueryService>, DeclaredQuery>;
-  const catchUp = (request: Read, { signal }: CallContext) => untilFresh(options, request, signal);
+  const catchUp = (method: keyof typeof QueryService.method, context: CallContext, request: Read = {}) =>
+    untilFresh(options, method, request, context);
   return serve(QueryService, {
     ...declared,
-    search: (request, context) =>
-      answerSearch(options, request, context, (asker) => search(tables, options.names, request, asker)),
-    judgeHits: (request, context) =>
-      answerSearch(options, request, context, (asker) => judgeHits(tables, options.names, request, asker)),
+    async search(request, context) {
+      await catchUp("search", context, request);
+      return answerSearch(options, request, context, (asker) => search(tables, options.names, request, asker));
+    },
+    async judgeHits(request, context) {
+      await catchUp("judgeHits", context, request);
+      return answerSearch(options, request, context, (asker) => judgeHits(tables, options.names, request, asker));
+    },
     async listFileVersions(request, context) {
-      await catchUp({}, context);
+      await catchUp("listFileVersions", context);
       return listFileVersions(options.store, request);
     },
     async listSparsePacks(request, context) {
-      await catchUp({}, context);
+      await catchUp("listSparsePacks", context);
       return listSparsePacks(tables, request, options);
     },
     async findDamagedPack(request, context) {
-      await catchUp({}, context);
+      await catchUp("findDamagedPack", context);
       return findDamagedPack(options.store, request, options.rankPlaces);
     },
     async listAccountHistory(request, context) {
-      await catchUp(request, context);
+      await catchUp("listAccountHistory", context, request);
       const { index, nowMs } = contextOf(options, tables);
       const incidents = incidentsOf(tables, requestInteger(request.userId, "user_id"), nowMs);
       return messageOf(ListAccountHistoryResponseSchema, { incidents, index: Number(index) });
     },
     async listEvents(request, context) {
-      await catchUp({}, context);
+      await catchUp("listEvents", context);
       return inSlices(listEvents(tables, request), { pause: options.pause, signal: context.signal });
     },
     getSealingKeys: async () => {
@@ -148,7 +156,6 @@ async function answerSearch<A extends { readonly entries: readonly FoundEntry[] 
   context: CallContext,
   slicesFor: (asker: Asker) => Slices<A>,
 ): Promise<A> {
-  await untilFresh(options, request, context.signal);
   const call = { client: clientOfPrincipal(request.principal), context };
   const found = await options.scheduler.run("longQuery", call, () => {
     const principal = principalFromWire(request.principal, request, () => searchAccess);
@@ -220,8 +227,10 @@ async function answerListing(options: QueryServiceOptions, request: Read, call: 
   return scheduler.run("longQuery", call, () => snapshots.read(call.client, request.snapshotId, readPage));
 }
 
-function untilFresh({ gate }: QueryServiceOptions, { atLeastIndex = 0n }: Read, signal: AbortSignal): Promise<void> {
-  return gate.pass({ atLeastIndex: requestInteger(atLeastIndex, "at_least_index"), signal });
+function untilFresh(options: QueryServiceOptions, method: string, request: Read, context: CallContext): Promise<void> {
+  const atLeastIndex = requestInteger(request.atLeastIndex ?? 0n, "at_least_index");
+  const allowsFollower = isFollowerQuery(method) && options.mayReadAsFollower();
+  return options.gate.pass({ atLeastIndex, signal: context.signal, allowsFollower });
 }
 
 function contextOf({ clock, rankPlaces, freeBytes }: QueryServiceOptions, tables: TableReader): QueryContext {
@@ -272,6 +281,7 @@ function masterStatus(options: QueryServiceOptions, tables: TableReader): GetMas
     master: options.self(),
     leaderId: status.leader ?? 0,
     isReadyLeader: status.isReadyLeader,
+    isCurrent: options.raft.isCurrent() && (status.isReadyLeader || options.mayReadAsFollower()),
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
     stateHash: progress.stateHash,
     clockMs: BigInt(Math.floor(options.machine.wallMs())),

@@ -27,7 +27,7 @@ export class MemoryRaft implements RaftNode {
   private readonly held: (() => void)[] = [];
   private applying: Promise<void> = Promise.resolve();
   private isHolding = false;
-  private isLeader = true;
+  private isLeading = true;
   private term = 1;
   private lastIndex: number;
   private skippedCount = 0;
@@ -41,7 +41,7 @@ export class MemoryRaft implements RaftNode {
   start(): void {}
 
   async propose(data: Uint8Array): Promise<ProposeOutcome> {
-    if (!this.isLeader) return { kind: "notLeader", leader: 2 as PeerId };
+    if (!this.isLeading) return { kind: "notLeader", leader: 2 as PeerId };
     const failure = this.failures.shift();
     if (failure === "notLeader") return { kind: "notLeader", leader: 2 as PeerId };
     if (failure === "overloaded" || failure === "superseded" || failure === "unknown") return { kind: failure };
@@ -62,13 +62,17 @@ export class MemoryRaft implements RaftNode {
   async readIndex(): Promise<LogIndex> {
     this.readIndexCount += 1;
     await this.applying;
-    if (!this.isLeader)
+    if (!this.isLeading)
       throw new HoldfastError("notLeader", "This master does not lead.", { leaderAddress: "master-2:1" });
     return this.stateMachine.appliedIndex();
   }
 
   canReadLocally(): boolean {
     return false;
+  }
+
+  isLeader(): boolean {
+    return this.status().role === "leader";
   }
 
   async readAsFollower(): Promise<void> {
@@ -105,15 +109,15 @@ export class MemoryRaft implements RaftNode {
     const appliedIndex = this.stateMachine.appliedIndex();
     return {
       id: 1 as PeerId,
-      role: this.isLeader ? "leader" : "follower",
+      role: this.isLeading ? "leader" : "follower",
       term: this.term as Term,
-      leader: (this.isLeader ? 1 : 2) as PeerId,
+      leader: (this.isLeading ? 1 : 2) as PeerId,
       commitIndex: appliedIndex,
       appliedIndex,
       lastIndex: this.lastIndex as LogIndex,
       firstIndex: 1 as LogIndex,
       snapshotIndex: 0 as LogIndex,
-      isReadyLeader: this.isLeader,
+      isReadyLeader: this.isLeading,
       logBytes: 0,
       missingEntries: 0,
       joinState: "member",
@@ -159,7 +163,7 @@ export class MemoryRaft implements RaftNode {
 
   /** Makes another master the leader. Held proposals are lost. */
   loseLeadership(): void {
-    this.isLeader = false;
+    this.isLeading = false;
     this.term += 1;
     this.lastIndex = this.stateMachine.appliedIndex();
     this.release();
@@ -167,7 +171,7 @@ export class MemoryRaft implements RaftNode {
 
   /** Makes this master the leader of a new term. */
   gainLeadership(): void {
-    this.isLeader = true;
+    this.isLeading = true;
     this.term += 1;
   }
 

@@ -24,6 +24,7 @@ export function queryServiceOf(master: TestMaster): ServedService {
     hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }], listDigests: () => [] },
     names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),
     gate: new ReadGate(raft),
+    mayReadAsFollower: () => true,
     self: () => create(MasterSchema, { name: "master-1" }),
     planInPlace: () => ({ isLowOnSpace: false, packId: undefined, blockedBytes: 0 }),
     rankPlaces: (_tables, nodeIds) => nodeIds.map((nodeId) => ({ nodeId, address: `node-${nodeId}:1` })),

@@ -76,6 +76,11 @@ export class Lease {
     this.#promisedMs = options.clock.monotonicMs();
   }
 
+  /** Whether this node was the leader at the end of the last turn. */
+  get isLeader(): boolean {
+    return this.#term !== undefined;
+  }
+
   /** Whether this node must neither vote nor campaign now, except in a transfer of leadership. */
   get isBound(): boolean {
     const { clock, promiseMs } = this.#options;

@@ -89,6 +89,10 @@ export class LocalRaftNode implements RaftNode {
     return this.#loop.isRunning && (lease.index() ?? Infinity) <= applied.value;
   }
 
+  isLeader(): boolean {
+    return this.#loop.isRunning && this.#loop.deps.lease.isLeader;
+  }
+
   async readAsFollower(): Promise<void> {
     this.#requireRunning();
     const isAnswered = await this.#loop.deps.holder.read();

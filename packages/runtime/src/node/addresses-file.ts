@@ -6,8 +6,8 @@ import { Semaphore } from "../semaphore.ts";
 
 /** Content of `addresses.json`, which a supervisor keeps up to date for the processes of its machine. */
 export interface ClusterAddresses {
-  /** Each address has the form host:port. */
-  readonly masters: readonly { readonly id: number; readonly address: string }[];
+  /** Each address has the form host:port. `isOwn` is set for the masters that run on this machine. */
+  readonly masters: readonly { readonly id: number; readonly address: string; readonly isOwn?: true }[];
   /** URLs of the gateways that other machines can reach. */
   readonly gateways: readonly string[];
 }

@@ -73,9 +73,15 @@ export function addressesFileOf(dataPath: string): string {
   return path.join(dataPath, "addresses.json");
 }
 
-/** Durably stores `addresses.json`. */
-export function writeAddresses(dataPath: string, { masters, gateways }: ClusterAddresses): Promise<void> {
-  const sorted = masters.map(({ id, address }) => ({ id, address })).sort((left, right) => left.id - right.id);
+/** Durably stores `addresses.json`. `ownIds` are the masters that run on this machine. */
+export function writeAddresses(
+  dataPath: string,
+  { masters, gateways }: ClusterAddresses,
+  ownIds: readonly number[] = [],
+): Promise<void> {
+  const sorted = masters
+    .map(({ id, address }) => ({ id, address, ...(ownIds.includes(id) && { isOwn: true }) }))
+    .sort((left, right) => left.id - right.id);
   return writeIfChanged(addressesFileOf(dataPath), { masters: sorted, gateways });
 }
 

@@ -184,6 +184,11 @@ export const defectBank: readonly PlantedDefect[] = [
     ],
   },
   {
+    name: "followerReadsWithoutLease",
+    what: "a follower answers reads without a lease",
+    patches: [inMaster("application/read-gate.ts", "this.raft.readAsFollower()", "undefined")],
+  },
+  {
     name: "digestUnchecked",
     what: "a master does not compare its rows with their digest",
     patches: [inMaster("application/checked-store.ts", "equalBytes(found.encode(), stored)", "true")],

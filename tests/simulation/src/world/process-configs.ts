@@ -150,5 +150,8 @@ export function gatewayOf(id: number, shape: WorldShape, ports: HostPorts): [Gat
     sessionCache: { ...defaultGatewayConfig.sessionCache, freshMsMax: 1_500, staleMsMax: sessionStaleMsMax },
   };
   const setupLink = { publish: async () => undefined, withdraw: async () => undefined };
-  return [config, { ...quietPorts(ports), passwordHasher: createMemoryPasswordHasher(), setupLink }];
+  // Each gateway reads at a different master. That master has its own machine here, so it can also fail on its own.
+  const own = addressesOf(shape).slice(id - 1, id);
+  const passwordHasher = createMemoryPasswordHasher();
+  return [config, { ...quietPorts(ports), passwordHasher, setupLink, ownMasters: () => own }];
 }
