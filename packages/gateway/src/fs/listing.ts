@@ -54,8 +54,8 @@ const attemptsMax = 3;
 const unpackedEntriesMax = 200;
 
 /**
- * Implements `FileSystem.list`. The leader reads all pages from one snapshot, and the gateway fetches them ahead of the
- * client. As a result, the leader can release the snapshot early even if the client is slow, and a listing can restart
+ * Implements `FileSystem.list`. A master reads all pages from one snapshot, and the gateway fetches them ahead of the
+ * client. As a result, the master can release the snapshot early even if the client is slow, and a listing can restart
  * after a leader change without the client noticing.
  */
 export async function* listFolder(
@@ -100,7 +100,7 @@ export async function* listFolder(
 }
 
 /**
- * Marks the error that ends a listing when the leader's snapshot was lost and the folder has changed in the meantime.
+ * Marks the error that ends a listing when the master's snapshot was lost and the folder has changed in the meantime.
  */
 const interrupted = Symbol("interrupted");
 
