@@ -6,7 +6,15 @@ import { readMetric, waitFor } from "@holdfast/tests-conformance";
 import { internalErrorsInLog } from "../verify/internal-errors.ts";
 import type { CheckedCluster, UnexpectedExit } from "./checked-cluster.ts";
 import type { ClusterDriver } from "./cluster-driver.ts";
-import { clockFileOf, type ClusterShape, joinSecretFileOf, planProcess, processNames, roleOf } from "./cluster-plan.ts";
+import {
+  addressesFileOf,
+  clockFileOf,
+  type ClusterShape,
+  joinSecretFileOf,
+  planProcess,
+  processNames,
+  roleOf,
+} from "./cluster-plan.ts";
 import { ContainerDriver } from "./container-driver.ts";
 import { clearLeftovers, clusterFolderPrefix } from "./leftovers.ts";
 import { ProcessDriver } from "./process-driver.ts";
@@ -81,6 +89,12 @@ export class ChaosCluster implements CheckedCluster {
     const driver = await (options.driver === "container" ? ContainerDriver.create(names) : ProcessDriver.create(names));
     const cluster = new ChaosCluster(shape, driver, disks);
     try {
+      for (const gateway of cluster.ofRole("gateway")) {
+        // The file has its own folder, because the gateway watches that folder for changes.
+        const { file, text } = addressesFileOf(shape, gateway, (name) => driver.endpoint(name));
+        await mkdir(path.dirname(file));
+        await writeFile(file, text);
+      }
       await Promise.all(names.map((name) => cluster.startProcess(name)));
       await cluster.waitUntilReady();
     } catch (error) {

@@ -48,6 +48,20 @@ export function joinSecretFileOf(shape: ClusterShape): string {
   return path.join(shape.basePath, "run", "join.secret");
 }
 
+/**
+ * Returns the path and content of a gateway's `addresses.json`. Each gateway treats the master with the same number as
+ * the master on its own machine, so that followers answer reads.
+ */
+export function addressesFileOf(shape: ClusterShape, gateway: string, endpointOf: Endpoints) {
+  const masters = addressesOfMasters(shape, endpointOf).map((address, index) => ({
+    id: index + 1,
+    address,
+    isOwn: gateway === `gateway-${index + 1}`,
+  }));
+  const file = path.join(shape.basePath, "run", `${gateway}-addresses`, "addresses.json");
+  return { file, text: JSON.stringify({ masters, gateways: [] }) };
+}
+
 /** Returns how to start a process. `endpointOf` returns the addresses of the others. */
 export function planProcess(shape: ClusterShape, name: string, endpointOf: (name: string) => Endpoint): ProcessPlan {
   const role = roleOf(name);
@@ -119,5 +133,6 @@ function gatewayParameters(shape: ClusterShape, name: string, endpointOf: Endpoi
   return [
     ...["--name", name, "--host", host, "--port", String(port)],
     ...["--masters", addressesOfMasters(shape, endpointOf).join(",")],
+    ...["--addresses-file", addressesFileOf(shape, name, endpointOf).file],
   ];
 }

@@ -1,0 +1,48 @@
+import { create } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/content";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetClusterStatusRequestSchema, GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
+import { GetUsageRequestSchema } from "@holdfast/proto/master/v1/usage";
+import { expect, test } from "vitest";
+import { clusterOf, userOf, writeFile } from "../test/sim-files.ts";
+import { addressOf } from "../test/sim-masters.ts";
+import { principalOfUser } from "./testing/wire-principal.ts";
+
+test("a follower answers reads of the tables under a lease, and none once it is cut off", async () => {
+  const { cluster, nodes } = await clusterOf(1, 3);
+  const { world, network } = cluster;
+  const user = await userOf(cluster);
+  const principal = principalOfUser(user);
+  const leader = await cluster.leader();
+  const followerId = must(
+    cluster.ids.find((id) => id !== leader.id),
+    "there are three masters",
+  );
+  const follower = cluster.client.client(QueryService, addressOf(followerId));
+  const outcome = <T>(answer: Promise<T>) =>
+    world.settle(
+      answer.catch((error: unknown) => error),
+      200,
+    );
+  const layoutOf = (entryId: bigint) =>
+    outcome(follower.getFileLayout(create(GetFileLayoutRequestSchema, { entryId, principal })));
+  const status = () => outcome(follower.getMasterStatus(create(GetMasterStatusRequestSchema)));
+  const refusal = { kind: "notLeader", leaderAddress: addressOf(leader.id) };
+  await world.runFor(1500);
+
+  expect(await layoutOf(1n), "the first read asks for the lease").toMatchObject(refusal);
+  await world.runFor(200);
+  const { entryId } = await writeFile(cluster, nodes, { ...user, name: "a" });
+  const place = expect.objectContaining({ address: expect.any(String) });
+  expect(await layoutOf(entryId)).toMatchObject({ chunks: [{ places: expect.arrayContaining([place]) }] });
+  expect(await status()).toMatchObject({ isCurrent: true });
+  expect(await outcome(follower.getUsage(create(GetUsageRequestSchema, { principal })))).toMatchObject(refusal);
+  expect(await outcome(follower.getClusterStatus(create(GetClusterStatusRequestSchema)))).toMatchObject(refusal);
+
+  for (const id of cluster.ids) if (id !== followerId) network.block(`master-${id}`, `master-${followerId}`);
+  const later = await writeFile(cluster, nodes, { ...user, name: "b" });
+  expect(await layoutOf(later.entryId)).toMatchObject({ kind: "notLeader" });
+  await world.runFor(250);
+  expect(await status()).toMatchObject({ isCurrent: false });
+});
