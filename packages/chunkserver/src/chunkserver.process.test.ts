@@ -1,5 +1,6 @@
 import { execFileSync, spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -7,11 +8,16 @@ import { join } from "node:path";
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
-import { ChunkControlService, ChunkDataService, StatChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
+import {
+  ChunkControlService,
+  ChunkDataService,
+  ReadChunkRequestSchema,
+  StatChunkRequestSchema,
+} from "@holdfast/proto/chunk/v1/chunk";
 import type { Network } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, inject, it } from "vitest";
 import { sampleBytes } from "./store/chunk-store.contract.ts";
 import { FakeLeader } from "./testing/fake-leader.ts";
 import { chunkFrames } from "./testing/chunk-frames.ts";
@@ -106,6 +112,30 @@ afterEach(async () => {
 });
 
 describe("the chunkserver process", () => {
+  // `threads.io.test.ts` in packages/rpc is the cheaper test of connections on threads.
+  it.runIf(inject("isSoak"))("stores every byte of a long series of large writes, which moves to threads", async () => {
+    const nodes = [await startNode("a"), await startNode("b"), await startNode("c")];
+    const source = randomBytes(5 * mebibyte);
+    const bytesOf = (chunkId: number) => source.subarray(chunkId, chunkId + 4 * mebibyte);
+    const lanes = [0, 1, 2, 3].map((lane) => Array.from({ length: 20 }, (_, index) => 1 + lane + 4 * index));
+    const eachChunk = (work: (chunkId: number) => Promise<void>) =>
+      Promise.all(
+        lanes.map(async (chunkIds) => {
+          for (const chunkId of chunkIds) await work(chunkId);
+        }),
+      );
+    const acknowledged = new Map<number, number[]>();
+    await eachChunk(async (chunkId) => void acknowledged.set(chunkId, await write(chunkId, bytesOf(chunkId), nodes)));
+    expect(Math.min(...[...acknowledged.values()].map(({ length }) => length))).toBe(3);
+    for (const { address } of nodes)
+      await eachChunk(async (chunkId) => {
+        const request = create(ReadChunkRequestSchema, { clusterId: "c1", chunkId: BigInt(chunkId), generation: 1 });
+        const frames: Uint8Array[] = [];
+        for await (const { data } of network.client(ChunkDataService, address).readChunk(request)) frames.push(data);
+        expect(Buffer.concat(frames).equals(bytesOf(chunkId))).toBe(true);
+      });
+  });
+
   it("keeps what it acknowledged through kill -9 in the middle of writes, and writes continue on the other nodes", async () => {
     const nodes = [await startNode("a"), await startNode("b"), await startNode("c")];
     const acknowledged = new Map<number, number[]>();

@@ -37,6 +37,7 @@ export class ChunkReceiver {
   /** Wraps `#write` if the sender runs version 0.1.0, and will therefore state only a SHA-256. */
   #hashedWrite: HashedWrite | undefined;
   #localError: HoldfastError | undefined;
+  #areAllDurable = true;
 
   constructor(options: ChunkReceiverOptions, acks: AsyncQueue<WriteChunkResponse>) {
     this.#options = options;
@@ -54,6 +55,8 @@ export class ChunkReceiver {
       await this.#commit(trailer);
       span?.end(this.#localError?.kind);
       await this.#forwarder?.finished();
+      // After a failure, the disk or the next node's connection may still be reading the data.
+      if (this.#areAllDurable) context.freeRequests?.();
     } catch (error) {
       this.#forwarder?.abort();
       throw error;
@@ -138,6 +141,7 @@ export class ChunkReceiver {
   /** Holds an acknowledgement back briefly, so that all acknowledgements of the chain are sent in one packet. */
   #queueAck(ack: WriteChunkResponse): void {
     const { timers, forwardLimits } = this.#options;
+    this.#areAllDurable &&= ack.isDurable;
     this.#pendingAcks.push(ack);
     this.#ackTimer ??= timers.after(forwardLimits.ackDelayMs, () => this.#sendAcks());
   }

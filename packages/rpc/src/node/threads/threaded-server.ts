@@ -14,6 +14,8 @@ import { LinkFlow, ThreadLink, type LinkedCall } from "./thread-link.ts";
 
 /** Older announcements are forgotten if more than this many are waiting for their connections. */
 const announcementsMax = 256;
+/** `freeRequests` leaves smaller messages to the garbage collector. */
+const freedBytesMin = 256 * 1024;
 
 /**
  * Serves the connections for file data of one listener on threads (ADR 94). Their calls are still authorised and
@@ -81,6 +83,8 @@ class ThreadedServerCall implements RemoteCall, LinkedCall {
   readonly #callId: number;
   readonly #flow: LinkFlow;
   readonly #controller = new AbortController();
+  /** The large requests. Each has a buffer of its own, which the thread has transferred. */
+  readonly #buffers: WeakRef<ArrayBuffer>[] = [];
   #isEnded = false;
 
   constructor(link: ThreadLink, { callId, requestId, traceparent, peer, tlsPeer }: Arrival) {
@@ -98,9 +102,15 @@ class ThreadedServerCall implements RemoteCall, LinkedCall {
     return this.#controller.signal;
   }
 
+  readonly freeRequests = (): void => {
+    for (const buffer of this.#buffers.splice(0)) buffer.deref()?.transfer(0);
+  };
+
   async receive(): Promise<Uint8Array | undefined> {
     const message = await this.#flow.inbox.take();
     if (message === undefined && this.#flow.isClosed) throw callerGone();
+    if (message !== undefined && message.length >= freedBytesMin)
+      this.#buffers.push(new WeakRef(message.buffer as ArrayBuffer));
     return message;
   }
 

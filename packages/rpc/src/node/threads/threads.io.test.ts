@@ -106,6 +106,20 @@ describe.runIf(hasThreads)("connections on threads", () => {
     expect(isAligned(must(received[6], "all frames arrived"))).toBe(true);
   });
 
+  test("a handler can free its large requests", async () => {
+    const received: Uint8Array[] = [];
+    const { data, heatUp } = await start({
+      async *writeChunk(requests, { freeRequests }) {
+        for await (const { frame } of requests) if (frame.case === "data") received.push(frame.value);
+        freeRequests?.();
+        yield create(WriteChunkResponseSchema);
+      },
+    });
+    await heatUp();
+    await collect(data.writeChunk(Readable.from([32, mib].map((length) => dataFrame(new Uint8Array(length))))));
+    expect(received.map(({ length }) => length)).toEqual([32, 0]);
+  });
+
   test("only the announced connection moves to a thread, and small calls do not use it", async () => {
     const { network, listener, data, callCount, threadedAcceptCount, heatUp } = await start();
     await heatUp();
