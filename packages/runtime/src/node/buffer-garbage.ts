@@ -1,6 +1,6 @@
 /**
- * Frees short-lived buffers sooner than V8 would. V8 lets about 64 MiB of them pile up in each thread, and does not
- * react at all to buffers that other threads transfer to it. This class has no effect without `--expose-gc`, which is
+ * Frees short-lived buffers sooner than V8 would. V8 lets about 64 MiB of them pile up in each thread, and even more
+ * if other threads have transferred them to it. This class has no effect without `--expose-gc`, which is
  * one of the `bulkOptions`.
  */
 export class BufferGarbage {
