@@ -37,7 +37,11 @@ function hurriedTimers() {
   const track = (kind: "after" | "every") => (delayMs: number, callback: () => void) => {
     const timer = real[kind](delayMs, callback);
     if (delayMs >= 5_000) pending.set(callback, delayMs);
-    return { cancel: () => void (pending.delete(callback), timer.cancel()) };
+    const cancel = (): void => {
+      pending.delete(callback);
+      timer.cancel();
+    };
+    return { cancel };
   };
   const timers: Timers = { ...real, after: track("after"), every: track("every") };
   const fire = (delayMs: number): void => {
