@@ -151,6 +151,8 @@ export class MessageChannel implements BorrowingSender {
       return;
     }
     if (this.#unreadBytes > unreadBytesMax) this.#stream.pause();
+    // Asking for more data here saves the stream from scheduling a callback for that after every frame.
+    else this.#stream.read(0);
     if (this.#messages.length > 0) this.#wakeReceiver?.();
   }
 

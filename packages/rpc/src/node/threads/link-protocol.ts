@@ -8,7 +8,7 @@
 import type { BoundSocket, Socket } from "node:net";
 import type { MessagePort } from "node:worker_threads";
 import type { HoldfastError } from "@holdfast/base";
-import type { Timer, Timers } from "@holdfast/runtime";
+import type { Timers } from "@holdfast/runtime";
 import type { IncomingCall, OpenCall } from "../../binding/call.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { fromWireError, toWireError, type WireError } from "../../errors/wire-error.ts";
@@ -129,7 +129,6 @@ export class Outbox<T> {
   readonly #timers: Timers;
   readonly #items: T[] = [];
   readonly #transferred: ArrayBuffer[] = [];
-  #flushing: Timer | undefined;
 
   constructor(port: MessagePort, timers: Timers) {
     this.#port = port;
@@ -140,9 +139,7 @@ export class Outbox<T> {
   add(item: T, transferred?: ArrayBuffer): void {
     this.#items.push(item);
     if (transferred !== undefined) this.#transferred.push(transferred);
-    this.#flushing ??= this.#timers.after(0, () => {
-      this.#flushing = undefined;
-      this.#port.postMessage(this.#items.splice(0), this.#transferred.splice(0));
-    });
+    if (this.#items.length === 1)
+      this.#timers.after(0, () => this.#port.postMessage(this.#items.splice(0), this.#transferred.splice(0)));
   }
 }
