@@ -16,12 +16,9 @@ const firstSeeds: Readonly<Record<string, number>> = {
   leaseOutlivesHandover: 3,
   leaseFromAnswer: 11,
   leaseTooLong: 7,
-  followerLeaseFromGrant: 38,
-  followerLeaseSurvivesSuspension: 8,
   grantorIgnoresDrift: 4,
-  transferIgnoresHolders: 2,
-  grantOutlastsOwnLease: 14,
-  grantorVotes: 16,
+  grantOutlastsOwnLease: 10,
+  grantorVotes: 11,
   membershipSurvivesSnapshot: 42,
 };
 

@@ -2,8 +2,9 @@ import { withPlanted } from "@holdfast/tests-defects";
 import { runRandomly } from "../../src/testing/random-run.ts";
 import type { ExploreBounds } from "../exhaustive/bounds.ts";
 import { Explorer, ExploreViolation } from "../exhaustive/explorer.ts";
-import { followerLeaseKinds, leaseKinds } from "../vopr/fault-plan.ts";
+import { followerLeaseKinds, leaseKinds, type FollowerLeaseKind } from "../vopr/fault-plan.ts";
 import { runVopr } from "../vopr/vopr-run.ts";
+import { faultOfBug } from "./follower-lease-bugs.ts";
 import { scenarios } from "./scenarios.ts";
 
 /**
@@ -44,11 +45,13 @@ export const unitOf: Readonly<Record<FinderName, string>> = {
 interface Search {
   readonly firstSeed: number;
   readonly effort?: number;
+  /** Limits the finder "followerLease" to one kind of fault. */
+  readonly fault?: FollowerLeaseKind | undefined;
 }
 
 /** Searches for a planted bug, starting with the given seed. Returns undefined if the bug is not found. */
 export function find(bug: string, finder: FinderName, options: Search): Promise<Found | undefined> {
-  return withPlanted(bug, () => search(finder, options));
+  return withPlanted(bug, () => search(finder, { ...options, fault: faultOfBug[bug] }));
 }
 
 /** Searches without planting a bug. */
@@ -60,7 +63,8 @@ export async function search(finder: FinderName, options: Search): Promise<Found
     const seed = options.firstSeed + tried - 1;
     const run = (): unknown => {
       if (finder === "random") return runRandomly({ seed, rounds: 500, hasMembershipChanges: seed % 2 === 0 });
-      if (finder === "followerLease") return runVopr(seed, { kinds: followerLeaseKinds });
+      if (finder === "followerLease")
+        return runVopr(seed, { kinds: options.fault ? [options.fault] : followerLeaseKinds });
       return runVopr(seed, finder === "lease" ? { kinds: leaseKinds } : {});
     };
     const found = await failureOf(run, tried);

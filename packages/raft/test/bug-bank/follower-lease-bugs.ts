@@ -1,4 +1,5 @@
 import type { Patch } from "@holdfast/tests-defects";
+import type { FollowerLeaseKind } from "../vopr/fault-plan.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 
 const inFile =
@@ -15,6 +16,15 @@ const bug = (name: string, about: string, ...patches: Patch[]): PlantedBug => ({
   patches,
   finder: "followerLease",
 });
+
+/** Some bugs show only under one kind of fault, and are found much sooner if no other fault interferes with it. */
+export const faultOfBug: Readonly<Record<string, FollowerLeaseKind>> = {
+  followerLeaseFromGrant: "lateGrants",
+  followerLeaseSurvivesSuspension: "suspendHolder",
+  transferIgnoresHolders: "transferPastHolder",
+  grantOutlastsOwnLease: "leaderStaysWithHolder",
+  grantorVotes: "grantorStepsDown",
+};
 
 /** Bugs of the follower leases. Each allows a stale read at a follower. */
 export const followerLeaseBugs: readonly PlantedBug[] = [

@@ -84,10 +84,13 @@ describe("a follower lease", () => {
   });
 
   it("is returned when reads stop, so that writes and an idle group cost no more than before", async () => {
-    const { world, reads, write, isHeld } = await begin();
+    const { world, holder, reads, write, isHeld } = await begin();
     reads.areOn = false;
     await write(64, 0);
     expect(isHeld()).toBe(false);
+    await expect(world.settle(holder.node.readAsFollower(), 10)).rejects.toMatchObject({ kind: "notLeader" });
+    expect(await world.runUntil(isHeld, 200)).toBe(true);
+    await write(16, 0);
     const idle = await begin();
     idle.reads.areOn = false;
     await idle.world.runFor(30_100);

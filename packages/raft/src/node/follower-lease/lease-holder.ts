@@ -11,7 +11,11 @@ import { momentOf, type Moment } from "../lease.ts";
 
 /** A follower returns its lease after this time without a read, so that an idle group sends no additional messages. */
 const unusedMsMax = 30_000;
-/** A follower also returns its lease after this many entries without a read, because the lease only slows them down. */
+/**
+ * A lease slows writes down, so a follower also returns it when there are far more entries than reads. Each read pays
+ * for `entriesPerRead` entries, but for no more than `unusedEntriesMax` in advance.
+ */
+const entriesPerRead = 16;
 const unusedEntriesMax = 64;
 /** How long a read waits for entries to be committed and applied before it is left to the leader. */
 const readWaitMsMax = 100;
@@ -49,7 +53,7 @@ export class LeaseHolder {
   #view: RaftView | undefined;
   #held: Held | undefined;
   #serial = 0;
-  #lastRead: { readonly atMs: number; readonly lastIndex: LogIndex } | undefined;
+  #lastRead: { readonly atMs: number; readonly paidThroughIndex: number } | undefined;
   /** The node holds no lease until it has applied this index, because reads would have to wait too long. */
   #backlogIndex: LogIndex | undefined;
   /** The latest wait for an index, which all reads that need this index share. */
@@ -85,7 +89,9 @@ export class LeaseHolder {
     const { clock, applied } = this.#options;
     const view = this.#view;
     if (view === undefined) return false;
-    this.#lastRead = { atMs: clock.monotonicMs(), lastIndex: view.lastIndex };
+    const paidEntries = Math.max((this.#lastRead?.paidThroughIndex ?? 0) - view.lastIndex, 0) + entriesPerRead;
+    const paidThroughIndex = view.lastIndex + Math.min(paidEntries, unusedEntriesMax);
+    this.#lastRead = { atMs: clock.monotonicMs(), paidThroughIndex };
     if (this.#held === undefined && this.#wantsLease(view)) this.#request(view);
     const index = this.index();
     if (index === undefined) return false;
@@ -135,7 +141,7 @@ export class LeaseHolder {
     if (!isOn || read === undefined || this.#onReleased !== undefined) return false;
     if (view.role !== "follower" || view.leader === undefined || !isVoter(view.membership, view.id)) return false;
     if (view.missingEntries > 0 || applied.value < Math.min(this.#backlogIndex ?? 0, view.lastIndex)) return false;
-    return clock.monotonicMs() - read.atMs < unusedMsMax && view.lastIndex - read.lastIndex < unusedEntriesMax;
+    return clock.monotonicMs() - read.atMs < unusedMsMax && view.lastIndex < read.paidThroughIndex;
   }
 
   #request({ leader, term }: RaftView): void {
