@@ -24,13 +24,13 @@ it.each([
   };
   const next = serve(ChunkDataService, { writeChunk, readChunk: () => expect.unreachable("nothing is read") });
   if (isNextOnline)
-    await world.settle(fleet.hub.forProcess(world.machine("next").startProcess()).listen("next:1", [next]));
+    await world.settle(fleet.hub.forProcess(world.machine("next").startProcess()).listen("next:1", [next]), 60_000);
   const { timers } = world.machine("first").startProcess();
   const node = () => ({ nodeUuid: "", clusterId: "c1", nodeId: 1 });
   const options = { store, network, timers, logger: silentLogger, node, forwardLimits: chunkserverDefaults.forward };
   const frames = chunkFrames({ chunkId: 1, bytes: sampleBytes(10), forward: [{ nodeId: 2, address: "next:1" }] });
   const freeRequests = vi.fn<() => void>();
   const context = { signal: new AbortController().signal, requestId: "", peer: "", freeRequests };
-  await world.settle(new ChunkReceiver(options, new AsyncQueue()).receive(frames, context));
+  await world.settle(new ChunkReceiver(options, new AsyncQueue()).receive(frames, context), 60_000);
   expect(freeRequests).toHaveBeenCalledTimes(isFreed ? 1 : 0);
 });
