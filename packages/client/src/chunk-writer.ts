@@ -61,10 +61,13 @@ export interface ChunkContent {
   readonly onUnused?: (() => void) | undefined;
 }
 
-/** Concatenates the contents of small files into one chunk, and computes its checksums. */
-export function chunkContentOf(pieces: readonly Uint8Array[]): ChunkContent {
+/**
+ * Concatenates the contents of small files into one chunk, and computes its checksums. Pass `knownSha256` if the same
+ * data has just been hashed.
+ */
+export function chunkContentOf(pieces: readonly Uint8Array[], knownSha256?: Uint8Array): ChunkContent {
   const bytes = concatBytes(pieces);
-  const sha256 = new Uint8Array(hash("sha256", bytes, "buffer"));
+  const sha256 = knownSha256 ?? new Uint8Array(hash("sha256", bytes, "buffer"));
   return { pieces: [bytes], checksums: Promise.resolve({ sha256, crc32: crc32(bytes) }) };
 }
 

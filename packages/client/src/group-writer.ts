@@ -29,7 +29,7 @@ const seriesGapMsMax = 100;
 /** The maximum number of actors for which the time of the last response is remembered. */
 const seriesCountMax = 1024;
 
-/** A command that may share a log entry with other commands. Leave a file's chunks unset; `GroupWriter` adds them. */
+/** A command that may share a log entry with other commands. A file needs its SHA-256, and `GroupWriter` adds its chunks. */
 export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
 
 /** The dependencies of a `GroupWriter`. */
@@ -154,16 +154,16 @@ export class GroupWriter {
    */
   async #write(group: readonly Member[], scope: RequestScope): Promise<WrittenChunk> {
     const { chunks, clusterInfo } = this.#options;
-    const chunk = await chunks.write(
-      chunkContentOf(group.map(({ content }) => content)),
-      await clusterInfo.get(),
-      scope,
-    );
+    const isAlone = group.length === 1;
+    const first = group[0]?.command;
+    // A chunk with a single file has the SHA-256 of that file.
+    const knownSha256 = isAlone && first?.case === "commitFile" ? first.value.sha256 : undefined;
+    const contents = group.map(({ content }) => content);
+    const chunk = await chunks.write(chunkContentOf(contents, knownSha256), await clusterInfo.get(), scope);
     let offsetBytes = 0;
     for (const { command, content } of group) {
       if (command.case !== "commitFile") continue;
       // Set both fields, because a retried command still has the values from its earlier group.
-      const isAlone = group.length === 1;
       command.value.chunks = isAlone ? [chunk] : [];
       command.value.extent = isAlone ? undefined : create(PackedExtentSchema, { offsetBytes, crc32: crc32(content) });
       offsetBytes += content.length;
