@@ -18,7 +18,8 @@ export interface BulkOptions {
  * - The semi-space sizes limit the young generation. With a smaller minimum, an idle server would collect it twice a
  *   second. `--heap-growing-percent` stops the heap from growing to four times the size of its live data.
  * - V8's memory reducer shrinks an idle heap, but also discards optimised code. It is turned off, because
- *   `process-memory.ts` releases memory instead. That module and `buffer-garbage.ts` need `--expose-gc`.
+ *   `process-memory.ts` releases memory instead. That module and `buffer-garbage.ts` need `--expose-gc`. Without
+ *   `--no-flush-bytecode`, these collections would discard the bytecode of request handlers while the server is idle.
  * - A request calls hundreds of functions, but each of them only once, so V8 would be slow to optimise them. The two
  *   `--invocation-count` flags make V8 optimise them three to four times sooner.
  * - The last flag hides the warning that `node:ffi` (see `system-calls.ts`) is experimental, which does not matter

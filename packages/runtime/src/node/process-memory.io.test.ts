@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { bulkOptions } from "./bulk-options.ts";
 
-/** Drops 60 MB of buffers that lie between buffers still in use, and keeps no object of an optimised class alive. */
+/** Drops buffers and objects that lie between others still in use, and keeps no object of an optimised class alive. */
 const program = `
   import { processMemory } from "${new URL("process-memory.ts", import.meta.url).href}";
   class Point { constructor(x) { this.x = x; } }
@@ -12,19 +12,25 @@ const program = `
   %OptimizeFunctionOnNextCall(xOf);
   xOf(new Point(2));
   globalThis.pairs = Array.from({ length: 60 }, () => [Buffer.alloc(1e6, 1), Buffer.alloc(2e5, 1)]);
+  globalThis.rows = Array.from({ length: 2e5 }, (_, id) => ({ id, values: [id] }));
+  gc({ type: "minor" });
+  gc({ type: "minor" });
+  rows = rows.filter(({ id }) => id % 2 === 0);
   const beforeBytes = processMemory.residentBytes();
   for (const pair of pairs) pair.shift();
   const running = setInterval(() => {}, 1000);
   await processMemory.release();
   clearInterval(running);
   const hasShrunk = beforeBytes - processMemory.residentBytes() > 40e6;
-  console.log(JSON.stringify({ hasShrunk, isOptimised: %ActiveTierIsTurbofan(xOf) }));`;
+  const old = process.getBuiltinModule("v8").getHeapSpaceStatistics().find(({ space_name }) => space_name === "old_space");
+  const isCompact = old.space_size - old.space_used_size < 6e6;
+  console.log(JSON.stringify({ hasShrunk, isCompact, isOptimised: %ActiveTierIsTurbofan(xOf) }));`;
 
 test.runIf(process.platform === "linux")(
-  "a release returns the memory of dead buffers, and keeps optimised code",
+  "a release returns the memory of dead buffers and objects, and keeps optimised code",
   () => {
     const flags = [...bulkOptions.nodeFlags, "--allow-natives-syntax", "--input-type=module", "--eval", program];
     const output = execFileSync(process.execPath, flags, { env: { ...process.env, ...bulkOptions.environment } });
-    expect(JSON.parse(output.toString())).toEqual({ hasShrunk: true, isOptimised: true });
+    expect(JSON.parse(output.toString())).toEqual({ hasShrunk: true, isCompact: true, isOptimised: true });
   },
 );

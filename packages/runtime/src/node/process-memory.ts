@@ -1,6 +1,6 @@
 import { PerformanceObserver } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
-import { getHeapSpaceStatistics } from "node:v8";
+import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { measureMemory } from "node:vm";
 import { mebibyte } from "@holdfast/base";
 import { releaseMemoryAfterWork, type ProcessMemory } from "../memory-release.ts";
@@ -11,6 +11,12 @@ import { systemCalls } from "./system-calls.ts";
  * one. An idle server allocates in bursts, so one of several short intervals is quiet enough.
  */
 const shrinking = { attemptsMax: 20, intervalMs: 50, smallBytes: 4 * mebibyte };
+
+/**
+ * Each step moves at most 6 MiB of objects in each of V8's spaces, so that its pause stays well below Raft's election
+ * timeout. Between the steps, V8 sweeps the heap and the leader sends heartbeats.
+ */
+const compaction = { stepCount: 3, intervalMs: 300 };
 
 /** These timers do not keep the process alive. */
 const sleep = (ms: number): Promise<void> => delay(ms, undefined, { ref: false });
@@ -33,9 +39,13 @@ export const processMemory: ProcessMemory = {
   },
   async release() {
     for (const dropCache of caches) dropCache();
-    // The measurement starts a full collection that marks objects in the background. `gc()` would block the event loop
-    // for the whole collection, and its "last-resort" flavour would also discard optimised code.
-    await measureMemory({ execution: "eager" });
+    // The first collection finds out which pages are sparsely used, and the following ones empty those pages.
+    await collectGarbage();
+    for (let step = 0; step < compaction.stepCount; step++) {
+      await sleep(compaction.intervalMs);
+      setFlagsFromString("--optimize-for-size");
+      await collectGarbage().finally(() => setFlagsFromString("--no-optimize-for-size"));
+    }
     // The loop runs at least once, because V8 frees the memory of dead buffers shortly after the collection.
     for (let attempt = 0; attempt < shrinking.attemptsMax; attempt++) {
       await sleep(shrinking.intervalMs);
@@ -48,6 +58,14 @@ export const processMemory: ProcessMemory = {
   },
   noteGrowth: () => systemCalls()?.allowHugePages(true),
 };
+
+/**
+ * Runs a full collection that marks objects in the background. `gc()` would block the event loop for the whole
+ * collection, and its "last-resort" flavour would also discard optimised code.
+ */
+async function collectGarbage(): Promise<void> {
+  await measureMemory({ execution: "eager" });
+}
 
 /** Makes this process return unused memory to the operating system after work. Call it once, after startup. */
 export function startReleasingMemory(): void {
