@@ -52,14 +52,14 @@ test("memory is released once after startup, and then nothing is checked until t
   expect(seen).toEqual({ releasesAtSeconds: [5], cpuReadCount: 2 });
 });
 
-test("memory is released half a minute after work has ended, and not during the work or its short pauses", async () => {
+test("memory is released 35 seconds after work has ended, and not during the work or its short pauses", async () => {
   const { seen, run } = simulatedProcess();
   await run(10, 0);
   await run(60, 1, 200);
   await run(20, 0);
   await run(60, 1);
   await run(600, 0.03);
-  expect(seen.releasesAtSeconds).toEqual([5, 180]);
+  expect(seen.releasesAtSeconds).toEqual([5, 185]);
 });
 
 test("a client that causes a burst of work every 30 seconds does not prevent the release", async () => {
@@ -70,7 +70,7 @@ test("a client that causes a burst of work every 30 seconds does not prevent the
     await run(28, 0.1);
     await run(2, 1);
   }
-  expect(seen.releasesAtSeconds).toEqual([5, 115]);
+  expect(seen.releasesAtSeconds).toEqual([5, 120]);
 });
 
 test("growth is measured from the lowest size, because some memory is returned long after a release", async () => {
@@ -78,7 +78,7 @@ test("growth is measured from the lowest size, because some memory is returned l
   await run(10, 0);
   await run(10, 0, -40);
   await run(60, 0, 20);
-  expect(seen.releasesAtSeconds).toEqual([5, 50]);
+  expect(seen.releasesAtSeconds).toEqual([5, 55]);
 });
 
 test("work that only reuses the pages of the last release also leads to another release", async () => {
@@ -86,5 +86,5 @@ test("work that only reuses the pages of the last release also leads to another 
   await run(10, 0);
   young.mebibytes = 26;
   await run(600, 0);
-  expect(seen.releasesAtSeconds).toEqual([5, 40]);
+  expect(seen.releasesAtSeconds).toEqual([5, 45]);
 });

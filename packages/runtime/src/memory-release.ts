@@ -22,7 +22,7 @@ const checkIntervalMs = 5 * secondMs;
  */
 const quietCpuShare = 0.2;
 /** The number of quiet checks before memory is released. By then, idle threads and buffer pools have expired. */
-const quietChecksAfterWork = 6;
+const quietChecksAfterWork = 7;
 /** A busy check cancels only this many quiet ones, so that a short, regular job cannot postpone the release forever. */
 const busyCheckPenalty = 2;
 /** Less growth than this is not worth a garbage collection. */
