@@ -14,6 +14,7 @@ export interface Machine {
 
 export interface Network {
   readonly machines: readonly Machine[];
+  readonly isLoopback: boolean;
   /** Completes the sentence "Three machines ...". */
   readonly description: string;
   /**
@@ -31,6 +32,7 @@ export async function openNetwork(cleanup: AsyncDisposableStack, isOnLoopback: b
   if (obstacle === undefined) return networkOn(await createLan(cleanup));
   return {
     machines: machineNames.map((name, at) => ({ name, address: `127.0.0.${at + 1}`, inside: (command) => command })),
+    isLoopback: true,
     description: `on loopback addresses instead of network namespaces (${obstacle})`,
   };
 }
@@ -47,7 +49,12 @@ export function networkOn(lan: Lan): Network {
     address: lan.addressOf(name),
     inside: (command) => lan.inside(name, command),
   }));
-  return { machines, description: "in network namespaces", addDelay: (roundTripMs) => addDelay(machines, roundTripMs) };
+  return {
+    machines,
+    isLoopback: false,
+    description: "in network namespaces",
+    addDelay: (roundTripMs) => addDelay(machines, roundTripMs),
+  };
 }
 
 /**

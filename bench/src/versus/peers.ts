@@ -1,4 +1,4 @@
-/** Starts the other stores on three machines. Each of them survives the loss of one machine, and is asked to sync. */
+/** Starts the other stores on three machines. Each survives the loss of one machine, and otherwise has its defaults. */
 import { randomBytes } from "node:crypto";
 import { existsSync, globSync, rmSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
@@ -14,8 +14,8 @@ import { type Place, type Server, startServer, type Store } from "./store.ts";
 export type PeerPrograms = Readonly<Record<"minio" | "garage" | "weed", string | undefined>>;
 
 export interface Peers {
-  readonly starts: readonly ((network: Network, place: Place) => Promise<Store>)[];
-  /** A sentence for each peer that is not installed. */
+  readonly starts: readonly ((place: Place) => Promise<Store>)[];
+  /** A sentence for each peer that cannot run. */
   readonly omissions: readonly string[];
 }
 
@@ -25,25 +25,22 @@ const peers = [
   { name: "SeaweedFS", command: "weed", start: startSeaweed },
 ] as const;
 
-export function findPeers(programs: PeerPrograms): Peers {
+/** MinIO assumes that it runs in a container if one of these files exists. */
+const containerFiles = ["/.dockerenv", "/run/.containerenv"];
+
+export function findPeers(programs: PeerPrograms, network: Network): Peers {
   const folders = (process.env["PATH"] ?? "").split(path.delimiter);
-  const found = peers.map((peer) => ({
-    ...peer,
-    program:
-      programs[peer.command] ??
-      folders.map((folder) => path.resolve(folder, peer.command)).find((file) => existsSync(file)),
-  }));
-  return {
-    starts: found.flatMap(({ program, start }) =>
-      program === undefined ? [] : [(network: Network, place: Place) => start(program, network, place)],
-    ),
-    omissions: found
-      .filter(({ program }) => program === undefined)
-      .map(
-        ({ name, command }) =>
-          `${name} was skipped, because \`${command}\` is not in PATH and \`--${command}\` was not given.`,
-      ),
-  };
+  const starts: Peers["starts"][number][] = [];
+  const omissions: string[] = [];
+  for (const { name, command, start } of peers) {
+    const program = programs[command] ?? folders.map((folder) => path.resolve(folder, command)).find(existsSync);
+    if (program === undefined)
+      omissions.push(`${name} was skipped, because \`${command}\` is not in PATH and \`--${command}\` was not given.`);
+    else if (command === "minio" && network.isLoopback && containerFiles.some(existsSync))
+      omissions.push("MinIO was skipped, because it does not form a cluster on loopback addresses in a container.");
+    else starts.push((place) => start(program, network, place));
+  }
+  return { starts, omissions };
 }
 
 /** A machine with a folder and an S3 port for one store. */
@@ -134,8 +131,6 @@ async function startGarage(program: string, network: Network, place: Place): Pro
 data_dir = "${site.place.folder}/data"
 db_engine = "lmdb"
 replication_factor = 3
-metadata_fsync = true
-data_fsync = true
 rpc_bind_addr = "${rpcAddress}"
 rpc_public_addr = "${rpcAddress}"
 rpc_secret = "${secret}"
@@ -160,15 +155,11 @@ api_bind_addr = "${site.address}:${site.s3Port}"
   const version = /^garage (\S+)/.exec(await runCommand([program, "--version"]))?.[1] ?? "unknown version";
   return {
     name: "Garage",
-    description: `${version}: a node with LMDB on each machine; three replicas; encrypted RPC. With \`data_fsync\` and \`metadata_fsync\`, which are off by default, it syncs at least two replicas of the data and the metadata.`,
+    description: `${version}: a node with LMDB on each machine; three replicas; encrypted RPC. By default, it syncs nothing.`,
     ...(await accessOf(sites, servers, credentials)),
   };
 }
 
-/**
- * A storage rule requests `fsync`. In version 4.18, the S3 server ignores that rule, so uploads only reach the page
- * cache. SeaweedFS fixed this in pull request 10906, in August 2026.
- */
 async function startSeaweed(program: string, network: Network, place: Place): Promise<Store> {
   const [sites, credentials] = [await sitesOf(network, place), newCredentials()];
   const keys = [{ accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey }];
@@ -179,8 +170,7 @@ async function startSeaweed(program: string, network: Network, place: Place): Pr
   // SeaweedFS also serves each gRPC port on a Unix socket, and leaves the socket file behind.
   const socketFiles = `/tmp/seaweedfs-*-grpc-{${portsOf.flat().join()}}.sock`;
   place.cleanup.defer(() => globSync(socketFiles).forEach((file) => rmSync(file)));
-  const servers: Server[] = [];
-  for (const [at, site] of sites.entries()) {
+  const start = async (site: Site, at: number, attemptsLeft = 3): Promise<Server> => {
     const portFlags = [
       "master.port",
       "master.port.grpc",
@@ -197,22 +187,25 @@ async function startSeaweed(program: string, network: Network, place: Place): Pr
       ...portFlags.map((flag, position) => `-${flag}=${portsOf[at]?.[position]}`),
     ];
     await writeFile(path.join(site.place.folder, "s3.json"), identities);
-    servers.push(await startServer(site.place, site.inside([program, ...flags.join(" ").split(" ")])));
-  }
-  await untilAnswering(sites, servers, "/");
-  const filer = `${sites[0]?.address}:${portsOf[0]?.slice(2, 4).join(".")}`;
-  const runShell = (line: string) =>
-    runCommand([program, "shell", `-master=${masters.join()}`, `-filer=${filer}`], `${line}\n`);
-  const rules = await runShell("fs.configure -locationPrefix=/buckets/ -replication=002 -fsync -apply");
-  if (!/"fsync": +true/.test(rules)) throw new Error(`SeaweedFS has not accepted the rule for fsync: ${rules}`);
+    const server = await startServer(site.place, site.inside([program, ...flags.join(" ").split(" ")]));
+    try {
+      await untilAnswering([site], [server], "/");
+      return server;
+    } catch (error) {
+      // A new filer exits if it asks another one for its metadata before that filer listens.
+      if (attemptsLeft === 1 || !/bootstrap from.*traverse bfs metadata/.test(server.output())) throw error;
+      return start(site, at, attemptsLeft - 1);
+    }
+  };
+  const servers = await Promise.all(sites.map((site, at) => start(site, at)));
   const version = /\d+\.\d+/.exec(await runCommand([program, "version"]))?.[0] ?? "unknown version";
   return {
     name: "SeaweedFS",
-    description: `${version}: a master, a volume server, a filer and S3 on each machine; three replicas; no TLS. The filers exchange names asynchronously. A rule requests \`fsync\`, but version 4.18 syncs nothing through S3.`,
+    description: `${version}: a master, a volume server, a filer and S3 on each machine; three replicas; no TLS. The filers exchange names asynchronously. By default, it syncs nothing.`,
     isEventuallyConsistent: true,
     ...(await accessOf(sites, servers, credentials)),
     async verify() {
-      const volumes = await runShell("volume.list");
+      const volumes = await runCommand([program, "shell", `-master=${masters.join()}`], "volume.list\n");
       const replicas = [...Map.groupBy(volumes.match(/volume id:\d+/gi) ?? [], String).values()];
       if (replicas.length === 0 || replicas.some(({ length }) => length !== 3))
         throw new Error(`SeaweedFS does not have three replicas of each volume:\n${volumes}`);

@@ -1,5 +1,5 @@
 /** Repeats a comparison with new stores: it starts them, measures them at rest and under load, and deletes them. */
-import { rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Memory, memoryOf, processTree } from "../process-tree.ts";
@@ -15,8 +15,8 @@ export interface StoreRun extends Pick<Store, "name" | "description"> {
   readonly figures: ReadonlyMap<string, Figures>;
   /** The reason for each round that was repeated. */
   readonly repetitions: readonly string[];
-  /** Undefined if it was not requested. */
-  readonly rest: (Memory & { readonly cpuPercent: number }) | undefined;
+  /** Only the last run has this figure, and only if it was requested. */
+  readonly rest?: Memory & { readonly cpuPercent: number };
   /** Undefined if it was not requested, or has not been measured yet. */
   readonly memoryAfterLoad?: Memory;
 }
@@ -41,33 +41,30 @@ export interface Comparison {
 
 /** The number of bytes that one store writes during a run, plus a margin. */
 const storeBytesMax = 6e9;
-const restMs = 10_000;
+/** How long new stores are left alone before they count as being at rest, and how long they are then watched. */
+const [restMs, restWatchMs] = [60_000, 10_000];
 const afterLoadMs = 120_000;
 
 /**
  * Runs a comparison. To save time, the next run's stores start and warm up while the previous run's stores wait for
- * their last memory measurement. No workload is measured until those stores have been deleted.
+ * their last memory measurement. No workload is measured until those stores have been deleted. During the last run's
+ * wait, new stores are measured at rest.
  */
 export async function runComparison(comparison: Comparison): Promise<Runs> {
-  const { workloads, network, scale, onProgress } = comparison;
+  const { workloads, network, runCount, scale, onProgress } = comparison;
   const runs: (readonly StoreRun[])[] = [];
+  const addResults = async (number: number, results: readonly Partial<StoreRun>[]): Promise<void> => {
+    runs[number] = (runs[number] ?? []).map((result, position) => ({ ...result, ...results[position] }));
+    await onProgress?.(runs);
+  };
   await using cleanup = new AsyncDisposableStack();
   let previousRun = Promise.resolve();
-  for (let number = 0; number < comparison.runCount; number++) {
+  for (let number = 0; number < runCount; number++) {
     const log = (text: string): void =>
-      console.error(`${new Date().toISOString().slice(11, 19)} run ${number + 1} of ${comparison.runCount}: ${text}`);
+      console.error(`${new Date().toISOString().slice(11, 19)} run ${number + 1} of ${runCount}: ${text}`);
     const running = cleanup.use(new AsyncDisposableStack());
-    const prepare = async () => {
-      log(`starting ${comparison.starts.length} stores`);
-      const stores = await startStores(comparison, {
-        folder: path.join(comparison.folder, `run-${number}`),
-        cleanup: running,
-      });
-      const rests = comparison.measuresRest ? await watchRest(stores, restMs * scale) : [];
-      log("warming up");
-      return { stores, rests, contestants: await warmUp(stores, workloads) };
-    };
-    const [{ stores, rests, contestants }] = await Promise.all([prepare(), previousRun]);
+    const [{ contestants, preparationMs }] = await Promise.all([prepare(comparison, running, log), previousRun]);
+    const stores = contestants.map(({ store }) => store);
     await requireRoom(stores.length * storeBytesMax * scale);
     await learnIdleShares(contestants, scale);
     log("measuring");
@@ -77,54 +74,68 @@ export async function runComparison(comparison: Comparison): Promise<Runs> {
       network,
     );
     // The workloads with a delay send only a few requests, so they do not count as load.
-    const afterLoad = comparison.measuresMemoryAfterLoad ? delay(afterLoadMs * scale) : undefined;
+    const waitEndMs = performance.now() + (comparison.measuresMemoryAfterLoad ? afterLoadMs * scale : 0);
     await runByTurns(
       contestants,
       workloads.filter(({ roundTripMs }) => roundTripMs !== undefined),
       network,
     );
-    const results = contestants.map(({ store: { name, description, pids }, figures, repetitions }, position) => ({
-      name,
-      description,
-      figures,
-      repetitions,
-      processCount: processTree(pids).length,
-      rest: rests[position],
-    }));
-    runs[number] = results;
+    runs.push(contestants.map(resultOf));
     await onProgress?.(runs);
     const finish = async (): Promise<void> => {
-      if (afterLoad !== undefined) {
-        await afterLoad;
-        runs[number] = results.map((result, at) => ({
-          ...result,
-          memoryAfterLoad: memoryOfMachines(stores[at] as Store),
-        }));
-        await onProgress?.(runs);
+      if (comparison.measuresMemoryAfterLoad) {
+        await delayUntil(waitEndMs);
+        await addResults(
+          number,
+          stores.map((store) => ({ memoryAfterLoad: memoryOfMachines(store) })),
+        );
       }
       for (const store of stores) await store.verify?.();
       await running.disposeAsync();
       log("finished");
     };
     previousRun = finish();
-    if (afterLoad === undefined) await previousRun;
+    if (!comparison.measuresMemoryAfterLoad) await previousRun;
+    // The next warm-up should end when the wait ends, because a store that has been idle for long is no longer warm.
+    else if (number < runCount - 1) await Promise.race([previousRun, delayUntil(waitEndMs - preparationMs)]);
   }
-  await previousRun;
+  const addRest = async (): Promise<void> => {
+    if (comparison.measuresRest) await addResults(runCount - 1, await measureRest(comparison));
+  };
+  await Promise.all([previousRun, addRest()]);
   return runs;
 }
 
-async function startStores({ starts }: Comparison, { folder, cleanup }: Place): Promise<readonly Store[]> {
-  cleanup.defer(() => rm(folder, { recursive: true, force: true }));
+async function prepare(comparison: Comparison, cleanup: AsyncDisposableStack, log: (text: string) => void) {
+  const startedAtMs = performance.now();
+  log("starting the stores");
+  const stores = await startStores(comparison, cleanup);
+  log("warming up");
+  const contestants = await warmUp(stores, comparison.workloads);
+  return { contestants, preparationMs: performance.now() - startedAtMs };
+}
+
+async function startStores({ starts, folder }: Comparison, cleanup: AsyncDisposableStack): Promise<readonly Store[]> {
+  const own = cleanup.use(await mkdtempDisposable(path.join(folder, "run-")));
   const stores: Store[] = [];
-  for (const start of starts) stores.push(await start({ folder: path.join(folder, String(stores.length)), cleanup }));
+  for (const start of starts) stores.push(await start({ folder: path.join(own.path, String(stores.length)), cleanup }));
   return stores;
 }
 
-async function watchRest(stores: readonly Store[], durationMs: number): Promise<readonly StoreRun["rest"][]> {
-  // Work that is left over from the start must not count as idle load.
-  await delay(durationMs);
-  const shares = await watchIdle(stores, durationMs);
-  return stores.map((store, position) => ({ ...memoryOfMachines(store), cpuPercent: 100 * (shares[position] ?? 0) }));
+function resultOf({ store: { name, description, pids }, figures, repetitions }: Contestant): StoreRun {
+  return { name, description, figures, repetitions, processCount: processTree(pids).length };
+}
+
+function delayUntil(timeMs: number): Promise<void> {
+  return delay(Math.max(0, timeMs - performance.now()));
+}
+
+async function measureRest(comparison: Comparison): Promise<readonly Pick<StoreRun, "rest">[]> {
+  await using cleanup = new AsyncDisposableStack();
+  const stores = await startStores(comparison, cleanup);
+  await delay(restMs * comparison.scale);
+  const shares = await watchIdle(stores, restWatchMs * comparison.scale);
+  return stores.map((store, at) => ({ rest: { ...memoryOfMachines(store), cpuPercent: 100 * (shares[at] ?? 0) } }));
 }
 
 /** Takes the quietest of three periods, because a store may still be finishing the work of its warm-up. */

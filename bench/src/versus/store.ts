@@ -85,6 +85,8 @@ export const binaryContent = "Content-Type: application/octet-stream\r\n";
 
 export interface Server {
   readonly pid: number;
+  /** Returns everything that the server has printed so far. */
+  readonly output: () => string;
   /**
    * Waits for a condition. If the server exits or the wait takes minutes, it rejects with the end of the server's
    * output.
@@ -124,6 +126,7 @@ export async function startServer(
   const output = (): string => readFileSync(logFile, "utf8");
   return {
     pid: child.pid ?? 0,
+    output,
     until: (what, condition) =>
       waitFor(
         what,

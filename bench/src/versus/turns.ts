@@ -118,8 +118,8 @@ async function runWorkload(workload: Workload, contestants: readonly Contestant[
     return { contestant, counted, all, cpuBeforeMs: cpuMsOf(contestant.store.pids) };
   });
   for (const number of roundNumbers)
-    // Every other round goes backwards, so that no store always follows the same one.
-    for (const { contestant, counted, all } of number % 2 === 0 ? turns : turns.toReversed()) {
+    // The order is always the same, so that all stores have equally short pauses.
+    for (const { contestant, counted, all } of turns) {
       const attempts = await runUntilValid(workload, contestant, contestants, number);
       all.push(...attempts);
       counted.push(...attempts.slice(-1));

@@ -51,7 +51,7 @@ export async function measureVersus(options: VersusOptions): Promise<void> {
   if (!choices.some(isChosen))
     throw new Error(`--workloads matches none of: ${choices.map(({ what }) => what).join("; ")}`);
   const canRun = ({ roundTripMs }: Workload): boolean => roundTripMs === undefined || network?.addDelay !== undefined;
-  const peers = peerPrograms === undefined ? { starts: [], omissions: [] } : findPeers(peerPrograms);
+  const peers = peerPrograms && network ? findPeers(peerPrograms, network) : { starts: [], omissions: [] };
   const skipped = all.filter((workload) => isChosen(workload) && !canRun(workload));
   const setting: Setting = {
     options,
@@ -70,7 +70,7 @@ export async function measureVersus(options: VersusOptions): Promise<void> {
     folder,
     starts: [
       ...builds.map((build) => (place: Place) => startHoldfast(build, { ...options, network }, place)),
-      ...(network === undefined ? [] : peers.starts.map((start) => (place: Place) => start(network, place))),
+      ...peers.starts,
     ],
     measuresRest: [costs.memoryAtRest, costs.cpuAtRest].some(isChosen),
     measuresMemoryAfterLoad: isChosen(costs.memoryAfterLoad),
