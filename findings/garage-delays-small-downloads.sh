@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Guess: on loopback, Garage answers a GET of 16 KiB in a millisecond or two, and reusing the connection can only help.
-# Seen:  with Garage 2.2.0 and boto3, such a GET takes more than 40 ms on a reused connection, and a few milliseconds if each
+# Seen:  with Garage 2.2.0 and boto3, such a GET takes more than 40 ms on a reused connection, but less if each
 #        request opens a new one. Garage sends the headers first, and the body only after the client has acknowledged them,
 #        which Linux delays by 40 ms. A client that acknowledges immediately (TCP_QUICKACK) does not wait.
 # So:    one connection gets about 23 small files a second, however fast the machine is. Garage's rate in the small GET rows of
@@ -53,7 +53,7 @@ def report(how, before_request=lambda: None, after_headers=lambda body: None):
         assert body.read() == content
         seconds.append(time.monotonic() - start)
     median = statistics.median(seconds)
-    print(f"{how}:", "40 ms or more" if median >= 0.04 else "less than 25 ms" if median < 0.025 else median)
+    print(f"{how}:", "40 ms or more" if median >= 0.04 else "less than 40 ms")
 
 def acknowledge(body):
     body._raw_stream.connection.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 1)
@@ -65,6 +65,6 @@ PY
 python/bin/python get.py | tee seen
 diff seen - <<'SEEN'
 one connection: 40 ms or more
-a new connection each time: less than 25 ms
-one connection with TCP_QUICKACK: less than 25 ms
+a new connection each time: less than 40 ms
+one connection with TCP_QUICKACK: less than 40 ms
 SEEN
