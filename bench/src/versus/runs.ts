@@ -2,6 +2,7 @@
 import { mkdtempDisposable } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { percentile } from "@holdfast/tests-conformance";
 import { type Memory, memoryOf, processTree } from "../process-tree.ts";
 import type { Network } from "./network.ts";
 import { type Place, requireRoom, type Store } from "./store.ts";
@@ -52,6 +53,8 @@ const afterLoadMs = 120_000;
  */
 export async function runComparison(comparison: Comparison): Promise<Runs> {
   const { workloads, network, runCount, scale, onProgress } = comparison;
+  const direct = workloads.filter(({ roundTripMs }) => roundTripMs === undefined);
+  const delayed = workloads.filter(({ roundTripMs }) => roundTripMs !== undefined);
   const runs: (readonly StoreRun[])[] = [];
   const addResults = async (number: number, results: readonly Partial<StoreRun>[]): Promise<void> => {
     runs[number] = (runs[number] ?? []).map((result, position) => ({ ...result, ...results[position] }));
@@ -68,18 +71,10 @@ export async function runComparison(comparison: Comparison): Promise<Runs> {
     await requireRoom(stores.length * storeBytesMax * scale);
     await learnIdleShares(contestants, scale);
     log("measuring");
-    await runByTurns(
-      contestants,
-      workloads.filter(({ roundTripMs }) => roundTripMs === undefined),
-      network,
-    );
+    await runByTurns(contestants, direct, network);
     // The workloads with a delay send only a few requests, so they do not count as load.
     const waitEndMs = performance.now() + (comparison.measuresMemoryAfterLoad ? afterLoadMs * scale : 0);
-    await runByTurns(
-      contestants,
-      workloads.filter(({ roundTripMs }) => roundTripMs !== undefined),
-      network,
-    );
+    await runByTurns(contestants, delayed, network);
     runs.push(contestants.map(resultOf));
     await onProgress?.(runs);
     const finish = async (): Promise<void> => {
@@ -138,13 +133,16 @@ async function measureRest(comparison: Comparison): Promise<readonly Pick<StoreR
   return stores.map((store, at) => ({ rest: { ...memoryOfMachines(store), cpuPercent: 100 * (shares[at] ?? 0) } }));
 }
 
-/** Takes the quietest of three periods, because a store may still be finishing the work of its warm-up. */
+/** Takes the median of three periods, because a store may still be finishing the work of its warm-up. */
 async function learnIdleShares(contestants: readonly Contestant[], scale: number): Promise<void> {
   const stores = contestants.map(({ store }) => store);
   const periods: (readonly number[])[] = [];
   while (periods.length < 3) periods.push(await watchIdle(stores, Math.max(500, 1000 * scale)));
   for (const [at, contestant] of contestants.entries())
-    contestant.idleShare = Math.min(...periods.map((shares) => shares[at] ?? 0));
+    contestant.idleShare = percentile(
+      periods.map((shares) => shares[at] ?? 0),
+      0.5,
+    );
 }
 
 /** Real machines cannot share the pages of a program, so each machine is measured separately. */

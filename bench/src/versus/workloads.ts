@@ -56,6 +56,8 @@ export function workloads(protocol: "s3" | "http", scale: number, treePath: stri
   const [smallCount, largeBytes] = [scaled(2000), scaled(256) * mebibyte];
   const smallFiles = storedOnce(deepFolder, smallCount, smallBytes);
   const photos = storedOnce("", scaled(24), photoBytes);
+  // Each machine receives one of these files, which warms up its code for uploads of many chunks.
+  const videos = storedOnce("", 3, scaled(48) * mebibyte);
   const largeFile = storedOnce("", 1, largeBytes);
   // The speed of a shared machine drifts by a third within a minute, so rounds are short.
   const timed = (clientCount: number, roundMs: number, warmUpMs: number) =>
@@ -80,7 +82,7 @@ export function workloads(protocol: "s3" | "http", scale: number, treePath: stri
     const files = await smallFiles(store);
     return { operation: (connection) => store.api.list(connection, files) };
   };
-  const inParts = uploading(largeBytes, photos, (api, connection, content) =>
+  const inParts = uploading(largeBytes, videos, (api, connection, content) =>
     supported(api.uploadInParts)(connection, newName(), content),
   );
   const s3Only = [{ ...large, what: "256 MiB PUT in parts of 16 MiB", isOptional: true, prepare: inParts }];
@@ -104,7 +106,7 @@ export function workloads(protocol: "s3" | "http", scale: number, treePath: stri
     { ...timed(1, 300, 200), what: "listing of 2,000 files", unitsPerOperation: smallCount, prepare: list },
     { ...timed(4, 1000, 400), ...photo, what: rowNames.photoPut, prepare: uploading(photoBytes, photos) },
     { ...timed(4, 500, 200), ...photo, what: rowNames.photoGet, prepare: reading(photos, "download") },
-    { ...large, what: rowNames.largePut, prepare: uploading(largeBytes, photos) },
+    { ...large, what: rowNames.largePut, prepare: uploading(largeBytes, videos) },
     // The warm-up downloads the file once from each machine, which loads every replica into the page cache.
     { ...large, what: rowNames.largeGet, warmUpMs: 0, prepare: reading(largeFile, "download") },
     ...(protocol === "s3" ? s3Only : httpOnly),
