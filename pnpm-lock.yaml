@@ -503,9 +503,6 @@ importers:
       '@holdfast/trust':
         specifier: workspace:*
         version: link:../trust
-      '@node-rs/crc32':
-        specifier: 'catalog:'
-        version: 1.10.8
       '@simplewebauthn/server':
         specifier: 'catalog:'
         version: 14.0.3

@@ -47,5 +47,5 @@ it("a server still loads a module on first use after an upgrade has deleted its 
   const loader = path.join(release, "tools/bundles.mjs");
   copyFileSync(new URL("bundles.mjs", import.meta.url), loader);
   const { stdout, stderr } = spawnSync(process.execPath, ["--import", loader, path.join(release, source)], { env: {} });
-  expect(`${stdout}${stderr}`).toBe("old mail\n");
+  expect(`${stdout.toString()}${stderr.toString()}`).toBe("old mail\n");
 });

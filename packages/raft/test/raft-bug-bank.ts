@@ -2,8 +2,7 @@
 // npm run raft:bug-bank -- [--starts 5] [--bug NAME] [--finder random]
 import "@holdfast/tests-defects/load";
 import { canary, plantedBugs } from "./bug-bank/bugs.ts";
-import type { FinderName } from "./bug-bank/finders.ts";
-import type { PlantedBug } from "./bug-bank/planted-bug.ts";
+import type { FinderName, PlantedBug } from "./bug-bank/planted-bug.ts";
 import { readOptions } from "./usage.ts";
 
 // The finders import Raft, and the patches are applied during that import.

@@ -5,13 +5,8 @@ import { Explorer, ExploreViolation } from "../exhaustive/explorer.ts";
 import { followerLeaseKinds, leaseKinds, type FollowerLeaseKind } from "../vopr/fault-plan.ts";
 import { runVopr } from "../vopr/vopr-run.ts";
 import { faultOfBug } from "./follower-lease-bugs.ts";
+import type { FinderName } from "./planted-bug.ts";
 import { scenarios } from "./scenarios.ts";
-
-/**
- * The ways to search for a planted bug. "lease" and "followerLease" are "vopr" with only the faults that aim at the
- * leader's lease or at the followers' leases.
- */
-export type FinderName = "random" | "explore" | "vopr" | "lease" | "followerLease" | "script";
 
 /** A successful search. */
 export interface Found {

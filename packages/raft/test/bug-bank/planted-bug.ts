@@ -1,5 +1,10 @@
 import type { Defect, Patch } from "@holdfast/tests-defects";
-import type { FinderName } from "./finders.ts";
+
+/**
+ * The ways to search for a planted bug. "lease" and "followerLease" are "vopr" with only the faults that aim at the
+ * leader's lease or at the followers' leases.
+ */
+export type FinderName = "random" | "explore" | "vopr" | "lease" | "followerLease" | "script";
 
 /** A bug from another Raft implementation that can be planted in this one. */
 export interface PlantedBug extends Defect {
