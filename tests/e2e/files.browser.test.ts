@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
+import { Readable } from "node:stream";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { goWithin, launchBrowser, mustSkipBrowser, rowOf, signIn, untilFocused, type Visitor } from "./src/browser.ts";
 import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
@@ -207,6 +208,19 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await expect.poll(() => page.locator(":focus").textContent()).toContain("first");
     await page.keyboard.press("Delete");
     await page.getByText("Moved first to the trash").waitFor();
+  });
+
+  test("a checksum that was not computed during the upload appears on request", async () => {
+    const bytes = Buffer.alloc(4 * 2 ** 20 + 1, "two chunks");
+    const { gateway, caller, scope } = shown.cluster;
+    const body = { source: Readable.from([bytes]), skipsSha256: true };
+    const { entry } = await gateway.files(caller, scope()).write({ parent: { path: "/" }, name: "unhashed.bin" }, body);
+    expect(entry.sha256).toHaveLength(0);
+    const { page } = visitor;
+    await rowOf(page, "unhashed.bin").click();
+    await page.getByRole("button", { name: "Show details" }).click();
+    await page.getByText("Checksum and exact size").click();
+    await page.getByText(`SHA-256 ${createHash("sha256").update(bytes).digest("hex")}`).waitFor();
   });
 
   test("the checksum can be copied over plain HTTP on a local network host name", async () => {

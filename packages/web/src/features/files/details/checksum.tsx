@@ -1,9 +1,9 @@
 import { toHex } from "@holdfast/base";
-import { useQuery } from "@tanstack/react-query";
 import { Check, ChevronDown, Copy } from "lucide-react";
 import { useState, type MouseEvent, type ReactNode } from "react";
 import { copyText } from "../../../lib/copy-text.ts";
 import { t } from "../../../lib/i18n.ts";
+import { useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { IconButton } from "../../../ui/button.tsx";
 import type { DriveEntry } from "../model/entry.ts";
