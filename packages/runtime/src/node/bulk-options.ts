@@ -20,8 +20,10 @@ export interface BulkOptions {
  * - V8's memory reducer shrinks an idle heap, but also discards optimised code. It is turned off, because
  *   `process-memory.ts` releases memory instead. That module and `buffer-garbage.ts` need `--expose-gc`. Without
  *   `--no-flush-bytecode`, these collections would discard the bytecode of request handlers while the server is idle.
- * - A request calls hundreds of functions, but each of them only once, so V8 would be slow to optimise them. The two
- *   `--invocation-count` flags make V8 optimise them three to four times sooner.
+ * - A request calls hundreds of functions, but each of them only once. The first `--invocation-count` flag makes V8's
+ *   fast compiler (Maglev) optimise them four times sooner than usual. The second flag reserves the slow compiler
+ *   (Turbofan) for functions that are called ten times as often as usual. Compiling all the others with it took a
+ *   third of the processor time of the first 10,000 requests, and made them hardly any faster.
  * - The last flag hides the warning that `node:ffi` (see `system-calls.ts`) is experimental, which does not matter
  *   because the Node version is pinned.
  * - `UV_THREADPOOL_SIZE` enlarges the thread pool that runs disk operations, so that a master's log writes do not have
