@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/content";
+import { ListFolderRequestSchema, type ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetClusterStatusRequestSchema, GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { GetUsageRequestSchema } from "@holdfast/proto/master/v1/usage";
@@ -45,4 +46,30 @@ test("a follower answers reads of the tables under a lease, and none once it is 
   expect(await layoutOf(later.entryId)).toMatchObject({ kind: "notLeader" });
   await world.runFor(250);
   expect(await status()).toMatchObject({ isCurrent: false });
+});
+
+test("a follower finishes a listing from its snapshot after uploads have made it return its lease", async () => {
+  const { cluster, nodes } = await clusterOf(1, 3);
+  const user = await userOf(cluster);
+  const leader = await cluster.leader();
+  const followerId = must(
+    cluster.ids.find((id) => id !== leader.id),
+    "there are three masters",
+  );
+  const follower = cluster.client.client(QueryService, addressOf(followerId));
+  const listing = { folderId: user.parentId, principal: principalOfUser(user), isListing: true, limit: 1 };
+  const pageAfter = (page: Partial<Pick<ListFolderResponse, "cursor" | "snapshotId">> = {}) => {
+    const { cursor = new Uint8Array(), snapshotId } = page;
+    const request = create(ListFolderRequestSchema, { ...listing, cursor, snapshotId });
+    return cluster.world.settle(follower.listFolder(request), 200);
+  };
+  for (const name of ["a", "b"]) await writeFile(cluster, nodes, { ...user, name });
+  await cluster.world.runFor(1500);
+  await expect(pageAfter(), "the first read asks for the lease").rejects.toMatchObject({ kind: "notLeader" });
+  await cluster.world.runFor(200);
+  const first = await pageAfter();
+
+  for (let number = 0; number < 20; number++) await writeFile(cluster, nodes, { ...user, name: `new ${number}` });
+  expect(await pageAfter(first)).toMatchObject({ index: first.index, totalCount: 2 });
+  await expect(pageAfter(first), "a new snapshot needs a lease").rejects.toMatchObject({ kind: "notLeader" });
 });

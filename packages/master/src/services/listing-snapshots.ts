@@ -67,6 +67,11 @@ export class ListingSnapshots {
     }
   }
 
+  /** Whether the snapshot with this id is waiting for the next request. */
+  has(snapshotId: bigint | undefined): boolean {
+    return snapshotId !== undefined && this.#waiting.has(snapshotId);
+  }
+
   /** Closes all snapshots that are waiting for a request. */
   stop(): void {
     for (const id of this.#waiting.keys()) this.#drop(id);

@@ -90,7 +90,9 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     [...queryRules].map(([method, rules]) => [
       method,
       async (request: Read, context: CallContext) => {
-        await untilFresh(options, method, request, context);
+        // A listing continues on the snapshot of its first page, even if this master has lost its lease since then.
+        const hasSnapshot = request.isListing === true && options.snapshots.has(request.snapshotId);
+        if (!hasSnapshot) await untilFresh(options, method, request, context);
         const call = { client: clientOfPrincipal(request.principal), context };
         if (request.isListing === true) return answerListing(options, request, call);
         const slicesOn = (on: TableReader) => slicesOf(options, on, { method, request });
