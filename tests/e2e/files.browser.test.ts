@@ -214,7 +214,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     const bytes = Buffer.alloc(4 * 2 ** 20 + 1, "two chunks");
     const { gateway, caller, scope } = shown.cluster;
     const body = { source: Readable.from([bytes]), skipsSha256: true };
-    const { entry } = await gateway.files(caller, scope()).write({ parent: { path: "/" }, name: "unhashed.bin" }, body);
+    const entry = await gateway.files(caller, scope()).write({ parent: { path: "/" }, name: "unhashed.bin" }, body);
     expect(entry.sha256).toHaveLength(0);
     const { page } = visitor;
     await rowOf(page, "unhashed.bin").click();
