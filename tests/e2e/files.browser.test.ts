@@ -217,6 +217,10 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     const entry = await gateway.files(caller, scope()).write({ parent: { path: "/" }, name: "unhashed.bin" }, body);
     expect(entry.sha256).toHaveLength(0);
     const { page } = visitor;
+    // The list renders only the rows on the screen, and this file is near its end.
+    await page.reload();
+    await page.locator("[role=row][data-name]").first().click();
+    await page.keyboard.press("End");
     await rowOf(page, "unhashed.bin").click();
     await page.getByRole("button", { name: "Show details" }).click();
     await page.getByText("Checksum and exact size").click();
