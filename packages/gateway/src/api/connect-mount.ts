@@ -1,10 +1,10 @@
-import { create, type DescService, type Message } from "@bufbuild/protobuf";
+import { create, type DescMethod, type Message } from "@bufbuild/protobuf";
 import {
   createContextKey,
   createContextValues,
   type ConnectRouter,
   type HandlerContext,
-  type ServiceImpl,
+  type MethodImpl,
 } from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { HoldfastError, ignoreHoldfastError, must } from "@holdfast/base";
@@ -20,7 +20,7 @@ import type { Mount } from "../http/http-handler.ts";
 import { languageOf } from "../http/language.ts";
 import { Call } from "./call.ts";
 import { toConnectError } from "./connect-errors.ts";
-import { methodByPath, permissionOfMethod, servedMethods, type ServedMethod } from "./connect-routes.ts";
+import { methodByPath, permissionOfMethod, type ServedMethod } from "./connect-routes.ts";
 
 /** A call whose request has been read. */
 interface IncomingCall {
@@ -88,12 +88,21 @@ const exchangeKey = createContextKey<Exchange | undefined>(undefined);
  */
 export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["serve"] {
   const exchanges = new WeakMap<object, Exchange>();
-  const handler = connectNodeAdapter({
-    routes: (router) => addRoutes(router, deps),
-    readMaxBytes: config.messageBytesMax,
-    compressMinBytes: compressedBytesMin,
-    contextValues: (request) => createContextValues().set(exchangeKey, exchanges.get(request)),
-  });
+  // The library's handlers are created on first use, because few methods need one and each takes memory. The handler
+  // for `undefined` has no route, and responds with HTTP 404.
+  const handlers = new Map<ServedMethod | undefined, ReturnType<typeof connectNodeAdapter>>();
+  const handlerOf = (served: ServedMethod | undefined) => {
+    const handler =
+      handlers.get(served) ??
+      connectNodeAdapter({
+        routes: (router) => served && addRoute(router, deps, served),
+        readMaxBytes: config.messageBytesMax,
+        compressMinBytes: compressedBytesMin,
+        contextValues: (request) => createContextValues().set(exchangeKey, exchanges.get(request)),
+      });
+    handlers.set(served, handler);
+    return handler;
+  };
   const serve: Mount["serve"] = (exchange) => {
     const { request, response } = exchange;
     response.setHeader("Cache-Control", "no-store");
@@ -107,6 +116,7 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
     request.pause();
     chargeForBody(exchange);
     exchanges.set(request, exchange);
+    const handler = handlerOf(methodByPath.get(request.url?.split("?")[0] ?? ""));
     return new Promise<void>((resolve) => {
       response.once("close", resolve);
       handler(request, response);
@@ -121,17 +131,12 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
   return (exchange) => (exchange.request.complete ? serve(exchange) : identifyAndServe(exchange));
 }
 
-function addRoutes(router: ConnectRouter, deps: ConnectDeps): void {
-  const implementationOf =
-    (served: ServedMethod) =>
-    (request: Message, { values, signal }: HandlerContext) => {
-      const call = { exchange: must(values.get(exchangeKey), "every call has its exchange"), served, request, signal };
-      return served.method.methodKind === "unary" ? answer(deps, call) : answerAsStream(deps, call);
-    };
-  for (const [service, methods] of Map.groupBy(servedMethods, ({ method }) => method.parent)) {
-    const byName = Object.fromEntries(methods.map((one) => [one.method.localName, implementationOf(one)]));
-    router.service(service, byName as unknown as ServiceImpl<DescService>);
-  }
+function addRoute(router: ConnectRouter, deps: ConnectDeps, served: ServedMethod): void {
+  const implementation = (request: Message, { values, signal }: HandlerContext) => {
+    const call = { exchange: must(values.get(exchangeKey), "every call has its exchange"), served, request, signal };
+    return served.method.methodKind === "unary" ? answer(deps, call) : answerAsStream(deps, call);
+  };
+  router.rpc(served.method, implementation as MethodImpl<DescMethod>);
 }
 
 async function answer(deps: ConnectDeps, call: IncomingCall): Promise<Message> {
