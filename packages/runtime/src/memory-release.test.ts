@@ -62,12 +62,19 @@ test("memory is released 35 seconds after work has ended, and not during the wor
   expect(seen.releasesAtSeconds).toEqual([5, 185]);
 });
 
+test("light but steady work is not interrupted by releases", async () => {
+  const { seen, run } = simulatedProcess();
+  await run(10, 0);
+  await run(600, 0.15, 50);
+  expect(seen.releasesAtSeconds).toEqual([5]);
+});
+
 test("a client that causes a burst of work every 30 seconds does not prevent the release", async () => {
   const { seen, run } = simulatedProcess();
   await run(10, 0);
   await run(60, 1, 200);
   for (let poll = 0; poll < 10; poll++) {
-    await run(28, 0.1);
+    await run(28, 0.05);
     await run(2, 1);
   }
   expect(seen.releasesAtSeconds).toEqual([5, 120]);

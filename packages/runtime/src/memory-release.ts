@@ -18,9 +18,10 @@ export interface ProcessMemory {
 
 const checkIntervalMs = 5 * secondMs;
 /**
- * A process is quiet if it uses less than this share of a core. Heartbeats, metrics and polling clients use much less.
+ * A process is quiet if it uses less than this share of a core. Heartbeats, metrics and polling clients use less. A
+ * higher share would include light but steady work, which would then pay for one release after another.
  */
-const quietCpuShare = 0.2;
+const quietCpuShare = 0.1;
 /** The number of quiet checks before memory is released. By then, idle threads and buffer pools have expired. */
 const quietChecksAfterWork = 7;
 /** A busy check cancels only this many quiet ones, so that a short, regular job cannot postpone the release forever. */
