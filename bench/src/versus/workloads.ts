@@ -100,9 +100,9 @@ export function workloads(protocol: "s3" | "http", scale: number, treePath: stri
   return [
     { ...timed(16, 1200, 1500), what: rowNames.smallPut, prepare: putSmall },
     { ...timed(1, 500, 200), what: "16 KiB PUT, one client", prepare: putSmall },
-    { ...timed(16, 900, 1300), what: rowNames.smallGet, prepare: getSmall },
+    { ...timed(16, 1600, 1300), what: rowNames.smallGet, prepare: getSmall },
     { ...timed(1, 400, 200), what: "16 KiB GET, one client", prepare: getSmall },
-    { ...timed(16, 800, 700), what: rowNames.head, prepare: reading(smallFiles, "lookUp") },
+    { ...timed(16, 1400, 700), what: rowNames.head, prepare: reading(smallFiles, "lookUp") },
     { ...timed(1, 300, 200), what: "listing of 2,000 files", unitsPerOperation: smallCount, prepare: list },
     { ...timed(4, 1000, 400), ...photo, what: rowNames.photoPut, prepare: uploading(photoBytes, photos) },
     { ...timed(4, 500, 200), ...photo, what: rowNames.photoGet, prepare: reading(photos, "download") },
