@@ -141,6 +141,9 @@ catalogs:
     age-encryption:
       specifier: 0.3.1
       version: 0.3.1
+    aws4fetch:
+      specifier: 1.0.20
+      version: 1.0.20
     diff:
       specifier: 10.0.1
       version: 10.0.1
@@ -632,6 +635,31 @@ importers:
       '@opentelemetry/sdk-trace':
         specifier: 'catalog:'
         version: 3.1.2(@opentelemetry/api@1.10.0)
+
+  packages/offsite:
+    dependencies:
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../base
+      '@holdfast/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
+      aws4fetch:
+        specifier: 'catalog:'
+        version: 1.0.20
+      saxes:
+        specifier: 'catalog:'
+        version: 6.0.0
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/previews:
     dependencies:
@@ -2867,6 +2895,9 @@ packages:
 
   asynckit@0.4.0:
     resolution: {integrity: sha512-Oei9OH4tRh0YqU3GxhX79dM/mwVgvbZJaSNaRk+bshkj0S5cfHcgYakreBjrHwatXKbz+IoIdYLxrKim2MjW0Q==}
+
+  aws4fetch@1.0.20:
+    resolution: {integrity: sha512-/djoAN709iY65ETD6LKCtyyEI04XIBP5xVvfmNxsEP0uJB5tyaGBztSryRr4HqMStr9R06PisQE7m9zDTXKu6g==}
 
   axe-core@4.14.1:
     resolution: {integrity: sha512-FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==}
@@ -6054,6 +6085,8 @@ snapshots:
   async@3.2.6: {}
 
   asynckit@0.4.0: {}
+
+  aws4fetch@1.0.20: {}
 
   axe-core@4.14.1: {}
 

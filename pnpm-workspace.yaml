@@ -62,6 +62,7 @@ catalog:
   "@zxcvbn-ts/language-common": 4.1.3
   acme-client: 5.4.0
   age-encryption: 0.3.1
+  aws4fetch: 1.0.20
   diff: 10.0.1
   dompurify: 3.5.1
   fast-check: 4.10.2

@@ -15,6 +15,7 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
   master: ["base", "proto", "runtime", "observability", "rpc", "raft", "trust", "client"],
   chunkserver: ["base", "proto", "runtime", "observability", "rpc", "trust"],
   client: ["base", "proto", "runtime", "observability", "rpc"],
+  offsite: ["base", "runtime"],
   previews: ["base", "runtime", "observability", "text"],
   gateway: ["base", "proto", "runtime", "observability", "rpc", "client", "trust", "previews", "i18n"],
   web: ["base", "proto", "text", "i18n"],

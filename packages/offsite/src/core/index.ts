@@ -1,0 +1,3 @@
+export { formatLocation, isS3Location, parseLocation, type Location } from "./location.ts";
+export { defaultRetention, planRetention, type RetentionPolicy } from "./retention.ts";
+export { selectSnapshot, type Snapshot } from "./snapshot.ts";

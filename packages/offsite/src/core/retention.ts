@@ -1,0 +1,47 @@
+import { dayMs } from "@holdfast/base";
+import { compareSnapshots, type Snapshot } from "./snapshot.ts";
+
+/** For how many days, weeks and months the last snapshot is kept. Periods are in UTC, and weeks begin on Monday. */
+export interface RetentionPolicy {
+  readonly daily: number;
+  readonly weekly: number;
+  readonly monthly: number;
+}
+
+/** The policy of a target for which the administrator has chosen none. */
+export const defaultRetention: RetentionPolicy = { daily: 7, weekly: 5, monthly: 12 };
+
+/** Keeping a few of the newest snapshots stops a run just after an accident from replacing the one before it. */
+const newestKeptMax = 3;
+
+const periodOf: Readonly<Record<keyof RetentionPolicy, (atMs: number) => number>> = {
+  daily: (atMs) => Math.floor(atMs / dayMs),
+  // 1 January 1970 was a Thursday.
+  weekly: (atMs) => Math.floor((atMs / dayMs + 3) / 7),
+  monthly: (atMs) => new Date(atMs).getUTCFullYear() * 12 + new Date(atMs).getUTCMonth(),
+};
+
+/**
+ * Returns the snapshots of `writerId` that have expired, oldest first. The three newest snapshots never expire (fewer
+ * if `daily` is lower, but always one). Only periods that have a snapshot are counted, and the current time is not used,
+ * so neither a long pause nor a clock that jumps ahead expires the older snapshots.
+ */
+export function planRetention(
+  snapshots: readonly Snapshot[],
+  policy: RetentionPolicy,
+  writerId: string,
+): readonly Snapshot[] {
+  const own = snapshots.filter((snapshot) => snapshot.writerId === writerId);
+  const newestFirst = own.sort(compareSnapshots).reverse();
+  const kept = new Set(newestFirst.slice(0, Math.max(1, Math.min(newestKeptMax, policy.daily))));
+  for (const rule of ["daily", "weekly", "monthly"] as const) {
+    const periods = new Set<number>();
+    for (const snapshot of newestFirst) {
+      const period = periodOf[rule](snapshot.createdAtMs);
+      if (periods.has(period) || periods.size >= policy[rule]) continue;
+      periods.add(period);
+      kept.add(snapshot);
+    }
+  }
+  return newestFirst.filter((snapshot) => !kept.has(snapshot)).reverse();
+}

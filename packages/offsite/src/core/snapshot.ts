@@ -1,0 +1,54 @@
+import { HoldfastError } from "@holdfast/base";
+
+/** The description of a complete snapshot. */
+export interface Snapshot {
+  /** 32 random hexadecimal digits. */
+  readonly id: string;
+  /** One more than the highest number on the target when the snapshot was finished. It orders snapshots without a clock. */
+  readonly sequence: number;
+  readonly clusterId: string;
+  /**
+   * Identifies one history of a cluster. It is the same on all machines, and must differ between a cluster and its
+   * restored copy, because retention applies only to the snapshots of one writer.
+   */
+  readonly writerId: string;
+  /** The moment whose state the snapshot contains, according to the writer's clock. */
+  readonly createdAtMs: number;
+  /** The number and total size of the files, as stated by the writer. */
+  readonly fileCount: number;
+  readonly fileBytes: number;
+  /** The number and total size of the chunks that the snapshot needs, including those shared with other snapshots. */
+  readonly chunkCount: number;
+  readonly chunkBytes: number;
+  /** The number of these chunks that were not backed up, because the cluster itself could not read them. */
+  readonly unreadableChunkCount: number;
+  /** The size of the metadata before compression. */
+  readonly metadataBytes: number;
+  /** The bytes that the run added to the target. */
+  readonly uploadedBytes: number;
+}
+
+/** Sorts snapshots from the oldest to the newest. */
+export function compareSnapshots(left: Snapshot, right: Snapshot): number {
+  return left.sequence - right.sequence || left.createdAtMs - right.createdAtMs || (left.id < right.id ? -1 : 1);
+}
+
+/**
+ * Returns the snapshot whose id starts with `wanted`, or the newest one if `wanted` is "latest" or undefined. Throws
+ * `notFound`, or `invalidArgument` if several ids match.
+ */
+export function selectSnapshot(snapshots: readonly Snapshot[], wanted = "latest"): Snapshot {
+  const isLatest = wanted === "latest";
+  const [match, another] = isLatest
+    ? snapshots.toSorted(compareSnapshots).slice(-1)
+    : snapshots.filter(({ id }) => id.startsWith(wanted.toLowerCase()));
+  if (another !== undefined)
+    throw new HoldfastError("invalidArgument", `Several snapshot ids start with "${wanted}". Enter more of the id.`);
+  if (match !== undefined) return match;
+  throw new HoldfastError(
+    "notFound",
+    isLatest
+      ? "This backup location does not contain a complete snapshot."
+      : `This backup location has no snapshot "${wanted}". It may have expired.`,
+  );
+}

@@ -1,0 +1,1 @@
+export { MemoryTarget, type TargetCall } from "./memory-target.ts";
