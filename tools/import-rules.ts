@@ -108,6 +108,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   "gateway/auth": [".", "single-sign-on", "node"],
   "gateway/search": ["core", ".", "node"],
   supervisor: ["backups", "machine", "health", "seeds"],
+  offsite: ["core", "target.ts", "repository.ts", "map-ahead.ts", "format", "chunk-index", "operations", ".", "node"],
   previews: ["core", "node", "decoders", "readers"],
   web: ["lib", "ui", "features", "app"],
   cli: ["local", "transfer", "admin", "commands"],

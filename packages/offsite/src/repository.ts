@@ -32,7 +32,7 @@ export interface RepositoryOptions {
    * A local place for an encrypted copy of the index, from `openIndexCache`. Without it, the first use of chunks costs
    * one small request for each object. It may be deleted or damaged at any time.
    */
-  readonly cache?: Pick<Target, "put" | "get" | "list" | "delete"> | undefined;
+  readonly cache?: Target | undefined;
   /** The size at which an object is complete. The default is 32 MiB. */
   readonly objectBytes?: number | undefined;
 }

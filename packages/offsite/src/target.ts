@@ -26,7 +26,7 @@ export const configNames: readonly string[] = ["config", "config.copy"];
  * of all calls that finished before it began. `target.contract.ts` tests these rules.
  *
  * Every method may throw `unavailable` (unreachable, or not mounted), `denied` (read-only, or wrong credentials),
- * `noSpace`, `diskFailed` or `cancelled`, with a message for the administrator.
+ * `notFound` (no such bucket), `noSpace`, `diskFailed` or `cancelled`, with a message for the administrator.
  */
 export interface Target {
   /** The location, for messages. It contains no secrets. */

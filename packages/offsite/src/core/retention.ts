@@ -23,8 +23,9 @@ const periodOf: Readonly<Record<keyof RetentionPolicy, (atMs: number) => number>
 
 /**
  * Returns the snapshots of `writerId` that have expired, oldest first. The three newest snapshots never expire (fewer
- * if `daily` is lower, but always one). Only periods that have a snapshot are counted, and the current time is not used,
- * so neither a long pause nor a clock that jumps ahead expires the older snapshots.
+ * if `daily` is lower, but always one), and neither does the newest one without unreadable chunks. Only periods that
+ * have a snapshot are counted, and the current time is not used, so neither a long pause nor a clock that jumps ahead
+ * expires the older snapshots.
  */
 export function planRetention(
   snapshots: readonly Snapshot[],
@@ -34,6 +35,8 @@ export function planRetention(
   const own = snapshots.filter((snapshot) => snapshot.writerId === writerId);
   const newestFirst = own.sort(compareSnapshots).reverse();
   const kept = new Set(newestFirst.slice(0, Math.max(1, Math.min(newestKeptMax, policy.daily))));
+  const newestWhole = newestFirst.find(({ unreadableChunkCount }) => unreadableChunkCount === 0);
+  if (newestWhole !== undefined) kept.add(newestWhole);
   for (const rule of ["daily", "weekly", "monthly"] as const) {
     const periods = new Set<number>();
     for (const snapshot of newestFirst) {

@@ -1,4 +1,7 @@
-import type { RepositoryOptions } from "../repository.ts";
+import type { Target } from "../target.ts";
+import { DirectoryTarget } from "./directory-target.ts";
 
 /** Returns the `cache` for a repository in a local folder, which is created when needed. Use one folder per target. */
-export declare function openIndexCache(folder: string): NonNullable<RepositoryOptions["cache"]>;
+export function openIndexCache(folder: string): Target {
+  return new DirectoryTarget(folder, { isCache: true });
+}

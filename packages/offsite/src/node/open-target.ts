@@ -5,6 +5,7 @@ import type { RepositoryPorts } from "../repository.ts";
 import type { Target } from "../target.ts";
 import { DirectoryTarget } from "./directory-target.ts";
 import type { S3Access } from "./s3-access.ts";
+import { S3Client } from "./s3-client.ts";
 import { S3Target } from "./s3-target.ts";
 
 /** Returns the clock, timers and random numbers of the real machine. */
@@ -19,5 +20,5 @@ export function createNodePorts(): RepositoryPorts {
 export function openTarget(location: Location, access?: S3Access): Target {
   if (location.kind === "directory") return new DirectoryTarget(location.path);
   if (access === undefined) throw new HoldfastError("invalidArgument", "An S3 location requires credentials.");
-  return new S3Target(location, access, createNodePorts());
+  return new S3Target(location, new S3Client(location, access, createNodePorts()));
 }

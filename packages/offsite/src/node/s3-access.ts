@@ -14,46 +14,68 @@ export interface S3Access {
   readonly authorityPem: string;
 }
 
-/** The values that a user has given explicitly. `authorityFile` is the path of a PEM file. */
+/**
+ * The values that a user has given explicitly. `authorityFile` is the path of a PEM file. `credentialsFile` is the path
+ * of a file with lines such as `AWS_ACCESS_KEY_ID=...`, or of an AWS credentials file with profiles.
+ */
 export type S3AccessOptions = {
-  readonly [Name in Exclude<keyof S3Access, "authorityPem"> | "authorityFile"]?: string | undefined;
+  readonly [Name in Exclude<keyof S3Access, "authorityPem"> | "authorityFile" | "credentialsFile"]?: string | undefined;
 };
 
+type Variables = Readonly<Record<string, string | undefined>>;
+
 /**
- * Completes explicit options from the standard variables AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL, AWS_REGION or
- * AWS_DEFAULT_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN and AWS_CA_BUNDLE. Throws
- * `invalidArgument` if the credentials are missing or the authority's file cannot be read.
+ * Completes explicit options from the credentials file, and then from the environment. Both use the standard variables
+ * AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL, AWS_REGION or AWS_DEFAULT_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,
+ * AWS_SESSION_TOKEN and AWS_CA_BUNDLE. Throws `invalidArgument` if credentials are missing or a file cannot be read.
  */
-export async function resolveS3Access(
-  options: S3AccessOptions,
-  environment: Readonly<Record<string, string | undefined>>,
-): Promise<S3Access> {
-  const first = (option: string | undefined, ...variables: readonly string[]): string =>
-    [option, ...variables.map((name) => environment[name])].find((value) => (value ?? "") !== "") ?? "";
-  const accessKeyId = first(options.accessKeyId, "AWS_ACCESS_KEY_ID");
-  const secretAccessKey = first(options.secretAccessKey, "AWS_SECRET_ACCESS_KEY");
-  if (accessKeyId === "" || secretAccessKey === "")
+export async function resolveS3Access(options: S3AccessOptions, environment: Variables): Promise<S3Access> {
+  const fileText = await readOptionalFile(options.credentialsFile, "credentials");
+  const fromFile = parseCredentials(fileText, environment["AWS_PROFILE"] ?? "default");
+  const sources = [fromFile, environment];
+  const first = (option: string | undefined, ...names: readonly string[]): string =>
+    [option, ...sources.flatMap((source) => names.map((name) => source[name]))].find(isSet) ?? "";
+  // The parts of a key are never mixed from the file and the environment.
+  const key = isSet(options.credentialsFile) ? fromFile : environment;
+  const accessKeyId = [options.accessKeyId, key["AWS_ACCESS_KEY_ID"]].find(isSet);
+  const secretAccessKey = [options.secretAccessKey, key["AWS_SECRET_ACCESS_KEY"]].find(isSet);
+  const sessionToken = accessKeyId === key["AWS_ACCESS_KEY_ID"] ? key["AWS_SESSION_TOKEN"] : undefined;
+  if (accessKeyId === undefined || secretAccessKey === undefined)
     throw new HoldfastError(
       "invalidArgument",
-      "An S3 location requires credentials. Set the environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
+      `An S3 location requires credentials. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ${isSet(options.credentialsFile) ? options.credentialsFile : "the environment"}.`,
     );
-  // A session token is valid only together with the access key that it was issued for.
-  const tokenVariables = accessKeyId === environment["AWS_ACCESS_KEY_ID"] ? ["AWS_SESSION_TOKEN"] : [];
   return {
     endpoint: first(options.endpoint, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
     region: first(options.region, "AWS_REGION", "AWS_DEFAULT_REGION"),
     accessKeyId,
     secretAccessKey,
-    sessionToken: first(options.sessionToken, ...tokenVariables),
-    authorityPem: await readAuthority(first(options.authorityFile, "AWS_CA_BUNDLE")),
+    sessionToken: [options.sessionToken, sessionToken].find(isSet) ?? "",
+    authorityPem: await readOptionalFile(first(options.authorityFile, "AWS_CA_BUNDLE"), "certificate authority"),
   };
 }
 
-async function readAuthority(file: string): Promise<string> {
+function isSet(value: string | undefined): value is string {
+  return value !== undefined && value !== "";
+}
+
+/** Returns the variables that are set outside any profile or in the given one, under their upper-case names. */
+function parseCredentials(text: string, profile: string): Variables {
+  const variables: Record<string, string> = {};
+  let section = profile;
+  for (const line of text.split("\n").map((each) => each.trim())) {
+    section = /^\[(.+)\]$/.exec(line)?.[1] ?? section;
+    const [, name, , value = ""] = /^(?:export\s+)?(?:aws_)?(\w+)\s*=\s*(["']?)(.*)\2$/i.exec(line) ?? [];
+    if (name !== undefined && section === profile) variables[`AWS_${name.toUpperCase()}`] = value;
+  }
+  return variables;
+}
+
+async function readOptionalFile(file: string | undefined, purpose: string): Promise<string> {
   try {
-    return file === "" ? "" : await readFile(file, "utf8");
+    return isSet(file) ? await readFile(file, "utf8") : "";
   } catch (cause) {
-    const message = `The certificate authority's file cannot be read (${errorMessageOf(cause)}). Check its path.`;
+    const message = `The ${purpose} file cannot be read (${errorMessageOf(cause)}). Check its path and permissions.`;
     throw new HoldfastError("invalidArgument", message, { cause });
   }
 }

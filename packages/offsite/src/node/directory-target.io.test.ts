@@ -1,0 +1,109 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { targetContract } from "../target.contract.ts";
+import {
+  backUp,
+  create,
+  open,
+  randomChunks,
+  restoreAll,
+  sampleRun,
+  unreadableAmong,
+} from "../testing/sample-backups.ts";
+import { DirectoryTarget } from "./directory-target.ts";
+import { openIndexCache } from "./index-cache.ts";
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(path.join(tmpdir(), "holdfast-offsite-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+describe("a directory", () => targetContract(() => new DirectoryTarget(path.join(temporaryFolder(), "backup"))));
+
+test("the empty mount point of a missing disk is not written to, and no data is reported as lost", async () => {
+  const folder = temporaryFolder();
+  const mountPoint = path.join(folder, "usb");
+  const target = new DirectoryTarget(mountPoint);
+  const repository = await create(target);
+  const chunks = randomChunks(4);
+  const { id } = await backUp(repository, chunks);
+  await using writer = await repository.beginSnapshot(sampleRun);
+  renameSync(mountPoint, path.join(folder, "disk"));
+  mkdirSync(mountPoint);
+
+  const notMounted = /disk is (connected and )?mounted/;
+  await expect(writer.writeMetadata([Uint8Array.of(1)])).rejects.toThrow(notMounted);
+  await expect(unreadableAmong(repository, chunks)).rejects.toThrow(notMounted);
+  await expect(repository.listSnapshots()).rejects.toThrow(notMounted);
+  await expect(backUp(repository, chunks)).rejects.toThrow(notMounted);
+  await expect(open(target)).rejects.toThrow(notMounted);
+  await writer.close();
+  expect(readdirSync(mountPoint)).toEqual([]);
+  renameSync(path.join(folder, "disk"), mountPoint);
+  expect(await restoreAll(target)).toEqual([id]);
+});
+
+test("a new repository needs an existing parent, and a folder that is empty apart from the disk's own files", async () => {
+  const folder = temporaryFolder();
+  await expect(create(new DirectoryTarget(path.join(folder, "usb/backup")))).rejects.toThrow("usb does not exist");
+  writeFileSync(path.join(folder, "letter.txt"), "");
+  for (const root of [folder, path.join(folder, "letter.txt")])
+    await expect(create(new DirectoryTarget(root))).rejects.toThrow("is not an empty folder");
+  expect(readdirSync(folder)).toEqual(["letter.txt"]);
+  renameSync(path.join(folder, "letter.txt"), path.join(folder, "lost+found"));
+  await create(new DirectoryTarget(folder));
+});
+
+test("only one of several simultaneous writers gets a name, and abandoned files are deleted after a day", async () => {
+  const folder = temporaryFolder();
+  const [recent, abandoned] = [`${randomUUID()}.tmp`, `${randomUUID()}.tmp`];
+  mkdirSync(path.join(folder, "unfinished"));
+  for (const name of [recent, abandoned]) writeFileSync(path.join(folder, "unfinished", name), "");
+  utimesSync(path.join(folder, "unfinished", abandoned), 0, 0);
+  const results = await Promise.allSettled(
+    [0, 1, 2].map((at) => new DirectoryTarget(folder).put("config", [Uint8Array.of(at)])),
+  );
+  const winners = results.flatMap(({ status }, at) => (status === "fulfilled" ? at : []));
+  expect([...((await new DirectoryTarget(folder).get("config")) ?? [])]).toEqual(winners);
+  expect(readdirSync(path.join(folder, "unfinished"))).toEqual([recent]);
+});
+
+test("the cache's folder is created when it is first needed", async () => {
+  const folder = temporaryFolder();
+  const cache = openIndexCache(path.join(folder, "caches/usb"));
+  await backUp(await create(new DirectoryTarget(path.join(folder, "usb")), { cache }), randomChunks(1));
+  expect(existsSync(path.join(folder, "caches/usb/index"))).toBe(true);
+});
+
+const canMount = process.getuid?.() === 0 && spawnSync("unshare", ["--mount", "true"]).status === 0;
+if (!canMount) console.log("skipped: an off-site backup to a full and to a read-only disk (needs root, to mount one)");
+
+test.runIf(canMount)("a full or read-only disk gets a clear error, and keeps its snapshots", async () => {
+  const folder = temporaryFolder();
+  execFileSync("mount", ["-t", "tmpfs", "-o", "size=256k", "tmpfs", folder]);
+  onTestFinished(() => void execFileSync("umount", [folder]));
+  const target = new DirectoryTarget(folder);
+  const repository = await create(target);
+  const { id } = await backUp(repository, randomChunks(4));
+  await expect(backUp(repository, randomChunks(4, 100_000))).rejects.toThrow(`The disk of ${folder} is full`);
+  expect(readdirSync(path.join(folder, "unfinished"))).toEqual([]);
+  expect(await repository.prune({ snapshotIds: [] })).toMatchObject({ obstacle: undefined });
+  expect(await target.list("objects")).toHaveLength(1);
+  execFileSync("mount", ["-o", "remount,ro", folder]);
+  await expect(backUp(repository, randomChunks(1))).rejects.toThrow("read-only file system");
+  expect(await restoreAll(target)).toEqual([id]);
+});

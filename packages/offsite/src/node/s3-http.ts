@@ -1,0 +1,92 @@
+/** One HTTP exchange with an S3 server. `fetch` is not used, because it accepts no certificate authority per request. */
+import { once } from "node:events";
+import http from "node:http";
+import https from "node:https";
+import { handledElsewhere, mebibyte, plainBytes, sumOf } from "@holdfast/base";
+import type { TransferOptions } from "../target.ts";
+import { slicesOf } from "./slices.ts";
+
+/** Servers close a connection that is idle for some seconds, so even a low bandwidth limit must send often. */
+const pacedSliceBytes = 16 * 1024;
+/** No file of a repository comes near this size, so a longer response is not buffered. */
+const responseBytesMax = 512 * mebibyte;
+/** How long to wait for "100 Continue", which some proxies never send. */
+const continueWaitMs = 1000;
+
+export interface HttpRequest extends TransferOptions {
+  readonly method: string;
+  readonly url: URL;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: readonly Uint8Array[] | undefined;
+  readonly agent: http.Agent;
+  /** The request fails with the code ETIMEDOUT if the connection is silent for this long. */
+  readonly idleMsMax: number;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: http.IncomingHttpHeaders;
+  readonly body: Uint8Array;
+}
+
+/** Returns an agent that reuses connections. `authorityPem` replaces the public authorities unless it is empty. */
+export function createAgent(url: URL, authorityPem: string): http.Agent {
+  if (url.protocol === "http:") return new http.Agent({ keepAlive: true });
+  return new https.Agent({ keepAlive: true, ...(authorityPem !== "" && { ca: authorityPem }) });
+}
+
+/** Sends a request and reads the whole response. Network errors are passed on. */
+export async function exchange(options: HttpRequest): Promise<HttpResponse> {
+  const { method, url, body = [], agent, signal, pace, idleMsMax } = options;
+  const lengthBytes = sumOf(body, ({ length }) => length);
+  // A server that refuses a large upload may close the connection, and its reason would be lost in a write error.
+  const isAnnounced = lengthBytes > mebibyte;
+  const headers = {
+    ...options.headers,
+    ...(options.body !== undefined && { "content-length": lengthBytes }),
+    ...(isAnnounced && { expect: "100-continue" }),
+  };
+  const transport = url.protocol === "http:" ? http : https;
+  const request = transport.request(url, { method, headers, agent, timeout: idleMsMax, ...(signal && { signal }) });
+  const ended = new AbortController();
+  // Errors after the response has begun also end the response's stream.
+  request.on("error", handledElsewhere);
+  request.on("timeout", () => request.destroy(Object.assign(new Error("timed out"), { code: "ETIMEDOUT" })));
+  const send = async (): Promise<void> => {
+    if (isAnnounced) await untilContinue(request);
+    for (const slice of slicesOf(body, pace === undefined ? mebibyte : pacedSliceBytes)) {
+      await pace?.(slice.length);
+      ended.signal.throwIfAborted();
+      if (!request.write(slice)) await once(request, "drain", { signal: ended.signal });
+    }
+    request.end();
+  };
+  send().catch((error: unknown) => ended.signal.aborted || request.destroy(error as Error));
+  try {
+    const [response] = (await once(request, "response")) as [http.IncomingMessage];
+    ended.abort();
+    return { status: response.statusCode ?? 0, headers: response.headers, body: await readBody(response, pace) };
+  } finally {
+    ended.abort();
+    if (!request.writableEnded) request.destroy();
+  }
+}
+
+function untilContinue(request: http.ClientRequest): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, continueWaitMs).unref();
+    request.once("continue", () => resolve(clearTimeout(timer)));
+  });
+}
+
+async function readBody(response: http.IncomingMessage, pace: TransferOptions["pace"]): Promise<Uint8Array> {
+  const pieces: Buffer[] = [];
+  let lengthBytes = 0;
+  for await (const piece of response as AsyncIterable<Buffer>) {
+    pieces.push(piece);
+    lengthBytes += piece.length;
+    if (lengthBytes > responseBytesMax) throw Object.assign(new Error("response too long"), { code: "EMSGSIZE" });
+    await pace?.(piece.length);
+  }
+  return plainBytes(Buffer.concat(pieces));
+}

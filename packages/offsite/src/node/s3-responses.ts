@@ -1,0 +1,100 @@
+/** Interprets the responses of an S3 server. Messages quote only its error code, because the rest may echo secrets. */
+import { errorCodeOf, HoldfastError } from "@holdfast/base";
+import { SaxesParser } from "saxes";
+import type { HttpResponse } from "./s3-http.ts";
+
+/**
+ * Returns the texts of an XML document's elements by their path, such as "ListBucketResult/Contents/Key". The result is
+ * empty if the document is not well-formed.
+ */
+export function parseXmlTexts(body: Uint8Array): ReadonlyMap<string, readonly string[]> {
+  const texts = new Map<string, string[]>();
+  const path: string[] = [];
+  let [text, isWellFormed] = ["", true];
+  const parser = new SaxesParser();
+  parser.on("error", () => (isWellFormed = false));
+  parser.on("opentag", ({ name }) => {
+    path.push(name);
+    text = "";
+  });
+  parser.on("text", (more) => (text += more));
+  parser.on("cdata", (more) => (text += more));
+  parser.on("closetag", () => {
+    const key = path.join("/");
+    if (texts.has(key)) texts.get(key)?.push(text);
+    else texts.set(key, [text]);
+    path.pop();
+  });
+  parser.write(new TextDecoder().decode(body)).close();
+  return isWellFormed ? texts : new Map();
+}
+
+/** The details of a response that is not a success. The strings are empty if the server has not stated them. */
+export interface S3Refusal {
+  readonly status: number;
+  readonly code: string;
+  /** The region that the request should have been signed for. */
+  readonly region: string;
+  readonly isFull: boolean;
+  readonly isLocked: boolean;
+  readonly isTemporary: boolean;
+}
+
+/** Reads the error document in a response. */
+export function refusalOf({ status, headers, body }: HttpResponse): S3Refusal {
+  const texts = parseXmlTexts(body);
+  const word = (value: unknown): string => (typeof value === "string" && /^[\w.-]{1,64}$/.test(value) ? value : "");
+  const [code, message] = [word(texts.get("Error/Code")?.[0]), texts.get("Error/Message")?.[0] ?? ""];
+  // S3 has no error code for a full bucket, so each server has its own.
+  const isFull = status === 507 || /Quota|StorageFull/.test(code) || /quota is reached|cap exceeded/i.test(message);
+  const isBusy = status === 429 || ["RequestTimeout", "ConditionalRequestConflict", "BadDigest"].includes(code);
+  return {
+    status,
+    code,
+    region: word(texts.get("Error/Region")?.[0] ?? headers["x-amz-bucket-region"]),
+    isFull,
+    isLocked: /WORM|object ?lock/i.test(`${code} ${message}`),
+    isTemporary: !isFull && (isBusy || (status >= 500 && status !== 501)),
+  };
+}
+
+const credentialCodes = ["InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken"];
+
+/** Returns the error for a refused request. `action` is a phrase such as "write to". */
+export function refusalError(location: string, action: string, refusal: S3Refusal): HoldfastError {
+  const { status, code } = refusal;
+  const error = (kind: HoldfastError["kind"], advice: string) =>
+    new HoldfastError(kind, `Holdfast cannot ${action} ${location} (${`HTTP ${status} ${code}`.trim()}). ${advice}`);
+  if (refusal.isFull)
+    return error(
+      "noSpace",
+      "The bucket is full. The existing snapshots are not affected. Raise its quota, or keep fewer snapshots.",
+    );
+  if (code === "NoSuchBucket") return error("notFound", "The bucket does not exist. Check its name, or create it.");
+  if (code === "RequestTimeTooSkewed")
+    return error("unavailable", "The clocks of this machine and of the server differ too much. Correct the wrong one.");
+  if (code === "InvalidObjectState")
+    return error(
+      "unavailable",
+      "The file is in an archive storage class. Restore it to a class with immediate access.",
+    );
+  if (credentialCodes.includes(code)) return error("denied", "The access key or its secret is wrong or has expired.");
+  if (status === 401 || status === 403 || status === 405 || refusal.isLocked)
+    return error("denied", "Check the access key, its secret and its permissions for this bucket.");
+  if (refusal.isTemporary) return error("unavailable", "The server is busy or has a problem. Try again later.");
+  return error("unavailable", "Check that the endpoint is the URL of an S3 server, and that the region is right.");
+}
+
+/** Returns whether an exchange failed because the server's certificate was not accepted. */
+export function isCertificateError(error: unknown): boolean {
+  return /CERT|UNABLE_TO_(VERIFY|GET)/.test(errorCodeOf(error) ?? "");
+}
+
+/** Returns the error for an exchange that got no complete response. */
+export function networkError(location: string, host: string, cause: unknown): HoldfastError {
+  const advice = isCertificateError(cause)
+    ? "Its certificate is not trusted. If it comes from a private certificate authority, provide that authority's certificate."
+    : "Check the endpoint and the network connection.";
+  const message = `Holdfast cannot reach ${host}, the server of ${location} (${errorCodeOf(cause) ?? "unknown error"}). ${advice}`;
+  return new HoldfastError("unavailable", message, { cause });
+}

@@ -1,0 +1,128 @@
+import { HoldfastError, must } from "@holdfast/base";
+import { expect, test } from "vitest";
+import { MemoryTarget } from "../testing/memory-target.ts";
+import {
+  backUp,
+  copyOf,
+  createInMemory,
+  flipBit,
+  metadataOf,
+  namesIn,
+  open,
+  randomChunks,
+  restoreAll,
+  unreadableAmong,
+} from "../testing/sample-backups.ts";
+
+const chunks = randomChunks(12);
+const { target: base, repository: original } = await createInMemory();
+const snapshot = await backUp(original, chunks);
+const baseCache = new MemoryTarget();
+await (await open(base, { cache: baseCache })).verify({ depth: "existence" });
+const [first = "", second = ""] = namesIn(base, "objects");
+
+const fileOf = (target: MemoryTarget, name: string) => must(target.files.get(name), "the file exists");
+const truncate = (target: MemoryTarget, lengthBytes: number) =>
+  void (fileOf(target, first).bytes = fileOf(target, first).bytes.slice(0, lengthBytes));
+function swap(target: MemoryTarget, left: string, right: string): void {
+  const file = fileOf(target, left);
+  target.files.set(left, fileOf(target, right)).set(right, file);
+}
+
+/** Each kind of damage, and the chunks that it destroys. */
+const damages: readonly [string, (target: MemoryTarget) => unknown, readonly number[]][] = [
+  ["has a flipped bit in a chunk", (target) => flipBit(target, first, 1500), [1]],
+  ["has a flipped bit in the length of its index", (target) => flipBit(target, first, 0), []],
+  ["has a flipped bit in its first index", (target) => flipBit(target, first, 30), []],
+  ["has a flipped bit in its last index", (target) => flipBit(target, first, -30), []],
+  ["has lost its last byte", (target) => truncate(target, -1), []],
+  ["is truncated", (target) => truncate(target, 2500), [2, 3]],
+  ["is empty", (target) => truncate(target, 0), [0, 1, 2, 3]],
+  ["is missing", (target) => target.files.delete(first), [0, 1, 2, 3]],
+  ["is swapped with another", (target) => swap(target, first, second), [0, 1, 2, 3, 4, 5, 6, 7]],
+];
+
+test.each(damages)("an object that %s is reported, returns no wrong byte, and is replaced", async (_, damage, lost) => {
+  for (const cache of [undefined, copyOf(baseCache)]) {
+    const target = copyOf(base);
+    const reopen = () => open(target, { cache });
+    const expected = lost.map((position) => chunks[position]);
+    damage(target);
+    expect(await unreadableAmong(await reopen(), chunks)).toEqual(expected);
+    const report = await (await reopen()).verify({ depth: "full" });
+    expect(report).toMatchObject({
+      lostChunkCount: lost.length,
+      damagedSnapshotIds: lost.length > 0 ? [snapshot.id] : [],
+    });
+    expect(chunks.filter((chunk) => report.isLost(chunk))).toEqual(expected);
+    expect(report.problems).not.toEqual([]);
+
+    // The next run also repairs the older snapshot, and a prune then removes every trace.
+    await backUp(await reopen(), chunks);
+    expect((await (await reopen()).verify({ depth: "full" })).problems).toEqual([]);
+    await (await reopen()).prune({ snapshotIds: [] });
+    expect(await restoreAll(target)).toHaveLength(2);
+    expect([namesIn(target, "objects").length, namesIn(target, "damage")]).toEqual([3, []]);
+  }
+});
+
+test("a check of existence reads no intact object, and a sample reads one", async () => {
+  const target = copyOf(base);
+  const repository = await open(target);
+  expect(await repository.verify({ depth: "existence" })).toMatchObject({ objectCount: 3, readBytes: 0, problems: [] });
+  expect(await repository.verify({ depth: "sample" })).toMatchObject({ readObjectCount: 1, problems: [] });
+  for (const name of namesIn(target, "objects")) flipBit(target, name, 1500);
+  expect(await repository.verify({ depth: "sample" })).toMatchObject({ lostChunkCount: 1 });
+  await expect(repository.verify({ depth: "sample", snapshotIds: ["0"] })).rejects.toMatchObject({ kind: "notFound" });
+});
+
+test("a check of existence finds missing and truncated objects", async () => {
+  const target = copyOf(base);
+  truncate(target, 2500);
+  target.files.delete(second);
+  const repository = await open(target);
+  expect(await repository.verify({ depth: "existence" })).toMatchObject({ lostChunkCount: 6 });
+  await expect(repository.readChunk(must(chunks[3], "it exists"))).rejects.toThrow(`${first} in memory is damaged`);
+});
+
+test("a read error that has passed no longer counts after a full verification", async () => {
+  const target = copyOf(base);
+  const repository = await open(target);
+  await repository.verify({ depth: "existence" });
+  target.before = ({ name }) => {
+    if (name === first) throw new HoldfastError("dataLoss", "The disk cannot read this sector.");
+  };
+  expect(await repository.verify({ depth: "full" })).toMatchObject({ lostChunkCount: 4 });
+  target.before = undefined;
+  expect(await (await open(target)).verify({ depth: "full" })).toMatchObject({ lostChunkCount: 0, problems: [] });
+  expect(namesIn(target, "damage")).toEqual([]);
+});
+
+test("a read-only target is verified, and an unreachable one is not reported as damaged", async () => {
+  const target = copyOf(base);
+  const repository = await open(target);
+  flipBit(target, first, 1500);
+  target.fault = "readOnly";
+  const report = await repository.verify({ depth: "full" });
+  expect([report.lostChunkCount, report.problems[0]]).toEqual([1, expect.stringContaining("could not be recorded")]);
+  target.fault = "unreachable";
+  await expect(unreadableAmong(repository, chunks)).rejects.toMatchObject({ kind: "unavailable" });
+  await expect(repository.verify({ depth: "full" })).rejects.toMatchObject({ kind: "unavailable" });
+});
+
+test.each(["snapshots/ID", "parts/ID-metadata-0", "parts/ID-chunks-0"])(
+  "a swapped %s is reported, and does not affect other snapshots",
+  async (pattern) => {
+    const target = copyOf(base);
+    const repository = await open(target);
+    const other = await backUp(repository, chunks.slice(0, 1));
+    target.files.set(pattern.replace("ID", snapshot.id), fileOf(target, pattern.replace("ID", other.id)));
+    expect(await repository.verify({ depth: "full" })).toMatchObject({
+      snapshotCount: 2,
+      damagedSnapshotIds: [snapshot.id],
+    });
+    await metadataOf(repository, other.id);
+    if (pattern.includes("chunks")) await metadataOf(repository, snapshot.id);
+    else await expect(metadataOf(repository, snapshot.id)).rejects.toMatchObject({ kind: "dataLoss" });
+  },
+);

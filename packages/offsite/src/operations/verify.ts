@@ -1,0 +1,183 @@
+import { counted, isHoldfastError, sumOf } from "@holdfast/base";
+import { isDamaged, isIntact, type StoredObject } from "../chunk-index/chunk-index.ts";
+import { IdTable } from "../chunk-index/id-table.ts";
+import { checkRepository } from "../format/config.ts";
+import { objectName, partName } from "../format/names.ts";
+import { noSuchSnapshot, readPart, readSnapshotFiles, type SnapshotFile } from "../format/snapshot-files.ts";
+import { mapAhead } from "../map-ahead.ts";
+import type { VerifyOptions, VerifyReport } from "../repository.ts";
+import { checkObject } from "./check-object.ts";
+import type { RepositoryContext } from "./context.ts";
+import { forEachNeededChunk } from "./needed-chunks.ts";
+
+const sampleFraction = 0.01;
+const sampleObjectsMax = 32;
+const problemsMax = 100;
+
+/** What the snapshots need, according to the index. */
+interface Needs {
+  /** The objects from which a restore would read. */
+  readonly objects: Set<StoredObject>;
+  readonly lost: IdTable;
+  /** The number of lost chunks of each snapshot that has any. */
+  readonly lostCounts: Map<SnapshotFile, number>;
+}
+
+/** One run of `Repository.verify`. */
+export class Verification {
+  readonly #context: RepositoryContext;
+  readonly #options: VerifyOptions;
+  readonly #problems = new Set<string>();
+  readonly #damagedIds = new Set<string>();
+  readonly #read = new Set<StoredObject>();
+  #readBytes = 0;
+
+  constructor(context: RepositoryContext, options: VerifyOptions) {
+    this.#context = context;
+    this.#options = options;
+  }
+
+  async run(): Promise<VerifyReport> {
+    const { store, inventory } = this.#context;
+    await checkRepository(store);
+    const files = await this.#chooseSnapshots();
+    const snapshotCount = files.length + this.#damagedIds.size;
+    await this.#checkMetadata(files);
+    await inventory.refresh();
+    let needs = await this.#findNeeds(files);
+    // If an object turns out to be damaged, or a prune has replaced it, its chunks may be intact in another one.
+    for (let isFirst = true; ; isFirst = false) {
+      const hasChanged = await this.#checkObjects(this.#chooseObjects(needs, isFirst));
+      if (!hasChanged && !(isFirst && needs.lost.size > 0)) break;
+      await inventory.refresh();
+      needs = await this.#findNeeds(files);
+    }
+    this.#describe(needs);
+    const { lost, objects } = needs;
+    return {
+      snapshotCount,
+      objectCount: objects.size,
+      readObjectCount: this.#read.size,
+      readBytes: this.#readBytes,
+      lostChunkCount: lost.size,
+      isLost: (chunk) => lost.find(store.key.chunkId(chunk)).length > 0,
+      damagedSnapshotIds: [...this.#damagedIds],
+      problems: [...this.#problems].slice(0, problemsMax),
+    };
+  }
+
+  async #chooseSnapshots(): Promise<SnapshotFile[]> {
+    const { files, damagedIds } = await readSnapshotFiles(this.#context.store);
+    const allIds = [...files.map(({ snapshot }) => snapshot.id), ...damagedIds];
+    const wanted = new Set(this.#options.snapshotIds ?? allIds);
+    const unknown = [...wanted].find((id) => !allIds.includes(id));
+    if (unknown !== undefined) throw noSuchSnapshot(this.#context.store, unknown);
+    for (const id of damagedIds.filter((each) => wanted.has(each)))
+      this.#reportSnapshot(id, `The description of snapshot ${id} is damaged, so that snapshot cannot be restored.`);
+    return files.filter(({ snapshot }) => wanted.has(snapshot.id));
+  }
+
+  /** Reads the parts of the metadata that have a wrong size, and as many others as the depth requires. */
+  async #checkMetadata(files: readonly SnapshotFile[]): Promise<void> {
+    const { store } = this.#context;
+    const { depth } = this.#options;
+    const sizes = new Map((await store.list("parts")).map(({ name, sizeBytes }) => [name, sizeBytes]));
+    for (const { snapshot, partBytes } of files) {
+      const sampled = depth === "sample" ? Math.floor(store.ports.random.fraction() * partBytes.metadata.length) : -1;
+      await this.#reportingDamage(snapshot.id, async () => {
+        for (const [number, sizeBytes] of partBytes.metadata.entries()) {
+          const isSuspect = sizes.get(partName(snapshot.id, "metadata", number)) !== sizeBytes;
+          if (depth === "full" || number === sampled || isSuspect)
+            await readPart(store, snapshot.id, "metadata", number);
+        }
+      });
+    }
+  }
+
+  async #findNeeds(files: readonly SnapshotFile[]): Promise<Needs> {
+    const { store, inventory } = this.#context;
+    const needs: Needs = { objects: new Set(), lost: new IdTable(0), lostCounts: new Map() };
+    for (const file of files) {
+      await this.#reportingDamage(file.snapshot.id, () =>
+        forEachNeededChunk(store, file, (chunkId) => {
+          const [best] = inventory.index.copiesOf(chunkId);
+          if (best !== undefined) needs.objects.add(best.object);
+          if (best !== undefined && isIntact(best)) return;
+          needs.lostCounts.set(file, (needs.lostCounts.get(file) ?? 0) + 1);
+          if (needs.lost.find(chunkId).length === 0) needs.lost.add(chunkId);
+        }),
+      );
+    }
+    return needs;
+  }
+
+  #chooseObjects({ objects }: Needs, isFirstRound: boolean): StoredObject[] {
+    const unread = [...objects].filter((object) => !this.#read.has(object));
+    if (this.#options.depth === "full") return unread;
+    // Only reading an object with a wrong size shows which of its chunks are affected.
+    const chosen = new Set(unread.filter((object) => isDamaged(object) && object.damage === undefined));
+    const isSampled = this.#options.depth === "sample" && isFirstRound;
+    const sampleCount = isSampled ? Math.min(sampleObjectsMax, Math.ceil(unread.length * sampleFraction)) : 0;
+    for (let count = 0; count < sampleCount; count++) {
+      const at = Math.floor(this.#context.store.ports.random.fraction() * unread.length);
+      for (const object of unread.splice(at, 1)) chosen.add(object);
+    }
+    return [...chosen];
+  }
+
+  /** Returns whether any of the objects was not simply intact, as it was known to be. */
+  async #checkObjects(objects: readonly StoredObject[]): Promise<boolean> {
+    const totalBytes = this.#readBytes + sumOf(objects, ({ sizeBytes }) => sizeBytes);
+    const checks = mapAhead(objects, 2, async (object) => ({
+      object,
+      check: await checkObject(this.#context, object),
+    }));
+    let hasChanged = false;
+    for await (const { object, check } of checks) {
+      this.#read.add(object);
+      this.#readBytes += object.sizeBytes;
+      this.#options.onProgress?.({ doneBytes: this.#readBytes, totalBytes });
+      if (check === "intact" && object.damage === undefined) continue;
+      hasChanged = true;
+      if (check !== "missing") await this.#recordDamage(object, check === "intact" ? undefined : check);
+    }
+    return hasChanged;
+  }
+
+  async #recordDamage(object: StoredObject, positions: readonly number[] | undefined): Promise<void> {
+    try {
+      await this.#context.inventory.recordDamage(object, positions);
+    } catch (error) {
+      if (!isHoldfastError(error, "denied", "noSpace")) throw error;
+      this.#problems.add(`The damage could not be recorded, so the next backup may not repair it. ${error.message}`);
+    }
+  }
+
+  #describe({ objects, lostCounts }: Needs): void {
+    for (const [{ snapshot }, count] of lostCounts) {
+      const { id, unreadableChunkCount } = snapshot;
+      const cause =
+        count <= unreadableChunkCount
+          ? "which the cluster could not read during that backup"
+          : "because files of the backup are missing or damaged";
+      this.#reportSnapshot(id, `Snapshot ${id} lacks ${counted(count, "chunk")}, ${cause}.`);
+    }
+    for (const object of new Set([...objects, ...this.#read]))
+      if (isDamaged(object)) this.#problems.add(`The file ${objectName(object.id)} is damaged.`);
+  }
+
+  /** Runs `check` on a snapshot's files. A snapshot that a prune deletes in the meantime is not a problem. */
+  async #reportingDamage(snapshotId: string, check: () => Promise<void>): Promise<void> {
+    try {
+      await check();
+    } catch (error) {
+      if (!isHoldfastError(error, "dataLoss", "notFound")) throw error;
+      if (error.kind === "dataLoss") this.#reportSnapshot(snapshotId, error.message);
+    }
+  }
+
+  #reportSnapshot(snapshotId: string, problem: string): void {
+    this.#damagedIds.add(snapshotId);
+    this.#problems.add(problem);
+  }
+}

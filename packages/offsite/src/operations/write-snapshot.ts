@@ -1,0 +1,205 @@
+import { createHash } from "node:crypto";
+import { assert, equalBytes, HoldfastError, sumOf } from "@holdfast/base";
+import { linkAbort, type LinkedAbort } from "@holdfast/runtime";
+import { isIntact, isReliable, type StoredObject } from "../chunk-index/chunk-index.ts";
+import type { Inventory } from "../chunk-index/inventory.ts";
+import type { Snapshot } from "../core/snapshot.ts";
+import { checkRepository, repairConfig } from "../format/config.ts";
+import { ensureKeyFiles } from "../format/key-files.ts";
+import { randomId, snapshotName } from "../format/names.ts";
+import { contentOf, type ChunkContent } from "../format/object.ts";
+import { PartWriter, readSnapshotFiles, type SnapshotFile } from "../format/snapshot-files.ts";
+import { Store } from "../format/store.ts";
+import { mapAhead } from "../map-ahead.ts";
+import type { ChunkIdentity, ReadChunk, SnapshotOptions, SnapshotProgress, SnapshotWriter } from "../repository.ts";
+import type { RepositoryContext } from "./context.ts";
+import { ObjectWriter } from "./object-writer.ts";
+import { RunMarker } from "./run-markers.ts";
+
+const readsMax = 4;
+/** Chunks that the target already has cause no I/O, so the run pauses after this many to let timers fire. */
+const chunksBetweenPauses = 4096;
+
+/** Implements `Repository.beginSnapshot`. */
+export async function beginSnapshot(context: RepositoryContext, options: SnapshotOptions): Promise<SnapshotWriter> {
+  const run = new Run(context, options);
+  try {
+    await run.start();
+    return run;
+  } catch (error) {
+    await run.close();
+    throw error;
+  }
+}
+
+class Run implements SnapshotWriter {
+  readonly snapshotId: string;
+  readonly #options: SnapshotOptions;
+  readonly #abort: LinkedAbort;
+  readonly #store: Store;
+  readonly #inventory: Inventory;
+  readonly #marker: RunMarker;
+  readonly #objects: ObjectWriter;
+  readonly #metadata: PartWriter;
+  readonly #chunkList: PartWriter;
+  /** The objects from earlier runs that this snapshot relies on. */
+  readonly #reused = new Set<StoredObject>();
+  readonly #counts = { chunkCount: 0, chunkBytes: 0, unreadableChunkCount: 0 };
+  /** A call that fails leaves its stream in the state "writing", so that the snapshot can never be finished. */
+  #metadataState: "new" | "writing" | "written" = "new";
+  #chunksState: "ready" | "writing" | "finished" = "ready";
+
+  constructor({ store, inventory, objectBytes }: RepositoryContext, options: SnapshotOptions) {
+    this.snapshotId = randomId(store.ports.random);
+    this.#options = options;
+    this.#abort = linkAbort(store.options.signal ?? new AbortController().signal);
+    this.#store = new Store({ ...store.options, signal: this.#abort.signal });
+    this.#inventory = inventory;
+    this.#marker = new RunMarker(store, this.snapshotId, options.writerId);
+    this.#objects = new ObjectWriter(this.#store, inventory.index, objectBytes);
+    this.#metadata = new PartWriter(this.#store, this.snapshotId, "metadata");
+    this.#chunkList = new PartWriter(this.#store, this.snapshotId, "chunks");
+  }
+
+  get progress(): SnapshotProgress {
+    return { ...this.#counts, uploadedBytes: this.#store.uploadedBytes };
+  }
+
+  async start(): Promise<void> {
+    await repairConfig(this.#store);
+    await ensureKeyFiles(this.#store, this.#options.backupRecipient);
+    await this.#marker.start();
+    await this.#inventory.refresh();
+  }
+
+  has(chunk: ChunkIdentity): boolean {
+    const id = this.#store.key.chunkId(chunk);
+    return this.#reliableObjectOf(id) !== undefined || this.#objects.isPending(id);
+  }
+
+  async addChunks<Chunk extends ChunkIdentity>(
+    chunks: AsyncIterable<Chunk> | Iterable<Chunk>,
+    read: ReadChunk<Chunk>,
+  ): Promise<void> {
+    assert(this.#chunksState === "ready", "chunks are added in consecutive calls, and not after an error");
+    this.#chunksState = "writing";
+    const reads = mapAhead(this.#missingAmong(chunks), readsMax, async (each) => ({
+      ...each,
+      pieces: await read(each.chunk),
+    }));
+    for await (const { chunk, id, pieces } of reads) {
+      // Another chunk with the same content may have been read at the same time.
+      if (!this.#reuse(id)) {
+        if (pieces !== undefined) await this.#objects.add(id, checkedContent(chunk, pieces));
+        else if (!this.#inventory.index.copiesOf(id).some(isIntact)) this.#counts.unreadableChunkCount++;
+      }
+      this.#count(chunk);
+    }
+    this.#chunksState = "ready";
+  }
+
+  async writeMetadata(metadata: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
+    assert(this.#metadataState === "new", "the metadata is written once");
+    this.#metadataState = "writing";
+    for await (const bytes of metadata) await this.#metadata.write(bytes);
+    await this.#metadata.flush();
+    this.#metadataState = "written";
+  }
+
+  async finish({ fileCount, fileBytes }: Pick<Snapshot, "fileCount" | "fileBytes">): Promise<Snapshot> {
+    assert(this.#metadataState === "written" && this.#chunksState === "ready", "only a whole snapshot is finished");
+    this.#chunksState = "finished";
+    await this.#objects.flush();
+    await this.#chunkList.flush();
+    await checkRepository(this.#store);
+    const { files } = await readSnapshotFiles(this.#store);
+    const { clusterId, writerId, createdAtMs } = this.#options;
+    const snapshot: Snapshot = {
+      id: this.snapshotId,
+      sequence: (files.at(-1)?.snapshot.sequence ?? 0) + 1,
+      ...{ clusterId, writerId, createdAtMs, fileCount, fileBytes },
+      ...this.progress,
+      metadataBytes: this.#metadata.contentBytes,
+    };
+    const partBytes = { metadata: this.#metadata.partBytes, chunks: this.#chunkList.partBytes };
+    if (!(await this.#isComplete())) throw this.#incompleteError();
+    await this.#store.putJson(snapshotName(snapshot.id), { snapshot, partBytes } satisfies SnapshotFile);
+    // A prune writes its notice and then lists the snapshots. This run has written its snapshot and now lists the
+    // notices, so at least one of the two sees the other.
+    if (await this.#isComplete()) return snapshot;
+    await this.#store.delete(snapshotName(snapshot.id));
+    throw this.#incompleteError();
+  }
+
+  async close(): Promise<void> {
+    this.#abort.abort();
+    this.#abort.release();
+    await this.#objects.settle();
+    await this.#marker.stop();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** Lists every chunk as needed, and yields those that have to be uploaded. */
+  async *#missingAmong<Chunk extends ChunkIdentity>(chunks: AsyncIterable<Chunk> | Iterable<Chunk>) {
+    let seenCount = 0;
+    for await (const chunk of chunks) {
+      const id = this.#store.key.chunkId(chunk);
+      await this.#chunkList.write(id);
+      if (this.#reuse(id)) this.#count(chunk);
+      else yield { chunk, id };
+      if (++seenCount % chunksBetweenPauses === 0) await this.#store.pause();
+    }
+  }
+
+  /** Returns whether a chunk needs no upload, and remembers the object that has it. */
+  #reuse(id: Uint8Array): boolean {
+    const object = this.#reliableObjectOf(id);
+    if (object !== undefined) this.#reused.add(object);
+    return object !== undefined || this.#objects.isPending(id);
+  }
+
+  #reliableObjectOf(id: Uint8Array): StoredObject | undefined {
+    return this.#inventory.index.copiesOf(id).find(({ object }) => isReliable(object))?.object;
+  }
+
+  #count({ lengthBytes }: ChunkIdentity): void {
+    this.#counts.chunkCount++;
+    this.#counts.chunkBytes += lengthBytes;
+  }
+
+  /** Returns whether all files of the snapshot exist, and no prune is about to delete one of them. */
+  async #isComplete(): Promise<boolean> {
+    await this.#inventory.refresh();
+    const condemned = new Set([...this.#inventory.notices.values()].flat());
+    const parts = new Set((await this.#store.list("parts")).map(({ name }) => name));
+    return (
+      [...this.#reused, ...this.#objects.written].every(isReliable) &&
+      [...this.#metadata.names, ...this.#chunkList.names].every((name) => parts.has(name) && !condemned.has(name))
+    );
+  }
+
+  #incompleteError(): HoldfastError {
+    return new HoldfastError(
+      "unavailable",
+      `Files in ${this.#store.options.target.description} were deleted or damaged during the backup, so no snapshot was created. The next run uploads the missing data. If another cluster uses this location, check the clocks of both.`,
+    );
+  }
+}
+
+/** Compares a chunk with its CRC-32, or with its SHA-256 if the masters have no CRC-32. Throws `checksumMismatch`. */
+function checkedContent(
+  { sha256, crc32 = 0, lengthBytes }: ChunkIdentity,
+  pieces: readonly Uint8Array[],
+): ChunkContent {
+  const content = contentOf(pieces);
+  const sha256Of = () => pieces.reduce((hash, piece) => hash.update(piece), createHash("sha256")).digest();
+  const isSame = crc32 === 0 ? equalBytes(sha256Of(), sha256) : content.crc32 === crc32;
+  if (isSame && sumOf(pieces, ({ length }) => length) === lengthBytes) return content;
+  throw new HoldfastError(
+    "checksumMismatch",
+    "A chunk changed between being read and being encrypted, so the backup was stopped. If this happens again, test this machine's memory.",
+  );
+}
