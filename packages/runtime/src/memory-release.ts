@@ -3,6 +3,7 @@ import type { Timers } from "./ports/timers.ts";
 
 /** Port for the memory and the processor time of the running process. */
 export interface ProcessMemory {
+  /** Returns the resident size of the process, or the last known size if it cannot be measured at the moment. */
   residentBytes(): number;
   /** Returns the size of the part of V8's heap that holds new objects. */
   youngGenerationBytes(): number;

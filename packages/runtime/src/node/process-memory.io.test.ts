@@ -34,3 +34,14 @@ test.runIf(process.platform === "linux")(
     expect(JSON.parse(output.toString())).toEqual({ hasShrunk: true, isCompact: true, isOptimised: true });
   },
 );
+
+test.runIf(process.platform === "linux")("memory can be measured when no more files can be opened", () => {
+  const exhausting = `
+    import { openSync } from "node:fs";
+    import { processMemory } from "${new URL("process-memory.ts", import.meta.url).href}";
+    const beforeBytes = processMemory.residentBytes();
+    try { for (;;) openSync("/dev/null"); } catch (error) { if (error.code !== "EMFILE") throw error; }
+    process.exitCode = processMemory.residentBytes() === beforeBytes ? 0 : 2;`;
+  const node = [process.execPath, "--input-type=module", "--eval", exhausting];
+  expect(() => execFileSync("sh", ["-c", 'ulimit -n 256; exec "$@"', "sh", ...node])).not.toThrow();
+});

@@ -2,7 +2,7 @@ import { PerformanceObserver } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { measureMemory } from "node:vm";
-import { mebibyte } from "@holdfast/base";
+import { ignoreSystemError, mebibyte } from "@holdfast/base";
 import { releaseMemoryAfterWork, type ProcessMemory } from "../memory-release.ts";
 import { systemCalls } from "./system-calls.ts";
 
@@ -22,10 +22,19 @@ const compaction = { stepCount: 3, intervalMs: 300 };
 const sleep = (ms: number): Promise<void> => delay(ms, undefined, { ref: false });
 
 const caches = new Set<() => void>();
+let lastResidentBytes = 0;
 
 /** The memory of this process. See ADR 95 for the reasons behind each step of `release`. */
 export const processMemory: ProcessMemory = {
-  residentBytes: () => process.memoryUsage.rss(),
+  residentBytes() {
+    try {
+      lastResidentBytes = process.memoryUsage.rss();
+    } catch (error) {
+      // On Linux, Node reads the size from /proc, which fails while the process has no free file descriptor.
+      ignoreSystemError(error);
+    }
+    return lastResidentBytes;
+  },
   youngGenerationBytes: () =>
     getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space")?.space_size ?? 0,
   cpuMs() {
