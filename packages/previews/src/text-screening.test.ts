@@ -63,7 +63,7 @@ test.for([
 
 test("a file is rejected only if a worker would find no text in it", async () => {
   const start = fc.constantFrom("", "fffe", "efbbbf", "504b0304", "255044462d", "7b5c727466").map(hex);
-  const filler = fc.constantFrom<string | Buffer>(noise, "word ", "w\0o\0 \0", "\0", "\u0001");
+  const filler = fc.constantFrom<string | Buffer>(noise, "word ", "w\0o\0 \0", "\0", "\u0001", "field\u0001");
   const part = fc.tuple(fc.constantFrom(30, 700, 8000, 40_000), filler).map(([size, fill]) => Buffer.alloc(size, fill));
   const names = fc.constantFrom("notes", "notes.txt", "notes.pdf");
   const property = fc.asyncProperty(start, fc.array(part, { maxLength: 3 }), names, async (first, parts, name) => {

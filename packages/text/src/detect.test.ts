@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { decodeText, detectEncoding } from "./detect.ts";
+import { decodeText, detectEncoding, isCertainlyBinary } from "./detect.ts";
 import { encodeText } from "./encode.ts";
 import type { Encoding } from "./encodings.ts";
 
@@ -50,6 +50,21 @@ test("UTF-8 stays UTF-8 when it is cut off or has a broken character", async () 
 
 test("detection uses the letters that follow a long ASCII prefix", async () => {
   expect(await detectEncoding(bytesOf("1;2\n".repeat(30_000) + russian, "windows-1251"))).toBe("windows-1251");
+});
+
+const line = "The backup finished without errors.\n";
+
+test.for<[string, Encoding, string]>([
+  ["a chat log with colours", "utf-8", "<\u000304anna\u0003> \u0002hello\u0002, how are you?\u000f\n".repeat(900)],
+  ["an export with control codes between its fields", "utf-8", "17\u0001Müller\u0001Berlin\n".repeat(900)],
+  ["a log that ends with zero bytes", "utf-8", line.repeat(20) + "\0".repeat(4096)],
+  ["a long preallocated log", "utf-8", line.repeat(20) + "\0".repeat(100_000)],
+  ["UTF-16 that ends with a null character", "utf-16le", `${line.repeat(3)}\0`],
+  ["big-endian UTF-16 that ends with null characters", "utf-16be", line.repeat(3) + "\0".repeat(4096)],
+])("%s is detected as text", async ([, encoding, text]) => {
+  const bytes = bytesOf(text, encoding);
+  expect(await detectEncoding(bytes)).toBe(encoding);
+  expect(isCertainlyBinary(bytes.subarray(0, 16 * 1024), bytes.length)).toBe(false);
 });
 
 test("executables, zeros and random bytes are not detected as text", async () => {

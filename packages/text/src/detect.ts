@@ -5,6 +5,13 @@ const sampleBytes = 64 * 1024;
 
 /** The largest share of control codes in text. */
 const controlShareMax = 1 / 100;
+/**
+ * The largest share of control codes in valid UTF-8 without zero bytes. Chat logs use such codes for colours, and some
+ * exports use them to separate fields.
+ */
+const markupShareMax = 1 / 4;
+/** Zero bytes at the end of a sample are ignored if at least this many bytes precede them. */
+const paddedTextBytesMin = 64;
 /** The largest share of unprintable characters in UTF-16 text without a byte order mark. */
 const unprintableShareMax = 1 / 1000;
 const unprintable = /[^\P{Cc}\t-\r]|[\p{Cn}\p{Co}\ufffd]/gu;
@@ -58,11 +65,13 @@ const guessable: Readonly<Record<string, Encoding>> = {
 export async function detectEncoding(bytes: Uint8Array): Promise<Encoding | undefined> {
   const marked = markedEncodingOf(bytes);
   if (marked !== undefined) return marked;
-  const start = bytes.subarray(0, sampleBytes);
+  const start = withoutPadding(bytes.subarray(0, sampleBytes));
   const controlCount = start.filter(isControl).length;
-  const utf16 = controlCount > 0 ? utf16Of(start) : undefined;
+  // The last character of UTF-16 text may end with a zero byte, which is not padding.
+  const utf16 = controlCount > 0 ? utf16Of(bytes.subarray(0, start.length + (start.length % 2))) : undefined;
   if (utf16 !== undefined) return utf16;
-  if (controlCount > start.length * controlShareMax) return undefined;
+  const shareMax = mayHaveMarkup(start) ? markupShareMax : controlShareMax;
+  if (controlCount > start.length * shareMax) return undefined;
   const firstNonAscii = bytes.findIndex((byte) => byte >= 0x80);
   if (firstNonAscii < 0) return hasJapaneseEscape(start) ? "iso-2022-jp" : "utf-8";
   // ASCII is the same in most encodings, so take the sample around the first non-ASCII byte. An even offset keeps
@@ -79,15 +88,27 @@ export async function detectEncoding(bytes: Uint8Array): Promise<Encoding | unde
 export function isCertainlyBinary(prefix: Uint8Array, sizeBytes: number): boolean {
   if (markedEncodingOf(prefix) !== undefined) return false;
   const examinedBytes = Math.min(sizeBytes, sampleBytes);
+  const known = withoutPadding(prefix.subarray(0, examinedBytes));
   let controlCount = 0;
-  for (let at = 0; at < Math.min(prefix.length, examinedBytes); at++) if (isControl(prefix[at] ?? 0)) controlCount++;
-  if (controlCount <= examinedBytes * controlShareMax) return false;
+  for (const code of known) if (isControl(code)) controlCount++;
+  if (controlCount <= examinedBytes * (mayHaveMarkup(known) ? markupShareMax : controlShareMax)) return false;
   // Decoding is slower than counting, and binary data exceeds this limit within a few hundred characters.
-  const start = prefix.subarray(0, 2048);
+  const start = known.subarray(0, 2048);
   return utf16Encodings.every((encoding) => {
     const text = createDecoder(encoding).decode(start, { stream: true });
     return countOf(text, unprintable) > (examinedBytes / 2) * unprintableShareMax;
   });
+}
+
+/** Removes the zero bytes that follow a text, as in a log that was preallocated or cut short by a crash. */
+function withoutPadding(bytes: Uint8Array): Uint8Array {
+  const lengthBytes = bytes.findLastIndex((byte) => byte !== 0) + 1;
+  return lengthBytes < paddedTextBytesMin ? bytes : bytes.subarray(0, lengthBytes);
+}
+
+/** Whether the bytes are valid UTF-8 without zero bytes, which binary data hardly ever is. */
+function mayHaveMarkup(bytes: Uint8Array): boolean {
+  return !bytes.includes(0) && !createDecoder("utf-8").decode(bytes, { stream: true }).includes("\ufffd");
 }
 
 function markedEncodingOf(bytes: Uint8Array): Encoding | undefined {
