@@ -5,7 +5,7 @@ import path from "node:path";
 import { accountClient } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import sharp from "sharp";
-import { afterEach, expect, inject, test } from "vitest";
+import { afterEach, expect, inject, onTestFinished, test, vi } from "vitest";
 import { docxOf, pdfOf, run } from "./testing/documents.ts";
 import { filesOfEachKind } from "./testing/files-of-each-kind.ts";
 import { quadrants, seen } from "./testing/quadrants.ts";
@@ -167,6 +167,16 @@ test("if workers cannot start, there are no thumbnails, and the reason is logged
   const another = sourceOf("b.jpg", await quadrants(80, 60).jpeg().toBuffer());
   for (const source of [await photo(), another])
     await expect(thumbnails.ask(source)).rejects.toMatchObject({ kind: "notFound" });
+  expect(thumbnails.logger.records.map(({ event }) => event)).toEqual(["thumbnails.unavailable"]);
+});
+
+test("if the system refuses to create a process, there are no thumbnails, and the reason is logged", async () => {
+  const thumbnails = await open();
+  const source = await photo();
+  // The environment is too large for a new process.
+  vi.stubEnv("LD_LIBRARY_PATH", "x".repeat(4 * mebibyte));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(thumbnails.ask(source)).rejects.toMatchObject({ kind: "notFound" });
   expect(thumbnails.logger.records.map(({ event }) => event)).toEqual(["thumbnails.unavailable"]);
 });
 

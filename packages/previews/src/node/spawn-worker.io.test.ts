@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { must } from "@holdfast/base";
 import { expect, it, onTestFinished } from "vitest";
 import { lowerPriority } from "./spawn-worker.ts";
+import { requireStarted } from "./started-process.ts";
 
 it.runIf(process.platform === "linux")("sets the out-of-memory score even if the priority is refused", async () => {
   const child = spawn("sleep", ["60"], { detached: true });
@@ -13,4 +14,8 @@ it.runIf(process.platform === "linux")("sets the out-of-memory score even if the
   await lowerPriority(pid, invalidNiceness);
 
   expect(await readFile(`/proc/${pid}/oom_score_adj`, "utf8")).toBe("1000\n");
+});
+
+it("throws for a process that Node reports as failed only in a later event", () => {
+  expect(() => requireStarted(spawn("/nonexistent/program"))).toThrow("could not create a process");
 });

@@ -6,6 +6,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { createRequire } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { requireStarted } from "./started-process.ts";
 
 /** Limits that the kernel enforces. */
 export interface KernelLimits {
@@ -27,6 +28,8 @@ const limitThenRun = 'ulimit -c 0; ulimit -t "$1" 2>/dev/null; ulimit -v "$2" 2>
  * Starts a worker in its own session and without the gateway's environment variables. Node's permission model lets the
  * worker read only its own program files and denies it network access. That model is not a sandbox: it does not
  * apply to the native libraries that the worker loads, or to the programs that it starts, such as ffmpeg.
+ *
+ * Throws if the system cannot create the process, or if an upgrade has removed the worker's libraries.
  */
 export function spawnWorker(limits: KernelLimits, heapMebibytes: number): ChildProcess {
   const script = fileURLToPath(new URL("../main.ts", import.meta.url));
@@ -73,7 +76,7 @@ export function spawnWorker(limits: KernelLimits, heapMebibytes: number): ChildP
     },
   });
   if (child.pid !== undefined) void lowerPriority(child.pid, limits.niceness);
-  return child;
+  return requireStarted(child);
 }
 
 /**

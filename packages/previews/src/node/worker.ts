@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import type { Duplex } from "node:stream";
-import { HoldfastError, ignoreSystemError, must } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, ignoreSystemError, must } from "@holdfast/base";
 import { type FailureReason, isFailureReason } from "../core/failure.ts";
 import { clampRange, type ByteRange } from "../core/byte-plan.ts";
 import { heapMebibytesFor, reasonForExceeding, type Activity } from "../core/memory-budget.ts";
@@ -50,11 +50,15 @@ export class Worker {
   #lacksAddressSpace = false;
   #jobCount = 0;
 
-  /** The worker receives only files that belong to `owner`. */
+  /** The worker receives only files that belong to `owner`. Throws `precondition` if its process cannot be created. */
   constructor(owner: string, limits: WorkerLimits, memory: MemoryGuard) {
     this.owner = owner;
     this.#limits = limits;
-    this.#child = spawnWorker(limits, heapMebibytesFor(memory.budget));
+    try {
+      this.#child = spawnWorker(limits, heapMebibytesFor(memory.budget));
+    } catch (error) {
+      throw failedToStart(errorMessageOf(error));
+    }
     this.#guarded = memory.watch(this.#child.pid, "background");
     this.#memoryFailure = reasonForExceeding(memory.budget);
     this.#channel = must(this.#child.stdio[3], "a worker has a channel") as Duplex;
@@ -110,8 +114,7 @@ export class Worker {
     if (this.#isReady) return;
     this.kill();
     const cause = /^\w*Error.*$/m.exec(this.#errorOutput)?.[0] ?? this.#errorOutput.trim().split("\n").at(-1);
-    const message = `The thumbnail worker process failed to start: ${cause ?? "no reason given"}`;
-    throw new HoldfastError("precondition", message, { reason: "WorkerUnavailable" });
+    throw failedToStart(cause ?? "no reason given");
   }
 
   /**
@@ -236,4 +239,9 @@ async function cpuMsOf(pid: number | undefined): Promise<number> {
 async function addressBytesOf(pid: number | undefined): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, "utf8").catch(ignoreSystemError);
   return Number(/^VmSize:\s*(\d+) kB/m.exec(status ?? "")?.[1] ?? 0) * 1024;
+}
+
+function failedToStart(cause: string): HoldfastError {
+  const message = `The thumbnail worker process failed to start: ${cause}`;
+  return new HoldfastError("precondition", message, { reason: "WorkerUnavailable" });
 }

@@ -1,9 +1,9 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { writeFile } from "node:fs/promises";
-import { FairQueue, HoldfastError, ignoreSystemError, type ClientId } from "@holdfast/base";
+import { errorMessageOf, FairQueue, HoldfastError, ignoreSystemError, type ClientId } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { heapMebibytesFor } from "@holdfast/previews";
-import type { GuardedProcess, MemoryGuard } from "@holdfast/previews/node";
+import { requireStarted, type GuardedProcess, type MemoryGuard } from "@holdfast/previews/node";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { IndexChanges, IndexQueries } from "../search-index.ts";
 
@@ -69,7 +69,7 @@ export class IndexProcess {
 
   /**
    * Sends a call to the process. Waiting calls are served in rotation between clients. Throws `unavailable` if the
-   * process has exited or too many calls are waiting.
+   * process cannot start, has exited, or too many calls are waiting.
    */
   async call(client: ClientId, call: IndexCall): Promise<IndexAnswer> {
     this.#running?.guarded.setActivity("index");
@@ -103,18 +103,17 @@ export class IndexProcess {
     }
   }
 
+  #createProcess(): ChildProcess {
+    try {
+      return requireStarted(forkIndexProcess(this.#memory));
+    } catch (cause) {
+      this.#logger.warn("search.index_process_failed", { reason: errorMessageOf(cause), stderr: "" });
+      throw new HoldfastError("unavailable", "The search index process could not be started.", { cause });
+    }
+  }
+
   #start(): RunningProcess {
-    const child = fork(new URL("main.ts", import.meta.url), {
-      execArgv: [
-        `--max-old-space-size=${heapMebibytesFor(this.#memory.budget)}`,
-        "--max-semi-space-size=4",
-        "--disable-sigusr1",
-      ],
-      // Node.js may need `LD_LIBRARY_PATH` to find its own libraries.
-      env: { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"], LD_LIBRARY_PATH: process.env["LD_LIBRARY_PATH"] },
-      serialization: "advanced",
-      stdio: ["ignore", "ignore", "pipe", "ipc"],
-    });
+    const child = this.#createProcess();
     const guarded = this.#memory.watch(child.pid, "index");
     let stderr = "";
     child.stderr?.setEncoding("utf8").on("data", (text: string) => {
@@ -158,6 +157,20 @@ export class IndexProcess {
     if (this.#running?.child === child) this.#killCause ??= cause;
     child.kill("SIGKILL");
   }
+}
+
+function forkIndexProcess(memory: MemoryGuard): ChildProcess {
+  return fork(new URL("main.ts", import.meta.url), {
+    execArgv: [
+      `--max-old-space-size=${heapMebibytesFor(memory.budget)}`,
+      "--max-semi-space-size=4",
+      "--disable-sigusr1",
+    ],
+    // Node.js may need `LD_LIBRARY_PATH` to find its own libraries.
+    env: { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"], LD_LIBRARY_PATH: process.env["LD_LIBRARY_PATH"] },
+    serialization: "advanced",
+    stdio: ["ignore", "ignore", "pipe", "ipc"],
+  });
 }
 
 /** Waits until a process has exited or has failed to start, and returns an error that describes what happened. */
