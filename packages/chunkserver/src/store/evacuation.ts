@@ -3,7 +3,6 @@ import type { Logger } from "@holdfast/observability";
 import type { Timers } from "@holdfast/runtime";
 import type { ChunkKey, ChunkWrite, HeldChunk } from "./chunk-store.ts";
 import type { FileChunkStore } from "./file-chunk-store.ts";
-import { HashedWrite } from "./hashed-write.ts";
 
 export interface EvacuationOptions {
   readonly timers: Timers;
@@ -96,15 +95,16 @@ export class Evacuation {
       if (info === undefined) return "done";
       isReading = false;
       write = await beginWrite(chunk);
-      const hashed = new HashedWrite(chunk, write);
       isReading = true;
       for await (const piece of source.read({ ...chunk, offsetBytes: 0, lengthBytes: undefined })) {
         isReading = false;
-        await hashed.append(piece);
+        await write.append(piece);
         isReading = true;
       }
       isReading = false;
-      await hashed.commit(info.sha256);
+      // The store compares the copy with the CRC-32 of the original. The SHA-256 is not compared, because a replica whose
+      // writer recorded a wrong one must also leave the failed disk (ADR 92).
+      await write.commit(info);
       return "done";
     } catch (error) {
       if (!isHoldfastError(error)) throw error;

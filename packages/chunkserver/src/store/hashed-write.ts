@@ -5,8 +5,8 @@ import type { ChunkChecksums, ChunkWrite, HeldChunk } from "./chunk-store.ts";
 import { tooFewBytes } from "./file-chunk-write.ts";
 
 /**
- * A write whose data is verified against a SHA-256 before the store commits it. It is used for copies of a replica, and
- * for the writes of version 0.1.0, which state no CRC-32.
+ * A write whose data is verified against a SHA-256 before the store commits it. It is used for replicas from other
+ * nodes, and for the writes of version 0.1.0, which state no CRC-32.
  */
 export class HashedWrite {
   readonly #chunk: HeldChunk;

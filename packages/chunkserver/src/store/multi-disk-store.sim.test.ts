@@ -136,6 +136,26 @@ describe("a node of two disks", () => {
       await writeChunk(store, 99, sampleBytes(1000));
     }));
 
+  it("moves a replica off a failed disk even if its writer recorded a wrong SHA-256", () =>
+    new TwoDisks().run(async (disks) => {
+      const store = await disks.open();
+      const chunk = { chunkId: 1, generation: 1, lengthBytes: 50_000 };
+      const bytes = sampleBytes(50_000, 1);
+      const checksums = { ...checksumsOf(bytes), sha256: new Uint8Array(32) };
+      const started = await store.beginWrite(chunk);
+      await started.append(bytes);
+      await started.commit(checksums);
+      const [failed, other] = (await onDisk(disks, "/a")) === 1 ? ["/a", "/b"] : ["/b", "/a"];
+      disks.folders.failures.set(failed, "syncs");
+      for (let chunkId = 2; stateOf(store)[failed] === "ok"; chunkId++)
+        await writeChunk(store, chunkId, sampleBytes(50_000, chunkId)).catch(() => undefined);
+      await disks.process?.timers.sleep(1000);
+      disks.folders.failures.set(failed, "all");
+      expect(stateOf(store)[other]).toBe("ok");
+      expect(await readable(store, 1)).toEqual([1]);
+      expect(await store.info(chunk)).toMatchObject(checksums);
+    }));
+
   it("reports only the replicas of a dead disk as lost, and serves the others", () =>
     new TwoDisks().run(async (disks) => {
       const store = await disks.open();
