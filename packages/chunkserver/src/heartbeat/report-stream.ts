@@ -39,7 +39,7 @@ export interface ReportStreamOptions {
   readonly deltas: DeltaLog;
   readonly drills: Pick<Drills, "runningIds">;
   readonly meter: Pick<LatencyMeter, "summary">;
-  readonly replicator: Pick<Replicator, "fetches">;
+  readonly replicator: Pick<Replicator, "fetches" | "wrongSha256">;
   readonly scrubber: Pick<Scrubber, "progress">;
   readonly sender: ReportSender;
   readonly intervals: ReportIntervals;
@@ -132,6 +132,7 @@ export class ReportStream {
       drillIds: drills.runningIds,
       latency: meter.summary(),
       fetches: replicator.fetches(),
+      wrongSha256: replicator.wrongSha256,
       scrub: this.#options.scrubber.progress(),
     };
     this.requests.push(reportToWire({ ...info, sequence, digests, listed }));

@@ -10,7 +10,7 @@ import {
 import { DiskSchema, type Disk } from "@holdfast/proto/model/v1/model";
 import type { NodeInfo } from "../identity/node-identity.ts";
 import type { LatencySummary } from "../measure/latency-meter.ts";
-import type { FetchProgress } from "../replicate/replicator.ts";
+import type { FetchProgress, WrongSha256 } from "../replicate/replicator.ts";
 import type { ScrubProgress } from "../scrub/plan.ts";
 import type { DiskStatus, HeldChunk, StoreStatus } from "../store/chunk-store.ts";
 import type { Deltas } from "./delta-log.ts";
@@ -44,6 +44,7 @@ export interface ReportInfo {
   readonly latency: LatencySummary;
   /** Replicas being fetched from other nodes now. */
   readonly fetches: readonly FetchProgress[];
+  readonly wrongSha256: WrongSha256 | undefined;
   readonly drillIds: readonly number[];
   readonly scrub: ScrubProgress;
   /** Digests of all 256 buckets, or empty in reports that carry none. */
@@ -53,7 +54,7 @@ export interface ReportInfo {
 
 /** Converts a report to its wire format. */
 export function reportToWire(info: ReportInfo): HeartbeatRequest {
-  const { sender, node, status, deltas } = info;
+  const { sender, node, status, deltas, wrongSha256 } = info;
   return create(HeartbeatRequestSchema, {
     ...sender,
     nodeUuid: node.nodeUuid,
@@ -78,6 +79,7 @@ export function reportToWire(info: ReportInfo): HeartbeatRequest {
     latency: latencyToWire(info.latency),
     activeFetchCount: info.fetches.length,
     fetches: info.fetches.map(({ chunkId, fetchedBytes }) => ({ chunkId: BigInt(chunkId), fetchedBytes })),
+    wrongSha256: wrongSha256 && { chunkId: BigInt(wrongSha256.chunkId), foundAtMs: BigInt(wrongSha256.foundAtMs) },
     drillIds: info.drillIds.map((drillId) => BigInt(drillId)),
     disks: status.disks.map(diskToWire),
     scrub: {

@@ -24,7 +24,7 @@ export interface ReporterOptions extends Omit<ReportStreamOptions, "nextSequence
   readonly random: Random;
   readonly logger: Logger;
   readonly masterAddresses: () => readonly string[];
-  readonly replicator: Pick<Replicator, "start" | "cancel" | "fetches">;
+  readonly replicator: Pick<Replicator, "start" | "cancel" | "fetches" | "wrongSha256">;
   readonly drills: Pick<Drills, "run" | "runningIds">;
   readonly scrubber: Pick<Scrubber, "progress" | "requestPass">;
   readonly intervals: ReporterIntervals;

@@ -72,7 +72,7 @@ describe("a command to fetch a replica", () => {
       await fleet.until(() => addedBy(fleet, third).includes(8));
     }));
 
-  test("copies data whose recorded SHA-256 is wrong if all sources agree, and reports none of them", () =>
+  test("copies data whose recorded SHA-256 is wrong if all sources agree, and reports the chunk but no source", () =>
     inFleet(3, async (fleet, nodes) => {
       const [first, second, third] = three(nodes);
       const sha256 = sha256Of(bytes.subarray(1));
@@ -84,6 +84,7 @@ describe("a command to fetch a replica", () => {
       sendCommand(fleet, third, { sources: [first, second], sha256 });
       await fleet.until(() => addedBy(fleet, third).includes(7));
       expect(fleet.leader.badReplicas).toEqual([]);
+      expect(fleet.leader.reportsOf(third.name).at(-1)?.wrongSha256).toMatchObject({ chunkId: 7n });
     }));
 
   test("reports a source whose damage only the SHA-256 reveals, once another source has sent intact data", () =>

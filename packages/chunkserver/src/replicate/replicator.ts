@@ -52,6 +52,12 @@ export interface FetchProgress {
   readonly fetchedBytes: number;
 }
 
+/** A chunk that was copied although its data does not match the SHA-256 in the log (ADR 92). */
+export interface WrongSha256 {
+  readonly chunkId: number;
+  readonly foundAtMs: number;
+}
+
 interface Pull extends FetchProgress {
   fetchedBytes: number;
   readonly stop: AbortController;
@@ -74,11 +80,17 @@ export class Replicator {
   readonly #rateLimiter: RateLimiter;
   #isStopped = false;
   #bytesPerSecondMax = 0;
+  #wrongSha256: WrongSha256 | undefined;
 
   constructor(options: ReplicatorOptions) {
     this.#options = options;
     this.#semaphore = new Semaphore(options.limits.pullsMax);
     this.#rateLimiter = new RateLimiter(options.clock, options.timers);
+  }
+
+  /** The most recent such chunk. Heartbeats include it, so that the leader can tell the administrator. */
+  get wrongSha256(): WrongSha256 | undefined {
+    return this.#wrongSha256;
   }
 
   /** Returns the running fetches, without those that are still queued. */
@@ -219,7 +231,7 @@ export class Replicator {
    * data is stored (ADR 92).
    */
   #requireIntact(found: ChunkChecksums & { readonly nodeId: number }, command: ReplicateCommand, pull: Pull): void {
-    const { onBadSource, logger } = this.#options;
+    const { onBadSource, logger, clock } = this.#options;
     const { chunk, sources } = command;
     if (equalBytes(found.sha256, chunk.sha256)) {
       for (const { nodeId } of pull.doubted.splice(0)) onBadSource({ chunkId: chunk.chunkId, nodeId });
@@ -228,6 +240,7 @@ export class Replicator {
     if (found.crc32 === command.crc32) pull.doubted.push(found);
     const agreeing = pull.doubted.filter(({ sha256 }) => equalBytes(sha256, found.sha256));
     if (agreeing.length < sources.length) throw differentSha256(chunk);
+    this.#wrongSha256 = { chunkId: chunk.chunkId, foundAtMs: Math.floor(clock.wallMs()) };
     logger.error("chunkserver.recorded_sha256_wrong", { ...keyFields(command), sourceCount: sources.length });
   }
 

@@ -65,7 +65,7 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
     if (verifier?.isMatch === false) {
       throw new HoldfastError(
         "checksumMismatch",
-        `${content.name} was damaged during the download, so it was not saved. Try again.`,
+        `${content.name} does not match its SHA-256, so it was not saved. Try again. If the error persists, the stored file may be damaged, so tell your administrator.`,
       );
     }
     await onDisk(async () => {

@@ -1,6 +1,6 @@
 import { decodeBucketDigests, HoldfastError, sumOf } from "@holdfast/base";
 import type { HeartbeatRequest, HeldChunk, LatencyReport } from "@holdfast/proto/master/v1/nodes";
-import type { Disk, ScrubStatus } from "@holdfast/proto/model/v1/model";
+import type { Disk, ScrubStatus, WrongSha256 } from "@holdfast/proto/model/v1/model";
 import type { HeldReplica } from "../domain/cluster/chunks/decide-replicas.ts";
 import { inventoryBucketCount } from "../domain/cluster/chunks/tables.ts";
 import type { NodeIntroduction } from "../domain/cluster/nodes/decide-admission.ts";
@@ -55,6 +55,8 @@ export interface NodeDetails {
   readonly clockMs: number;
   /** The scrub status, which the leader only passes on to the cluster status. */
   readonly scrub?: ScrubStatus | undefined;
+  /** The leader also only passes this on. */
+  readonly wrongSha256?: WrongSha256 | undefined;
 }
 
 interface Measured {
@@ -148,6 +150,7 @@ export function reportFromWire(request: HeartbeatRequest): NodeReport {
       })),
       clockMs: numberOf(request.clockMs, "clock"),
       scrub: checkedScrub(request.scrub),
+      wrongSha256: request.wrongSha256,
     },
     drillIds: request.drillIds.map((drillId) => numberOf(drillId, "drill id")),
     digests: digestsFromWire(request.bucketDigests),

@@ -77,5 +77,6 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
     drillIds: drillsOf(tables, row.nodeId).map(({ drillId }) => BigInt(drillId)),
     diskState: load?.diskState ?? "",
     scrub: last?.details?.scrub,
+    wrongSha256: last?.details?.wrongSha256,
   };
 }

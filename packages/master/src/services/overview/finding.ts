@@ -18,6 +18,7 @@ type FindingKind =
   | "backup_off"
   | "backup_old"
   | "certificate_ending"
+  | "checksum_wrong"
   | "chunks_missing"
   | "clock_off"
   | "copies_short"

@@ -30,6 +30,7 @@ export function* checkMachines(view: OverviewInput): Generator<Finding> {
     for (const master of masters) yield* checkMaster(master, machine, view);
     for (const master of masters) yield* checkMasterMetadata(master, machine, view);
     for (const node of nodes) yield* checkNode(node, machine);
+    for (const node of nodes) yield* checkRecordedSha256(node, view);
     yield* checkClock([...masters, ...nodes], machine);
     yield* checkSupervisorReport(machine, view);
   }
@@ -139,6 +140,21 @@ function* checkNode(node: Node, machine: Machine): Generator<Finding> {
       };
     else if (!isCovered) yield* checkDiskSpace(subject, (sizeBytes || capacityBytes) - freeBytes, freeBytes);
   }
+}
+
+function* checkRecordedSha256({ name, wrongSha256 }: Node, { nowMs }: OverviewInput): Generator<Finding> {
+  if (wrongSha256 === undefined) return;
+  const ageMs = nowMs - Number(wrongSha256.foundAtMs);
+  if (ageMs >= incidentShownMs) return;
+  yield {
+    kind: "checksum_wrong",
+    severity: ageMs < dayMs ? "warning" : "notice",
+    subject: name,
+    title: `${name} copied data that does not match its SHA-256`,
+    cause: `All available replicas of chunk ${wrongSha256.chunkId} were identical, so the data was kept. Faulty memory may have damaged the data or its checksum during the upload.`,
+    action: "Test the memory of the machines that run a gateway, and look for damaged files.",
+    helpPage: recoveryHelpPage,
+  };
 }
 
 function isNearlyFull(usedBytes: bigint, freeBytes: bigint): boolean {

@@ -162,6 +162,15 @@ it("says that a whole zone can fail only if that is true for every zone", () => 
   expect(describeTolerance(view, findSinglePointsOfFailure(view)).detail).toContain("even if a whole zone failed");
 });
 
+it("warns for a day that a node found a wrong SHA-256, and then shows a notice until a week has passed", () => {
+  const problemAfter = (days: number) => {
+    const wrongSha256 = { chunkId: 7n, foundAtMs: nowMs - BigInt(days) * dayMs };
+    return findProblems(viewWith({ node: { wrongSha256 } })).find(({ kind }) => kind === "checksum_wrong");
+  };
+  expect([0, 1, 7].map((days) => problemAfter(days)?.severity)).toEqual(["warning", "notice", undefined]);
+  expect(problemAfter(0)?.cause).toContain("chunk 7");
+});
+
 it("does not advise replacing a node that a drill has stopped", () => {
   const actionWith = (drillIds: bigint[]) =>
     findProblems(viewWith({ node: { liveness: Liveness.DEAD, drillIds } })).find(({ kind }) => kind === "node_away")
