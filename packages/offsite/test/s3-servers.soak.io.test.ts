@@ -140,13 +140,14 @@ describe.runIf(hasServers)("Garage", () => {
   const server = testServer(startGarage);
 
   it("reports a bucket that has reached its quota as full, and a key without write access as denied", async () => {
-    await server().send("PUT", "/small");
+    administerGarage(server(), "bucket create small");
+    administerGarage(server(), "bucket allow --read --write --key test small");
     administerGarage(server(), "bucket set-quotas --max-size 3MiB small");
     const target = targetIn("small", server().access);
     const repository = await create(target);
     const { id } = await backUp(repository, randomChunks(4));
     await expect(backUp(repository, randomChunks(1, 4 * mebibyte))).rejects.toMatchObject({ kind: "noSpace" });
-    administerGarage(server(), "bucket deny --write --owner --key test small");
+    administerGarage(server(), "bucket deny --write --key test small");
     await expect(backUp(repository, randomChunks(1))).rejects.toMatchObject({ kind: "denied" });
     expect(await restoreAll(target)).toEqual([id]);
   });

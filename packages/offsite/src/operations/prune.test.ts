@@ -1,8 +1,8 @@
 import { dayMs, HoldfastError, ignoringKinds } from "@holdfast/base";
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
-import type { Repository } from "../repository.ts";
-import { MemoryTarget } from "../testing/memory-target.ts";
+import type { Repository, RepositoryOptions } from "../repository.ts";
+import { MemoryTarget, type TargetCall } from "../testing/memory-target.ts";
 import {
   backUp,
   copyOf,
@@ -54,7 +54,7 @@ test("a prune may die at every step, and a later backup and prune complete its w
   for (const [step, { method }] of counting.calls.entries()) {
     if (method !== "put" && method !== "delete") continue;
     for (const moment of ["before", "after"] as const) {
-      for (const next of [keptChunks, chunks]) {
+      for (const next of inject("isSoak") ? [keptChunks, chunks] : [moment === "before" ? keptChunks : chunks]) {
         const target = copyOf(base);
         const dying = await open(dyingAt(target, step, moment));
         await expect(dying.prune(dropOld)).rejects.toMatchObject({ kind: "unavailable" });
@@ -84,26 +84,36 @@ type Task = (repository: Repository) => Promise<unknown>;
 const pruning: Task = (repository) => repository.prune(dropOld);
 const backingUp: Task = (repository) => backUp(repository, chunks, { writerId: "restored copy" });
 
-/** Starts a task, and holds up its calls from number `step` on until `resume` is called. */
-async function pausedAt(target: MemoryTarget, step: number, task: Task) {
+/** Starts a task, and holds up its calls from the first one that `isDue` accepts until `resume` is called. */
+async function pausedAt(
+  target: MemoryTarget,
+  isDue: (calls: readonly TargetCall[]) => boolean,
+  task: Task,
+  options: Partial<RepositoryOptions> = yearAhead,
+) {
   const connection = connect(target);
   const [paused, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  const repository = await open(connection, yearAhead);
-  let callCount = 0;
-  connection.before = () => (callCount++ < step ? undefined : (paused.resolve(), resumed.promise));
+  const repository = await open(connection, options);
+  connection.before = () => (isDue(connection.calls) ? (paused.resolve(), resumed.promise) : undefined);
   const done = task(repository).catch(ignoringKinds("unavailable"));
   const isPaused = await Promise.race([paused.promise.then(() => true), done.then(() => false)]);
   return { isPaused, resume: () => (resumed.resolve(), done) };
 }
 
+/** The short form does not pause at reads, which only return what a listing has already shown. */
+const isStep = ({ method }: TargetCall) => inject("isSoak") || method !== "get";
+const countOf = (calls: readonly TargetCall[], method: TargetCall["method"], folder: string) =>
+  calls.filter((call) => call.method === method && call.name.startsWith(folder)).length;
+
 test.each([
-  ["a backup", "a prune", backingUp, pruning],
-  ["a prune", "a backup", pruning, backingUp],
-  ["a prune", "another prune", pruning, pruning],
+  ["a backup", "a prune", backingUp, pruning] as const,
+  ["a prune", "a backup", pruning, backingUp] as const,
+  // The next test covers the dangerous order of two prunes at a lower cost.
+  ...(inject("isSoak") ? [["a prune", "another prune", pruning, pruning] as const] : []),
 ])("%s may pause at every step while %s runs, even with a wrong clock", async (_, __, pausing, running) => {
   for (let step = 0, isPaused = true; isPaused; step++) {
     const target = copyOf(base);
-    const task = await pausedAt(target, step, pausing);
+    const task = await pausedAt(target, (calls) => calls.filter(isStep).length > step, pausing);
     await running(await open(target, yearAhead));
     await task.resume();
     expect(await restoreAll(target)).toContain(kept.id);
@@ -112,16 +122,17 @@ test.each([
 });
 
 test("two prunes that prefer different copies of a chunk do not delete both", async () => {
-  for (let step = 0, isPaused = true; isPaused; step++) {
-    const target = copyOf(base);
-    // The first prune stops after its rewrite. The second then deletes the copy with the higher id, whichever it is.
-    const first = await pausedAt(target, step, pruning);
-    const second = await pausedAt(target, step % 7 === 0 ? Infinity : step, pruning);
-    await first.resume();
-    await second.resume();
-    expect(await restoreAll(target)).toEqual([kept.id]);
-    ({ isPaused } = first);
-  }
+  const target = copyOf(base);
+  // The first prune has rewritten a chunk, and is about to announce that it deletes the old copy.
+  const random = { ...ports.random, bytes: (count: number) => ports.random.bytes(count).fill(0xff, 0, 4) };
+  const isAtSecondNotice = (calls: readonly TargetCall[]) => countOf(calls, "put", "deletions") === 2;
+  const first = await pausedAt(target, isAtSecondNotice, pruning, { ports: { ...ports, random } });
+  // The second prune prefers the old copy because of its lower id, and has deleted the new one.
+  const second = await pausedAt(target, (calls) => countOf(calls, "delete", "deletions") === 1, pruning);
+  expect(namesIn(target, "objects")).toEqual([mostlyUsed, mostlyUnused]);
+  expect(await first.resume()).toMatchObject({ obstacle: { kind: "targetInUse" } });
+  expect(await second.resume()).toMatchObject({ obstacle: undefined });
+  expect(await restoreAll(target)).toEqual([kept.id]);
 });
 
 test("backups and prunes may interleave in any order, with wrong clocks", async () => {
@@ -145,7 +156,7 @@ test("backups and prunes may interleave in any order, with wrong clocks", async 
     await Promise.all(tasks);
     expect(await restoreAll(target)).toContain(kept.id);
   });
-  await fc.assert(property, { numRuns: inject("isSoak") ? 3000 : 20 });
+  await fc.assert(property, { numRuns: inject("isSoak") ? 3000 : 5 });
 });
 
 test("an intact copy is not deleted in favour of one with undetected damage", async () => {

@@ -66,6 +66,14 @@ test.each(damages)("an object that %s is reported, returns no wrong byte, and is
   }
 });
 
+test("damage that a machine without a cache has found is repaired by a machine with one", async () => {
+  const target = copyOf(base);
+  swap(target, first, second);
+  await (await open(target)).verify({ depth: "existence" });
+  await backUp(await open(target, { cache: copyOf(baseCache) }), chunks);
+  expect(await restoreAll(target)).toHaveLength(2);
+});
+
 test("a check of existence reads no intact object, and a sample reads one", async () => {
   const target = copyOf(base);
   const repository = await open(target);

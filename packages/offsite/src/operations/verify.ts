@@ -44,6 +44,9 @@ export class Verification {
     const snapshotCount = files.length + this.#damagedIds.size;
     await this.#checkMetadata(files);
     await inventory.refresh();
+    // A machine that has the index of an unreadable object in its cache would otherwise keep relying on it.
+    for (const object of inventory.index.presentObjects())
+      if (object.entryCount === 0 && object.damage === undefined) await this.#recordDamage(object, []);
     let needs = await this.#findNeeds(files);
     // If an object turns out to be damaged, or a prune has replaced it, its chunks may be intact in another one.
     for (let isFirst = true; ; isFirst = false) {

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { concatBytes, encodeUtf8, equalBytes, HoldfastError, mebibyte, minuteMs, must } from "@holdfast/base";
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import { MemoryTarget } from "../testing/memory-target.ts";
 import {
   backUp,
@@ -107,6 +107,8 @@ test("a run may die at every step, and the next one reuses its objects", async (
   const counting = copyOf(base);
   await run(counting);
   for (const [step, { method }] of counting.calls.entries()) {
+    // Dying at a read leaves the same files as dying before the next write.
+    if (!inject("isSoak") && (method === "get" || method === "list")) continue;
     for (const moment of method === "put" ? (["before", "after"] as const) : (["before"] as const)) {
       const target = copyOf(base);
       await run(dyingAt(target, step, moment)).catch((error: unknown) =>
