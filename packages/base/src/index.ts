@@ -25,6 +25,7 @@ export {
 export { joinAddress, splitAddress } from "./address.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { AsyncQueue } from "./async-queue.ts";
+export { backupKeyIdOf } from "./backup-key-id.ts";
 export { backOffMs } from "./back-off.ts";
 export type { BackOff } from "./back-off.ts";
 export { bucketCount, decodeBucketDigests, encodeBucketDigests } from "./bucket-digests.ts";

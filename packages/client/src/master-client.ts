@@ -4,6 +4,7 @@ import { decodePhrase, errorReasonOf, HoldfastError, must } from "@holdfast/base
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { HistoryService } from "@holdfast/proto/history/v1/history";
+import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { BackupRequestSchema, BackupService } from "@holdfast/proto/master/v1/backup";
@@ -71,6 +72,7 @@ export interface MasterClient {
   readonly history: ServiceClient<typeof HistoryService>;
   readonly fsck: ServiceClient<typeof FsckService>;
   readonly overview: ServiceClient<typeof OverviewService>;
+  readonly encryption: ServiceClient<typeof EncryptionService>;
   readonly support: ServiceClient<typeof SupportService>;
   /**
    * Streams the changes after `fromIndex`. The stream follows the master on this machine, or else the leader. It
@@ -145,6 +147,7 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     history: leaderQueries(HistoryService, caller, timeoutMs),
     fsck: leaderQueries(FsckService, caller, timeoutMs),
     overview: leaderQueries(OverviewService, caller, timeoutMs),
+    encryption: leaderQueries(EncryptionService, caller, timeoutMs),
     support: leaderQueries(SupportService, caller, timeoutMs),
     watch: (fromIndex, signal) => watchChanges({ caller, own, network }, fromIndex, signal),
     stop: () => own.stop(),

@@ -29,6 +29,7 @@ import { listMembers, masterNames } from "./master-names.ts";
 import { FleetObserver } from "./observed/fleet-observer.ts";
 import { leadershipOf } from "./observed/leadership.ts";
 import { MachineObserver } from "./observed/machine-observer.ts";
+import { UnlockObserver } from "./observed/unlock-observer.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
 import { createQueryServices, viewMasters } from "./query-services.ts";
 import { recordHistory } from "./record-history.ts";
@@ -37,6 +38,10 @@ import { RollbackGuard } from "./recovery/rollback-guard.ts";
 import { createBackupService } from "./services/backup-service.ts";
 import { ClientScheduler } from "./services/client-scheduler.ts";
 import { createCommandService } from "./services/command-service.ts";
+import { createEncryptionService } from "./services/encryption/encryption-service.ts";
+import { UnlockRecorder } from "./services/encryption/unlock-recorder.ts";
+import { UnlockSecrets } from "./services/encryption/unlock-secrets.ts";
+import { createUnlockService } from "./services/encryption/unlock-service.ts";
 import { createFleetControlService } from "./services/fleet-control-service.ts";
 import { createFleet, type Fleet } from "./services/fleet-service.ts";
 import { createJoinGate, type JoinGate } from "./services/fleet/join-gate.ts";
@@ -76,7 +81,7 @@ export function assemble(core: Core): MasterDeps {
   const sendCommand: Fleet["sendCommand"] = (nodeId, command) => fleet.sendCommand(nodeId, command);
   const parts: Parts = { joinGate, fleet, sendCommand, feed, progress, fleetProgress, clocks, guard, views };
   const { controllers, search } = assembleControllers(core, common, parts);
-  const { services, history, listings } = assembleServices(core, common, parts, search);
+  const { services, history, listings, unlockRecorder } = assembleServices(core, common, parts, search);
   return {
     services,
     controllers: createRunner(core, { ...common, progress, guard }, [...controllers, search, staging]),
@@ -86,6 +91,7 @@ export function assemble(core: Core): MasterDeps {
     listings,
     observer,
     machines,
+    unlockRecorder,
     guard,
     history,
     auditor,
@@ -147,6 +153,8 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
   const backups = { backup: ports.backup, snapshots: stateMachine.snapshots, gate, members, clock: clusterClock };
   const listings = new ListingSnapshots({ ...ports, store });
   const diagnostics = new DiagnosticsRequests(timers);
+  const secrets = new UnlockSecrets(ports.encryptionKeys, random);
+  const unlockRecorder = new UnlockRecorder({ ...ports, submitter, leadership });
   const services = [
     createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
@@ -155,8 +163,12 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     createFsckService({ store, copySets, search, machines, submitter, leadership, gate, timers }),
     createBackupService(backups),
     createSupportService(leadership, diagnostics),
+    createEncryptionService(common),
+    createUnlockService({ store, clock, unlocks: common.unlocks, secrets, recorder: unlockRecorder, members }),
+    unlockRecorder.service,
     createMachineService({
       ...backups,
+      secrets,
       diagnostics,
       store,
       preset,
@@ -179,7 +191,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     common.rollbackGuard.service,
     createJoinService({ clusterId: config.clusterId, issuer, store, leadership, joinGate, clock, logger }),
   ];
-  return { services, history, listings };
+  return { services, history, listings, unlockRecorder };
 }
 
 function createCommon({ config, ports, store, packs, stateMachine, raft }: Core): Common {
@@ -218,6 +230,7 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     leadership: leadershipOf(raft, isHolding),
     observer,
     machines,
+    unlocks: new UnlockObserver(ports.clock),
     staging: new StagingController({ ...ports, raft, store, submitter, observer, writeCopiesMin }),
     writeCopiesMin,
     submitter,

@@ -28,6 +28,7 @@ import type { History } from "./history/history.ts";
 import type { FleetObserver } from "./observed/fleet-observer.ts";
 import type { Leadership } from "./observed/leadership.ts";
 import type { MachineObserver } from "./observed/machine-observer.ts";
+import type { UnlockObserver } from "./observed/unlock-observer.ts";
 import type { ChangeFeed } from "./projections/change-feed.ts";
 import type { ClientScheduler } from "./services/client-scheduler.ts";
 import type { ListingSnapshots } from "./services/listing-snapshots.ts";
@@ -35,6 +36,7 @@ import type { NameIndex } from "./projections/search/name-index.ts";
 import type { RevocationTracker } from "./recovery-records/revocations.ts";
 import type { FolderRollback, RollbackGuard } from "./recovery/rollback-guard.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
+import type { UnlockRecorder } from "./services/encryption/unlock-recorder.ts";
 import type { Fleet } from "./services/fleet-service.ts";
 import type { CertificateIssuer } from "./services/join-service.ts";
 
@@ -80,6 +82,7 @@ export interface Common {
   readonly leadership: Leadership;
   readonly observer: FleetObserver;
   readonly machines: MachineObserver;
+  readonly unlocks: UnlockObserver;
   readonly writeCopiesMin: number;
   readonly submitter: CommandHandler;
   readonly commitTimes: CommitTimes;
@@ -102,6 +105,7 @@ export interface MasterDeps {
   readonly listings: ListingSnapshots;
   readonly observer: FleetObserver;
   readonly machines: MachineObserver;
+  readonly unlockRecorder: UnlockRecorder;
   readonly guard: DiskGuard;
   readonly history: History;
   readonly auditor: StateAuditor;

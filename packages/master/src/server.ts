@@ -172,6 +172,7 @@ async function startMaster(
     deps.feed.close();
     deps.guard.stop();
     await deps.history.stop();
+    await deps.unlockRecorder.stop();
     await deps.auditor.stop();
     await deps.upkeep.stop();
     await deps.clocks.stop();

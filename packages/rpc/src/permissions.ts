@@ -15,6 +15,8 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.fsck.v1.FsckService": ["gateway"],
   "holdfast.machines.v1.OverviewService": ["gateway"],
   "holdfast.support.v1.SupportService": ["gateway"],
+  "holdfast.encryption.v1.EncryptionService": ["gateway"],
+  "holdfast.encryption.v1.UnlockRecordService": ["master"],
   "holdfast.chunk.v1.ChunkDataService": ["gateway", "master", "node"],
   "holdfast.chunk.v1.ChunkControlService": ["gateway", "master", "node"],
   "holdfast.chunk.v1.ChunkFileService": ["gateway"],
@@ -29,6 +31,8 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.master.v1.JoinService": "anybody",
   // Supervisors authenticate with a secret instead, because a certificate could expire while their machine is offline.
   "holdfast.machines.v1.MachineService": "anybody",
+  // A locked machine cannot read any certificate, so it authenticates with its unlock token.
+  "holdfast.encryption.v1.UnlockService": "anybody",
 };
 
 /** The role that serves each service, unless it is the master. Clients check this role in the server's certificate. */

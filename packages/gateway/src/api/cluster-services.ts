@@ -1,3 +1,4 @@
+import type { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import type { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import type { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import type { OverviewService } from "@holdfast/proto/machines/v1/machines";
@@ -44,6 +45,25 @@ export const fsckHandlers: Handlers<typeof FsckService> = {
     requires: "confirmedAdministrator",
     handle: (request, { gateway, caller, scope }) =>
       gateway.masters.fsck.freeOrphans({ ...request, actor: actorOf(caller) }, scope),
+  },
+};
+
+/** Handles the approval of locked machines. Requests that could unlock a stolen machine require the password. */
+export const encryptionHandlers: Handlers<typeof EncryptionService> = {
+  approveUnlock: {
+    requires: "confirmedAdministrator",
+    handle: (request, { gateway, caller, scope }) =>
+      gateway.masters.encryption.approveUnlock({ ...request, actor: actorOf(caller) }, scope),
+  },
+  refuseUnlock: {
+    requires: "administrator",
+    handle: (request, { gateway, caller, scope }) =>
+      gateway.masters.encryption.refuseUnlock({ ...request, actor: actorOf(caller) }, scope),
+  },
+  setUnattendedUnlock: {
+    requires: "confirmedAdministrator",
+    handle: (request, { gateway, caller, scope }) =>
+      gateway.masters.encryption.setUnattendedUnlock({ ...request, actor: actorOf(caller) }, scope),
   },
 };
 

@@ -2,6 +2,7 @@ import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
@@ -16,6 +17,7 @@ import { activityHandlers } from "./activity-service.ts";
 import { adminHandlers } from "./admin-service.ts";
 import type { Call, Handlers } from "./call.ts";
 import {
+  encryptionHandlers,
   fleetControlHandlers,
   fleetQueryHandlers,
   fsckHandlers,
@@ -71,6 +73,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(FleetControlService, fleetControlHandlers),
   ...methodsOf(FsckService, fsckHandlers),
   ...methodsOf(OverviewService, overviewHandlers),
+  ...methodsOf(EncryptionService, encryptionHandlers),
   ...methodsOf(SupportService, supportHandlers),
 ];
 

@@ -8,6 +8,7 @@ import { suspensionFeature } from "./accounts/suspension/feature.ts";
 import { teamsFeature } from "./accounts/teams/feature.ts";
 import { usersFeature } from "./accounts/users/feature.ts";
 import { chunksFeature } from "./cluster/chunks/feature.ts";
+import { encryptionFeature } from "./cluster/encryption/feature.ts";
 import { machinesFeature } from "./cluster/machines/feature.ts";
 import { nodesFeature } from "./cluster/nodes/feature.ts";
 import { operationsFeature } from "./cluster/operations/feature.ts";
@@ -72,6 +73,7 @@ const features = [
   ...chunksFeature,
   ...nodesFeature,
   ...machinesFeature,
+  ...encryptionFeature,
   ...operationsFeature,
   ...entriesFeature,
   ...attributesFeature,

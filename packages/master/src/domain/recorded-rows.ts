@@ -13,6 +13,7 @@ import { identitiesOfUserTable, identityTable } from "./accounts/users/identitie
 import { accountLinkTable, linkOfUserTable } from "./accounts/users/links.ts";
 import { providerSessionTable } from "./accounts/users/provider-sessions.ts";
 import { sessionTable, setupTable } from "./accounts/users/state.ts";
+import { encryptionSettingsTable } from "./cluster/encryption/state.ts";
 import { backupKeyTable, machinesTable } from "./cluster/machines/state.ts";
 import { nodeIntent, nodeTable } from "./cluster/nodes/tables.ts";
 import { retentionLimitTable } from "./cluster/setup/retention-limit.ts";
@@ -72,6 +73,7 @@ const copiedTables = [
   retentionLimitTable,
   mailServerTable,
   backupKeyTable,
+  encryptionSettingsTable,
   suspensionTable,
   ancestryTable,
 ];

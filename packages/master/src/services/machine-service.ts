@@ -9,6 +9,8 @@ import {
   MachineService,
   ReportRequestSchema,
   SendDiagnosticsResponseSchema,
+  type ReportRequest,
+  type ReportResponse,
 } from "@holdfast/proto/machines/v1/machines";
 import { plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService } from "@holdfast/rpc";
@@ -27,6 +29,8 @@ import type { MachineObserver } from "../observed/machine-observer.ts";
 import { RecentListings } from "../recovery-records/recent-listings.ts";
 import type { RevocationTracker } from "../recovery-records/revocations.ts";
 import { streamBackup } from "./backup-service.ts";
+import { answerDiskKey, prepareJoin, sealNewSecret } from "./encryption/answer-machines.ts";
+import type { UnlockSecrets } from "./encryption/unlock-secrets.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 import { hashSecret, openStream } from "./machines/admit-machine.ts";
 import { answerTo, orderBackupKey, type AnswerSources } from "./machines/answer-report.ts";
@@ -40,6 +44,7 @@ export interface MachineServiceOptions extends AnswerSources, RecoveryRecordSour
   readonly joinGate: JoinGate;
   readonly machines: MachineObserver;
   readonly diagnostics: DiagnosticsRequests;
+  readonly secrets: UnlockSecrets;
   readonly revocations: Pick<RevocationTracker, "awaitRevocation">;
 }
 
@@ -47,34 +52,17 @@ const reportBytesMax = 64 << 10;
 
 /** Creates the service that the supervisors of all machines call. */
 export function createMachineService(options: MachineServiceOptions): ServedService {
-  const { store, leadership, gate, machines, members } = options;
+  const { store, leadership, gate, clock } = options;
   const tables = readerOf(store);
   const streamCounts = new Map<number, number>();
   const listings = new RecentListings();
   return serve(MachineService, {
-    async report(report, { signal }) {
+    report: (report, { signal }) => answerReport(options, report, signal),
+
+    async prepareJoin({ credential }, { signal }) {
       requireLeader(leadership);
-      if (toBinary(ReportRequestSchema, report).length > reportBytesMax)
-        throw new HoldfastError("tooLarge", "The machine's report is too large.");
-      const secretSha256 = hashSecret(report.secret);
-      const proof = options.joinGate(report.credential);
-      const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
-      await submitIfChanged(options, (state, { atMs }) =>
-        decideReport(state, report, { secretSha256, proof, atMs, isAway, memberIds: members().map(({ id }) => id) }),
-      );
-      // The supervisor stops any master that the response does not list, so a deposed leader must not respond.
       await gate.pass({ atLeastIndex: 0, signal });
-      const row = must(findMachine(tables, secretSha256), "an admitted machine is in the tables");
-      machines.note(row.machineId, report.condition, proof.isAdmitted ? report.backupKey : undefined);
-      const earlier = row.isRemoved ? undefined : report.condition?.earlierLabelsPosition;
-      if (earlier !== undefined) await submitComparison(options, secretSha256, plainOf(LogPositionSchema, earlier));
-      const answer = answerTo(row, report.needsKeys, options);
-      if (report.backupKey !== undefined && proof.isAdmitted && !answer.isRemoved)
-        answer.backupKey = orderBackupKey(tables, row, report.backupKey, machines);
-      if (report.readiness !== undefined)
-        answer.readiness = await judgeReadiness(options, row.machineId, report.readiness);
-      if (!row.isRemoved) answer.diagnosticsRequest = options.diagnostics.pendingFor(row.machineId);
-      return answer;
+      return prepareJoin(tables, options.joinGate(credential), clock.wallMs());
     },
 
     announceStop: ({ secret }) => recordStop(options, hashSecret(secret)),
@@ -116,6 +104,39 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
         yield create(FetchBackupResponseSchema, { data });
     },
   });
+}
+
+/** Records the changes in a machine's report, and returns the leader's instructions for the machine. */
+async function answerReport(
+  options: MachineServiceOptions,
+  report: ReportRequest,
+  signal: AbortSignal,
+): Promise<ReportResponse> {
+  const { store, leadership, gate, machines, members, secrets } = options;
+  const tables = readerOf(store);
+  requireLeader(leadership);
+  if (toBinary(ReportRequestSchema, report).length > reportBytesMax)
+    throw new HoldfastError("tooLarge", "The machine's report is too large.");
+  const secretSha256 = hashSecret(report.secret);
+  const proof = options.joinGate(report.credential);
+  const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
+  const known = { secretSha256, proof, isAway, sealedSecret: sealNewSecret(tables, secrets, report.diskKey) };
+  await submitIfChanged(options, (state, { atMs }) =>
+    decideReport(state, report, { ...known, atMs, memberIds: members().map(({ id }) => id) }),
+  );
+  // The supervisor stops any master that the response does not list, so a deposed leader must not respond.
+  await gate.pass({ atLeastIndex: 0, signal });
+  const row = must(findMachine(tables, secretSha256), "an admitted machine is in the tables");
+  machines.note(row.machineId, report.condition, proof.isAdmitted ? report.backupKey : undefined);
+  const earlier = row.isRemoved ? undefined : report.condition?.earlierLabelsPosition;
+  if (earlier !== undefined) await submitComparison(options, secretSha256, plainOf(LogPositionSchema, earlier));
+  const answer = answerTo(row, report.needsKeys, options);
+  if (report.backupKey !== undefined && proof.isAdmitted && !answer.isRemoved)
+    answer.backupKey = orderBackupKey(tables, row, report.backupKey, machines);
+  if (report.readiness !== undefined) answer.readiness = await judgeReadiness(options, row.machineId, report.readiness);
+  if (!row.isRemoved) answer.diagnosticsRequest = options.diagnostics.pendingFor(row.machineId);
+  if (report.diskKey !== undefined && !row.isRemoved) answer.diskKey = answerDiskKey(tables, secrets, row.machineId);
+  return answer;
 }
 
 /** Records a machine's nodes as offline, which makes the gateways drop their grants for those nodes. */

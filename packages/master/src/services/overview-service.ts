@@ -11,8 +11,10 @@ import { rollbackTable } from "../domain/cluster/setup/rollback.ts";
 import { suspensionTable } from "../domain/kernel/suspension.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
+import type { UnlockObserver } from "../observed/unlock-observer.ts";
 import { cached } from "./cached.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
+import { viewEncryption, withEncryption } from "./encryption/describe-encryption.ts";
 import { describeCapacity, readStoredBytes, type CapacityInput } from "./overview/capacity.ts";
 import { describeFeatureLevel } from "./overview/feature-level.ts";
 import { groupByMachine, type OverviewInput } from "./overview/machines.ts";
@@ -32,6 +34,7 @@ interface OverviewOptions {
   readonly store: KeyValueStore;
   readonly copySets: CopySetSource;
   readonly machines: MachineObserver;
+  readonly unlocks: UnlockObserver;
   readonly clock: Clock;
   readonly clusterClock: Clock;
 }
@@ -46,7 +49,8 @@ export async function readOverviewInput(
   const rows = listAllMachines(readerOf(store)).filter((row) => !hasLeft(readerOf(store), row));
   return {
     status,
-    machines: groupByMachine(status, rows, options.machines),
+    machines: groupByMachine(status, rows, options.machines).map((each) => withEncryption(readerOf(store), each)),
+    encryption: viewEncryption(readerOf(store), options.unlocks),
     voterIds: raft.status().voters,
     sets: await copySets.sets(),
     rollback: readerOf(store).get(rollbackTable, []),
@@ -81,6 +85,7 @@ export function createOverviewService(options: OverviewOptions & { readonly comm
           const outage = singlePoints.get(machine);
           return { ...machine, mustStayReason: outage === undefined ? "" : outageTexts[outage] };
         }),
+        encryption: view.encryption?.cluster,
         tolerance: describeTolerance(view, singlePoints),
         problems: findProblems(view, readerOf(store).get(suspensionTable, [])),
         capacity: describeCapacity({ ...view, stored: await stored() }),

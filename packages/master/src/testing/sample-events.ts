@@ -1,4 +1,5 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
+import { encryptionSampleEvents } from "./sample-encryption-events.ts";
 import { epochSampleEvents } from "./sample-epoch-events.ts";
 import { accessSampleEvents } from "./sample-access-events.ts";
 import { rollbackSampleEvents } from "./sample-rollback-events.ts";
@@ -358,6 +359,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   },
   { kind: "mailServerRemoved" },
   { kind: "backupKeyMoved", machineId: 2 },
+  ...encryptionSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -70,6 +70,8 @@ export function spawnWorker(limits: KernelLimits, heapMebibytes: number): ChildP
       HOME: process.env["HOME"] ?? "/nonexistent",
       // Node.js may need this to find its own libraries.
       LD_LIBRARY_PATH: process.env["LD_LIBRARY_PATH"],
+      // libvips writes large images to a temporary file. On an encrypted machine, this folder is encrypted too.
+      TMPDIR: process.env["TMPDIR"],
       NODE_OPTIONS: usesBundles ? `--import=${pathToFileURL(loader).href}` : undefined,
       // Reduces the memory that the C library keeps after a large image.
       MALLOC_ARENA_MAX: "2",

@@ -1,24 +1,26 @@
-import { createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
+import { createSecureContext, type PeerCertificate, type SecureContext, type TLSSocket } from "node:tls";
 import { HoldfastError } from "@holdfast/base";
 import type { PeerRole } from "../peer-identity.ts";
 import type { NetworkSecurity } from "./network-security.ts";
-import { checkServerCertificate } from "./tls-peer.ts";
+import { checkServerCertificate, checkServerWithoutDates } from "./tls-peer.ts";
 
 export interface ClientTlsOptions {
   readonly secureContext: SecureContext;
   readonly checkServerIdentity: (host: string, shown: PeerCertificate) => HoldfastError | undefined;
+  /** If this is set, a client may call it after the handshake instead of letting OpenSSL verify the certificate. */
+  readonly checkWithoutDates?: (socket: TLSSocket) => HoldfastError | undefined;
 }
 
 /** Provides the TLS 1.3 options for the outgoing connections of a network. */
 export class ClientTls {
-  readonly #security: Pick<NetworkSecurity, "clusterId" | "current">;
+  readonly #security: Pick<NetworkSecurity, "clusterId" | "current" | "ignoresDates">;
   /**
    * The most recent TLS context. It is reused until the certificates change, because creating a context is expensive
    * and a client may try to connect many times.
    */
   #latest: { readonly certificates: string; readonly context: SecureContext } | undefined;
 
-  constructor(security: Pick<NetworkSecurity, "clusterId" | "current">) {
+  constructor(security: Pick<NetworkSecurity, "clusterId" | "current" | "ignoresDates">) {
     this.#security = security;
   }
 
@@ -40,8 +42,10 @@ export class ClientTls {
       const context = createSecureContext({ ...identity, ca: authority, minVersion: "TLSv1.3" });
       this.#latest = { certificates, context };
     }
-    const { clusterId } = this.#security;
+    const { clusterId, ignoresDates } = this.#security;
+    const checkWithoutDates = (socket: TLSSocket) => checkServerWithoutDates(socket, { authority, clusterId, role });
     return {
+      ...(ignoresDates === true && { checkWithoutDates }),
       secureContext: this.#latest.context,
       checkServerIdentity: (_host, shown) => checkServerCertificate(shown, { clusterId, role }),
     };

@@ -16,6 +16,11 @@ export interface NetworkSecurity {
   /** The id of this process's cluster. Certificates from other clusters are refused. */
   readonly clusterId: string;
   /**
+   * Whether to accept a server's certificate regardless of its dates. A machine that has just booted needs this, because
+   * its clock may be wrong. It applies only to calls that use our own HTTP/2 client.
+   */
+  readonly ignoresDates?: boolean;
+  /**
    * Returns the certificates for new connections, or undefined if they are not known yet. The same object is returned
    * until the certificates change.
    */

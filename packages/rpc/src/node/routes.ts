@@ -30,6 +30,9 @@ const routes: Readonly<Record<string, Route>> = {
   "holdfast.machines.v1.MachineService/Report": steady,
   // A machine that is stopping must not have to load grpc-js first.
   "holdfast.machines.v1.MachineService/AnnounceStop": steady,
+  "holdfast.machines.v1.MachineService/PrepareJoin": steady,
+  // Only this client can ignore the dates of certificates, which a locked machine needs.
+  "holdfast.encryption.v1.UnlockService": steady,
 };
 
 /**

@@ -82,7 +82,7 @@ export function refusalFor(path: string, peer: TlsPeer, security: NetworkSecurit
  * after Node has verified the signature.
  */
 export function checkServerCertificate(
-  { subjectaltname }: PeerCertificate,
+  { subjectaltname }: { readonly subjectaltname?: PeerCertificate["subjectaltname"] },
   { clusterId, role }: { readonly clusterId: string; readonly role: PeerRole },
 ): HoldfastError | undefined {
   const identity = identityIn(subjectaltname);
@@ -92,6 +92,18 @@ export function checkServerCertificate(
   if (identity.clusterId !== clusterId) return untrusted(`its certificate is for cluster ${identity.clusterId}`);
   if (identity.role === role) return undefined;
   return untrusted(`expected a ${role} at this address, but found ${describeIdentity(identity)}`);
+}
+
+/** Checks that `authority` has signed the server's certificate, and that it has the expected cluster and role. */
+export function checkServerWithoutDates(
+  socket: TLSSocket,
+  expected: { readonly authority: string; readonly clusterId: string; readonly role: PeerRole },
+): HoldfastError | undefined {
+  const issuer = new X509Certificate(expected.authority);
+  const certificate = socket.getPeerX509Certificate();
+  if (certificate?.checkIssued(issuer) === true && certificate.verify(issuer.publicKey))
+    return checkServerCertificate({ subjectaltname: certificate.subjectAltName }, expected);
+  return new HoldfastError("unavailable", `The server is not trusted. ${describeChainError("UNABLE_TO_VERIFY")}`);
 }
 
 /** Explains an OpenSSL error code. */

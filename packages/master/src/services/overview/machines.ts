@@ -7,6 +7,7 @@ import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/state.ts";
 import type { Rollback } from "../../domain/cluster/setup/rollback.ts";
 import type { MachineLiveness, MachineObserver } from "../../observed/machine-observer.ts";
+import type { EncryptionView } from "../encryption/describe-encryption.ts";
 import { isResponding, type MasterRole } from "./states.ts";
 
 export interface OverviewInput {
@@ -17,6 +18,7 @@ export interface OverviewInput {
   readonly rollback?: Rollback | undefined;
   /** The name of a removed machine that had the only known copy of the backup key. */
   readonly backupKeyLostWith?: string | undefined;
+  readonly encryption?: EncryptionView;
   /** The current wall-clock time. */
   readonly nowMs: number;
 }

@@ -5,6 +5,7 @@ import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { describeRollback, isCertain } from "../../domain/cluster/setup/rollback.ts";
 import type { Suspension } from "../../domain/kernel/suspension.ts";
 import { diskOfMasters } from "../cluster-warnings.ts";
+import { checkEncryption } from "./encryption-problems.ts";
 import { incidentShownMs, recoveryHelpPage, severities, type Finding } from "./finding.ts";
 import { checkMachines } from "./machine-problems.ts";
 import { isSupervised, type OverviewInput } from "./machines.ts";
@@ -22,6 +23,7 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
     ...checkBackupsEnabled(view),
     ...checkLostBackupKey(view),
     ...checkMachines(view),
+    ...checkEncryption(view),
     ...checkSuspension(view, suspension),
     ...checkMachinesAgree(view),
   ]

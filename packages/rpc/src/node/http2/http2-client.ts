@@ -80,12 +80,22 @@ export class Http2Connection implements WireTransport {
     const { address, tls } = this.#server;
     const target = splitAddress(address);
     const servername = isIP(target.host) === 0 ? { servername: target.host } : {};
+    const options = tls?.();
+    const checkWithoutDates = options?.checkWithoutDates;
+    const rejectUnauthorized = checkWithoutDates === undefined;
     const socket =
-      tls === undefined
+      options === undefined
         ? connectTcp(target)
-        : connectTls({ ...target, ...servername, ...tls(), ALPNProtocols: ["h2"] });
+        : connectTls({ ...target, ...servername, ...options, rejectUnauthorized, ALPNProtocols: ["h2"] });
+    // This listener is added before the session's own, so nothing is sent to a server that fails the check.
+    if (checkWithoutDates !== undefined && socket instanceof TLSSocket)
+      socket.once("secureConnect", () => {
+        const error = checkWithoutDates(socket);
+        if (error !== undefined) session.destroy(error);
+      });
     limitHandshake(socket, this.#timers);
-    return (this.#session = startSession(socket, address, this.#timers));
+    const session = startSession(socket, address, this.#timers);
+    return (this.#session = session);
   }
 }
 

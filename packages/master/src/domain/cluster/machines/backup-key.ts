@@ -13,13 +13,16 @@ import { backupKeyTable, listAllMachines, type MachineRow } from "./state.ts";
 export function decideBackupKey(
   tables: TableReader,
   machineId: number,
-  { backupRecipient, backupKey, condition }: ReportRequest,
+  { backupRecipient, backupKey, condition, diskKey }: ReportRequest,
 ): readonly DomainEvent[] {
   const { recipient = "", holderId = 0 } = tables.get(backupKeyTable, []) ?? {};
   const moveTo = (id: number): readonly DomainEvent[] =>
     backupKey !== undefined && hasLevel(tables, featureLevels.isolation)
       ? [{ kind: "backupKeyMoved", machineId: id }]
       : [];
+  // The administrator of an encrypted machine already has this key, so no machine needs to hold it.
+  if (recipient === "" && diskKey !== undefined && diskKey.confirmedRecipient !== "")
+    return [{ kind: "backupKeyChanged", recipient: diskKey.confirmedRecipient }];
   if (backupRecipient !== "" && backupRecipient !== recipient)
     return [{ kind: "backupKeyChanged", recipient: backupRecipient }, ...moveTo(machineId)];
   if (holderId === machineId) return backupKey?.isDeleted === true ? moveTo(0) : [];

@@ -6,6 +6,7 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { notInitialised, refuse, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { eventsOfEncryptionReport } from "../encryption/decide.ts";
 import { admitByToken, type JoinProof } from "../nodes/decide-admission.ts";
 import { joinTokenTable } from "../nodes/join-tokens.ts";
 import { nodeByNameTable, nodeByUuidTable, nodeNamePattern, nodeTable, nodeUuidPattern } from "../nodes/tables.ts";
@@ -24,6 +25,7 @@ import {
 /** The number of machines that must have each role for the cluster to survive the failure of any one machine. */
 export const machinesWanted = { master: 3, gateway: 2 } as const;
 const nodesOfMachineMax = 256;
+const backupKeyIdsMax = 64;
 
 export interface ReportContext {
   readonly secretSha256: Uint8Array;
@@ -33,6 +35,8 @@ export interface ReportContext {
   /** The ids of the masters in the Raft group. */
   readonly memberIds: readonly number[];
   readonly isAway: (machineId: number) => boolean;
+  /** See `EncryptionReportContext`. */
+  readonly sealedSecret?: Uint8Array | undefined;
 }
 
 /** Returns the machine with this secret, even if it has been removed. */
@@ -62,6 +66,8 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
   events.push(...eventsOfCrashes(tables, row.machineId, crashes));
   events.push(...raiseReplication(tables, cluster.replication, row.nodeIds.length - before.nodeIds.length));
   if (context.proof.isAdmitted) events.push(...decideBackupKey(tables, row.machineId, report));
+  const encryptionContext = { ...context, isTrusted: context.proof.isAdmitted };
+  events.push(...eventsOfEncryptionReport(tables, row.machineId, report, encryptionContext));
   return ok({ events, outcome: {} });
 }
 
@@ -198,7 +204,8 @@ function describeChange(before: MachineRow, after: MachineRow): string | undefin
   return after.nodeIds.length === 1 ? "runs a node" : `runs ${after.nodeIds.length} nodes`;
 }
 
-function flawOf({ name, host, masters, nodeUuids, gatewayUrl, backupRecipient }: ReportRequest): string | undefined {
+function flawOf(report: ReportRequest): string | undefined {
+  const { name, host, masters, nodeUuids, gatewayUrl, backupRecipient, diskKey } = report;
   if (nodeUuids.length > nodesOfMachineMax || !nodeUuids.every((uuid) => nodeUuidPattern.test(uuid)))
     return `A machine can have at most ${nodesOfMachineMax} nodes, and each node id must be 32 hex digits.`;
   if (!nodeNamePattern.test(name))
@@ -207,5 +214,9 @@ function flawOf({ name, host, masters, nodeUuids, gatewayUrl, backupRecipient }:
   if (!masters.every(({ address }) => /^[\w.:[\]-]{1,255}:\d{1,5}$/.test(address)))
     return "A master's address must be host:port.";
   if (!/^(https?:\/\/[!-~]{1,500})?$/.test(gatewayUrl)) return "A gateway's address must be a URL.";
-  return /^(age1[0-9a-z]{58,2000})?$/.test(backupRecipient) ? undefined : "The backup key must be an age public key.";
+  const { backupKeyIds = [], confirmedRecipient = "" } = diskKey ?? {};
+  if (backupKeyIds.length > backupKeyIdsMax || !backupKeyIds.every((id) => /^[0-9a-z]{12}$/.test(id)))
+    return `A machine can accept at most ${backupKeyIdsMax} backup keys, and each id must have 12 letters or digits.`;
+  const areKeysValid = [backupRecipient, confirmedRecipient].every((key) => /^(age1[0-9a-z]{58,2000})?$/.test(key));
+  return areKeysValid ? undefined : "The backup key must be an age public key.";
 }

@@ -1,5 +1,6 @@
 import { aboutCluster, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { noteId } from "../../kernel/state.ts";
+import { revokeUnlockSecret } from "../encryption/state.ts";
 import { backupKeyTable, listAllMachines, machinesTable } from "./state.ts";
 
 /**
@@ -10,7 +11,8 @@ export const machinesFeature = [
   defineEvent("machineChanged", {
     ...aboutCluster,
     since: "first",
-    evolve: (tables, { kind: _kind, change: _change, ...row }) => {
+    evolve: (tables, { kind: _kind, change: _change, ...row }, context) => {
+      if (row.isRemoved) revokeUnlockSecret(tables, row.machineId, context);
       noteId(tables, "machine", row.machineId);
       for (const { id } of row.masters) noteId(tables, "master", id);
       const others = listAllMachines(tables).filter(({ machineId }) => machineId !== row.machineId);

@@ -6,6 +6,8 @@
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { ClusterEncryption, DiskKeyAnswer, DiskKeyReport, EncryptionCondition, MachineEncryption } from "../../encryption/v1/encryption_pb.ts";
+import { file_holdfast_encryption_v1_encryption } from "../../encryption/v1/encryption_pb.ts";
 import type { GetClusterStatusResponse } from "../../master/v1/status_pb.ts";
 import { file_holdfast_master_v1_status } from "../../master/v1/status_pb.ts";
 import type { DiagnosticsRequest } from "../../support/v1/support_pb.ts";
@@ -16,7 +18,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiyAQKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb24SEwoLbWF5X3JlcGxhY2UYDiABKAgSOgoKYmFja3VwX2tleRjsCSABKAsyJS5ob2xkZmFzdC5tYWNoaW5lcy52MS5TdG9yZWRCYWNrdXBLZXlCDwoNX3dhbnRzX21hc3RlckIQCg5fd2FudHNfZ2F0ZXdheSJKCg9TdG9yZWRCYWNrdXBLZXkSEQoJcmVjaXBpZW50GAEgASgJEhAKCGlkZW50aXR5GAIgASgJEhIKCmlzX2RlbGV0ZWQYAyABKAgiswEKDkJhY2t1cEtleU9yZGVyEjcKBGR1dHkYASABKA4yKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5CYWNrdXBLZXlPcmRlci5EdXR5EhAKCGlkZW50aXR5GAIgASgJIlYKBER1dHkSFAoQRFVUWV9VTlNQRUNJRklFRBAAEhUKEURVVFlfRElTQ0FSRF9DT1BZEAESEgoORFVUWV9LRUVQX0NPUFkQAhINCglEVVRZX0hPTEQQAyJDChFSZWFkaW5lc3NRdWVzdGlvbhISCgpub2RlX3V1aWRzGAEgAygJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJIChBSZWFkaW5lc3NWZXJkaWN0EhgKEG5vdF9yZWFkeV9yZWFzb24YASABKAkSGgoSZmlyc3RfbmV3X2NodW5rX2lkGAIgASgEIl4KFEludml0ZU1hY2hpbmVSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRISCgpjcmVkZW50aWFsGAIgASgJEhQKDHRva2VuX3NoYTI1NhgDIAEoDBIMCgRuYW1lGAQgASgJIhcKFUludml0ZU1hY2hpbmVSZXNwb25zZSJsCgVDcmFzaBIQCghjcmFzaF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEg4KBnJlYXNvbhgDIAEoCRINCgVjb3VudBgEIAEoDRIUCgxpc19yZXN0YXJ0ZWQYBSABKAgSDgoGYWdlX21zGAYgASgEIiwKDU1hc3RlckFkZHJlc3MSCgoCaWQYASABKA0SDwoHYWRkcmVzcxgCIAEoCSLcBAoQTWFjaGluZUNvbmRpdGlvbhIPCgd2ZXJzaW9uGAEgASgJEhcKD2Rpc2tfdXNlZF9ieXRlcxgCIAEoBBIXCg9kaXNrX2ZyZWVfYnl0ZXMYAyABKAQSGgoSaXNfZ2F0ZXdheV9ydW5uaW5nGAQgASgIEhgKEGdhdGV3YXlfZmVhdHVyZXMYBSADKAkSHgoWY2VydGlmaWNhdGVfZW5kc19hdF9tcxgGIAEoBBIUCgxiYWNrdXBfYXRfbXMYByABKAQSGgoSYmFja3VwX2ludGVydmFsX21zGAggASgEEhYKDmJhY2t1cF9mYWlsdXJlGAkgASgJEhcKD2JhY2t1cF9rZXlfZmlsZRgKIAEoCRI1CgdmYWlsaW5nGAsgAygLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuRmFpbGluZ1Byb2Nlc3MSFQoNZmVhdHVyZV9sZXZlbBgMIAEoDRIXCg5vcGVuX2tleV9maWxlcxiEAiADKAkSHgoVaXNfYmFja3VwX2tleV9kYW1hZ2VkGKwCIAEoCBInChllYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkGI4CIAEoBEgAiAEBEkIKF2VhcmxpZXJfbGFiZWxzX3Bvc2l0aW9uGH0gASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTG9nUG9zaXRpb24SFAoLaXNfY2hlY2tvdXQY1AIgASgIEiQKG2lzX2dhdGV3YXlfb25fYWxsX2FkZHJlc3NlcxjsCSABKAhCHAoaX2VhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQiLgoORmFpbGluZ1Byb2Nlc3MSDAoEbmFtZRgBIAEoCRIOCgZyZWFzb24YAiABKAki9QQKDlJlcG9ydFJlc3BvbnNlEgwKBG5hbWUYASABKAkSEgoKaXNfcmVtb3ZlZBgCIAEoCBISCgptYXN0ZXJfaWRzGAMgAygNEhMKC2hhc19nYXRld2F5GAQgASgIEjQKB21hc3RlcnMYBSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYXN0ZXJBZGRyZXNzEhQKDGdhdGV3YXlfdXJscxgGIAMoCRIYChBjaHVua19zaXplX2J5dGVzGAcgASgNEg4KBnByZXNldBgIIAEoCRIeChBpc19wcmVzZXRfY2hvc2VuGIQCIAEoCEgAiAEBEhgKEGJhY2t1cF9yZWNpcGllbnQYCSABKAkSEwoLam9pbl9zZWNyZXQYCiABKAkSEQoJYXV0aG9yaXR5GAsgASgJEhQKDHNlYWxpbmdfa2V5cxgMIAEoCRINCgVpbmRleBgNIAEoBBIQCghpZF9mbG9vchgOIAEoBBI2Cghyb2xsYmFjaxgPIAEoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJvbGxiYWNrTm90aWNlEjoKCXJlYWRpbmVzcxiACiABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZWFkaW5lc3NWZXJkaWN0EjkKCmJhY2t1cF9rZXkY7AkgASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuQmFja3VwS2V5T3JkZXISRQoTZGlhZ25vc3RpY3NfcmVxdWVzdBi8CiABKAsyJy5ob2xkZmFzdC5zdXBwb3J0LnYxLkRpYWdub3N0aWNzUmVxdWVzdEITChFfaXNfcHJlc2V0X2Nob3NlbiJACg5Sb2xsYmFja05vdGljZRINCgVpbmRleBgBIAEoBBIOCgZhZ2VfbXMYAiABKAQSDwoHbWVzc2FnZRgDIAEoCSJdChZBd2FpdFJldm9jYXRpb25SZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIzCghyZWNvcmRlZBgCIAEoCzIhLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxvZ1Bvc2l0aW9uIhkKF0F3YWl0UmV2b2NhdGlvblJlc3BvbnNlIiUKE0Fubm91bmNlU3RvcFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJIhYKFEFubm91bmNlU3RvcFJlc3BvbnNlIk4KFlNlbmREaWFnbm9zdGljc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhUKDXBzZXVkb255bV9rZXkYAiABKAwSDQoFZmlsZXMYAyABKAwiGQoXU2VuZERpYWdub3N0aWNzUmVzcG9uc2UiPQoSRmV0Y2hCYWNrdXBSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIXCg9pc193aXRob3V0X3Jvd3MYAiABKAgiIwoTRmV0Y2hCYWNrdXBSZXNwb25zZRIMCgRkYXRhGAEgASgMIngKEkZldGNoTGFiZWxzUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSGAoQYWZ0ZXJfdmVyc2lvbl9pZBgCIAEoBBIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQFCFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiqwEKE0ZldGNoTGFiZWxzUmVzcG9uc2USDAoEZGF0YRgBIAEoDBIaChJ0aHJvdWdoX3ZlcnNpb25faWQYAiABKAQSIgoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQESGgoSbmVlZHNfZnVsbF9saXN0aW5nGAQgASgIEhAKCGhhc19yb3dzGAUgASgIQhgKFl90aHJvdWdoX2NoYW5nZV9udW1iZXIiNQoGTGFiZWxzEisKBmxhYmVscxgBIAMoCzIbLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsIsQHCgVMYWJlbBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEhMKC293bmVyX2VtYWlsGAMgASgJEhYKDmlzX293bmVyX2FkbWluGAQgASgIEhkKEWlzX293bmVyX2Rpc2FibGVkGAUgASgIEg8KB2ZvbGRlcnMYBiADKAkSDAoEbmFtZRgHIAEoCRISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBIWCg5pbmxpbmVfY29udGVudBgKIAEoDBIWCg5tb2RpZmllZF9hdF9tcxgLIAEoBBISCgVjcmMzMhgMIAEoB0gAiAEBEjMKBmNodW5rcxgNIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsbGVkQ2h1bmsSGQoMb2Zmc2V0X2J5dGVzGA4gASgNSAGIAQESFQoNY29tcGFjdGlvbl9pZBgPIAEoBBIQCghyZXZpc2lvbhgQIAEoBBIRCglwYXJlbnRfaWQYESABKAQSEAoIb3duZXJfaWQYEiABKAQSEQoJaXNfZm9sZGVyGBMgASgIEhIKCmlzX3RyYXNoZWQYFCABKAgSEwoLaXNfaW5fdHJhc2gYFSABKAgSGQoRb2xkZXJfdmVyc2lvbl9pZHMYFiADKAQSEgoKaXNfZGVsZXRlZBgXIAEoCBIYChBpc190cmFzaF9lbXB0aWVkGBggASgIEjUKC2xpc3RpbmdfZW5kGBkgASgLMiAuaG9sZGZhc3QubWFjaGluZXMudjEuTGlzdGluZ0VuZBIXCgl0ZWFtX25hbWUYswMgASgJSAKIAQESFwoJaXNfaGlkZGVuGKAGIAEoCEgDiAEBEi4KA3JvdxgaIAEoCzIhLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsbGVkUm93EhMKC3ZlcnNpb25fcm93GBsgASgMEhgKEGlzX29sZGVyX3ZlcnNpb24YHCABKAgSFQoIc3BlbGxpbmcYHSABKAlIBIgBARIXCgppc19mcm9tX3MzGB4gASgISAWIAQESFwoKaXNfaW1wbGllZBgfIAEoCEgGiAEBEhwKD29iamVjdF9tZXRhZGF0YRggIAEoDEgHiAEBQggKBl9jcmMzMkIPCg1fb2Zmc2V0X2J5dGVzQgwKCl90ZWFtX25hbWVCDAoKX2lzX2hpZGRlbkILCglfc3BlbGxpbmdCDQoLX2lzX2Zyb21fczNCDQoLX2lzX2ltcGxpZWRCEgoQX29iamVjdF9tZXRhZGF0YSKNAQoKTGlzdGluZ0VuZBIQCghpZF9mbG9vchgBIAEoBBIaChJ0aHJvdWdoX3ZlcnNpb25faWQYAiABKAQSIQoZY29tcGxldGVfdGhyb3VnaF9lbnRyeV9pZBgDIAEoBBIuCgRyb3dzGAQgASgLMiAuaG9sZGZhc3QubWFjaGluZXMudjEuTGlzdGVkUm93cyI4CgtMYWJlbGxlZFJvdxILCgNrZXkYASABKAwSEgoFdmFsdWUYAiABKAxIAIgBAUIICgZfdmFsdWUingEKCkxpc3RlZFJvd3MSEQoJcm93X2NvdW50GAEgASgNEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAiABKARIAIgBARIdChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKAQSDQoFYXRfbXMYBCABKAQSFQoNZmVhdHVyZV9sZXZlbBgFIAEoDUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciI2CgtMb2dQb3NpdGlvbhIQCghpZF9mbG9vchgBIAEoBBIVCg1jaGFuZ2VfbnVtYmVyGAIgASgEIlsKDUxhYmVsbGVkQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMIioKEkdldE92ZXJ2aWV3UmVxdWVzdBIUCgt3aXRoX3N0YXR1cxisAiABKAgilgMKE0dldE92ZXJ2aWV3UmVzcG9uc2USLwoIbWFjaGluZXMYASADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lEjIKCXRvbGVyYW5jZRgCIAEoCzIfLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlRvbGVyYW5jZRIvCghwcm9ibGVtcxgDIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlByb2JsZW0SOQoNZmVhdHVyZV9sZXZlbBgEIAEoCzIiLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZlYXR1cmVMZXZlbBI9CgZzdGF0dXMYrAIgASgLMiwuaG9sZGZhc3QubWFzdGVyLnYxLkdldENsdXN0ZXJTdGF0dXNSZXNwb25zZRIxCghjYXBhY2l0eRitAiABKAsyHi5ob2xkZmFzdC5tYWNoaW5lcy52MS5DYXBhY2l0eRI8Cg5jb21taXRfbGF0ZW5jeRi2AiABKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Db21taXRMYXRlbmN5IkAKDUNvbW1pdExhdGVuY3kSFwoPbWVkaWFuX3RlbnRoX21zGAEgASgNEhYKDndvcnN0X3RlbnRoX21zGAIgASgNIu4CCghDYXBhY2l0eRISCgpkaXNrX2NvdW50GAEgASgNEhIKCnNpemVfYnl0ZXMYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBBIVCg1yZXBsaWNhX2J5dGVzGAQgASgEEhMKC3RyYXNoX2J5dGVzGAUgASgEEhQKDHVwbG9hZF9ieXRlcxgGIAEoBBIVCg1kZWxldGVkX2J5dGVzGAcgASgEEhMKC290aGVyX2J5dGVzGAggASgEEhIKCmZyZWVfYnl0ZXMYCSABKAQSFAoMc2lsZW50X2J5dGVzGAogASgEEhcKCnJvb21fYnl0ZXMYCyABKARIAIgBARIcCg96b25lX3Jvb21fYnl0ZXMYDCABKARIAYgBARIXCg9maXJzdF9mdWxsX3pvbmUYDSABKAkSGwoSdHJhc2hlZF9maWxlX2NvdW50GMACIAEoBEINCgtfcm9vbV9ieXRlc0ISChBfem9uZV9yb29tX2J5dGVzIloKDEZlYXR1cmVMZXZlbBINCgVsZXZlbBgBIAEoDRIUCgxuZXdlc3RfbGV2ZWwYAiABKA0SEwoLd2FpdGluZ19mb3IYAyADKAkSEAoIc2VudGVuY2UYBCABKAki9wIKB01hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBGhvc3QYAyABKAkSEAoIbGl2ZW5lc3MYBCABKAkSDAoEem9uZRgFIAEoCRIQCghub2RlX2lkcxgGIAMoDRISCgptYXN0ZXJfaWRzGAcgAygNEhMKC21hc3Rlcl9yb2xlGAggASgJEhQKDHdhbnRzX21hc3RlchgJIAEoCBITCgtoYXNfZ2F0ZXdheRgKIAEoCBITCgtnYXRld2F5X3VybBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhgKEG11c3Rfc3RheV9yZWFzb24YDSABKAkSFQoNam9pbl90b2tlbl9pZBgOIAEoDRIWCg1kZWFkX3NpbmNlX21zGKwCIAEoBBIdChRpc19zdXBlcnZpc29yX3NpbGVudBjAAiABKAgioQEKCVRvbGVyYW5jZRIUCgxjYW5fbG9zZV9hbnkYASABKAgSEAoIc2VudGVuY2UYAiABKAkSEQoJbmV4dF9zdGVwGAMgASgJEg4KBmFjdGlvbhgEIAEoCRISCgptYWNoaW5lX2lkGAUgASgNEg8KBmRldGFpbBisAiABKAkSEAoHbm9kZV9pZBi2AiABKA0SEgoJaXNfdXJnZW50GLcCIAEoCCKhAQoHUHJvYmxlbRIMCgRraW5kGAEgASgJEhAKCHNldmVyaXR5GAIgASgJEg8KB3N1YmplY3QYAyABKAkSDQoFdGl0bGUYBCABKAkSDQoFY2F1c2UYBSABKAkSDgoGYWN0aW9uGAYgASgJEhEKCHNpbmNlX21zGKwCIAEoBBIQCgdjb21tYW5kGMACIAEoCRISCgloZWxwX3BhZ2UYwQIgASgJMuIFCg5NYWNoaW5lU2VydmljZRJTCgZSZXBvcnQSIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXF1ZXN0GiQuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVzcG9uc2USaAoNSW52aXRlTWFjaGluZRIqLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkludml0ZU1hY2hpbmVSZXF1ZXN0GisuaG9sZGZhc3QubWFjaGluZXMudjEuSW52aXRlTWFjaGluZVJlc3BvbnNlEmQKC0ZldGNoQmFja3VwEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXNwb25zZTABEmQKC0ZldGNoTGFiZWxzEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXNwb25zZTABEm4KD0F3YWl0UmV2b2NhdGlvbhIsLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkF3YWl0UmV2b2NhdGlvblJlcXVlc3QaLS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bd2FpdFJldm9jYXRpb25SZXNwb25zZRJlCgxBbm5vdW5jZVN0b3ASKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bbm5vdW5jZVN0b3BSZXF1ZXN0GiouaG9sZGZhc3QubWFjaGluZXMudjEuQW5ub3VuY2VTdG9wUmVzcG9uc2USbgoPU2VuZERpYWdub3N0aWNzEiwuaG9sZGZhc3QubWFjaGluZXMudjEuU2VuZERpYWdub3N0aWNzUmVxdWVzdBotLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlNlbmREaWFnbm9zdGljc1Jlc3BvbnNlMnUKD092ZXJ2aWV3U2VydmljZRJiCgtHZXRPdmVydmlldxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_status, file_holdfast_support_v1_support]);
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiggUKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaBI7CglyZWFkaW5lc3MYgAogASgLMicuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzUXVlc3Rpb24SEwoLbWF5X3JlcGxhY2UYDiABKAgSOgoKYmFja3VwX2tleRjsCSABKAsyJS5ob2xkZmFzdC5tYWNoaW5lcy52MS5TdG9yZWRCYWNrdXBLZXkSOAoIZGlza19rZXkYkA0gASgLMiUuaG9sZGZhc3QuZW5jcnlwdGlvbi52MS5EaXNrS2V5UmVwb3J0Qg8KDV93YW50c19tYXN0ZXJCEAoOX3dhbnRzX2dhdGV3YXkiKAoSUHJlcGFyZUpvaW5SZXF1ZXN0EhIKCmNyZWRlbnRpYWwYASABKAkiagoTUHJlcGFyZUpvaW5SZXNwb25zZRIcChRpc19lbmNyeXB0aW9uX2luX3VzZRgBIAEoCBIYChBiYWNrdXBfcmVjaXBpZW50GAIgASgJEhsKE2lzX2JhY2t1cF9rZXlfc2F2ZWQYAyABKAgiSgoPU3RvcmVkQmFja3VwS2V5EhEKCXJlY2lwaWVudBgBIAEoCRIQCghpZGVudGl0eRgCIAEoCRISCgppc19kZWxldGVkGAMgASgIIrMBCg5CYWNrdXBLZXlPcmRlchI3CgRkdXR5GAEgASgOMikuaG9sZGZhc3QubWFjaGluZXMudjEuQmFja3VwS2V5T3JkZXIuRHV0eRIQCghpZGVudGl0eRgCIAEoCSJWCgREdXR5EhQKEERVVFlfVU5TUEVDSUZJRUQQABIVChFEVVRZX0RJU0NBUkRfQ09QWRABEhIKDkRVVFlfS0VFUF9DT1BZEAISDQoJRFVUWV9IT0xEEAMiQwoRUmVhZGluZXNzUXVlc3Rpb24SEgoKbm9kZV91dWlkcxgBIAMoCRIaChJmaXJzdF9uZXdfY2h1bmtfaWQYAiABKAQiSAoQUmVhZGluZXNzVmVyZGljdBIYChBub3RfcmVhZHlfcmVhc29uGAEgASgJEhoKEmZpcnN0X25ld19jaHVua19pZBgCIAEoBCJeChRJbnZpdGVNYWNoaW5lUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSEgoKY3JlZGVudGlhbBgCIAEoCRIUCgx0b2tlbl9zaGEyNTYYAyABKAwSDAoEbmFtZRgEIAEoCSIXChVJbnZpdGVNYWNoaW5lUmVzcG9uc2UibAoFQ3Jhc2gSEAoIY3Jhc2hfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIOCgZyZWFzb24YAyABKAkSDQoFY291bnQYBCABKA0SFAoMaXNfcmVzdGFydGVkGAUgASgIEg4KBmFnZV9tcxgGIAEoBCIsCg1NYXN0ZXJBZGRyZXNzEgoKAmlkGAEgASgNEg8KB2FkZHJlc3MYAiABKAkingUKEE1hY2hpbmVDb25kaXRpb24SDwoHdmVyc2lvbhgBIAEoCRIXCg9kaXNrX3VzZWRfYnl0ZXMYAiABKAQSFwoPZGlza19mcmVlX2J5dGVzGAMgASgEEhoKEmlzX2dhdGV3YXlfcnVubmluZxgEIAEoCBIYChBnYXRld2F5X2ZlYXR1cmVzGAUgAygJEh4KFmNlcnRpZmljYXRlX2VuZHNfYXRfbXMYBiABKAQSFAoMYmFja3VwX2F0X21zGAcgASgEEhoKEmJhY2t1cF9pbnRlcnZhbF9tcxgIIAEoBBIWCg5iYWNrdXBfZmFpbHVyZRgJIAEoCRIXCg9iYWNrdXBfa2V5X2ZpbGUYCiABKAkSNQoHZmFpbGluZxgLIAMoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZhaWxpbmdQcm9jZXNzEhUKDWZlYXR1cmVfbGV2ZWwYDCABKA0SFwoOb3Blbl9rZXlfZmlsZXMYhAIgAygJEh4KFWlzX2JhY2t1cF9rZXlfZGFtYWdlZBisAiABKAgSJwoZZWFybGllcl9sYWJlbHNfdmVyc2lvbl9pZBiOAiABKARIAIgBARJCChdlYXJsaWVyX2xhYmVsc19wb3NpdGlvbhh9IAEoCzIhLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxvZ1Bvc2l0aW9uEhQKC2lzX2NoZWNrb3V0GNQCIAEoCBIkChtpc19nYXRld2F5X29uX2FsbF9hZGRyZXNzZXMY7AkgASgIEkAKCmVuY3J5cHRpb24YkA0gASgLMisuaG9sZGZhc3QuZW5jcnlwdGlvbi52MS5FbmNyeXB0aW9uQ29uZGl0aW9uQhwKGl9lYXJsaWVyX2xhYmVsc192ZXJzaW9uX2lkIi4KDkZhaWxpbmdQcm9jZXNzEgwKBG5hbWUYASABKAkSDgoGcmVhc29uGAIgASgJIq8FCg5SZXBvcnRSZXNwb25zZRIMCgRuYW1lGAEgASgJEhIKCmlzX3JlbW92ZWQYAiABKAgSEgoKbWFzdGVyX2lkcxgDIAMoDRITCgtoYXNfZ2F0ZXdheRgEIAEoCBI0CgdtYXN0ZXJzGAUgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxIUCgxnYXRld2F5X3VybHMYBiADKAkSGAoQY2h1bmtfc2l6ZV9ieXRlcxgHIAEoDRIOCgZwcmVzZXQYCCABKAkSHgoQaXNfcHJlc2V0X2Nob3NlbhiEAiABKAhIAIgBARIYChBiYWNrdXBfcmVjaXBpZW50GAkgASgJEhMKC2pvaW5fc2VjcmV0GAogASgJEhEKCWF1dGhvcml0eRgLIAEoCRIUCgxzZWFsaW5nX2tleXMYDCABKAkSDQoFaW5kZXgYDSABKAQSEAoIaWRfZmxvb3IYDiABKAQSNgoIcm9sbGJhY2sYDyABKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Sb2xsYmFja05vdGljZRI6CglyZWFkaW5lc3MYgAogASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuUmVhZGluZXNzVmVyZGljdBI5CgpiYWNrdXBfa2V5GOwJIAEoCzIkLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkJhY2t1cEtleU9yZGVyEkUKE2RpYWdub3N0aWNzX3JlcXVlc3QYvAogASgLMicuaG9sZGZhc3Quc3VwcG9ydC52MS5EaWFnbm9zdGljc1JlcXVlc3QSOAoIZGlza19rZXkYkA0gASgLMiUuaG9sZGZhc3QuZW5jcnlwdGlvbi52MS5EaXNrS2V5QW5zd2VyQhMKEV9pc19wcmVzZXRfY2hvc2VuIkAKDlJvbGxiYWNrTm90aWNlEg0KBWluZGV4GAEgASgEEg4KBmFnZV9tcxgCIAEoBBIPCgdtZXNzYWdlGAMgASgJIl0KFkF3YWl0UmV2b2NhdGlvblJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEjMKCHJlY29yZGVkGAIgASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTG9nUG9zaXRpb24iGQoXQXdhaXRSZXZvY2F0aW9uUmVzcG9uc2UiJQoTQW5ub3VuY2VTdG9wUmVxdWVzdBIOCgZzZWNyZXQYASABKAkiFgoUQW5ub3VuY2VTdG9wUmVzcG9uc2UiTgoWU2VuZERpYWdub3N0aWNzUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFQoNcHNldWRvbnltX2tleRgCIAEoDBINCgVmaWxlcxgDIAEoDCIZChdTZW5kRGlhZ25vc3RpY3NSZXNwb25zZSI9ChJGZXRjaEJhY2t1cFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhcKD2lzX3dpdGhvdXRfcm93cxgCIAEoCCIjChNGZXRjaEJhY2t1cFJlc3BvbnNlEgwKBGRhdGEYASABKAwieAoSRmV0Y2hMYWJlbHNSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIYChBhZnRlcl92ZXJzaW9uX2lkGAIgASgEEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAyABKARIAIgBAUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciKrAQoTRmV0Y2hMYWJlbHNSZXNwb25zZRIMCgRkYXRhGAEgASgMEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIiChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKARIAIgBARIaChJuZWVkc19mdWxsX2xpc3RpbmcYBCABKAgSEAoIaGFzX3Jvd3MYBSABKAhCGAoWX3Rocm91Z2hfY2hhbmdlX251bWJlciI1CgZMYWJlbHMSKwoGbGFiZWxzGAEgAygLMhsuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWwixAcKBUxhYmVsEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSEwoLb3duZXJfZW1haWwYAyABKAkSFgoOaXNfb3duZXJfYWRtaW4YBCABKAgSGQoRaXNfb3duZXJfZGlzYWJsZWQYBSABKAgSDwoHZm9sZGVycxgGIAMoCRIMCgRuYW1lGAcgASgJEhIKCnNpemVfYnl0ZXMYCCABKAQSDgoGc2hhMjU2GAkgASgMEhYKDmlubGluZV9jb250ZW50GAogASgMEhYKDm1vZGlmaWVkX2F0X21zGAsgASgEEhIKBWNyYzMyGAwgASgHSACIAQESMwoGY2h1bmtzGA0gAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRDaHVuaxIZCgxvZmZzZXRfYnl0ZXMYDiABKA1IAYgBARIVCg1jb21wYWN0aW9uX2lkGA8gASgEEhAKCHJldmlzaW9uGBAgASgEEhEKCXBhcmVudF9pZBgRIAEoBBIQCghvd25lcl9pZBgSIAEoBBIRCglpc19mb2xkZXIYEyABKAgSEgoKaXNfdHJhc2hlZBgUIAEoCBITCgtpc19pbl90cmFzaBgVIAEoCBIZChFvbGRlcl92ZXJzaW9uX2lkcxgWIAMoBBISCgppc19kZWxldGVkGBcgASgIEhgKEGlzX3RyYXNoX2VtcHRpZWQYGCABKAgSNQoLbGlzdGluZ19lbmQYGSABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0aW5nRW5kEhcKCXRlYW1fbmFtZRizAyABKAlIAogBARIXCglpc19oaWRkZW4YoAYgASgISAOIAQESLgoDcm93GBogASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRSb3cSEwoLdmVyc2lvbl9yb3cYGyABKAwSGAoQaXNfb2xkZXJfdmVyc2lvbhgcIAEoCBIVCghzcGVsbGluZxgdIAEoCUgEiAEBEhcKCmlzX2Zyb21fczMYHiABKAhIBYgBARIXCgppc19pbXBsaWVkGB8gASgISAaIAQESHAoPb2JqZWN0X21ldGFkYXRhGCAgASgMSAeIAQFCCAoGX2NyYzMyQg8KDV9vZmZzZXRfYnl0ZXNCDAoKX3RlYW1fbmFtZUIMCgpfaXNfaGlkZGVuQgsKCV9zcGVsbGluZ0INCgtfaXNfZnJvbV9zM0INCgtfaXNfaW1wbGllZEISChBfb2JqZWN0X21ldGFkYXRhIo0BCgpMaXN0aW5nRW5kEhAKCGlkX2Zsb29yGAEgASgEEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIhChljb21wbGV0ZV90aHJvdWdoX2VudHJ5X2lkGAMgASgEEi4KBHJvd3MYBCABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0ZWRSb3dzIjgKC0xhYmVsbGVkUm93EgsKA2tleRgBIAEoDBISCgV2YWx1ZRgCIAEoDEgAiAEBQggKBl92YWx1ZSKeAQoKTGlzdGVkUm93cxIRCglyb3dfY291bnQYASABKA0SIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgCIAEoBEgAiAEBEh0KFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBBINCgVhdF9tcxgEIAEoBBIVCg1mZWF0dXJlX2xldmVsGAUgASgNQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIjYKC0xvZ1Bvc2l0aW9uEhAKCGlkX2Zsb29yGAEgASgEEhUKDWNoYW5nZV9udW1iZXIYAiABKAQiWwoNTGFiZWxsZWRDaHVuaxIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwiKgoSR2V0T3ZlcnZpZXdSZXF1ZXN0EhQKC3dpdGhfc3RhdHVzGKwCIAEoCCLWAwoTR2V0T3ZlcnZpZXdSZXNwb25zZRIvCghtYWNoaW5lcxgBIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmUSMgoJdG9sZXJhbmNlGAIgASgLMh8uaG9sZGZhc3QubWFjaGluZXMudjEuVG9sZXJhbmNlEi8KCHByb2JsZW1zGAMgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuUHJvYmxlbRI5Cg1mZWF0dXJlX2xldmVsGAQgASgLMiIuaG9sZGZhc3QubWFjaGluZXMudjEuRmVhdHVyZUxldmVsEj0KBnN0YXR1cxisAiABKAsyLC5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0Q2x1c3RlclN0YXR1c1Jlc3BvbnNlEjEKCGNhcGFjaXR5GK0CIAEoCzIeLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNhcGFjaXR5EjwKDmNvbW1pdF9sYXRlbmN5GLYCIAEoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNvbW1pdExhdGVuY3kSPgoKZW5jcnlwdGlvbhiQDSABKAsyKS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLkNsdXN0ZXJFbmNyeXB0aW9uIkAKDUNvbW1pdExhdGVuY3kSFwoPbWVkaWFuX3RlbnRoX21zGAEgASgNEhYKDndvcnN0X3RlbnRoX21zGAIgASgNIu4CCghDYXBhY2l0eRISCgpkaXNrX2NvdW50GAEgASgNEhIKCnNpemVfYnl0ZXMYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBBIVCg1yZXBsaWNhX2J5dGVzGAQgASgEEhMKC3RyYXNoX2J5dGVzGAUgASgEEhQKDHVwbG9hZF9ieXRlcxgGIAEoBBIVCg1kZWxldGVkX2J5dGVzGAcgASgEEhMKC290aGVyX2J5dGVzGAggASgEEhIKCmZyZWVfYnl0ZXMYCSABKAQSFAoMc2lsZW50X2J5dGVzGAogASgEEhcKCnJvb21fYnl0ZXMYCyABKARIAIgBARIcCg96b25lX3Jvb21fYnl0ZXMYDCABKARIAYgBARIXCg9maXJzdF9mdWxsX3pvbmUYDSABKAkSGwoSdHJhc2hlZF9maWxlX2NvdW50GMACIAEoBEINCgtfcm9vbV9ieXRlc0ISChBfem9uZV9yb29tX2J5dGVzIloKDEZlYXR1cmVMZXZlbBINCgVsZXZlbBgBIAEoDRIUCgxuZXdlc3RfbGV2ZWwYAiABKA0SEwoLd2FpdGluZ19mb3IYAyADKAkSEAoIc2VudGVuY2UYBCABKAkitwMKB01hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBGhvc3QYAyABKAkSEAoIbGl2ZW5lc3MYBCABKAkSDAoEem9uZRgFIAEoCRIQCghub2RlX2lkcxgGIAMoDRISCgptYXN0ZXJfaWRzGAcgAygNEhMKC21hc3Rlcl9yb2xlGAggASgJEhQKDHdhbnRzX21hc3RlchgJIAEoCBITCgtoYXNfZ2F0ZXdheRgKIAEoCBITCgtnYXRld2F5X3VybBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhgKEG11c3Rfc3RheV9yZWFzb24YDSABKAkSFQoNam9pbl90b2tlbl9pZBgOIAEoDRIWCg1kZWFkX3NpbmNlX21zGKwCIAEoBBIdChRpc19zdXBlcnZpc29yX3NpbGVudBjAAiABKAgSPgoKZW5jcnlwdGlvbhiQDSABKAsyKS5ob2xkZmFzdC5lbmNyeXB0aW9uLnYxLk1hY2hpbmVFbmNyeXB0aW9uIqEBCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDRIPCgZkZXRhaWwYrAIgASgJEhAKB25vZGVfaWQYtgIgASgNEhIKCWlzX3VyZ2VudBi3AiABKAgioQEKB1Byb2JsZW0SDAoEa2luZBgBIAEoCRIQCghzZXZlcml0eRgCIAEoCRIPCgdzdWJqZWN0GAMgASgJEg0KBXRpdGxlGAQgASgJEg0KBWNhdXNlGAUgASgJEg4KBmFjdGlvbhgGIAEoCRIRCghzaW5jZV9tcxisAiABKAQSEAoHY29tbWFuZBjAAiABKAkSEgoJaGVscF9wYWdlGMECIAEoCTLGBgoOTWFjaGluZVNlcnZpY2USUwoGUmVwb3J0EiMuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVxdWVzdBokLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlc3BvbnNlEmIKC1ByZXBhcmVKb2luEiguaG9sZGZhc3QubWFjaGluZXMudjEuUHJlcGFyZUpvaW5SZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuUHJlcGFyZUpvaW5SZXNwb25zZRJoCg1JbnZpdGVNYWNoaW5lEiouaG9sZGZhc3QubWFjaGluZXMudjEuSW52aXRlTWFjaGluZVJlcXVlc3QaKy5ob2xkZmFzdC5tYWNoaW5lcy52MS5JbnZpdGVNYWNoaW5lUmVzcG9uc2USZAoLRmV0Y2hCYWNrdXASKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlc3BvbnNlMAESZAoLRmV0Y2hMYWJlbHMSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1Jlc3BvbnNlMAESbgoPQXdhaXRSZXZvY2F0aW9uEiwuaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBotLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkF3YWl0UmV2b2NhdGlvblJlc3BvbnNlEmUKDEFubm91bmNlU3RvcBIpLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkFubm91bmNlU3RvcFJlcXVlc3QaKi5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bbm5vdW5jZVN0b3BSZXNwb25zZRJuCg9TZW5kRGlhZ25vc3RpY3MSLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5TZW5kRGlhZ25vc3RpY3NSZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuU2VuZERpYWdub3N0aWNzUmVzcG9uc2UydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z", [file_holdfast_encryption_v1_encryption, file_holdfast_master_v1_status, file_holdfast_support_v1_support]);
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -138,6 +140,13 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
    * @generated from field: holdfast.machines.v1.StoredBackupKey backup_key = 1260;
    */
   backupKey?: StoredBackupKey | undefined;
+
+  /**
+   * Set if Holdfast manages the machine's disk key.
+   *
+   * @generated from field: holdfast.encryption.v1.DiskKeyReport disk_key = 1680;
+   */
+  diskKey?: DiskKeyReport | undefined;
 };
 
 /**
@@ -146,6 +155,58 @@ export type ReportRequest = Message<"holdfast.machines.v1.ReportRequest"> & {
  */
 export const ReportRequestSchema: GenMessage<ReportRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 0);
+
+/**
+ * @generated from message holdfast.machines.v1.PrepareJoinRequest
+ */
+export type PrepareJoinRequest = Message<"holdfast.machines.v1.PrepareJoinRequest"> & {
+  /**
+   * See ReportRequest.
+   *
+   * @generated from field: string credential = 1;
+   */
+  credential: string;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.PrepareJoinRequest.
+ * Use `create(PrepareJoinRequestSchema)` to create a new message.
+ */
+export const PrepareJoinRequestSchema: GenMessage<PrepareJoinRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 1);
+
+/**
+ * @generated from message holdfast.machines.v1.PrepareJoinResponse
+ */
+export type PrepareJoinResponse = Message<"holdfast.machines.v1.PrepareJoinResponse"> & {
+  /**
+   * See holdfast.encryption.v1.ClusterEncryption.is_in_use.
+   *
+   * @generated from field: bool is_encryption_in_use = 1;
+   */
+  isEncryptionInUse: boolean;
+
+  /**
+   * The public key of the backup key; empty = there is none yet.
+   *
+   * @generated from field: string backup_recipient = 2;
+   */
+  backupRecipient: string;
+
+  /**
+   * See holdfast.encryption.v1.DiskKeyAnswer.
+   *
+   * @generated from field: bool is_backup_key_saved = 3;
+   */
+  isBackupKeySaved: boolean;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.PrepareJoinResponse.
+ * Use `create(PrepareJoinResponseSchema)` to create a new message.
+ */
+export const PrepareJoinResponseSchema: GenMessage<PrepareJoinResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 2);
 
 /**
  * The backup key in a machine's data folder. Until an administrator has saved the key, one machine holds it in
@@ -181,7 +242,7 @@ export type StoredBackupKey = Message<"holdfast.machines.v1.StoredBackupKey"> & 
  * Use `create(StoredBackupKeySchema)` to create a new message.
  */
 export const StoredBackupKeySchema: GenMessage<StoredBackupKey> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 1);
+  messageDesc(file_holdfast_machines_v1_machines, 3);
 
 /**
  * Tells a machine how to keep the backup key.
@@ -207,7 +268,7 @@ export type BackupKeyOrder = Message<"holdfast.machines.v1.BackupKeyOrder"> & {
  * Use `create(BackupKeyOrderSchema)` to create a new message.
  */
 export const BackupKeyOrderSchema: GenMessage<BackupKeyOrder> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 2);
+  messageDesc(file_holdfast_machines_v1_machines, 4);
 
 /**
  * @generated from enum holdfast.machines.v1.BackupKeyOrder.Duty
@@ -249,7 +310,7 @@ export type BackupKeyOrder_Duty = (typeof BackupKeyOrder_Duty)[keyof typeof Back
  * Describes the enum holdfast.machines.v1.BackupKeyOrder.Duty.
  */
 export const BackupKeyOrder_DutySchema: GenEnum<BackupKeyOrder_Duty> = /*@__PURE__*/
-  enumDesc(file_holdfast_machines_v1_machines, 2, 0);
+  enumDesc(file_holdfast_machines_v1_machines, 4, 0);
 
 /**
  * Asks the leader whether a machine that has just started is ready (ADR 88).
@@ -277,7 +338,7 @@ export type ReadinessQuestion = Message<"holdfast.machines.v1.ReadinessQuestion"
  * Use `create(ReadinessQuestionSchema)` to create a new message.
  */
 export const ReadinessQuestionSchema: GenMessage<ReadinessQuestion> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 3);
+  messageDesc(file_holdfast_machines_v1_machines, 5);
 
 /**
  * @generated from message holdfast.machines.v1.ReadinessVerdict
@@ -304,7 +365,7 @@ export type ReadinessVerdict = Message<"holdfast.machines.v1.ReadinessVerdict"> 
  * Use `create(ReadinessVerdictSchema)` to create a new message.
  */
 export const ReadinessVerdictSchema: GenMessage<ReadinessVerdict> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 4);
+  messageDesc(file_holdfast_machines_v1_machines, 6);
 
 /**
  * @generated from message holdfast.machines.v1.InviteMachineRequest
@@ -344,7 +405,7 @@ export type InviteMachineRequest = Message<"holdfast.machines.v1.InviteMachineRe
  * Use `create(InviteMachineRequestSchema)` to create a new message.
  */
 export const InviteMachineRequestSchema: GenMessage<InviteMachineRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 5);
+  messageDesc(file_holdfast_machines_v1_machines, 7);
 
 /**
  * @generated from message holdfast.machines.v1.InviteMachineResponse
@@ -357,7 +418,7 @@ export type InviteMachineResponse = Message<"holdfast.machines.v1.InviteMachineR
  * Use `create(InviteMachineResponseSchema)` to create a new message.
  */
 export const InviteMachineResponseSchema: GenMessage<InviteMachineResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 6);
+  messageDesc(file_holdfast_machines_v1_machines, 8);
 
 /**
  * A master, node or gateway exited unexpectedly.
@@ -411,7 +472,7 @@ export type Crash = Message<"holdfast.machines.v1.Crash"> & {
  * Use `create(CrashSchema)` to create a new message.
  */
 export const CrashSchema: GenMessage<Crash> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 7);
+  messageDesc(file_holdfast_machines_v1_machines, 9);
 
 /**
  * @generated from message holdfast.machines.v1.MasterAddress
@@ -435,7 +496,7 @@ export type MasterAddress = Message<"holdfast.machines.v1.MasterAddress"> & {
  * Use `create(MasterAddressSchema)` to create a new message.
  */
 export const MasterAddressSchema: GenMessage<MasterAddress> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 8);
+  messageDesc(file_holdfast_machines_v1_machines, 10);
 
 /**
  * The state of a machine that the leader keeps only in memory. Times are in ms since 1970; 0 = none.
@@ -565,6 +626,13 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
    * @generated from field: bool is_gateway_on_all_addresses = 1260;
    */
   isGatewayOnAllAddresses: boolean;
+
+  /**
+   * Version 0.1.0 never sets this field.
+   *
+   * @generated from field: holdfast.encryption.v1.EncryptionCondition encryption = 1680;
+   */
+  encryption?: EncryptionCondition | undefined;
 };
 
 /**
@@ -572,7 +640,7 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
  * Use `create(MachineConditionSchema)` to create a new message.
  */
 export const MachineConditionSchema: GenMessage<MachineCondition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 9);
+  messageDesc(file_holdfast_machines_v1_machines, 11);
 
 /**
  * @generated from message holdfast.machines.v1.FailingProcess
@@ -596,7 +664,7 @@ export type FailingProcess = Message<"holdfast.machines.v1.FailingProcess"> & {
  * Use `create(FailingProcessSchema)` to create a new message.
  */
 export const FailingProcessSchema: GenMessage<FailingProcess> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 10);
+  messageDesc(file_holdfast_machines_v1_machines, 12);
 
 /**
  * @generated from message holdfast.machines.v1.ReportResponse
@@ -728,6 +796,13 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
    * @generated from field: holdfast.support.v1.DiagnosticsRequest diagnostics_request = 1340;
    */
   diagnosticsRequest?: DiagnosticsRequest | undefined;
+
+  /**
+   * The answer to the request's `disk_key`. It is absent below feature level 10.
+   *
+   * @generated from field: holdfast.encryption.v1.DiskKeyAnswer disk_key = 1680;
+   */
+  diskKey?: DiskKeyAnswer | undefined;
 };
 
 /**
@@ -735,7 +810,7 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
  * Use `create(ReportResponseSchema)` to create a new message.
  */
 export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 11);
+  messageDesc(file_holdfast_machines_v1_machines, 13);
 
 /**
  * @generated from message holdfast.machines.v1.RollbackNotice
@@ -768,7 +843,7 @@ export type RollbackNotice = Message<"holdfast.machines.v1.RollbackNotice"> & {
  * Use `create(RollbackNoticeSchema)` to create a new message.
  */
 export const RollbackNoticeSchema: GenMessage<RollbackNotice> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 12);
+  messageDesc(file_holdfast_machines_v1_machines, 14);
 
 /**
  * @generated from message holdfast.machines.v1.AwaitRevocationRequest
@@ -794,7 +869,7 @@ export type AwaitRevocationRequest = Message<"holdfast.machines.v1.AwaitRevocati
  * Use `create(AwaitRevocationRequestSchema)` to create a new message.
  */
 export const AwaitRevocationRequestSchema: GenMessage<AwaitRevocationRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 13);
+  messageDesc(file_holdfast_machines_v1_machines, 15);
 
 /**
  * @generated from message holdfast.machines.v1.AwaitRevocationResponse
@@ -807,7 +882,7 @@ export type AwaitRevocationResponse = Message<"holdfast.machines.v1.AwaitRevocat
  * Use `create(AwaitRevocationResponseSchema)` to create a new message.
  */
 export const AwaitRevocationResponseSchema: GenMessage<AwaitRevocationResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 14);
+  messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
  * @generated from message holdfast.machines.v1.AnnounceStopRequest
@@ -826,7 +901,7 @@ export type AnnounceStopRequest = Message<"holdfast.machines.v1.AnnounceStopRequ
  * Use `create(AnnounceStopRequestSchema)` to create a new message.
  */
 export const AnnounceStopRequestSchema: GenMessage<AnnounceStopRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 15);
+  messageDesc(file_holdfast_machines_v1_machines, 17);
 
 /**
  * @generated from message holdfast.machines.v1.AnnounceStopResponse
@@ -839,7 +914,7 @@ export type AnnounceStopResponse = Message<"holdfast.machines.v1.AnnounceStopRes
  * Use `create(AnnounceStopResponseSchema)` to create a new message.
  */
 export const AnnounceStopResponseSchema: GenMessage<AnnounceStopResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 16);
+  messageDesc(file_holdfast_machines_v1_machines, 18);
 
 /**
  * @generated from message holdfast.machines.v1.SendDiagnosticsRequest
@@ -872,7 +947,7 @@ export type SendDiagnosticsRequest = Message<"holdfast.machines.v1.SendDiagnosti
  * Use `create(SendDiagnosticsRequestSchema)` to create a new message.
  */
 export const SendDiagnosticsRequestSchema: GenMessage<SendDiagnosticsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 17);
+  messageDesc(file_holdfast_machines_v1_machines, 19);
 
 /**
  * @generated from message holdfast.machines.v1.SendDiagnosticsResponse
@@ -885,7 +960,7 @@ export type SendDiagnosticsResponse = Message<"holdfast.machines.v1.SendDiagnost
  * Use `create(SendDiagnosticsResponseSchema)` to create a new message.
  */
 export const SendDiagnosticsResponseSchema: GenMessage<SendDiagnosticsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 18);
+  messageDesc(file_holdfast_machines_v1_machines, 20);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupRequest
@@ -911,7 +986,7 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
  * Use `create(FetchBackupRequestSchema)` to create a new message.
  */
 export const FetchBackupRequestSchema: GenMessage<FetchBackupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 19);
+  messageDesc(file_holdfast_machines_v1_machines, 21);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupResponse
@@ -930,7 +1005,7 @@ export type FetchBackupResponse = Message<"holdfast.machines.v1.FetchBackupRespo
  * Use `create(FetchBackupResponseSchema)` to create a new message.
  */
 export const FetchBackupResponseSchema: GenMessage<FetchBackupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 20);
+  messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsRequest
@@ -964,7 +1039,7 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
  * Use `create(FetchLabelsRequestSchema)` to create a new message.
  */
 export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 21);
+  messageDesc(file_holdfast_machines_v1_machines, 23);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsResponse
@@ -1013,7 +1088,7 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
  * Use `create(FetchLabelsResponseSchema)` to create a new message.
  */
 export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 22);
+  messageDesc(file_holdfast_machines_v1_machines, 24);
 
 /**
  * The decrypted content of one record in the file of recovery records.
@@ -1032,7 +1107,7 @@ export type Labels = Message<"holdfast.machines.v1.Labels"> & {
  * Use `create(LabelsSchema)` to create a new message.
  */
 export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 23);
+  messageDesc(file_holdfast_machines_v1_machines, 25);
 
 /**
  * A recovery record. Most records contain everything that is needed to rebuild a file from its chunks.
@@ -1258,7 +1333,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
  * Use `create(LabelSchema)` to create a new message.
  */
 export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 24);
+  messageDesc(file_holdfast_machines_v1_machines, 26);
 
 /**
  * What a listing of recovery records covers.
@@ -1301,7 +1376,7 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
  * Use `create(ListingEndSchema)` to create a new message.
  */
 export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 25);
+  messageDesc(file_holdfast_machines_v1_machines, 27);
 
 /**
  * A row as in docs/reference/formats/projections.md.
@@ -1327,7 +1402,7 @@ export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
  * Use `create(LabelledRowSchema)` to create a new message.
  */
 export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 26);
+  messageDesc(file_holdfast_machines_v1_machines, 28);
 
 /**
  * Describes the table rows in a listing, so that a reader can detect whether any are missing.
@@ -1373,7 +1448,7 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
  * Use `create(ListedRowsSchema)` to create a new message.
  */
 export const ListedRowsSchema: GenMessage<ListedRows> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 27);
+  messageDesc(file_holdfast_machines_v1_machines, 29);
 
 /**
  * A point in the history of a cluster.
@@ -1401,7 +1476,7 @@ export type LogPosition = Message<"holdfast.machines.v1.LogPosition"> & {
  * Use `create(LogPositionSchema)` to create a new message.
  */
 export const LogPositionSchema: GenMessage<LogPosition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 28);
+  messageDesc(file_holdfast_machines_v1_machines, 30);
 
 /**
  * @generated from message holdfast.machines.v1.LabelledChunk
@@ -1433,7 +1508,7 @@ export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
  * Use `create(LabelledChunkSchema)` to create a new message.
  */
 export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 29);
+  messageDesc(file_holdfast_machines_v1_machines, 31);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
@@ -1450,7 +1525,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 30);
+  messageDesc(file_holdfast_machines_v1_machines, 32);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -1496,6 +1571,13 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
    * @generated from field: holdfast.machines.v1.CommitLatency commit_latency = 310;
    */
   commitLatency?: CommitLatency | undefined;
+
+  /**
+   * Version 0.1.0 never sets this field.
+   *
+   * @generated from field: holdfast.encryption.v1.ClusterEncryption encryption = 1680;
+   */
+  encryption?: ClusterEncryption | undefined;
 };
 
 /**
@@ -1503,7 +1585,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 31);
+  messageDesc(file_holdfast_machines_v1_machines, 33);
 
 /**
  * How long the leader's last 100 log entries took from being proposed to being committed and applied.
@@ -1527,7 +1609,7 @@ export type CommitLatency = Message<"holdfast.machines.v1.CommitLatency"> & {
  * Use `create(CommitLatencySchema)` to create a new message.
  */
 export const CommitLatencySchema: GenMessage<CommitLatency> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 32);
+  messageDesc(file_holdfast_machines_v1_machines, 34);
 
 /**
  * The disk space of the nodes that are reporting. A shared disk is counted once. The fields from file_bytes to
@@ -1637,7 +1719,7 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
  * Use `create(CapacitySchema)` to create a new message.
  */
 export const CapacitySchema: GenMessage<Capacity> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 33);
+  messageDesc(file_holdfast_machines_v1_machines, 35);
 
 /**
  * Which kinds of events the cluster writes (ADR 26).
@@ -1678,7 +1760,7 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
  * Use `create(FeatureLevelSchema)` to create a new message.
  */
 export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 34);
+  messageDesc(file_holdfast_machines_v1_machines, 36);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -1787,6 +1869,13 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
    * @generated from field: bool is_supervisor_silent = 320;
    */
   isSupervisorSilent: boolean;
+
+  /**
+   * If this field is absent, the protection is unknown.
+   *
+   * @generated from field: holdfast.encryption.v1.MachineEncryption encryption = 1680;
+   */
+  encryption?: MachineEncryption | undefined;
 };
 
 /**
@@ -1794,7 +1883,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 35);
+  messageDesc(file_holdfast_machines_v1_machines, 37);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -1863,7 +1952,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 36);
+  messageDesc(file_holdfast_machines_v1_machines, 38);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -1938,7 +2027,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 37);
+  messageDesc(file_holdfast_machines_v1_machines, 39);
 
 /**
  * The service that supervisors call. A supervisor verifies the master's certificate, and authenticates itself with a
@@ -1957,6 +2046,17 @@ export const MachineService: GenService<{
     methodKind: "unary";
     input: typeof ReportRequestSchema;
     output: typeof ReportResponseSchema;
+  },
+  /**
+   * Tells a machine that is about to join whether to encrypt its data folder, which it must do before it stores
+   * anything. Version 0.1.0 does not have this method. Errors: denied.
+   *
+   * @generated from rpc holdfast.machines.v1.MachineService.PrepareJoin
+   */
+  prepareJoin: {
+    methodKind: "unary";
+    input: typeof PrepareJoinRequestSchema;
+    output: typeof PrepareJoinResponseSchema;
   },
   /**
    * Issues a join token for a machine that has proved to the caller that it knows the secret of the seeds (ADR 87). The

@@ -1,0 +1,158 @@
+/** What the masters know about the encryption of each machine (ADR 101). */
+import { equalBytes, minuteMs } from "@holdfast/base";
+import { Protection, UnattendedUnlock_Mode } from "@holdfast/proto/encryption/v1/encryption";
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { uint32Part } from "../../store/key-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { blob, flag, listOf, record, text, uint } from "../../store/value-codec.ts";
+import { backupKeyTable, listAllMachines, listMachines, machineOfNode, type MachineRow } from "../machines/state.ts";
+import { listNodes } from "../nodes/tables.ts";
+
+export interface MachineEncryptionRow {
+  /** A value of `Protection`. This field and the next two are explained at `MachineEncryptionChanged`. */
+  readonly protection: number;
+  readonly hasDiskKey: boolean;
+  readonly backupKeyIds: readonly string[];
+  /** The hash outlives the secret, so that a refused request can still be attributed to its machine. */
+  readonly tokenSha256: Uint8Array;
+  /** The encrypted unlock secret, or no bytes if there is none. */
+  readonly sealedSecret: Uint8Array;
+  /** The epoch in which the secret was stored. */
+  readonly idFloor: number;
+  /** The leader time and the log index at which the secret was deleted, or 0 if it was not. */
+  readonly revokedAtMs: number;
+  readonly revokedIndex: number;
+  readonly lastUnlockedAtMs: number;
+  /** The outcome, address and time of the last `UnlockNoted` event. */
+  readonly notedOutcome: number;
+  readonly notedAddress: string;
+  readonly notedAtMs: number;
+}
+
+/** The encryption of machines, by machine id. A machine has no row until it reports that it is encrypted. */
+export const machineEncryptionTable = defineTable({
+  name: "machineEncryption",
+  tag: 0xc8,
+  keyParts: [uint32Part],
+  value: record<MachineEncryptionRow>({
+    protection: uint,
+    hasDiskKey: flag,
+    backupKeyIds: listOf(text),
+    tokenSha256: blob,
+    sealedSecret: blob,
+    idFloor: uint,
+    revokedAtMs: uint,
+    revokedIndex: uint,
+    lastUnlockedAtMs: uint,
+    notedOutcome: uint,
+    notedAddress: text,
+    notedAtMs: uint,
+  }),
+});
+
+const emptyRow: MachineEncryptionRow = {
+  protection: Protection.UNSPECIFIED,
+  hasDiskKey: false,
+  backupKeyIds: [],
+  tokenSha256: new Uint8Array(),
+  sealedSecret: new Uint8Array(),
+  idFloor: 0,
+  revokedAtMs: 0,
+  revokedIndex: 0,
+  lastUnlockedAtMs: 0,
+  notedOutcome: 0,
+  notedAddress: "",
+  notedAtMs: 0,
+};
+
+/** When machines are unlocked without approval. */
+export type Unattended = Omit<EventOf<"unattendedUnlockChanged">, "kind">;
+
+interface EncryptionSettings extends Unattended {
+  /** The public key of the last backup key that an administrator has entered. */
+  readonly confirmedRecipient: string;
+}
+
+/** The cluster's settings for encryption. The table has at most one row. */
+export const encryptionSettingsTable = defineTable({
+  name: "encryptionSettings",
+  tag: 0xc9,
+  keyParts: [],
+  value: record<EncryptionSettings>({ mode: uint, limitMs: uint, confirmedRecipient: text }),
+});
+
+/** Returns the settings, or their defaults. */
+export function readEncryptionSettings(tables: TableReader): EncryptionSettings {
+  const defaults = { mode: UnattendedUnlock_Mode.UNSPECIFIED, limitMs: 30 * minuteMs, confirmedRecipient: "" };
+  return tables.get(encryptionSettingsTable, []) ?? defaults;
+}
+
+/** Returns a machine's row, or a row without any encryption. */
+export function encryptionOf(tables: TableReader, machineId: number): MachineEncryptionRow {
+  return tables.get(machineEncryptionTable, [machineId]) ?? emptyRow;
+}
+
+/** Changes some fields of a machine's row. */
+export function changeEncryption(tables: Tables, machineId: number, fields: Partial<MachineEncryptionRow>): void {
+  tables.set(machineEncryptionTable, [machineId], { ...encryptionOf(tables, machineId), ...fields });
+}
+
+/** Deletes a machine's unlock secret, if it has one. */
+export function revokeUnlockSecret(tables: Tables, machineId: number, { atMs, index }: EvolveContext): void {
+  if (encryptionOf(tables, machineId).sealedSecret.length === 0) return;
+  changeEncryption(tables, machineId, { sealedSecret: emptyRow.sealedSecret, revokedAtMs: atMs, revokedIndex: index });
+}
+
+/**
+ * Whether the masters may hand out a machine's secret. A secret from an earlier epoch is not used, because a restore
+ * may have brought it back after it was deleted.
+ */
+export function hasUnlockSecret(tables: TableReader, machineId: number): boolean {
+  const { sealedSecret, idFloor } = encryptionOf(tables, machineId);
+  return sealedSecret.length > 0 && idFloor === readCounter(tables, idFloorCounter);
+}
+
+/** Returns the machine that registered the token with this hash, even if the machine has been removed. */
+export function findMachineByToken(tables: TableReader, tokenSha256: Uint8Array): MachineRow | undefined {
+  return listAllMachines(tables).findLast(({ machineId }) =>
+    equalBytes(encryptionOf(tables, machineId).tokenSha256, tokenSha256),
+  );
+}
+
+/** Whether Holdfast manages the disk key of any machine. */
+export function isEncryptionInUse(tables: TableReader): boolean {
+  return listMachines(tables).some(({ machineId }) => encryptionOf(tables, machineId).hasDiskKey);
+}
+
+/** Whether an administrator has entered the current backup key on an encrypted machine. */
+export function isBackupKeyConfirmed(tables: TableReader): boolean {
+  return tables.get(backupKeyTable, [])?.recipient === readEncryptionSettings(tables).confirmedRecipient;
+}
+
+/**
+ * Whether it is safe to depend on the current backup key alone. An administrator must have entered it, and must also
+ * have deleted it from the cluster, because they may have read it from that very file.
+ */
+export function isBackupKeySaved(tables: TableReader): boolean {
+  return isBackupKeyConfirmed(tables) && tables.get(backupKeyTable, [])?.holderId === 0;
+}
+
+/** Whether a value of `Protection` means that the data is encrypted. */
+export function isEncrypted(protection: Protection): boolean {
+  return protection === Protection.HOLDFAST || protection === Protection.DM_CRYPT;
+}
+
+/** Returns the fields of `GetEncryptionStatusResponse`. */
+export function readEncryptionStatus(tables: TableReader) {
+  const isClear = ({ machineId }: MachineRow): boolean => !isEncrypted(encryptionOf(tables, machineId).protection);
+  const machines = listMachines(tables);
+  // A machine that was replaced still stores replicas until its nodes are removed.
+  const clearNodes = listNodes(tables).filter((node) => {
+    const machine = machineOfNode(listAllMachines(tables), node);
+    return machine === undefined || (machine.isRemoved && isClear(machine));
+  });
+  const unencryptedNames = [...machines.filter(isClear), ...clearNodes].map(({ name }) => name);
+  return { areAllEncrypted: machines.length > 0 && unencryptedNames.length === 0, unencryptedNames };
+}

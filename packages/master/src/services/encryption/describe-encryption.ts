@@ -1,0 +1,75 @@
+/** The encryption of the cluster and of each machine, as the overview shows it. */
+import { create } from "@bufbuild/protobuf";
+import { backupKeyIdOf } from "@holdfast/base";
+import {
+  ClusterEncryptionSchema,
+  MachineEncryptionSchema,
+  WaitingMachineSchema,
+  type ClusterEncryption,
+  type WaitingMachine,
+} from "@holdfast/proto/encryption/v1/encryption";
+import type { Machine } from "@holdfast/proto/machines/v1/machines";
+import {
+  encryptionOf,
+  hasUnlockSecret,
+  isBackupKeyConfirmed,
+  isEncryptionInUse,
+  readEncryptionSettings,
+  readEncryptionStatus,
+} from "../../domain/cluster/encryption/state.ts";
+import { backupKeyTable, listAllMachines, listMachines } from "../../domain/cluster/machines/state.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import type { UnlockObserver } from "../../observed/unlock-observer.ts";
+
+/** What the overview needs to know about encryption, in addition to the state of each machine. */
+export interface EncryptionView {
+  readonly cluster: ClusterEncryption;
+  readonly isBackupKeyConfirmed: boolean;
+  /** The machines whose unlock secret was deleted, with the leader time and the log index of the deletion. */
+  readonly revoked: readonly { readonly name: string; readonly atMs: number; readonly index: number }[];
+}
+
+/** Reads the encryption of the whole cluster. */
+export function viewEncryption(tables: TableReader, unlocks: UnlockObserver): EncryptionView {
+  const { mode, limitMs } = readEncryptionSettings(tables);
+  return {
+    cluster: create(ClusterEncryptionSchema, {
+      isInUse: isEncryptionInUse(tables),
+      areAllEncrypted: readEncryptionStatus(tables).areAllEncrypted,
+      unattended: { mode, limitMs: BigInt(limitMs) },
+      waiting: listWaitingMachines(tables, unlocks),
+    }),
+    isBackupKeyConfirmed: isBackupKeyConfirmed(tables),
+    revoked: listAllMachines(tables).flatMap(({ machineId, name }) => {
+      const { revokedAtMs: atMs, revokedIndex: index } = encryptionOf(tables, machineId);
+      return index === 0 ? [] : [{ name, atMs, index }];
+    }),
+  };
+}
+
+/** Adds the state of its encryption to a machine of the overview. */
+export function withEncryption(tables: TableReader, machine: Machine): Machine {
+  const { machineId, condition } = machine;
+  const { protection, hasDiskKey, backupKeyIds, lastUnlockedAtMs } = encryptionOf(tables, machineId);
+  const recipient = tables.get(backupKeyTable, [])?.recipient;
+  const encryption = create(MachineEncryptionSchema, {
+    // The tables do not record machines that have never been encrypted.
+    protection: condition?.encryption?.protection ?? protection,
+    hasDiskKey,
+    hasUnlockSecret: hasUnlockSecret(tables, machineId),
+    needsOldBackupKey: hasDiskKey && recipient !== undefined && !backupKeyIds.includes(backupKeyIdOf(recipient)),
+    lastUnlockedAtMs: BigInt(lastUnlockedAtMs),
+  });
+  return { ...machine, encryption };
+}
+
+/** Lists the machines that this master would unlock after an approval. */
+export function listWaitingMachines(tables: TableReader, unlocks: UnlockObserver): WaitingMachine[] {
+  return unlocks.listWaiting().flatMap(({ machineId, address, waitingMs }) => {
+    const row = listMachines(tables).find((each) => each.machineId === machineId);
+    if (row === undefined || !hasUnlockSecret(tables, machineId)) return [];
+    const { offlineMs } = unlocks.presenceOf(machineId);
+    const times = { waitingMs: BigInt(waitingMs), offlineMs: offlineMs === undefined ? undefined : BigInt(offlineMs) };
+    return [create(WaitingMachineSchema, { machineId, name: row.name, address, lastHost: row.host, ...times })];
+  });
+}

@@ -1,0 +1,56 @@
+import { createCipheriv, createDecipheriv, hash } from "node:crypto";
+import { concatBytes, encodeUtf8, equalBytes, plainBytes } from "@holdfast/base";
+import type { Random } from "@holdfast/runtime";
+import type { MachineEncryptionRow } from "../../domain/cluster/encryption/state.ts";
+
+const keyIdBytes = 4;
+const nonceBytes = 12;
+const tagBytes = 16;
+
+type StoredSecret = Pick<MachineEncryptionRow, "tokenSha256" | "sealedSecret">;
+
+/** Returns the hash under which an unlock token is stored. */
+export function sha256(bytes: Uint8Array): Uint8Array {
+  return plainBytes(hash("sha256", bytes, "buffer"));
+}
+
+/** Encrypts unlock secrets with the cluster's encryption keys, in the format of ADR 15, before they enter the log. */
+export class UnlockSecrets {
+  readonly #keys: readonly { readonly id: Uint8Array; readonly key: Uint8Array }[];
+  readonly #random: Random;
+
+  /** `keys` are the cluster's encryption keys, newest first. */
+  constructor(keys: readonly Uint8Array[], random: Random) {
+    this.#keys = keys.map((key) => ({ id: sha256(key).subarray(0, keyIdBytes), key }));
+    this.#random = random;
+  }
+
+  /** Encrypts a secret for its token. Returns undefined if the cluster has no encryption key. */
+  seal(tokenSha256: Uint8Array, secret: Uint8Array): Uint8Array | undefined {
+    const [newest] = this.#keys;
+    if (newest === undefined) return undefined;
+    const nonce = this.#random.bytes(nonceBytes);
+    const cipher = createCipheriv("aes-256-gcm", newest.key, nonce).setAAD(purposeOf(tokenSha256));
+    return concatBytes([newest.id, nonce, cipher.update(secret), cipher.final(), cipher.getAuthTag()]);
+  }
+
+  /** Decrypts a secret. Returns undefined if this master does not have the key with which it was encrypted. */
+  open({ tokenSha256, sealedSecret }: StoredSecret): Uint8Array | undefined {
+    const found = this.#keys.find(({ id }) => equalBytes(id, sealedSecret.subarray(0, keyIdBytes)));
+    if (found === undefined) return undefined;
+    const nonce = sealedSecret.subarray(keyIdBytes, keyIdBytes + nonceBytes);
+    const decipher = createDecipheriv("aes-256-gcm", found.key, nonce, { authTagLength: tagBytes })
+      .setAAD(purposeOf(tokenSha256))
+      .setAuthTag(sealedSecret.subarray(-tagBytes));
+    return concatBytes([decipher.update(sealedSecret.subarray(keyIdBytes + nonceBytes, -tagBytes)), decipher.final()]);
+  }
+
+  /** Whether a secret was encrypted with the newest key. */
+  isCurrent({ sealedSecret }: StoredSecret): boolean {
+    return equalBytes(this.#keys[0]?.id ?? new Uint8Array(1), sealedSecret.subarray(0, keyIdBytes));
+  }
+}
+
+function purposeOf(tokenSha256: Uint8Array): Uint8Array {
+  return concatBytes([encodeUtf8("unlock secret "), tokenSha256]);
+}
