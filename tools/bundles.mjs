@@ -18,6 +18,7 @@ const roles = ["master", "chunkserver", "gateway"];
 const otherSources = {
   recovery: "master/src/recovery/main.ts",
   init: "supervisor/src/seeds/main.ts",
+  encryption: "supervisor/src/encryption/main.ts",
   "connection-thread": "rpc/src/node/threads/main.ts",
 };
 const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${name}/src/main.ts`);
@@ -28,15 +29,22 @@ const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${
  * `leavesLibraries`, the libraries of the program's package are not bundled, and stay beside their native code and
  * WebAssembly. With `isServer`, the program may keep running while an upgrade replaces its bundle.
  */
-export const programs = [...roles, "cli", "supervisor", "recovery", "previews", "init", "connection-thread"].map(
-  (name) => ({
-    source: sourceOf(name),
-    leavesLibraries: name === "previews",
-    isServer: [...roles, "supervisor"].includes(name),
-    embedded: name === "supervisor" ? roles.map(sourceOf) : [],
-    folder: path.join(root, "node_modules/.cache/bundles", name),
-  }),
-);
+export const programs = [
+  ...roles,
+  "cli",
+  "supervisor",
+  "recovery",
+  "previews",
+  "init",
+  "encryption",
+  "connection-thread",
+].map((name) => ({
+  source: sourceOf(name),
+  leavesLibraries: name === "previews",
+  isServer: [...roles, "supervisor"].includes(name),
+  embedded: name === "supervisor" ? roles.map(sourceOf) : [],
+  folder: path.join(root, "node_modules/.cache/bundles", name),
+}));
 
 /** Returns a stamp that changes whenever the file changes. */
 export function stampOf(file) {

@@ -107,7 +107,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   "gateway/fs": [".", "write", "uploads", "watch", "archive", "bucket.ts", "file-system.ts", "file-hasher.ts"],
   "gateway/auth": [".", "single-sign-on", "node"],
   "gateway/search": ["core", ".", "node"],
-  supervisor: ["backups", "machine", "health", "seeds"],
+  supervisor: ["backups", "encryption", "machine", "health", "seeds"],
   offsite: ["core", "target.ts", "repository.ts", "map-ahead.ts", "format", "chunk-index", "operations", ".", "node"],
   previews: ["core", "node", "decoders", "readers"],
   web: ["lib", "ui", "features", "app"],

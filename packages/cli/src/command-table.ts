@@ -3,6 +3,7 @@ import { activity, notifications } from "./commands/activity.ts";
 import { adminSupportBundle } from "./commands/admin-support-bundle.ts";
 import { adminBackup } from "./commands/admin-backup.ts";
 import { adminNewEncryptionKey } from "./commands/admin-encryption-key.ts";
+import { adminEncryption, adminEncryptionApprove, adminEncryptionRefuse } from "./commands/admin-encryption.ts";
 import { adminEvents } from "./commands/admin-events.ts";
 import { adminFaultLs, adminFaultStart, adminFaultStop } from "./commands/admin-fault.ts";
 import { adminFsck } from "./commands/admin-fsck.ts";
@@ -34,6 +35,7 @@ import { ls, stat } from "./commands/browse.ts";
 import { mkdir, mv, rm } from "./commands/change.ts";
 import { completion } from "./commands/completion.ts";
 import { cp } from "./commands/copy.ts";
+import { encrypt, unlock } from "./commands/encrypt.ts";
 import { cat, get } from "./commands/get.ts";
 import {
   groupAddMember,
@@ -120,7 +122,10 @@ export const commandGroups: readonly CommandGroup[] = [
     title: "Public links",
     commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksTakeOver, shareLinksRevoke, shareLinksVisits],
   },
-  { title: "On this machine", commands: [start, init, join, serviceInstall, nodeStart, masterRecover, completion] },
+  {
+    title: "On this machine",
+    commands: [start, init, join, encrypt, unlock, serviceInstall, nodeStart, masterRecover, completion],
+  },
   {
     title: "Accounts",
     isForAdministrators: true,
@@ -173,6 +178,11 @@ export const commandGroups: readonly CommandGroup[] = [
     title: "Machines",
     isForAdministrators: true,
     commands: [adminMachineLs, adminMachineAdd, adminMachineSet, adminMachineRemove],
+  },
+  {
+    title: "Encryption at rest",
+    isForAdministrators: true,
+    commands: [adminEncryption, adminEncryptionApprove, adminEncryptionRefuse],
   },
   {
     title: "Nodes",

@@ -19,7 +19,7 @@ export const packagedService: Service = {
   serviceLines: [
     "Environment=HOLDFAST_CONFIG=/etc/holdfast/holdfast.conf",
     '# To keep data in another place, add a ReadWritePaths= line with "systemctl edit holdfast".',
-    "ReadWritePaths=-/var/lib/holdfast -/srv -/mnt -/media",
+    "ReadWritePaths=-/var/lib/holdfast -/var/lib/holdfast.unlock -/srv -/mnt -/media",
     "ProtectSystem=strict",
     "ProtectHome=yes",
     "PrivateTmp=yes",
@@ -88,6 +88,8 @@ ExecStart=${commandLine}
 SyslogIdentifier=holdfast
 UMask=0077
 LimitNOFILE=65536
+# A core dump would write keys and the contents of files to a disk that may not be encrypted.
+LimitCORE=0
 # The marker file keeps Holdfast from creating a new cluster when its data disk is missing.
 StateDirectory=${markerFolder}
 Environment=HOLDFAST_MARKER_FILE=/var/lib/${markerFolder}/data-folder

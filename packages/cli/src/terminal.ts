@@ -1,6 +1,4 @@
-import { createInterface } from "node:readline/promises";
-import { Writable } from "node:stream";
-import { HoldfastError } from "@holdfast/base";
+import { readLine } from "@holdfast/runtime/read-line";
 import { exitCodes, ExitSignal, UsageError } from "./exit-code.ts";
 
 const passwordInputLengthMax = 4_096;
@@ -26,23 +24,6 @@ export function createTerminal(): Terminal {
     askSecret: (question) => readLine(question, { isShown: false }),
     progress: (text) => void (process.stderr.isTTY && process.stderr.write(`\r\u001b[2K${text}`)),
   };
-}
-
-/** Prompts for one line of input. Throws `cancelled` if the user presses Ctrl+C. */
-async function readLine(question: string, { isShown }: { readonly isShown: boolean }): Promise<string> {
-  const unseen = new Writable({ write: (_text, _encoding, done) => done() });
-  const output = isShown ? process.stderr : unseen;
-  const lines = createInterface({ input: process.stdin, output, terminal: process.stdin.isTTY });
-  try {
-    // Print the prompt only now that `readline` has turned off the terminal's echo, so that no input is shown.
-    if (!isShown) process.stderr.write(question);
-    return await lines.question(isShown ? question : "");
-  } catch (cause) {
-    throw new HoldfastError("cancelled", "Cancelled. Nothing was changed.", { cause });
-  } finally {
-    lines.close();
-    if (!isShown) process.stderr.write("\n");
-  }
 }
 
 /** Reads the password from the terminal without showing it, or from standard input if there is no terminal. */

@@ -23,6 +23,8 @@ export interface LocalCluster {
   readonly removed: Promise<void>;
   /** The certificate that devices have to trust, in PEM format. It is undefined unless `--https private` is set. */
   readonly siteAuthority: string | undefined;
+  /** The folder with the files that contain the next two links, if Holdfast manages its encryption. */
+  readonly encryptedRunPath: string | undefined;
   /** One-time link for creating the first account; undefined if there is an account. */
   setupLink(): Promise<string | undefined>;
   /** One-time link for `--recover-account`; undefined if that account is missing or disabled. */
@@ -72,6 +74,7 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
     s3Endpoint: machine.roles.gateway === undefined ? undefined : urls.s3,
     removed: machine.reporter.removed.promise,
     siteAuthority: trust?.isOk === true ? trust.text : undefined,
+    encryptedRunPath: data.diskKey && data.runPath,
     setupLink: () => readText(path.join(data.runPath, "setup-url")),
     recoveryLink: () => readText(path.join(data.runPath, "recovery-url")),
     stop: () => running.disposeAsync(),

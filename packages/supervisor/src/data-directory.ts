@@ -13,6 +13,7 @@ import {
 } from "@holdfast/base";
 import { isVolumeFolder } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
+import { isDiskKeyFile } from "./encryption/file-names.ts";
 import { explainFullDisk } from "./full-disk.ts";
 import { lockRunFolder, pidName } from "./run-lock.ts";
 import { helpPages } from "./help-pages.ts";
@@ -161,7 +162,9 @@ async function makeFolders(folder: string): Promise<void> {
 async function refuseForeign(dataPath: string): Promise<void> {
   const names = await readdir(dataPath);
   if (names.length === 0 || names.includes(identityName)) return;
-  const foreign = names.filter((name) => !allowedWithoutIdentity.test(name) && !isVolumeFolder(name));
+  const foreign = names.filter(
+    (name) => !allowedWithoutIdentity.test(name) && !isVolumeFolder(name) && !isDiskKeyFile(name),
+  );
   if (foreign.length === 0) return;
   if (foreign.includes("join.secret")) throw lostIdentity(path.join(dataPath, identityName), "missing");
   throw new HoldfastError(

@@ -4,7 +4,7 @@ import { ignoreSystemError } from "@holdfast/base";
 
 /** The keys and secrets that stay in a data directory (docs/reference/formats/data-directory.md). */
 const keyFilePatterns = [
-  "{authority.pem,join.secret,sealing.keys,backup.key,machine.json}{,.spare}",
+  "{authority.pem,join.secret,sealing.keys,backup.key,disk.key,machine.json}{,.spare}",
   "backup.key.copy",
   "node-*.join",
   "node-*/certificate.pem{,.spare}",

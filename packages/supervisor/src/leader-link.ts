@@ -8,6 +8,8 @@ import {
   type FetchLabelsResponse,
   InviteMachineRequestSchema,
   MachineService,
+  PrepareJoinRequestSchema,
+  type PrepareJoinResponse,
   ReportRequestSchema,
   type ReportResponse,
   SendDiagnosticsRequestSchema,
@@ -28,6 +30,7 @@ export interface RecoveryPosition {
 /** A supervisor's calls to the leading master. Errors: those of `MachineService`, `unavailable`, `cancelled`. */
 export interface LeaderLink {
   report(report: MachineReport, signal: AbortSignal): Promise<ReportResponse>;
+  prepareJoin(credential: string, signal: AbortSignal): Promise<PrepareJoinResponse>;
   /** Has the leader issue a join token for a new machine. It gives up after a few seconds without a leader. */
   invite(invitation: {
     readonly credential: string;
@@ -84,6 +87,10 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
       responding = caller.leaderAddress();
       if (waiting?.address !== responding) waiting?.cancel.abort();
       return answer;
+    },
+    prepareJoin(credential, signal) {
+      const request = create(PrepareJoinRequestSchema, { credential });
+      return caller.call(MachineService, (client, options) => client.prepareJoin(request, options), { signal });
     },
     async invite({ credential, tokenSha256, name }) {
       const request = create(InviteMachineRequestSchema, { secret, credential, tokenSha256, name });

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import path from "node:path";
+import { isatty } from "node:tty";
 import { HoldfastError, isHoldfastError, isSystemError, repeatedSignalMs, withInstalledCommands } from "@holdfast/base";
 import { openLogOutput } from "@holdfast/observability/node";
 import {
@@ -9,7 +10,9 @@ import {
   followParent,
   ignoreDebugSignal,
   installedCommands,
+  isMissingKey,
   isShownInTerminal,
+  lockedFolderError,
   reapOrphans,
   startReleasingMemory,
   takeSettings,
@@ -65,9 +68,12 @@ function watchForStop(environment: EnvironmentSettings): AbortSignal {
   return controller.signal;
 }
 
-function describeRecovery(email: string, link: string | undefined): string {
-  if (link === undefined)
-    return `There is no account with the e-mail address ${email}, or it is disabled. Nothing was changed.\n`;
+/** `privateFolder` is set if the link and the address must not be printed. It is the folder that contains the link. */
+function describeRecovery(email: string, link: string | undefined, privateFolder: string | undefined): string {
+  const address = privateFolder === undefined ? `the e-mail address ${email}` : "that e-mail address";
+  if (link === undefined) return `There is no account with ${address}, or it is disabled. Nothing was changed.\n`;
+  if (privateFolder !== undefined)
+    return `The link that sets a new password and turns off two-factor authentication (valid once, for one hour) is in ${privateFolder}/recovery-url\n`;
   return `Use this link to set a new password for ${email} and turn off two-factor authentication (valid once, for one hour): ${link.trim()}\n`;
 }
 
@@ -78,6 +84,7 @@ function describeRecovery(email: string, link: string | undefined): string {
 function explainFailure(thrown: unknown, dataPath: string): HoldfastError {
   if (isHoldfastError(thrown)) return thrown;
   if (!isSystemError(thrown)) throw thrown;
+  if (isMissingKey(thrown)) return lockedFolderError(dataPath);
   const advice = `Your data is safe. Check that this user can read and write everything in ${dataPath}, and that the disk is working.`;
   return explainFullDisk(thrown, dataPath) ?? new HoldfastError("precondition", `${thrown.message}. ${advice}`);
 }
@@ -93,14 +100,21 @@ async function announceReady(cluster: LocalCluster, { values, configFile }: Star
     );
   }
   const setupLink = await cluster.setupLink();
+  // Output that does not go to a terminal usually goes to the system's journal, which is not encrypted.
+  const privateFolder = isatty(1) ? undefined : cluster.encryptedRunPath;
   if (setupLink !== undefined) {
-    output.write(`Create the first account (this link works once): ${setupLink.trim()}\n`);
+    output.write(
+      privateFolder === undefined
+        ? `Create the first account (this link works once): ${setupLink.trim()}\n`
+        : `Create the first account with the link in ${privateFolder}/setup-url (it works once).\n`,
+    );
     const advice = describeRemoteAccess(values, setupLink.trim(), configFile);
     if (advice !== undefined) output.write(`  ${advice}\n`);
   }
   const { recoverAccount } = values;
   const { holdfast } = installedCommands();
-  if (recoverAccount !== "") output.write(describeRecovery(recoverAccount, await cluster.recoveryLink()));
+  if (recoverAccount !== "")
+    output.write(describeRecovery(recoverAccount, await cluster.recoveryLink(), privateFolder));
   // The supervisor cannot tell whether a mail server has been saved in the Admin pages, so the message has to be true
   // either way.
   const missing = missingTransports(values);

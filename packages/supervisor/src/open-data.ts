@@ -2,11 +2,13 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { encodeJoinToken, HoldfastError, ignoreSystemError, type JoinToken } from "@holdfast/base";
 import { claimDataDirectory, type DataDirectory, hasIdentity, requireClaimable } from "./data-directory.ts";
+import type { ManagedDiskKey } from "./encryption/managed-disk-key.ts";
+import { encryptIfRequired, openDiskKey, unlockData } from "./encryption/open-encryption.ts";
 import { makeRoomToStart } from "./full-disk.ts";
 import { readNodeId } from "./join-files.ts";
 import { killLeftovers } from "./leftovers.ts";
-import { joinCluster, tokenOf, type JoinWishes } from "./machine/join.ts";
-import { readMachineState } from "./machine/machine-file.ts";
+import { askAboutEncryption, joinCluster, tokenOf, type JoinWishes } from "./machine/join.ts";
+import { parseMoves, readMachineState } from "./machine/machine-file.ts";
 import { resolveSettings, type GivenSettings } from "./machine/resolve-settings.ts";
 import type { ClusterOptions } from "./machine/start-machine.ts";
 import { chooseS3Port, requireOwnAddress, requirePort } from "./ports.ts";
@@ -21,28 +23,36 @@ type OpenOptions = Pick<ClusterOptions, "callerDirectory" | "report" | "signal" 
 
 export interface OpenData extends DataDirectory {
   readonly settings: ClusterSettings;
+  /** Undefined unless Holdfast manages the encryption of the folder. */
+  readonly diskKey: ManagedDiskKey | undefined;
   /** Undefined without `--seeds`. */
   readonly seeds: OpenSeeds | undefined;
 }
 
 /**
- * Validates the settings and ports, locks the data directory, and then joins or restores a cluster if requested. A new
+ * Unlocks or encrypts the data directory, validates the settings and ports, locks the data directory, and then joins or restores a cluster if requested. A new
  * machine with seeds first waits until they have a cluster, or until `holdfast init` asks it to create one.
  */
 export async function openData(asked: GivenSettings, options: OpenOptions): Promise<OpenData> {
   const { callerDirectory, report } = options;
   const dataPath = path.resolve(callerDirectory, asked.values.data);
-  await refuseRunning(dataPath);
-  if (hasIdentity(dataPath)) await makeRoomToStart(dataPath, report);
-  // Leftover processes still use the ports and the data, so they must end before either is checked or changed.
-  await killLeftovers(dataPath, report);
-  await repairFiles(dataPath, report);
   let lastReason = "";
   const onWaiting = (reason: string): void => {
     if (reason !== lastReason) report(reason);
     lastReason = reason;
     options.onWaiting(reason);
   };
+  const { encrypt, unlockCommand, moved } = asked.values;
+  const masterAddresses = (stored: readonly string[]) => [
+    ...stored.map(parseMoves(moved)),
+    ...(tokenOf(asked.values)?.masterAddresses ?? []),
+  ];
+  const unlocked = await unlockData(dataPath, { ...options, onWaiting, unlockCommand, masterAddresses });
+  await refuseRunning(dataPath);
+  if (hasIdentity(dataPath)) await makeRoomToStart(dataPath, report);
+  // Leftover processes still use the ports and the data, so they must end before either is checked or changed.
+  await killLeftovers(dataPath, report);
+  await repairFiles(dataPath, report);
   await using cleanup = new AsyncDisposableStack();
   const seeds = cleanup.use(await openSeeds(asked, dataPath, { ...options, onWaiting }));
   if (seeds === undefined && asked.given.advertiseHost !== undefined)
@@ -50,8 +60,9 @@ export async function openData(asked: GivenSettings, options: OpenOptions): Prom
   const data = await claimAndJoin(seeds?.asked ?? asked, dataPath, seeds, options);
   seeds?.machine.becomeMember(data.identity.clusterId);
   cleanup.defer(() => data.release());
+  const diskKey = await openDiskKey(dataPath, { isRequired: encrypt, unlocked, report });
   const open = cleanup.move();
-  return { ...data, seeds, release: () => open.disposeAsync() };
+  return { ...data, seeds, diskKey, release: () => open.disposeAsync() };
 }
 
 async function claimAndJoin(
@@ -59,7 +70,7 @@ async function claimAndJoin(
   dataPath: string,
   seeds: OpenSeeds | undefined,
   { callerDirectory, report, signal }: OpenOptions,
-): Promise<Omit<OpenData, "seeds">> {
+): Promise<Omit<OpenData, "seeds" | "diskKey">> {
   const settings = await resolveSettings(asked, dataPath);
   const token = tokenOf(settings);
   if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
@@ -76,6 +87,14 @@ async function claimAndJoin(
   const isInvitationNeeded =
     seeds !== undefined && token === undefined && settings.restore === "" && (await needsInvitation(dataPath));
   let invitation = isInvitationNeeded ? await seeds.machine.untilInvited() : undefined;
+  const encryptFor = (given: JoinToken | undefined) =>
+    encryptIfRequired(
+      dataPath,
+      { settings, callerDirectory, signal, report },
+      given && (() => askAboutEncryption(given, signal)),
+    );
+  if (seeds !== undefined && invitation !== undefined) invitation = await seeds.machine.join(invitation, encryptFor);
+  else await encryptFor(token);
   const join = (given: JoinToken, wishes?: JoinWishes) =>
     joinCluster(dataPath, given, { ...asked, values: settings }, { signal, wishes });
   const masters = Number(settings.masters);

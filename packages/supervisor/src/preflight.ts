@@ -7,7 +7,9 @@ import { pathToFileURL } from "node:url";
 import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import {
   becomeUser,
+  findLockedFolder,
   findUnmounted,
+  refuseConverting,
   installation,
   writeFileDurably,
   type MainLogger,
@@ -109,7 +111,10 @@ export async function findGatewayProblems(
 export async function requireVolume(settings: StartSettings, dataPath: string, markerPath: string): Promise<void> {
   // A folder that this user cannot open would look empty.
   requireAccess(dataPath, constants.X_OK);
-  if (!hasIdentity(dataPath) && !existsSync(path.join(dataPath, "holdfast.json.spare"))) {
+  refuseConverting(dataPath);
+  // A locked folder looks empty too, but its disk is evidently mounted.
+  const isLocked = findLockedFolder(dataPath) !== undefined;
+  if (!isLocked && !hasIdentity(dataPath) && !existsSync(path.join(dataPath, "holdfast.json.spare"))) {
     const unmounted = await findUnmounted(resolveLinks(dataPath));
     if (unmounted !== undefined)
       refuse(

@@ -1,139 +1,11 @@
 import path from "node:path";
 import { presetChoices, withInstalledCommands } from "@holdfast/base";
-import {
-  defaultConfigFile,
-  defineSettings,
-  flagOf,
-  installedCommands,
-  type SettingsOf,
-  type SettingsTable,
-} from "@holdfast/runtime/node";
+import { defaultConfigFile, defineSettings, flagOf, installedCommands, type SettingsOf } from "@holdfast/runtime/node";
+import { encryptionSettings } from "./encryption/settings.ts";
+import { gatewaySettings } from "./gateway-settings.ts";
 import { healthSettings } from "./health/settings.ts";
 import { localNodesMax } from "./local-nodes.ts";
 import { traceSettings } from "./trace-settings.ts";
-
-/** Settings that are passed to the gateway unchanged. The gateway validates them. */
-const gatewaySettings = {
-  https: {
-    heading: "HTTPS",
-    type: "choice",
-    choices: ["off", "acme", "private"],
-    default: "off",
-    help: "serve HTTPS with certificates from Let's Encrypt (acme) or from a private certificate authority",
-  },
-  tlsCertificate: {
-    type: "text",
-    default: "",
-    valueName: "FILE",
-    help: "serve HTTPS with the certificate in this PEM file",
-  },
-  tlsKey: { type: "text", default: "", valueName: "FILE", help: "the PEM file with the certificate's private key" },
-  acmeUrl: { type: "text", default: "", help: "the ACME directory to use instead of Let's Encrypt" },
-  httpPort: {
-    type: "integer",
-    unit: "TCP port",
-    min: 0,
-    max: 65_535,
-    default: 0,
-    help: "the port that redirects HTTP to HTTPS; 0 means none, or 80 with ACME",
-  },
-  passkeyDomain: {
-    type: "text",
-    default: "",
-    help: "the server's previous domain, so that existing passkeys continue to work",
-  },
-  searchIndexBytes: {
-    heading: "Search",
-    type: "integer",
-    unit: "bytes",
-    min: 0,
-    max: 2 ** 40,
-    default: 4 * 2 ** 30,
-    help: "the maximum size of the search index; 0 searches names only",
-  },
-  ocr: {
-    type: "choice",
-    choices: ["auto", "off"],
-    default: "auto",
-    help: "whether to search the text in images and scans; auto means if tesseract is installed",
-  },
-  smtpHost: {
-    heading: "E-mail and SMS",
-    type: "text",
-    default: "",
-    help: "the mail server for sending e-mail",
-  },
-  smtpPort: {
-    type: "integer",
-    unit: "TCP port",
-    min: 1,
-    max: 65_535,
-    default: 587,
-    help: "the port of the mail server",
-  },
-  smtpImplicitTls: {
-    type: "boolean",
-    default: false,
-    help: "use implicit TLS instead of STARTTLS on a port other than 465",
-  },
-  smtpUser: { type: "text", default: "", help: "the user name for the mail server" },
-  smtpPasswordFile: { type: "text", default: "", help: "the file that contains the password for the mail server" },
-  smtpAuthorityFile: {
-    type: "text",
-    default: "",
-    help: "the PEM file of a private certificate authority for the mail server",
-  },
-  mailFrom: {
-    type: "text",
-    default: "",
-    valueName: "EMAIL",
-    help: "the sender address; defaults to --smtp-user",
-  },
-  smsUrl: { type: "text", default: "", help: "the URL of the SMS provider" },
-  smsHeadersFile: { type: "text", default: "", help: "the file with HTTP headers for the SMS provider, one per line" },
-  smsBody: { type: "text", default: "", help: "the request body for the SMS provider; {to} and {text} are replaced" },
-  oidcIssuer: {
-    heading: "Single sign-on",
-    type: "text",
-    default: "",
-    valueName: "URL",
-    help: "the issuer URL of the OpenID Connect provider",
-  },
-  oidcName: { type: "text", default: "", help: "the provider's name on the sign-in page" },
-  oidcClientId: { type: "text", default: "", help: "the client id that the provider issued for Holdfast" },
-  oidcClientSecretFile: { type: "text", default: "", help: "the file that contains the client secret" },
-  oidcClientAuthentication: {
-    type: "choice",
-    choices: ["basic", "post"],
-    default: "basic",
-    help: "how to send the client secret to the provider",
-  },
-  oidcScopes: { type: "text", default: "openid email profile", help: "the scopes to request" },
-  oidcGroupsClaim: {
-    type: "text",
-    default: "groups",
-    isEmptyAllowed: true,
-    help: "the claim that lists a user's groups",
-  },
-  oidcAdminGroup: { type: "text", default: "", help: "the group whose members are administrators" },
-  oidcGroups: {
-    type: "text",
-    default: "",
-    help: 'the provider\'s groups that users can share with, such as "staff,team-*"',
-  },
-  oidcMakesAccounts: {
-    type: "boolean",
-    default: false,
-    help: "create an account automatically when a user first signs in through the provider",
-  },
-  recoverAccount: {
-    heading: "Backup and recovery",
-    type: "text",
-    default: "",
-    valueName: "EMAIL",
-    help: "print a link that resets this account's password and turns off its two-factor authentication",
-  },
-} as const satisfies SettingsTable;
 
 /** The port that S3 clients expect. If it is taken and was not requested explicitly, the cluster starts without S3. */
 const usualS3Port = 9000;
@@ -336,6 +208,7 @@ export const clusterSettings = defineSettings({
     default: false,
     help: "use once after restoring the data folder or the machine from a snapshot, so that sync clients keep their newer files",
   },
+  ...encryptionSettings,
   ...traceSettings,
 });
 

@@ -55,6 +55,8 @@ export function readStartSettings(argv: readonly string[], env: EnvironmentSetti
     const problem = `other machines cannot connect to ${given.advertiseHost}. Use this machine's own address, such as 192.168.1.10.`;
     return { kind: "problems", problems: [`${originOf("advertiseHost", configured)}: ${problem}`] };
   }
+  if (given.encrypt === true && given.noEncrypt === true)
+    return { kind: "problems", problems: [`${originOf("encrypt", configured)}: cannot be combined with --no-encrypt`] };
   return { kind: "settings", values: { ...first.values, ...given }, given, configFile: file.path, configured };
 }
 

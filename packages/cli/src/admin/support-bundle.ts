@@ -5,6 +5,7 @@ import path from "node:path";
 import { createZipArchiveSync, ZipEntry } from "node:zlib";
 import { HoldfastError, ignoreSystemError, isHoldfastError, parseObject } from "@holdfast/base";
 import { collectDiagnostics, describeSystem, jsonText, openRedactor } from "@holdfast/observability/support";
+import { requireUnlocked } from "@holdfast/runtime/node";
 import { locally } from "../local/local-failure.ts";
 import { openSession } from "../session.ts";
 import { collectFromCluster, type BundleContent, type Collecting, type MissingPart } from "./cluster-diagnostics.ts";
@@ -49,6 +50,7 @@ async function collectWithFallback({ dataFolder }: BundleOptions, collecting: Co
     // Without a leader, the cluster cannot check who is asking. Access to the data folder is then the only proof.
     if (!isHoldfastError(error, "unavailable", "deadline", "notLeader")) throw error;
     const dataPath = await dataFolder();
+    requireUnlocked(dataPath);
     if (existsSync(path.join(dataPath, "run"))) return collectFromFolder(dataPath, collecting, error);
     throw new HoldfastError(
       "unavailable",
@@ -63,6 +65,7 @@ async function collectFromFolder(
   { pseudonymKey }: Collecting,
   clusterError?: Error,
 ): Promise<BundleContent> {
+  requireUnlocked(dataPath);
   const names = await locally(dataPath, "read", () => readdir(dataPath));
   if (!names.includes("run") && !names.includes("machine.json"))
     throw new HoldfastError(

@@ -17,12 +17,13 @@ export const adminNewEncryptionKey = defineCommand({
   examples: ["holdfast admin new-encryption-key --data /srv/holdfast"],
   async run({ data }, { output }) {
     const dataPath = await localDataFolder(data);
+    // The module is imported on demand, so that other commands start faster.
+    const { becomeUser, requireUnlocked, writeFileDurably } = await import("@holdfast/runtime/node");
+    requireUnlocked(dataPath);
     const owner = await lstat(path.join(dataPath, "holdfast.json")).catch((cause: unknown) => {
       const message = `${dataPath} is not a Holdfast data folder, or you do not have permission to read it. Specify the data folder with --data.`;
       throw new HoldfastError("notFound", message, { cause });
     });
-    // The module is imported on demand, so that other commands start faster.
-    const { becomeUser, writeFileDurably } = await import("@holdfast/runtime/node");
     // The service's user must be able to read the new file. That user could also plant links in the folder, which root
     // must not follow.
     if (process.getuid?.() === 0 && owner.uid !== 0) becomeUser(owner);

@@ -31,6 +31,8 @@ export const join = defineCommand({
       value: oneOf("auto", "yes", "no"),
       help: "whether this machine runs a gateway; auto adds one if the cluster needs it",
     },
+    encrypt: { help: "encrypt the data folder; this is the default if the cluster already uses encryption" },
+    noEncrypt: { help: "join a cluster that uses encryption without encrypting this machine" },
     rolledBack: { help: "use once after restoring this machine or its data folder from a snapshot" },
   },
   passesWordsOn: true,
@@ -46,8 +48,9 @@ export const join = defineCommand({
     const token = given ?? process.env["HOLDFAST_JOIN"];
     const flags = words.filter((word) => word !== given);
     const hasJoined = ["holdfast.json", "machine.json"].some((name) => existsSync(path.join(data, name)));
-    // The supervisor explains the problem if this user cannot look inside the folder.
-    const isClosed = existsSync(data) && !existsSync(`${data}/.`);
+    // The supervisor unlocks an encrypted folder, and explains the problem if this user cannot look inside the folder.
+    const { findLockedFolder } = await import("@holdfast/runtime/node");
+    const isClosed = (existsSync(data) && !existsSync(`${data}/.`)) || findLockedFolder(data) !== undefined;
     if (!token && !hasJoined && !isClosed)
       throw new UsageError(
         `${data} has not joined a cluster. Specify the correct data folder with --data, or get a join token from "Add a machine" on the Admin pages.`,

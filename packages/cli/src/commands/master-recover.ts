@@ -43,14 +43,15 @@ export const masterRecover = defineCommand({
   },
   examples: ["holdfast master recover --data data/master-1 --dry-run"],
   async run({ data: folder, discardFrom, dryRun, yes }, { output, terminal }) {
+    // The module is imported on demand, so that other commands start faster.
+    const { askScript, requireUnlocked } = await import("@holdfast/runtime/node");
+    requireUnlocked(folder ?? (await localDataFolder(undefined)));
     const data = folder === undefined ? await findOnlyMaster() : path.resolve(folder);
     if (existsSync(data) && statSync(data).uid !== process.getuid?.())
       throw new HoldfastError(
         "denied",
         `Run this command as the owner of ${data}, for example with "sudo -u holdfast". Otherwise Holdfast would not be able to read the new files.`,
       );
-    // The module is imported on demand, so that other commands start faster.
-    const { askScript } = await import("@holdfast/runtime/node");
     const place = discardFrom === undefined ? [data] : [data, String(discardFrom)];
     const known = (await askScript(script, ["inspect", ...place])) as Knowledge;
     for (const line of describe(known)) output.line(line);

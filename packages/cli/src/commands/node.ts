@@ -55,8 +55,10 @@ export const nodeStart = defineCommand({
   async run(given, { output }) {
     const { parameters, settings } = chunkserverCall(given);
     // The module is imported on demand, so that other commands start faster.
-    const { bulkOptions, ignoreDebugSignal, isShownInTerminal, spawnWithSettings } =
+    const { bulkOptions, ignoreDebugSignal, isShownInTerminal, requireUnlocked, spawnWithSettings } =
       await import("@holdfast/runtime/node");
+    for (const folder of [...given.data.flatMap((each) => each.split(",")), given.clusterData ?? ""])
+      if (folder !== "") requireUnlocked(folder);
     ignoreDebugSignal();
     const child = spawnWithSettings({
       program: process.execPath,

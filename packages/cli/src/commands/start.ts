@@ -22,6 +22,7 @@ export const start = defineCommand({
   options: {
     ...machineOptions,
     check: { help: "check the settings and the data folder without starting" },
+    encrypt: { help: "encrypt the data folder at the first start" },
     host: { value: anyText("HOST"), help: "the address on which the web app and S3 listen" },
     port: { value: anyText("N"), help: "the port of the web app" },
     advertiseHost: { value: anyText("HOST"), help: "the address that other machines use to reach this machine" },

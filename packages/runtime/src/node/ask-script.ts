@@ -1,15 +1,22 @@
 import { fork } from "node:child_process";
-import { once } from "node:events";
+import { addAbortListener, once } from "node:events";
 import { errorMessageOf, HoldfastError, isHoldfastError, type ErrorKind } from "@holdfast/base";
 
 type Answer = { readonly value: unknown } | { readonly kind: ErrorKind; readonly message: string };
 
 /**
  * Runs a script in a child process and returns the value that the script passed to `answerParent`. Errors thrown by the
- * script are rethrown. Throws `internal` if the script exits without answering.
+ * script are rethrown. Throws `internal` if the script exits without answering. With `sharesInput`, the script can read
+ * this process's standard input. The script is stopped if `signal` aborts.
  */
-export async function askScript(script: string, parameters: readonly string[]): Promise<unknown> {
-  const child = fork(script, parameters, { serialization: "advanced", stdio: ["ignore", "ignore", "inherit", "ipc"] });
+export async function askScript(
+  script: string,
+  parameters: readonly string[],
+  { sharesInput = false, signal }: { readonly sharesInput?: boolean; readonly signal?: AbortSignal } = {},
+): Promise<unknown> {
+  const input = sharesInput ? "inherit" : "ignore";
+  const child = fork(script, parameters, { serialization: "advanced", stdio: [input, "ignore", "inherit", "ipc"] });
+  using _listener = signal && addAbortListener(signal, () => child.kill());
   const answers: Answer[] = [];
   child.on("message", (answer: Answer) => answers.push(answer));
   await once(child, "close");

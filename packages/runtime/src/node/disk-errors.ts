@@ -1,4 +1,5 @@
 import { errorCodeOf, HoldfastError, type ErrorKind } from "@holdfast/base";
+import { isMissingKey } from "./fscrypt.ts";
 
 const kindByCode: Readonly<Record<string, ErrorKind>> = {
   ENOENT: "notFound",
@@ -39,6 +40,10 @@ export function toDiskError(action: string, cause: unknown): HoldfastError {
   if (cause instanceof HoldfastError) return cause;
   const code = errorCodeOf(cause) ?? "unknown";
   const message = innermostMessage(cause);
+  if (isMissingKey(cause) || message.endsWith("Required key not available")) {
+    const advice = "the folder is encrypted and locked; restart Holdfast, or run `holdfast unlock`";
+    return new HoldfastError("diskFailed", `cannot ${action}: ${advice} (ENOKEY)`, { cause });
+  }
   const kind = kindByCode[code] ?? kindByLevelMessage.find(([pattern]) => pattern.test(message))?.[1] ?? "diskFailed";
   const sentence = sentenceByKind[kind] ?? "the disk failed, and data that was not yet synced may be lost";
   const reason = code.startsWith("LEVEL_") ? message : code;

@@ -25,17 +25,26 @@ interface Mount {
  * counts as a separate file system.
  */
 export function fileSystemIdFrom({ path, device, mounts, machineId }: MountInfo): string {
-  const isAbove = ({ point }: Mount): boolean => point === "/" || path === point || path.startsWith(`${point}/`);
-  const above = mounts.split("\n").flatMap(parseMount).filter(isAbove);
-  // The deepest mount point above the path applies. If several file systems are mounted there, the last one hides the
-  // others.
-  const mount = above.toSorted((left, right) => left.point.length - right.point.length).at(-1);
+  const mount = mountOf(path, mounts);
   if (mount === undefined) return `${machineId}:${device}`;
   const { type, source } = mount;
   if (source.startsWith("/dev/")) return `${machineId}:${source}`;
   if (type === "zfs") return `${machineId}:zfs:${source.split("/")[0]}`;
   if (/^(nfs|cifs|smb|ceph|glusterfs|fuse\.sshfs|9p)/.test(type)) return `${type}:${source}`;
   return `${machineId}:${device}`;
+}
+
+function mountOf(path: string, mounts: string): Mount | undefined {
+  const isAbove = ({ point }: Mount): boolean => point === "/" || path === point || path.startsWith(`${point}/`);
+  const above = mounts.split("\n").flatMap(parseMount).filter(isAbove);
+  // The deepest mount point above the path applies. If several file systems are mounted there, the last one hides the
+  // others.
+  return above.toSorted((left, right) => left.point.length - right.point.length).at(-1);
+}
+
+/** Returns the device that contains an existing path, such as "/dev/sda2", or undefined if it is unknown. */
+export async function findMountSource(path: string): Promise<string | undefined> {
+  return mountOf(await realpath(path), await readProcFile("/proc/self/mountinfo"))?.source;
 }
 
 /** Returns the file system id of an existing path on this machine. Operating system errors are passed on. */

@@ -30,7 +30,24 @@ export type { ParsedSettings, Settings, SettingSpec, SettingsOf, SettingsSource,
 export { defaultConfigFile, oneTimeSettings, readConfigFile } from "./config-file.ts";
 export type { ConfigEntry, ConfigFile } from "./config-file.ts";
 export { installation, installedCommands, releaseProgram } from "./installation.ts";
-export { findUnmounted } from "./file-system-id.ts";
+export { findMountSource, findUnmounted } from "./file-system-id.ts";
+export {
+  addFolderKey,
+  encryptEmptyFolder,
+  fscryptKeyIdOf,
+  isMissingKey,
+  readFolderAttribute,
+  readFolderEncryption,
+  writeFolderAttribute,
+} from "./fscrypt.ts";
+export {
+  conversionFileOf,
+  findLockedFolder,
+  lockedFolderError,
+  refuseConverting,
+  requireUnlocked,
+  unlockFolderOf,
+} from "./locked-folder.ts";
 export { reapOrphans } from "./reap-orphans.ts";
 export { answerParent, askScript } from "./ask-script.ts";
 export { spareCopies } from "./node-spare-copies.ts";

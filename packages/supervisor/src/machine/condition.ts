@@ -3,6 +3,8 @@ import { newestFeatureLevel } from "@holdfast/base";
 import { installation, readVersion } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
+import type { ManagedDiskKey } from "../encryption/managed-disk-key.ts";
+import { inspectProtection } from "../encryption/protection.ts";
 import { readJoinedNode } from "../join-files.ts";
 import { findOpenKeyFiles } from "../key-files.ts";
 import type { LocalNodes } from "../local-nodes.ts";
@@ -19,6 +21,7 @@ import { gatewayUrls, isEveryAddress } from "./gateway-urls.ts";
  * because the folders with the HTTPS keys are not watched.
  */
 const keyFilesCheckMs = 60_000;
+const protectionCheckMs = 60_000;
 const certificateCheckMs = 10_000;
 
 /** The parts of a running machine that its reports describe. */
@@ -30,6 +33,7 @@ export interface MachineParts {
   readonly processes: () => readonly Supervised[];
   readonly backups: Backups;
   readonly records: RecoveryRecordStore;
+  readonly diskKey: ManagedDiskKey | undefined;
 }
 
 /**
@@ -37,13 +41,14 @@ export interface MachineParts {
  * cached.
  */
 export function describeMachine(settings: ClusterSettings, deps: MachineParts): () => Promise<MachineReport> {
-  const { dataPath, files, roles, nodes, processes, backups, records } = deps;
+  const { dataPath, files, roles, nodes, processes, backups, records, diskKey } = deps;
   // The version is read only once, because `git pull` can change it on disk while the old version is still running.
   const version = readVersion();
   const isCheckout = installation() === "checkout";
   const urls = gatewayUrls(settings);
   let certificate: { readonly endsAtMs: number | undefined; readonly seenAtMs: number } | undefined;
   let keyFiles = { open: [] as string[], checkedAtMs: -Infinity, changeCount: 0 };
+  const inspectEncryption = watchProtection(deps);
   return async () => {
     const { gateway } = roles;
     const isCheckDue =
@@ -86,8 +91,23 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
         earlierLabelsVersionId: earlier && BigInt(earlier.versionId),
         earlierLabelsPosition: earlier?.position,
         openKeyFiles: keyFiles.open,
+        encryption: {
+          ...inspectEncryption(),
+          hasUnlockCommand: settings.unlockCommand !== "",
+          failures: [...(diskKey?.failures ?? [])],
+        },
       },
     };
+  };
+}
+
+/** Returns a function that inspects the encryption of this machine's disks at most once a minute. */
+function watchProtection({ dataPath, roles, diskKey }: MachineParts): () => ReturnType<typeof inspectProtection> {
+  let last: { readonly found: ReturnType<typeof inspectProtection>; readonly atMs: number } | undefined;
+  return () => {
+    if (last === undefined || performance.now() - last.atMs > protectionCheckMs)
+      last = { found: inspectProtection(dataPath, roles.shape.moreData, diskKey?.keyId), atMs: performance.now() };
+    return last.found;
   };
 }
 

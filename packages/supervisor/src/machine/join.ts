@@ -1,6 +1,14 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { decodeJoinToken, HoldfastError, isOnLoopback, presetNames, type JoinToken } from "@holdfast/base";
+import {
+  decodeJoinToken,
+  HoldfastError,
+  ignoringKinds,
+  isOnLoopback,
+  presetNames,
+  type JoinToken,
+} from "@holdfast/base";
+import type { PrepareJoinResponse } from "@holdfast/proto/machines/v1/machines";
 import { spareCopies } from "@holdfast/runtime/node";
 import { clusterOfAuthority } from "@holdfast/trust";
 import { fetchAuthority } from "@holdfast/trust/node";
@@ -50,19 +58,9 @@ export async function joinCluster(
       `${dataPath} belongs to another cluster. Nothing was changed. Choose an empty folder with --data.`,
     );
   }
-  if (token.authorityFingerprint === undefined)
-    throw new HoldfastError(
-      "precondition",
-      "This cluster does not use TLS certificates. Join it with `holdfast node start --trusted-network`.",
-    );
   const host = given.advertiseHost ?? (await addressTowards(token.masterAddresses));
   await requireOwnAddress(host);
-  const authority = await fetchAuthority(token.masterAddresses, token.authorityFingerprint).catch((cause: unknown) => {
-    if (!isOnLoopback(token)) throw cause;
-    const message =
-      "The join token only contains localhost addresses, which this machine cannot reach. Restart the first machine with --advertise-host ADDRESS, and create a new token.";
-    throw new HoldfastError("unavailable", message, { cause });
-  });
+  const authority = await authorityOf(token);
   const secret = await saveSecretFile(inData("run/joining.secret"));
   const link = openLeaderLink(authority, secret, () => token.masterAddresses);
   const roles = {
@@ -99,4 +97,35 @@ export async function joinCluster(
   const clusterId = clusterOfAuthority(authority);
   await writeJoinedIdentity(dataPath, { clusterId, chunkSizeBytes: answer.chunkSizeBytes });
   await rm(inData("run/joining.secret"));
+}
+
+/**
+ * Asks the token's cluster whether a new machine must encrypt its data folder. Returns undefined if the cluster's version
+ * does not support encryption. Nothing is written. Errors: `denied`, `unavailable`, `precondition`.
+ */
+export async function askAboutEncryption(
+  token: JoinToken,
+  signal: AbortSignal,
+): Promise<PrepareJoinResponse | undefined> {
+  const link = openLeaderLink(await authorityOf(token), "", () => token.masterAddresses);
+  try {
+    // A master of version 0.1.0 does not know this method.
+    return await link.prepareJoin(token.secret, signal).catch(ignoringKinds("precondition"));
+  } finally {
+    await link.close();
+  }
+}
+
+async function authorityOf(token: JoinToken): Promise<string> {
+  if (token.authorityFingerprint === undefined)
+    throw new HoldfastError(
+      "precondition",
+      "This cluster does not use TLS certificates. Join it with `holdfast node start --trusted-network`.",
+    );
+  return fetchAuthority(token.masterAddresses, token.authorityFingerprint).catch((cause: unknown) => {
+    if (!isOnLoopback(token)) throw cause;
+    const message =
+      "The join token only contains localhost addresses, which this machine cannot reach. Restart the first machine with --advertise-host ADDRESS, and create a new token.";
+    throw new HoldfastError("unavailable", message, { cause });
+  });
 }

@@ -89,6 +89,13 @@ export function writeAddresses(
  * Returns the stored addresses, with each host replaced according to `moved` ("OLD=NEW"). Errors: `invalidArgument`.
  */
 export async function readKnownAddresses(dataPath: string, moved: readonly string[]): Promise<ClusterAddresses> {
+  const move = parseMoves(moved);
+  const { masters = [], gateways = [] } = (await readAddresses(addressesFileOf(dataPath))) ?? {};
+  return { masters: masters.map(({ id, address }) => ({ id, address: move(address) })), gateways };
+}
+
+/** Returns a function that applies `--moved` to a host:port. Errors: `invalidArgument`. */
+export function parseMoves(moved: readonly string[]): (address: string) => string {
   const newHosts = new Map(
     moved.map((pair) => {
       const [, from, to] = /^([\w.:-]+)=([\w.:-]+)$/.exec(pair) ?? [];
@@ -99,12 +106,10 @@ export async function readKnownAddresses(dataPath: string, moved: readonly strin
       );
     }),
   );
-  const { masters = [], gateways = [] } = (await readAddresses(addressesFileOf(dataPath))) ?? {};
-  const move = (address: string): string => {
+  return (address) => {
     const { host, port } = splitAddress(address);
     return joinAddress(newHosts.get(host) ?? host, port);
   };
-  return { masters: masters.map(({ id, address }) => ({ id, address: move(address) })), gateways };
 }
 
 /**

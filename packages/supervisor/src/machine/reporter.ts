@@ -10,6 +10,7 @@ import { spareCopies } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
 import type { Crashes } from "../crashes.ts";
+import type { ManagedDiskKey } from "../encryption/managed-disk-key.ts";
 import type { LeaderLink, MachineReport } from "../leader-link.ts";
 import { repairKeys } from "../protected-files.ts";
 import type { WatchedFiles } from "../watched-files.ts";
@@ -32,6 +33,7 @@ export interface ReporterOptions {
   readonly backups: Backups;
   readonly records: RecoveryRecordStore;
   readonly crashes: Crashes;
+  readonly diskKey: ManagedDiskKey | undefined;
   /** The secret of the join token that was passed to this start, or an empty string. */
   readonly tokenSecret: string;
   /** Whether this machine asks for the gateway role. It stops asking once it has settled (see `isSettled`). */
@@ -114,7 +116,7 @@ export class Reporter {
   }
 
   async #exchange(signal: AbortSignal): Promise<void> {
-    const { dataPath, files, link, roles, backups, crashes } = this.#options;
+    const { dataPath, files, link, roles, backups, crashes, diskKey } = this.#options;
     const { state, shape } = roles;
     const unreported = crashes.unreported(performance.now());
     const runningNodes = this.asksReadiness ? await this.#options.runningNodes?.() : undefined;
@@ -128,6 +130,7 @@ export class Reporter {
       crashes: unreported.crashes,
       readiness: question,
       backupKey: backups.describeKeys(backupKeys),
+      diskKey: diskKey?.describe(await files.remember("confirmedKey", [], () => diskKey.readConfirmedRecipient())),
     };
     let answer = await link.report(report, signal);
     unreported.confirm();
@@ -147,6 +150,7 @@ export class Reporter {
     this.#announceRollback(answer);
     // The copy of the backup key is stored before the machine reports ready, because the next machine may then be lost.
     if (answer.backupKey !== undefined) await backups.keepKeys(backupKeys, answer.backupKey, answer.backupRecipient);
+    await diskKey?.obey(answer.diskKey, answer.backupRecipient);
     this.readiness = runningNodes && { verdict: answer.readiness, haveNodesJoined: !runningNodes.includes(undefined) };
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;
     this.#options.records.onAnswer(

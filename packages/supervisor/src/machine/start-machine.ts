@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, secondMs, splitAddress } from "@holdfast/base";
+import { HoldfastError, joinAddress, secondMs, splitAddress } from "@holdfast/base";
 import { makeFilesPrivate, spareCopies, type EnvironmentSettings } from "@holdfast/runtime/node";
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { saveAuthorityFile } from "@holdfast/trust/node";
@@ -9,6 +9,7 @@ import { Backups } from "../backups/backups.ts";
 import { RecoveryRecordStore } from "../backups/recovery-records.ts";
 import { Crashes, wholeCrash } from "../crashes.ts";
 import type { DataDirectory } from "../data-directory.ts";
+import type { ManagedDiskKey } from "../encryption/managed-disk-key.ts";
 import { restartReasonOf } from "../launcher.ts";
 import { ensurePageBuilt } from "../page-build.ts";
 import { portNamesOf } from "../plan.ts";
@@ -77,7 +78,7 @@ const littleMemoryUploadsHeldBytes = 64 * 1024 * 1024;
  */
 export async function startMachine(
   settings: ClusterSettings,
-  data: DataDirectory & { readonly seeds: Seeds | undefined },
+  data: DataDirectory & { readonly seeds: Seeds | undefined; readonly diskKey: ManagedDiskKey | undefined },
   options: ClusterOptions,
   cleanup: AsyncDisposableStack,
 ): Promise<RunningMachine> {
@@ -110,7 +111,9 @@ export async function startMachine(
   // The masters take their ports first, so that master-1 gets the base port.
   await portRegistry.take(state.masterIds.flatMap((id) => portNamesOf(`master-${id}`)));
   const supervisorAddress = state.isFirst ? `127.0.0.1:${(await portRegistry.take(["supervisor"]))["supervisor"]}` : "";
-  const fixed = { ...shapeOf(settings, data, state, callerDirectory), pagePath, supervisorAddress };
+  const wantedDisks = state.defaults.moreData ?? [];
+  const moreData = (await data.diskKey?.openDisks(wantedDisks)) ?? wantedDisks;
+  const fixed = { ...shapeOf(settings, data, state, callerDirectory), pagePath, supervisorAddress, moreData };
   const crashes = crashesAtStart(data, options);
   const make = createProcessMaker({
     root,
@@ -140,7 +143,7 @@ export async function startMachine(
     ...nodeProcesses.values(),
     ...(roles.gateway ? [roles.gateway] : []),
   ];
-  const parts = { dataPath, roles, nodes, processes, crashes, report, seeds: data.seeds };
+  const parts = { dataPath, roles, nodes, processes, crashes, report, seeds: data.seeds, diskKey: data.diskKey };
   const healthOriginOf = (name: string): string => healthOrigin(settings, portRegistry.portOf(portNamesOf(name)[1]));
   return { roles, processes, healthOriginOf, reporter: await followLeader(settings, parts, moves, cleanup) };
 }
@@ -173,6 +176,9 @@ async function followLeader(
     ...new Set([...roles.masterAddresses, ...tokenAddresses, ...(deps.seeds?.machine.masterAddresses ?? [])]),
   ];
   const link = openLeaderLink(certificate, roles.state.secret, addresses);
+  const isPlainHttp = gatewayUrls(settings).own.startsWith("http:");
+  const gatewayAddress = () => (roles.gateway && isPlainHttp ? joinAddress(settings.host, settings.port) : "");
+  cleanup.use(await deps.diskKey?.announce({ secret: roles.state.secret, addresses, gatewayAddress }));
   const intervalMs = settings.backupIntervalSeconds * secondMs;
   const backups = new Backups({
     dataPath,
@@ -235,7 +241,7 @@ function shapeOf(
   data: DataDirectory,
   state: MachineState,
   callerDirectory: string,
-): Omit<FixedShape, "pagePath" | "supervisorAddress"> {
+): Omit<FixedShape, "pagePath" | "supervisorAddress" | "moreData"> {
   const { host, port, publicUrl, trustedProxies, preset, zone } = settings;
   const { clusterId, chunkSizeBytes } = data.identity;
   return {
@@ -251,7 +257,6 @@ function shapeOf(
     zone,
     innerHost: state.host,
     joinedName: state.isFirst ? "" : state.name,
-    moreData: state.defaults.moreData ?? [],
     noLeaderLease: settings.noLeaderLease,
     gatewayDrainMs: (settings.stopDelaySeconds + settings.stopGraceSeconds) * secondMs,
     // A node holds only one replica of a chunk. The leader raises the factor as more nodes join.
