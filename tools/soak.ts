@@ -55,6 +55,7 @@ const parts: readonly Step[] = [
   tests("spread", "--network", "spread.soak"),
   tests("rolling", "--network", "rolling.soak"),
   tests("memory", "--network", "small-memory.soak"),
+  tests("encryption", "--network", "src/encryption/"),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   tests("compose", "--network", "compose.soak"),

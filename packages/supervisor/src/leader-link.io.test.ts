@@ -28,6 +28,7 @@ it("fetches records from the master that responded to the report, even if the li
     async *fetchLabels() {
       yield create(FetchLabelsResponseSchema, { throughVersionId: 7n });
     },
+    prepareJoin: () => expect.unreachable(),
     fetchBackup: () => expect.unreachable(),
     inviteMachine: () => expect.unreachable(),
     awaitRevocation: () => expect.unreachable(),

@@ -42,7 +42,7 @@ export async function openData(asked: GivenSettings, options: OpenOptions): Prom
     lastReason = reason;
     options.onWaiting(reason);
   };
-  const { encrypt, unlockCommand, moved } = asked.values;
+  const { unlockCommand, moved } = asked.values;
   const masterAddresses = (stored: readonly string[]) => [
     ...stored.map(parseMoves(moved)),
     ...(tokenOf(asked.values)?.masterAddresses ?? []),
@@ -60,7 +60,7 @@ export async function openData(asked: GivenSettings, options: OpenOptions): Prom
   const data = await claimAndJoin(seeds?.asked ?? asked, dataPath, seeds, options);
   seeds?.machine.becomeMember(data.identity.clusterId);
   cleanup.defer(() => data.release());
-  const diskKey = await openDiskKey(dataPath, { isRequired: encrypt, unlocked, report });
+  const diskKey = await openDiskKey(dataPath, unlocked, report);
   const open = cleanup.move();
   return { ...data, seeds, diskKey, release: () => open.disposeAsync() };
 }

@@ -6,7 +6,7 @@ import { HoldfastError } from "@holdfast/base";
 import type { PrepareJoinResponse } from "@holdfast/proto/machines/v1/machines";
 import { findLockedFolder, refuseConverting } from "@holdfast/runtime/node";
 import { hasIdentity } from "../data-directory.ts";
-import { hasDiskKeyFile, mayHaveDiskKey } from "./file-names.ts";
+import { hasDiskKeyFile, hasUnlockFiles, mayHaveDiskKey } from "./file-names.ts";
 import type { ManagedDiskKey } from "./managed-disk-key.ts";
 import type { NewFolderOptions } from "./new-folder.ts";
 import type { Unlocked, UnlockOptions } from "./unlock-at-start.ts";
@@ -29,6 +29,11 @@ export async function encryptIfRequired(
 ): Promise<void> {
   const { encrypt, noEncrypt, restore } = options.settings;
   refuseConverting(dataPath);
+  if (hasIdentity(dataPath) && encrypt && !hasUnlockFiles(dataPath) && !hasDiskKeyFile(dataPath))
+    throw new HoldfastError(
+      "precondition",
+      `--encrypt is set, but ${dataPath} already contains data that Holdfast has not encrypted. Nothing was changed. To encrypt it, run: holdfast encrypt --data ${dataPath}`,
+    );
   if (hasIdentity(dataPath) || noEncrypt) return;
   if (hasDiskKeyFile(dataPath)) {
     if (restore === "" || askCluster !== undefined) return;
@@ -45,23 +50,15 @@ export async function encryptIfRequired(
 }
 
 /**
- * Opens the disk key, if Holdfast manages one. Call it while the data folder is locked for this process, so that
- * `holdfast encrypt` cannot begin in between. Throws `precondition` if `isRequired` and there is no key.
+ * Opens the disk key, if Holdfast manages one. Call it while this process holds the data folder's lock, so that
+ * `holdfast encrypt` cannot begin in between. Errors: `precondition`.
  */
 export async function openDiskKey(
   dataPath: string,
-  options: {
-    readonly isRequired: boolean;
-    readonly unlocked: Unlocked | undefined;
-    readonly report: (line: string) => void;
-  },
+  unlocked: Unlocked | undefined,
+  report: (line: string) => void,
 ): Promise<ManagedDiskKey | undefined> {
   refuseConverting(dataPath);
-  const loaded = mayHaveDiskKey(dataPath) ? await import("./managed-disk-key.ts") : undefined;
-  const diskKey = await loaded?.ManagedDiskKey.open(dataPath, options.unlocked, options.report);
-  if (diskKey !== undefined || !options.isRequired) return diskKey;
-  throw new HoldfastError(
-    "precondition",
-    `--encrypt is set, but ${dataPath} already contains data that Holdfast has not encrypted. Nothing was changed. To encrypt it, run: holdfast encrypt --data ${dataPath}`,
-  );
+  if (!mayHaveDiskKey(dataPath)) return undefined;
+  return (await import("./managed-disk-key.ts")).ManagedDiskKey.open(dataPath, unlocked, report);
 }

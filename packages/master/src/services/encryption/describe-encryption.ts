@@ -1,5 +1,4 @@
 /** The encryption of the cluster and of each machine, as the overview shows it. */
-import { create } from "@bufbuild/protobuf";
 import { backupKeyIdOf } from "@holdfast/base";
 import {
   ClusterEncryptionSchema,
@@ -9,6 +8,7 @@ import {
   type WaitingMachine,
 } from "@holdfast/proto/encryption/v1/encryption";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
+import { messageOf } from "@holdfast/proto/plain";
 import {
   encryptionOf,
   hasUnlockSecret,
@@ -33,11 +33,11 @@ export interface EncryptionView {
 export function viewEncryption(tables: TableReader, unlocks: UnlockObserver): EncryptionView {
   const { mode, limitMs } = readEncryptionSettings(tables);
   return {
-    cluster: create(ClusterEncryptionSchema, {
+    cluster: messageOf(ClusterEncryptionSchema, {
       isInUse: isEncryptionInUse(tables),
       areAllEncrypted: readEncryptionStatus(tables).areAllEncrypted,
-      unattended: { mode, limitMs: BigInt(limitMs) },
-      waiting: listWaitingMachines(tables, unlocks),
+      unattended: { mode, limitMs },
+      waiting: readWaiting(tables, unlocks),
     }),
     isBackupKeyConfirmed: isBackupKeyConfirmed(tables),
     revoked: listAllMachines(tables).flatMap(({ machineId, name }) => {
@@ -52,24 +52,26 @@ export function withEncryption(tables: TableReader, machine: Machine): Machine {
   const { machineId, condition } = machine;
   const { protection, hasDiskKey, backupKeyIds, lastUnlockedAtMs } = encryptionOf(tables, machineId);
   const recipient = tables.get(backupKeyTable, [])?.recipient;
-  const encryption = create(MachineEncryptionSchema, {
+  const encryption = messageOf(MachineEncryptionSchema, {
     // The tables do not record machines that have never been encrypted.
     protection: condition?.encryption?.protection ?? protection,
     hasDiskKey,
     hasUnlockSecret: hasUnlockSecret(tables, machineId),
     needsOldBackupKey: hasDiskKey && recipient !== undefined && !backupKeyIds.includes(backupKeyIdOf(recipient)),
-    lastUnlockedAtMs: BigInt(lastUnlockedAtMs),
+    lastUnlockedAtMs,
   });
   return { ...machine, encryption };
 }
 
 /** Lists the machines that this master would unlock after an approval. */
 export function listWaitingMachines(tables: TableReader, unlocks: UnlockObserver): WaitingMachine[] {
-  return unlocks.listWaiting().flatMap(({ machineId, address, waitingMs }) => {
-    const row = listMachines(tables).find((each) => each.machineId === machineId);
-    if (row === undefined || !hasUnlockSecret(tables, machineId)) return [];
-    const { offlineMs } = unlocks.presenceOf(machineId);
-    const times = { waitingMs: BigInt(waitingMs), offlineMs: offlineMs === undefined ? undefined : BigInt(offlineMs) };
-    return [create(WaitingMachineSchema, { machineId, name: row.name, address, lastHost: row.host, ...times })];
+  return readWaiting(tables, unlocks).map((waiting) => messageOf(WaitingMachineSchema, waiting));
+}
+
+function readWaiting(tables: TableReader, unlocks: UnlockObserver) {
+  return unlocks.listWaiting().flatMap((request) => {
+    const row = listMachines(tables).find(({ machineId }) => machineId === request.machineId);
+    if (row === undefined || !hasUnlockSecret(tables, row.machineId)) return [];
+    return [{ ...request, name: row.name, lastHost: row.host, offlineMs: unlocks.presenceOf(row.machineId).offlineMs }];
   });
 }

@@ -7,6 +7,7 @@ import {
   UnlockOutcome,
   UnlockRecordService,
 } from "@holdfast/proto/encryption/v1/encryption";
+import { messageOf } from "@holdfast/proto/plain";
 import { serve, type Network, type ServedService } from "@holdfast/rpc";
 import type { Clock, Timers } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
@@ -98,7 +99,7 @@ export class UnlockRecorder {
     const { leadership, network } = this.#options;
     if (leadership.isReady()) return this.#submit(note).then(() => true);
     if (leadership.leaderAddress() === "") return false;
-    const request = create(RecordUnlockRequestSchema, { ...note, ageMs: BigInt(note.ageMs) });
+    const request = messageOf(RecordUnlockRequestSchema, note);
     const call = { timeoutMs: callTimeoutMs, signal: this.#stopping.signal };
     await network.client(UnlockRecordService, leadership.leaderAddress()).recordUnlock(request, call);
     return true;
@@ -112,6 +113,6 @@ export class UnlockRecorder {
   }
 }
 
-function nameOf(outcome: UnlockOutcome): string {
+function nameOf(outcome: number): string {
   return Object.entries(UnlockOutcome).find(([, value]) => value === outcome)?.[0] ?? "";
 }

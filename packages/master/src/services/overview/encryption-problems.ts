@@ -120,7 +120,7 @@ function* checkRevokedSecrets({ machines, status }: OverviewInput, { revoked }: 
         (master) =>
           masterIds.includes(master.masterId) &&
           (isResponding(master)
-            ? master.lagEntries > 0n && master.appliedIndex < index
+            ? (master.lagEntries ?? 0n) > 0n && master.appliedIndex < index
             : deadSinceMs !== 0n && deadSinceMs <= atMs + offlineDelayMs),
       );
     const holders = machines.filter((machine) => machine.name !== name && hasMissed(machine));

@@ -14,14 +14,14 @@ const limitMsMax = 30 * dayMs;
 const sameUnlockMs = 5 * secondMs;
 /** A machine that is not let in keeps asking. The timeline repeats the same warning at most this often. */
 const sameWarningMs = 10 * minuteMs;
-const unlockingOutcomes: readonly UnlockOutcome[] = [
+const unlockingOutcomes: readonly number[] = [
   UnlockOutcome.UNATTENDED,
   UnlockOutcome.AFTER_APPROVAL,
   UnlockOutcome.WITH_BACKUP_KEY,
 ];
 
-/** Whether an outcome means that the machine was unlocked. */
-export function isUnlocking(outcome: UnlockOutcome): boolean {
+/** Whether a value of `UnlockOutcome` means that the machine was unlocked. */
+export function isUnlocking(outcome: number): boolean {
   return unlockingOutcomes.includes(outcome);
 }
 
@@ -46,7 +46,7 @@ export function eventsOfEncryptionReport(
   const [hasDiskKey, backupKeyIds] = [diskKey !== undefined, diskKey?.backupKeyIds ?? []];
   const matters = hasDiskKey || before.hasDiskKey || isEncrypted(protection) || isEncrypted(before.protection);
   const isSame =
-    before.protection === (protection as number) &&
+    before.protection === protection &&
     before.hasDiskKey === hasDiskKey &&
     before.backupKeyIds.join() === backupKeyIds.join();
   const events: DomainEvent[] = [];
@@ -79,7 +79,7 @@ export function decideUnlockNote(tables: TableReader, note: UnlockNote, atMs: nu
 function eventsOfNote(tables: TableReader, note: UnlockNote, atMs: number): readonly DomainEvent[] {
   const { notedOutcome, notedAddress, notedAtMs } = encryptionOf(tables, note.machineId);
   const ageMs = Math.min(note.ageMs, atMs);
-  const isSameKind = notedOutcome === (note.outcome as number) || [notedOutcome, note.outcome].every(isUnlocking);
+  const isSameKind = notedOutcome === note.outcome || [notedOutcome, note.outcome].every(isUnlocking);
   const windowMs = isUnlocking(note.outcome) ? sameUnlockMs : sameWarningMs;
   const isRepeated = isSameKind && notedAddress === note.address && Math.abs(atMs - ageMs - notedAtMs) <= windowMs;
   return isRepeated ? [] : [{ ...note, ageMs, kind: "unlockNoted" }];

@@ -24,13 +24,13 @@ import {
 /** If an unlock is recorded more than this long after it happened, the timeline also states the delay. */
 const noteDelayMs = 15_000;
 
-const protectionWords: Readonly<Partial<Record<Protection, string>>> = {
+const protectionWords: Readonly<Record<number, string>> = {
   [Protection.HOLDFAST]: "is encrypted by Holdfast",
   [Protection.DM_CRYPT]: "is on dm-crypt",
   [Protection.NOT_ENCRYPTED]: "is not encrypted",
 };
 
-const outcomeWords: Readonly<Partial<Record<UnlockOutcome, string>>> = {
+const outcomeWords: Readonly<Record<number, string>> = {
   [UnlockOutcome.UNATTENDED]: "was unlocked automatically",
   [UnlockOutcome.AFTER_APPROVAL]: "was unlocked after approval",
   [UnlockOutcome.WITH_BACKUP_KEY]: "was unlocked with the backup key",

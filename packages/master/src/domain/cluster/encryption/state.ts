@@ -140,7 +140,7 @@ export function isBackupKeySaved(tables: TableReader): boolean {
 }
 
 /** Whether a value of `Protection` means that the data is encrypted. */
-export function isEncrypted(protection: Protection): boolean {
+export function isEncrypted(protection: number): boolean {
   return protection === Protection.HOLDFAST || protection === Protection.DM_CRYPT;
 }
 
