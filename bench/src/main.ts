@@ -3,6 +3,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { measureAppPasswords } from "./accounts/app-passwords.ts";
 import { measureMetadataSize } from "./versus/metadata-size.ts";
+import { measureEncryption } from "./files/encryption.ts";
 import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
@@ -38,6 +39,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
   tracing: () => measureTracing(versusOptions()).then(() => []),
   "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
+  encryption: ({ gibibytes }) => measureEncryption(gibibytes, Math.ceil(numberOf(values.runs, "runs"))),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
   "real-input": (options) =>
     withCluster(
@@ -127,7 +129,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "tracing", "search-inside", "webdav" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "webdav" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --minio PATH, --garage PATH, --weed PATH
@@ -148,7 +150,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
   --dav-files N       files that "webdav" lists and copies (10000), which needs apache2-bin and rclone; it also takes --runs
   --rclone PATH       the rclone of "webdav"; before 1.63 it sends 100 requests a second at most
   --no-copies         "webdav" only lists
-  --gib N             size of the file of "transfer" (1)
+  --gib N             size of the file of "transfer", and of the uploads of "encryption", which needs root and also takes --runs (1)
   --files N           files of each kind of "small-files" (3000)
   --entries N         entries of "search" (1000000)
   --documents N       documents of "search-inside" (100000)
@@ -269,7 +271,7 @@ const options: BenchOptions = {
  * These benchmarks run only when requested by name, because they need minutes of time, gigabytes of space or other
  * programs.
  */
-const rare = ["noisy-neighbour", "scale", "tracing", "search-inside", "webdav", "second-sync"];
+const rare = ["noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "webdav", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {

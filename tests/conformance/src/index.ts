@@ -14,7 +14,7 @@ export {
   withoutWaits,
 } from "./local-cluster.ts";
 export type { LocalCluster, LocalClusterOptions, StartedSupervisor } from "./local-cluster.ts";
-export { LoopDisk, loopDiskMissing } from "./loop-disk.ts";
+export { LoopDisk, loopDiskMissing, testBackupKey } from "./loop-disk.ts";
 export { percentile, spread } from "./percentile.ts";
 export { readMetric } from "./read-metric.ts";
 export { isComplete, untilShown } from "./seeded-machines.ts";

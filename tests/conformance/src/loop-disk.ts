@@ -10,6 +10,9 @@ const run = promisify(execFile);
 /** EXT4_IOC_SHUTDOWN, and its flag that discards everything that is not on the disk yet. */
 const shutDown = { request: 0x8004587dn, withoutFlush: 2 };
 
+/** A backup key that protects nothing but test data. */
+export const testBackupKey = "AGE-SECRET-KEY-1PV0UEUFPGEGVTFRTU8FWACPQ4T7R9UWR924G8VUX60JQPY5A8PEQ0DX8WD";
+
 /** Returns why this machine cannot provide a `LoopDisk`, or undefined if it can. */
 export function loopDiskMissing(): string | undefined {
   if (process.getuid?.() !== 0) return "needs root";

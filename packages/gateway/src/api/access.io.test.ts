@@ -103,6 +103,13 @@ test("only administrators may collect the machines' diagnostics", () => {
   expect(permissionOfMethod("/holdfast.support.v1.SupportService/CollectDiagnostics", undefined)).toBe("administrator");
 });
 
+test("requests that could unlock a stolen machine require the password again, but a refusal does not", () => {
+  const needs = ["ApproveUnlock", "SetUnattendedUnlock", "RefuseUnlock"].map((name) =>
+    permissionOfMethod(`/holdfast.encryption.v1.EncryptionService/${name}`, undefined),
+  );
+  expect(needs).toEqual(["confirmedAdministrator", "confirmedAdministrator", "administrator"]);
+});
+
 test("giving up lost files and freeing orphaned chunks require the password again", () => {
   const needs = ["GiveUp", "FreeOrphans"].map((name) =>
     permissionOfMethod(`/holdfast.fsck.v1.FsckService/${name}`, undefined),

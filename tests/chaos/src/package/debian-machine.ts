@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { waitFor } from "@holdfast/tests-conformance";
+import { waitFor, type LoopDisk } from "@holdfast/tests-conformance";
 import { hasCommand, runCommand } from "../cluster/run-command.ts";
 
 /** The result of `debootstrap`, which is kept between runs because it takes minutes to create. */
@@ -29,7 +29,8 @@ export class DebianMachine {
     this.#root = root;
   }
 
-  static async create(cleanup: AsyncDisposableStack): Promise<DebianMachine> {
+  /** With a `disk`, the machine's root folder is on that disk. */
+  static async create(cleanup: AsyncDisposableStack, disk?: LoopDisk): Promise<DebianMachine> {
     const folder = cleanup.adopt(await mkdtemp(path.join(tmpdir(), "holdfast-debian-")), (made) =>
       rm(made, { recursive: true }),
     );
@@ -39,7 +40,7 @@ export class DebianMachine {
       await runCommand(["debootstrap", "--variant=minbase", included, "bookworm", path.join(folder, "base")]);
       await rename(path.join(folder, "base"), baseFolder);
     }
-    const machine = new DebianMachine(path.join(folder, path.basename(folder)));
+    const machine = new DebianMachine(path.join(disk?.path ?? folder, path.basename(folder)));
     await runCommand(["cp", "--archive", baseFolder, machine.#root]);
     cleanup.defer(() => machine.shutDown());
     await machine.boot();

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { cp, mkdir, readdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { testUser, waitFor } from "@holdfast/tests-conformance";
+import { LoopDisk, loopDiskMissing, testBackupKey, testUser, waitFor } from "@holdfast/tests-conformance";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DebianMachine, debianMachineMissing } from "./debian-machine.ts";
 
@@ -12,11 +12,12 @@ const origin = "http://127.0.0.1:8080";
 const configFile = "/etc/holdfast/holdfast.conf";
 const minutes = (count: number): number => count * 60_000;
 
-const missing = await debianMachineMissing();
+const missing = (await debianMachineMissing()) ?? loopDiskMissing();
 if (missing !== undefined) process.stdout.write(`skipped: the Debian package ${missing}\n`);
 
 const cleanup = new AsyncDisposableStack();
 let machine: DebianMachine;
+let disk: LoopDisk;
 
 /** Builds the package into a folder of the machine. `environment` and `words` change its version. */
 async function buildPackage(folder: string, environment: NodeJS.ProcessEnv, ...words: readonly string[]) {
@@ -77,7 +78,8 @@ async function expectFilesIntact(): Promise<void> {
 
 describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(6) }, () => {
   beforeAll(async () => {
-    machine = await DebianMachine.create(cleanup);
+    disk = cleanup.use(await LoopDisk.create({ sizeBytes: 8e9 }));
+    machine = await DebianMachine.create(cleanup, disk);
     const previous = process.env["HOLDFAST_PREVIOUS_PACKAGE"];
     // Without a real earlier package, the same sources stand in for it, with an earlier time and another commit.
     if (previous === undefined) await buildPackage("root/old", { SOURCE_DATE_EPOCH: "1" }, "--commit", "0".repeat(40));
@@ -244,5 +246,24 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     expect(await journal()).toContain("create a key: /opt/holdfast/bin/holdfast s3-key create");
     await machine.run("ln -s /opt/holdfast/bin/holdfast /usr/local/bin; systemd-analyze verify holdfast.service");
     await expectFilesIntact();
+  });
+
+  test("encrypts its data folder, waits after a reboot without failing, and keeps its key files in a purge", async () => {
+    await machine.run(`systemctl disable --now holdfast; rm /etc/systemd/system/holdfast.service /usr/local/bin/holdfast
+      dpkg --install new/*.deb; cp /var/lib/holdfast/backup.key saved.key; holdfast encrypt --key-file saved.key`);
+    expect(await machine.run("find /var/lib/holdfast* ! -user holdfast -o -name backup.key")).toBe("");
+    await untilReadyAfter("systemctl enable --now holdfast");
+    await machine.shutDown();
+    await disk.reboot();
+    await machine.boot();
+    await waitFor("the lock", async () => (await journal()).includes("Locked: waiting for another machine"));
+    await expect(machine.run(`echo ${testBackupKey} | holdfast unlock`)).rejects.toThrow("does not unlock");
+    expect([await property("ActiveState"), await property("NRestarts")]).toEqual(["active", "0"]);
+    await untilReadyAfter("holdfast unlock <saved.key");
+    await expectFilesIntact();
+    const encryption = await machine.run("holdfast admin encryption");
+    expect(encryption).toMatch(/encrypted by Holdfast +masters or backup key/);
+    expect(encryption).not.toMatch(/Core dumps|needs attention/);
+    await machine.run("dpkg --purge holdfast; test -e /var/lib/holdfast.unlock/disk-key.json");
   });
 });

@@ -3,11 +3,11 @@ import { onTestFailed, onTestFinished } from "vitest";
 import { CommandLine, type CommandResult, type RunOptions } from "../command-line.ts";
 import { clusterBasePort, freePort } from "../free-port.ts";
 import { runSupervisor, smallestCluster, type LocalClusterOptions, type StartedSupervisor } from "../local-cluster.ts";
-import { LoopDisk, loopDiskMissing } from "../loop-disk.ts";
+import { LoopDisk, loopDiskMissing, testBackupKey } from "../loop-disk.ts";
 import { waitFor } from "../wait-for.ts";
 
 /** Two backup keys that protect nothing but test data. */
-export const backupKey = "AGE-SECRET-KEY-1PV0UEUFPGEGVTFRTU8FWACPQ4T7R9UWR924G8VUX60JQPY5A8PEQ0DX8WD";
+export const backupKey = testBackupKey;
 export const otherKey = "AGE-SECRET-KEY-1PSRTNLUQJC7NYCZLEHAJML9E0LYK4NZ8GJNYNDCAKQ7DR2R565YSCZLQEL";
 
 export const ready = "Holdfast is ready";
