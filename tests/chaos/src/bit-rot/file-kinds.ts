@@ -54,7 +54,8 @@ const pemBody = /\n([A-Za-z0-9+/]{64})(?=\n)/;
 
 /**
  * Every kind of file that Holdfast stores (docs/reference/formats/data-directory.md). The sweep fails if it finds a
- * file of any other kind.
+ * file of any other kind. The key files of an encrypted machine need a loop device, so they are damaged by
+ * `npm run soak -- encryption` instead.
  */
 export const fileKinds: readonly FileKind[] = [
   { name: "raft-log", pattern: /^master-\d+\/raft\/log-[0-9a-f]{16}$/, afterSnapshot: "also" },

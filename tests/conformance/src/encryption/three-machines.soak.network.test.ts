@@ -9,7 +9,7 @@ import { freePorts } from "../free-port.ts";
 import { runSupervisor, testUser } from "../local-cluster.ts";
 import { isComplete, prepareSeededMachines, untilShown } from "../seeded-machines.ts";
 import { waitFor } from "../wait-for.ts";
-import { backupKey, createDisk, locked, onLoopDisks, ready, SingleMachine, untilPrinted } from "./encrypted-machine.ts";
+import { backupKey, createDisk, onLoopDisks, ready, SingleMachine, untilPrinted } from "./encrypted-machine.ts";
 
 const three = ["m1", "m2", "m3"];
 const byOthers = "Unlocked by another machine.";
@@ -69,8 +69,7 @@ test("machines unlock each other, even without a leader, and need one key after 
 
   for (const number of [1, 2]) await cutPower(number);
   for (const number of [1, 2, 3]) start(number);
-  for (const number of [1, 2, 3])
-    await machines.untilPrinted(number, `${locked} \`npx holdfast unlock\`. No master is reachable.`);
+  for (const number of [1, 2, 3]) await machines.untilPrinted(number, "holdfast unlock`. No master is reachable.");
   const unlocking = ["unlock", "--data", dataPath(2), "--json", "--wait", "2m"];
   expect((await holdfast.ok(unlocking, { input: backupKey })).json()).toMatchObject({ wasLocked: true, approved: [] });
   for (const number of [1, 3]) await machines.untilPrinted(number, "An administrator can approve this machine");
