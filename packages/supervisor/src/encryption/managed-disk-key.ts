@@ -86,7 +86,7 @@ export class ManagedDiskKey {
     if (records[0].kind === "folder") opened.#folders.push(dataPath);
     const temporaryFolder = path.join(dataPath, "run", "tmp");
     await rm(temporaryFolder, { recursive: true, force: true });
-    await mkdir(temporaryFolder, { mode: 0o700 });
+    await mkdir(temporaryFolder, { recursive: true, mode: 0o700 });
     process.env["TMPDIR"] = temporaryFolder;
     return opened;
   }

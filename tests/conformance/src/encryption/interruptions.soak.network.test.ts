@@ -94,7 +94,6 @@ test(
         () => false,
       );
     expect((await machine.run(["encrypt"], { input: backupKey })).code).toBe(0);
-    await mkdir(path.join(dataPath, "run"));
     const script = path.join(import.meta.dirname, "change-backup-key.ts");
     let [oldKey, newKey] = [backupKey, otherKey];
     for (let count = 1, isKilled = true; isKilled; count++, [oldKey, newKey] = [newKey, oldKey]) {

@@ -48,7 +48,7 @@ async function useEveryFeature(machine: SingleMachine, profile: string): Promise
     ["user", "invite", `${mark}@example.org`],
     ["share", "link", `/${mark}.avif`],
     ["app-password", "create", mark],
-    ["s3-key", "create", mark],
+    ["s3-key", "create", `${mark}-s3`],
     ["rm", "/plain.txt"],
   ])
     await holdfast.ok(words);
