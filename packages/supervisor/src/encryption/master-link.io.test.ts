@@ -20,10 +20,13 @@ test.each([
   const { certificate = "", privateKey } =
     issueOwnCredentials(authority, { clusterId, role, id: "1" }, issuedAtMs).own ?? {};
   let callCount = 0;
-  await using server = createSecureServer({ cert: certificate, key: privateKey }).on("stream", (stream) => {
-    callCount++;
-    stream.respond({ "content-type": "application/grpc", "grpc-status": "14" }, { endStream: true });
-  });
+  await using server = createSecureServer({ cert: certificate, key: privateKey }).on(
+    "request",
+    (_request, { stream }) => {
+      callCount++;
+      stream.respond({ "content-type": "application/grpc", "grpc-status": "14" }, { endStream: true });
+    },
+  );
   await once(server.listen(0, "127.0.0.1"), "listening");
   await using link = openMasterLink(own.certificate);
   const request = create(RequestUnlockRequestSchema, { tokens: [new Uint8Array(32)] });
