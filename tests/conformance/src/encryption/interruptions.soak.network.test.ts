@@ -7,6 +7,7 @@ import path from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { addFolderKey, requireUnlocked } from "../../../../packages/runtime/src/node/index.ts";
+import { convertMachine } from "../../../../packages/supervisor/src/encryption/convert.ts";
 import { openWithBackupKey, parseBackupKey } from "../../../../packages/supervisor/src/encryption/disk-key.ts";
 import { KeyStore } from "../../../../packages/supervisor/src/encryption/key-store.ts";
 import { signIn } from "../edge-client.ts";
@@ -68,7 +69,8 @@ test("holdfast encrypt loses no file, whichever step a crash or a power cut inte
         existsSync(path.join(dataPath, "backup.key")) && !existsSync(`${dataPath}.unlock/disk-key.json`);
       const isFinished = !isUntouched && !existsSync(`${dataPath}.unlock/converting.json`);
       if (!isUntouched && !isFinished) expect(() => requireUnlocked(dataPath)).toThrow("has not finished");
-      if (!isFinished) await runUntilSync(0, encryptScript, request);
+      const rest = { isVolume: false, source: { dataPath, keyFile }, report: () => {}, onProgress: () => {} };
+      if (!isFinished) await convertMachine({ dataPath, moreData: [morePath], ...rest });
       await disk.cutPower();
       for (const folder of [dataPath, morePath]) expect(() => requireUnlocked(folder)).toThrow("encrypted and locked");
       await unlock(morePath, backupKey);
