@@ -36,6 +36,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "wire",
     "event-codec",
     "application",
+    "catalogue",
     "projections",
     "observed",
     "audit",

@@ -9,11 +9,10 @@ import {
 import { chunkAvailability, worstAvailability } from "../../domain/cluster/chunks/availability.ts";
 import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
 import { unreadableToWire } from "../../domain/files/tree/entry-message.ts";
-import { isTrashedItself } from "../../domain/files/tree/entry-record.ts";
-import { parseHiddenKey } from "../../domain/files/tree/hidden-set.ts";
-import { lineageOf, type NumberedEntry } from "../../domain/files/tree/lookup.ts";
-import { ownerOf, resolveOwnerId } from "../../domain/files/tree/new-owners.ts";
+import { lineageOf } from "../../domain/files/tree/lookup.ts";
+import { resolveOwnerId } from "../../domain/files/tree/new-owners.ts";
 import { isCancelled, uploadTable } from "../../domain/files/tree/upload-tables.ts";
+import { pathOf, placeOfVersion } from "../../domain/files/tree/version-place.ts";
 import { readVersion } from "../../domain/files/tree/versions.ts";
 import { userName } from "../../domain/kernel/users.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
@@ -39,17 +38,16 @@ export function* describeVersion(
   }
   if (firstUnreadable.get(versionId) !== chunkId) return [];
   const availability = yield* worstAvailability(tables, version.chunkIds);
-  const lineage = lineageOf(tables, version.entryId);
-  const [entry] = lineage;
-  if (entry === undefined || availability === "readable") return [];
+  const place = placeOfVersion(tables, versionId, version);
+  if (place === undefined || availability === "readable") return [];
   return [
     create(UnreadableVersionSchema, {
       entryId: BigInt(version.entryId),
       versionId: BigInt(versionId),
-      ownerEmail: userName(tables, ownerOf(tables, entry)),
-      path: pathOf([{ name: entry.hiddenKey ? parseHiddenKey(entry.hiddenKey).key : entry.name }, ...lineage.slice(1)]),
-      isInTrash: isTrashedItself(lineage.at(-1) ?? entry),
-      isCurrent: entry.versionId === versionId && entry.hiddenKey === undefined,
+      ownerEmail: place.ownerName,
+      path: place.path,
+      isInTrash: place.isInTrash,
+      isCurrent: place.isCurrent,
       sizeBytes: BigInt(version.sizeBytes),
       unreadable: unreadableToWire[availability],
     }),
@@ -72,9 +70,4 @@ export function describeUpload(tables: TableReader, chunkId: number): readonly U
       chunkId: BigInt(chunkId),
     }),
   ];
-}
-
-function pathOf(lineage: readonly Pick<NumberedEntry, "name">[]): string {
-  const names = lineage.map(({ name }) => name).filter((name) => name !== "");
-  return `/${names.toReversed().join("/")}`;
 }

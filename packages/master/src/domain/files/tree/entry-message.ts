@@ -101,7 +101,8 @@ export const unreadableToWire: Readonly<Record<Availability, Unreadable>> = {
   lost: Unreadable.LOST,
 };
 
-function arrivalOf(tables: TableReader, entry: EntryRecord): number {
+/** Returns the time at which a folder was created, or at which a file's current version was stored. */
+export function arrivalOf(tables: TableReader, entry: EntryRecord): number {
   return arrivalInRow(entry) ?? readVersion(tables, entry.versionId)?.createdAtMs ?? entry.createdAtMs;
 }
 
