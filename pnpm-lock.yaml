@@ -431,6 +431,9 @@ importers:
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../observability
+      '@holdfast/offsite':
+        specifier: workspace:*
+        version: link:../offsite
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../proto
@@ -488,9 +491,15 @@ importers:
       '@holdfast/i18n':
         specifier: workspace:*
         version: link:../i18n
+      '@holdfast/master':
+        specifier: workspace:*
+        version: link:../master
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../observability
+      '@holdfast/offsite':
+        specifier: workspace:*
+        version: link:../offsite
       '@holdfast/previews':
         specifier: workspace:*
         version: link:../previews
@@ -512,6 +521,9 @@ importers:
       acme-client:
         specifier: 'catalog:'
         version: 5.4.0
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
       jose:
         specifier: 'catalog:'
         version: 6.3.1

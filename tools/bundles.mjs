@@ -19,6 +19,7 @@ const otherSources = {
   recovery: "master/src/recovery/main.ts",
   init: "supervisor/src/seeds/main.ts",
   encryption: "supervisor/src/encryption/main.ts",
+  "offsite-job": "gateway/src/offsite/node/main.ts",
   "connection-thread": "rpc/src/node/threads/main.ts",
 };
 const sourceOf = (name) => path.join(root, "packages", otherSources[name] ?? `${name}/src/main.ts`);
@@ -38,6 +39,7 @@ export const programs = [
   "init",
   "encryption",
   "connection-thread",
+  "offsite-job",
 ].map((name) => ({
   source: sourceOf(name),
   leavesLibraries: name === "previews",

@@ -17,12 +17,19 @@ groups:
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.subject }}: see holdfast admin health"
       - alert: HoldfastWarning
-        expr: max by (kind, subject) (holdfast_cluster_problem{severity="warning"})
+        expr: max by (kind, subject) (holdfast_cluster_problem{severity="warning", kind!="offsite_overdue"})
         for: 15m
         keep_firing_for: 2m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.subject }}: see holdfast admin health"
+      - alert: HoldfastOffsiteBackupOverdue
+        expr: max by (target) (holdfast_offsite_overdue) == 1
+        for: 15m
+        keep_firing_for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The off-site backup to {{ $labels.target }} is overdue: see holdfast admin offsite ls"
       - alert: HoldfastNoSpareMachine
         expr: max(holdfast_cluster_can_lose_any_machine) == 0 and count(max by (machine) (holdfast_machine_up)) >= 3
         for: 1h

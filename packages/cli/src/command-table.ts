@@ -21,6 +21,14 @@ import {
 } from "./commands/admin-node-command.ts";
 import { adminNodeReplace } from "./commands/admin-node-replace.ts";
 import { adminNodeLabel, adminNodeLs, adminNodeShow, adminNodeStart, adminNodeStop } from "./commands/admin-node.ts";
+import {
+  adminOffsiteCancel,
+  adminOffsitePrune,
+  adminOffsiteRun,
+  adminOffsiteVerify,
+} from "./commands/admin-offsite-jobs.ts";
+import { adminOffsiteLs, adminOffsiteSnapshots } from "./commands/admin-offsite-list.ts";
+import { adminOffsiteAdd, adminOffsiteChange, adminOffsiteResume, adminOffsiteRm } from "./commands/admin-offsite.ts";
 import { adminHealth, adminMetricsToken, adminStatus } from "./commands/admin-status.ts";
 import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
 import {
@@ -172,6 +180,22 @@ export const commandGroups: readonly CommandGroup[] = [
       adminTrash,
       adminMaxRetention,
       adminChunk,
+    ],
+  },
+  {
+    title: "Off-site backups",
+    isForAdministrators: true,
+    commands: [
+      adminOffsiteAdd,
+      adminOffsiteRun,
+      adminOffsiteLs,
+      adminOffsiteSnapshots,
+      adminOffsiteVerify,
+      adminOffsitePrune,
+      adminOffsiteCancel,
+      adminOffsiteChange,
+      adminOffsiteResume,
+      adminOffsiteRm,
     ],
   },
   {

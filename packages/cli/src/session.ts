@@ -7,6 +7,7 @@ import { AdminService, DriveService, SecurityService, SessionService } from "@ho
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
@@ -37,6 +38,7 @@ export interface Session {
   readonly devices: Client<typeof DeviceService>;
   readonly admin: Client<typeof AdminService>;
   readonly overview: Client<typeof OverviewService>;
+  readonly offsite: Client<typeof OffsiteService>;
   readonly fsck: Client<typeof FsckService>;
   readonly fleet: Client<typeof FleetQueryService>;
 }
@@ -71,6 +73,7 @@ export async function openSession(): Promise<Session> {
     devices: edgeClient(DeviceService, profile),
     admin: edgeClient(AdminService, profile),
     overview: edgeClient(OverviewService, profile),
+    offsite: edgeClient(OffsiteService, profile),
     fsck: edgeClient(FsckService, profile),
     fleet: edgeClient(FleetQueryService, profile),
   };

@@ -60,6 +60,8 @@ export interface WantedChunk {
    * extent, so that the client can verify it.
    */
   readonly isFromQuarantine?: boolean;
+  /** Whether the read has the priority of repair, so that the node slows it down while clients are using that node. */
+  readonly isBackground?: boolean;
 }
 
 /** The data of a chunk, split into the frames in which it arrived. */
@@ -166,12 +168,12 @@ class HedgedRead {
   }
 
   async #fetch(place: ChunkPlace, signal: AbortSignal, ongoing: OngoingRead): Promise<ChunkFrames> {
-    const { layout, read, isFromQuarantine = false } = this.#wanted;
+    const { layout, read, isFromQuarantine = false, isBackground = false } = this.#wanted;
     const { requestId, span } = this.#scope;
     const call = { signal, requestId, span, timeoutMs: this.#options.limits.tryTimeoutMs };
     const onFirstByte = (): void => this.#noteFirstByte(place, ongoing);
     if (read.isWhole && !isFromQuarantine) {
-      const bytes = await (read.lengthBytes <= smallExtentBytesMax
+      const bytes = await (read.lengthBytes <= smallExtentBytesMax && !isBackground
         ? this.#fetchSmall(place, call, ongoing)
         : this.#fetchLocal(place, call, onFirstByte));
       // If the checksum does not match, read the replica again as a stream. The node verifies a stream itself, so it
@@ -200,18 +202,18 @@ class HedgedRead {
     call: ReadCall,
     onFirstByte: () => void,
   ): Promise<UnverifiedBytes | undefined> {
-    const { clusterId, layout } = this.#wanted;
+    const { clusterId, layout, isBackground = false } = this.#wanted;
     const { chunkId, generation, offsetBytes, lengthBytes } = layout;
     if (offsetBytes !== 0) return undefined;
     return this.#options.localReplicas?.tryRead(
-      { address, clusterId, chunkId, generation, lengthBytes },
+      { address, clusterId, chunkId, generation, lengthBytes, isBackground },
       call,
       onFirstByte,
     );
   }
 
   async #fetchStream(place: ChunkPlace, call: ReadCall, onFirstByte: () => void): Promise<ChunkFrames> {
-    const { clusterId, layout, read, isFromQuarantine = false } = this.#wanted;
+    const { clusterId, layout, read, isFromQuarantine = false, isBackground = false } = this.#wanted;
     const { chunkId, generation } = layout;
     const { lengthBytes } = read;
     const offsetBytes = layout.offsetBytes + read.offsetBytes;
@@ -222,6 +224,7 @@ class HedgedRead {
       offsetBytes,
       lengthBytes,
       isFromQuarantine,
+      isBackground,
     });
     const client = this.#options.network.client(ChunkDataService, place.address);
     const frames: Uint8Array[] = [];

@@ -1,5 +1,5 @@
 import type { Logger } from "@holdfast/observability";
-import type { GetFileReplicasResponse, WrittenChunk } from "@holdfast/proto/master/v1/content";
+import type { ChunkLayout, GetFileReplicasResponse, WrittenChunk } from "@holdfast/proto/master/v1/content";
 import type { FileReplicas } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
@@ -87,6 +87,8 @@ export interface FileBytes {
   read(file: LocatedFile, range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** Like `read`, but returns a single array. This is faster for ranges of up to `smallExtentBytesMax`. */
   readAtOnce(file: LocatedFile, range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
+  /** Reads and verifies a whole chunk with the priority of repair. Errors: dataLoss, unavailable, tooBusy, cancelled. */
+  readInBackground(layout: ChunkLayout, scope: RequestScope): Promise<readonly Uint8Array[]>;
   /** Returns the memory of a piece from `read` to the buffer pool. Calling it is optional, but saves allocations. */
   readonly recycle: (piece: Uint8Array) => void;
 }
@@ -135,6 +137,11 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
     withVerificationTimes: (counted, scope) => addVerificationTimes({ network, clock }, counted, scope),
     read: (file, range, scope) => readBytes(reader, file, range, scope),
     readAtOnce: (file, range, scope) => readAtOnce(reader, file, range, scope),
+    async readInBackground(layout, scope) {
+      const { clusterId } = await clusterInfo.get();
+      const read = { chunkIndex: 0, offsetBytes: 0, lengthBytes: layout.lengthBytes, isWhole: true };
+      return reader.chunks.read({ clusterId, layout, read, isBackground: true }, scope);
+    },
     recycle: (piece) => buffers.recycle(piece),
   };
 }

@@ -43,6 +43,8 @@ interface ReplicaPlace {
   readonly clusterId: string;
   readonly chunkId: bigint;
   readonly generation: number;
+  /** See `WantedChunk`. */
+  readonly isBackground?: boolean;
 }
 
 /** Identifies the replica to read: a whole chunk on one node. */
@@ -105,10 +107,10 @@ export class LocalReplicas {
 
   /** Asks the node for the path of a replica's file. Returns undefined if the node is too old to support this call. */
   async #locate(
-    { address, clusterId, chunkId, generation }: ReplicaPlace,
+    { address, clusterId, chunkId, generation, isBackground = false }: ReplicaPlace,
     call: CallOptions,
   ): Promise<string | undefined> {
-    const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation });
+    const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation, isBackground });
     const client = this.#options.network.client(ChunkFileService, address);
     return (await client.locateChunk(request, call).catch(ignoringKinds("precondition")))?.path;
   }

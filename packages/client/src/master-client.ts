@@ -9,6 +9,7 @@ import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { BackupRequestSchema, BackupService } from "@holdfast/proto/master/v1/backup";
 import { CommandService, ExecuteGroupRequestSchema, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
+import { OffsiteJobService } from "@holdfast/proto/master/v1/offsite";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import type {
@@ -74,6 +75,8 @@ export interface MasterClient {
   readonly overview: ServiceClient<typeof OverviewService>;
   readonly encryption: ServiceClient<typeof EncryptionService>;
   readonly support: ServiceClient<typeof SupportService>;
+  /** The jobs of off-site targets. `readSnapshot` calls the master that answered last, and is not retried. */
+  readonly offsite: ServiceClient<typeof OffsiteJobService>;
   /**
    * Streams the changes after `fromIndex`. The stream follows the master on this machine, or else the leader. It
    * ends if the leader stops, and throws if the connection to the leader breaks. The next call then connects to a
@@ -149,6 +152,11 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     overview: leaderQueries(OverviewService, caller, timeoutMs),
     encryption: leaderQueries(EncryptionService, caller, timeoutMs),
     support: leaderQueries(SupportService, caller, timeoutMs),
+    offsite: {
+      ...leaderQueries(OffsiteJobService, caller, timeoutMs),
+      readSnapshot: (request, call) =>
+        network.client(OffsiteJobService, caller.leaderAddress()).readSnapshot(request, call),
+    },
     watch: (fromIndex, signal) => watchChanges({ caller, own, network }, fromIndex, signal),
     stop: () => own.stop(),
     async *backup(recipient, signal) {
@@ -179,7 +187,7 @@ function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {
 
 type UnaryCall = (request: Message, options?: CallOptions & Pick<RequestScope, "retryForMs">) => Promise<Message>;
 
-/** Creates a client that sends every call of a service to the leader. The service must have only unary methods. */
+/** Creates a client that sends every call of a service to the leader. Only its unary methods work. */
 function leaderQueries<S extends DescService>(service: S, caller: LeaderCaller, timeoutMs: number): ServiceClient<S> {
   const methods: Record<string, UnaryCall> = {};
   for (const { localName } of service.methods as readonly DescMethodUnary[]) {
@@ -195,7 +203,7 @@ function leaderQueries<S extends DescService>(service: S, caller: LeaderCaller, 
       });
     };
   }
-  // All methods of these services are unary, so the types match.
+  // The caller replaces any streaming method, so the types match.
   return methods as unknown as ServiceClient<S>;
 }
 

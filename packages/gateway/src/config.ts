@@ -33,6 +33,7 @@ export const gatewaySettings = defineSettings({
   ),
   webDirectory: { type: "text", default: "packages/web/dist", help: "The folder of the built web app." },
   runDirectory: optionalText("The folder to which the setup link is written. Without it, no link is created."),
+  dataDirectory: optionalText("The machine's data folder, in which no off-site backup may be stored."),
   linkUrl: optionalText("The URL with which setup and recovery links begin. By default, it is the gateway's own URL."),
   clusterId: optionalText("Connect only to the cluster with this id. By default, any cluster is accepted."),
   preset: {

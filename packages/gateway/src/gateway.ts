@@ -28,6 +28,7 @@ import type { Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { S3Listener } from "./http/s3-endpoint.ts";
 import type { Messages } from "./messages/messages.ts";
+import type { Offsite } from "./offsite/offsite.ts";
 import type { Readiness } from "./readiness.ts";
 import type { Indexer } from "./search/indexer.ts";
 
@@ -75,6 +76,7 @@ export interface Gateway {
   readonly fleet: Fleet;
   readonly localNodes: LocalNodes;
   readonly startReplacement: StartReplacement;
+  readonly offsite: Offsite;
   readonly readiness: Readiness;
   readonly failures: FailureReporter;
 

@@ -41,6 +41,8 @@ import { createHttpHandlers } from "./mounts.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
 import { createOwnMachine } from "./node/own-machine.ts";
 import { wrongSetting } from "./node/settings-files.ts";
+import type { OffsiteWorker } from "./offsite/job-order.ts";
+import type { JobProcessOptions } from "./offsite/node/job-process.ts";
 import { openSearchIndex } from "./search/node/index-folder.ts";
 import { buildGateway } from "./server.ts";
 
@@ -155,6 +157,19 @@ function thumbnailsOf(
   return openThumbnails({ ...ports, directory: resolve(cacheDirectory), cacheBytesMax, isOcrOff: ocr === "off" });
 }
 
+/** Runs off-site jobs in child processes. The code for that is loaded when the first job starts. */
+function offsiteWorkerOf(
+  { name, cacheDirectory, dataDirectory, trustedNetwork }: GatewaySettings,
+  links: Pick<JobProcessOptions, "logger" | "trust" | "masters">,
+  machineName: () => string,
+): OffsiteWorker {
+  const settings = { name, cacheDirectory, dataDirectory, trustedNetwork, memoryLimitBytes: memoryLimit.limitBytes };
+  return {
+    machineName,
+    run: async (...job) => (await import("./offsite/node/job-process.ts")).runInProcess({ ...links, settings }, ...job),
+  };
+}
+
 /** The gateway program. Unless `--processes` is set, it runs inside the supervisor's process. */
 export const program = defineProgram({
   name: "holdfast-gateway",
@@ -176,7 +191,9 @@ export const program = defineProgram({
     cleanup.defer(() => tracer?.stop());
     let addresses: ReturnType<Gateway["addresses"]> = { masters: values.masters, gateways: [] };
     let ownMasters: readonly string[] = [];
-    const stopFollowing = followAddresses(values.addressesFile, ({ masters, gateways }) => {
+    let machineName = values.name;
+    const stopFollowing = followAddresses(values.addressesFile, ({ masters, gateways, machine }) => {
+      machineName = machine ?? machineName;
       addresses = { masters: masters.map(({ address }) => address), gateways };
       ownMasters = masters.filter(({ isOwn }) => isOwn).map(({ address }) => address);
     });
@@ -220,6 +237,11 @@ export const program = defineProgram({
       ...(await openMessagePorts(values, ports.timers)),
       signInProvider,
       supervisor: supervisorOf(values),
+      offsiteWorker: offsiteWorkerOf(
+        values,
+        { logger, trust: enrolment?.trust, masters: () => addresses.masters },
+        () => machineName,
+      ),
     });
     cleanup.defer(() => gateway.stop());
     cleanup.defer(measureEventLoopDelay(metrics));

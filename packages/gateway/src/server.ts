@@ -54,6 +54,8 @@ import type { GatewayConfig } from "./gateway-config.ts";
 import type { Gateway } from "./gateway.ts";
 import { createMessages, type MessageTransport } from "./messages/messages.ts";
 import { NotificationEmails } from "./messages/notification-emails.ts";
+import type { OffsiteWorker } from "./offsite/job-order.ts";
+import { Offsite } from "./offsite/offsite.ts";
 import { Readiness } from "./readiness.ts";
 import { Indexer } from "./search/indexer.ts";
 import { Pace } from "./search/pace.ts";
@@ -88,6 +90,8 @@ export interface GatewayDeps {
   readonly thumbnails?: Thumbnails | undefined;
   /** Undefined if only file names are searched. */
   readonly searchIndex?: SearchIndex | undefined;
+  /** Undefined if this gateway runs no off-site jobs, as in the simulator. */
+  readonly offsiteWorker?: OffsiteWorker | undefined;
 }
 
 /** The ports through which a gateway reaches its machine and the cluster. */
@@ -139,8 +143,14 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const emails = new NotificationEmails({ ...deps, ...signIn, gatewayName, pageUrl, signal: stopping.signal });
   feed.listen((message) => emails.onChange(message));
   feed.start();
+  const offsite = new Offsite({ ...deps, feed, encryptor, signal: stopping.signal });
   const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
-  const secrets = [signIn.linkSecrets, signIn.s3Keys, ...(deps.createMailTransport ? [signIn.storedMailServer] : [])];
+  const secrets = [
+    signIn.linkSecrets,
+    signIn.s3Keys,
+    ...(deps.createMailTransport ? [signIn.storedMailServer] : []),
+    offsite,
+  ];
   const accounts = runFirstAccounts(
     { ...deps, feed, gatewayName, hasher: deps.passwordHasher, encryptor, secrets },
     { accounts: config.firstAccounts, signal: stopping.signal, onSeeded: () => readiness.accountsSeeded() },
@@ -172,6 +182,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     readiness,
     failures,
     thumbnails,
+    offsite,
     endWatches() {
       statusFeed.stop();
       feed.endWatches();
@@ -182,7 +193,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       await Promise.all([early, cleaner, files.indexer, files.hasher, thumbnails].map(async (part) => part?.stop()));
       statusFeed.stop();
       await feed.stop();
-      await Promise.all([accounts, compaction.stop(), emails.stopped(), failures.stop()]);
+      await Promise.all([accounts, compaction.stop(), emails.stopped(), offsite.stopped(), failures.stop()]);
       masters.stop();
     },
   };
@@ -298,7 +309,7 @@ async function runFirstAccounts(
   deps: FirstAccountsDeps & {
     readonly feed: ChangeFeed;
     readonly encryptor: Encryptor;
-    readonly secrets: readonly (LinkSecrets | S3Keys | StoredMailServer)[];
+    readonly secrets: readonly Pick<LinkSecrets, "reencrypt">[];
   },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
 ): Promise<void> {

@@ -51,6 +51,7 @@ import { ListingSnapshots } from "./services/listing-snapshots.ts";
 import { DiagnosticsRequests } from "./services/machines/diagnostics-requests.ts";
 import { createSupportService } from "./services/support-service.ts";
 import { createMachineService } from "./services/machine-service.ts";
+import { createOffsiteJobService } from "./services/offsite/job-service.ts";
 import { createWatchService } from "./services/watch-service.ts";
 
 /**
@@ -162,6 +163,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     createFleetControlService({ masters: views.masters, raft, store, leadership, sendCommand }),
     createFsckService({ store, copySets, search, machines, submitter, leadership, gate, timers }),
     createBackupService(backups),
+    createOffsiteJobService({ ...common, backups, store, timers }),
     createSupportService(leadership, diagnostics),
     createEncryptionService(common),
     createUnlockService({ store, clock, unlocks: common.unlocks, secrets, recorder: unlockRecorder, members }),

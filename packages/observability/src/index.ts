@@ -1,4 +1,4 @@
-export { silentLogger } from "./logger.ts";
+export { createLogger, silentLogger } from "./logger.ts";
 export type { LogFields, Logger } from "./logger.ts";
 export { limitWarnings } from "./limited-warnings.ts";
 export { createMetrics } from "./memory-metrics.ts";

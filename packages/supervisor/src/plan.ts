@@ -99,6 +99,7 @@ export function planGateway(shape: ClusterShape): PlannedProcess {
     ...shape.gatewayFlags,
     ...["--web-directory", shape.pagePath, "--run-directory", shape.runPath, "--addresses-file", shape.addressesFile],
     ...["--cache-directory", `${shape.dataPath}/cache`, "--tls-directory", `${shape.dataPath}/tls`],
+    ...["--data-directory", shape.dataPath],
     ...["--supervisor", shape.supervisorAddress, "--supervisor-secret-file", shape.supervisorSecretFile],
     ...["--join-secret-file", shape.joinSecretFile, "--authority", shape.authority.certificateFile],
     ...sharedParameters(shape),

@@ -1,10 +1,10 @@
 import { Semaphore, type Clock, type Timers } from "@holdfast/runtime";
-import type { ChunkRange, ChunkStore } from "../store/chunk-store.ts";
+import type { ChunkKey, ChunkRange, ChunkStore, LocatedChunk } from "../store/chunk-store.ts";
 import { RateLimiter } from "./rate-limiter.ts";
 import type { CopyThrottle } from "./copy-throttle.ts";
 
 export interface BackgroundReadsOptions {
-  readonly store: Pick<ChunkStore, "read">;
+  readonly store: Pick<ChunkStore, "read" | "locate">;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly throttle: CopyThrottle;
@@ -18,8 +18,8 @@ export interface BackgroundReadsOptions {
 }
 
 /**
- * Serves reads for other nodes that are copying chunks from this node. The reads have a concurrency limit, and are
- * throttled while clients are using this node.
+ * Serves reads for other nodes that are copying chunks from this node, and for off-site backups. The reads have a
+ * concurrency limit, and are throttled while clients are using this node.
  */
 export class BackgroundReads {
   readonly #options: BackgroundReadsOptions;
@@ -30,6 +30,15 @@ export class BackgroundReads {
     this.#options = options;
     this.#semaphore = new Semaphore(options.readsMax);
     this.#rateLimiter = new RateLimiter(options.clock, options.timers);
+  }
+
+  /** Works like `ChunkStore.locate`, but takes as long as a throttled read of the chunk. It can also throw `cancelled`. */
+  async locate(key: ChunkKey, signal: AbortSignal): Promise<LocatedChunk> {
+    const { store, throttle, bytesPerSecondMax } = this.#options;
+    const located = await store.locate(key);
+    const { share } = throttle;
+    if (share < 1) await this.#rateLimiter.pass(located.lengthBytes, bytesPerSecondMax * share, signal);
+    return located;
   }
 
   /** Works like `ChunkStore.read` and throws the same errors. It can also throw `cancelled`. */

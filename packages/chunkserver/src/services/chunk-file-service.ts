@@ -7,6 +7,7 @@ import {
 } from "@holdfast/proto/chunk/v1/chunk";
 import type { ServiceHandlers } from "@holdfast/rpc";
 import type { LatencyMeter } from "../measure/latency-meter.ts";
+import type { BackgroundReads } from "../replicate/background-reads.ts";
 import { checkCluster, chunkKeyFromWire, extentFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { ChunkControlServiceOptions } from "./chunk-control-service.ts";
 import { readBytesCounter } from "./chunk-data-service.ts";
@@ -14,16 +15,20 @@ import { readBytesCounter } from "./chunk-data-service.ts";
 export interface ChunkFileServiceOptions extends ChunkControlServiceOptions {
   readonly metrics: Metrics;
   readonly meter: Pick<LatencyMeter, "addReadBytes">;
+  readonly backgroundReads: Pick<BackgroundReads, "locate">;
 }
 
 /** Handlers of `ChunkFileService`, for a gateway that verifies the bytes itself (ADR 28, ADR 54). */
 export function createChunkFileService(options: ChunkFileServiceOptions): ServiceHandlers<typeof ChunkFileService> {
-  const { store, node, metrics, meter } = options;
+  const { store, node, metrics, meter, backgroundReads } = options;
   const readBytes = readBytesCounter(metrics);
   return {
-    async locateChunk(request) {
+    async locateChunk(request, { signal }) {
       checkCluster(node().clusterId, request.clusterId);
-      const { path, lengthBytes } = await store.locate(chunkKeyFromWire(request));
+      const key = chunkKeyFromWire(request);
+      const { path, lengthBytes } = await (request.isBackground
+        ? backgroundReads.locate(key, signal)
+        : store.locate(key));
       readBytes.add(lengthBytes);
       meter.addReadBytes(lengthBytes);
       return create(LocateChunkResponseSchema, { path });

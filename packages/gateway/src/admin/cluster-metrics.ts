@@ -1,10 +1,13 @@
 import { timingSafeEqual } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must, toHex } from "@holdfast/base";
-import { createMetrics } from "@holdfast/observability";
+import { HoldfastError, ignoringKinds, must, toHex } from "@holdfast/base";
+import { createMetrics, type Metrics } from "@holdfast/observability";
 import { GetOverviewRequestSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
+import { GetOffsiteStateRequestSchema } from "@holdfast/proto/master/v1/offsite";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Liveness } from "@holdfast/proto/model/v1/model";
+import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
+import type { ListTargetsResponse } from "@holdfast/proto/offsite/v1/offsite";
 import type { Encryptor } from "../auth/encryptor.ts";
 import { tokenSha256 } from "../auth/token.ts";
 import type { Caller } from "../fs/caller.ts";
@@ -40,25 +43,38 @@ export function createClusterMetrics(masters: Masters, encryptor: Encryptor): Cl
       const request = create(GetOverviewRequestSchema, { withStatus: true });
       const overview = await masters.overview.getOverview(request, scope);
       const status = must(overview.status, "the status was requested");
-      return textOf(status, overview);
+      // Masters of version 0.1.0 refuse this call, and have no targets.
+      const offsite = await masters.offsite
+        .getOffsiteState(create(GetOffsiteStateRequestSchema), scope)
+        .catch(ignoringKinds("precondition", "denied"));
+      const metrics = createMetrics();
+      addCluster(gaugeIn(metrics), status, overview);
+      if (offsite?.listing !== undefined) addOffsite(gaugeIn(metrics), offsite.listing);
+      return metrics.render();
     },
   };
 }
 
 const capacityParts = ["file", "replica", "trash", "upload", "deleted", "other", "free"] as const;
 
-/** Renders the metrics. Nodes and machines that are not reporting have no samples for their current usage. */
-function textOf(
+type SetGauge = (
+  name: string,
+  help: string,
+  value?: number | bigint | boolean,
+  labels?: Record<string, string>,
+) => void;
+
+function gaugeIn(metrics: Metrics): SetGauge {
+  return (name, help, value = 0, labels = {}) =>
+    metrics.gauge({ name: `holdfast_${name}`, help, labels }).set(Number(value));
+}
+
+/** Adds the cluster's metrics. Nodes and machines that are not reporting have no samples for their current usage. */
+function addCluster(
+  gauge: SetGauge,
   { files, chunks, nodes, repair }: GetClusterStatusResponse,
   { machines, tolerance, problems, capacity }: GetOverviewResponse,
-): string {
-  const metrics = createMetrics();
-  const gauge = (
-    name: string,
-    help: string,
-    value: number | bigint | boolean = 0,
-    labels: Record<string, string> = {},
-  ): void => metrics.gauge({ name: `holdfast_${name}`, help, labels }).set(Number(value));
+): void {
   gauge(
     "cluster_can_lose_any_machine",
     "1 if the cluster can survive the loss of any one machine.",
@@ -101,5 +117,43 @@ function textOf(
     if (backupAtMs > 0n)
       gauge("machine_backup_timestamp_seconds", "Time of a machine's newest backup.", backupAtMs / 1000n, { machine });
   }
-  return metrics.render();
+}
+
+/** Adds the metrics of each off-site target. Values that are unknown have no sample. */
+function addOffsite(gauge: SetGauge, { targets, jobs }: ListTargetsResponse): void {
+  for (const { settings, status, isOverdue } of targets) {
+    const target = settings?.name ?? "";
+    const known = (name: string, help: string, value: number | bigint | boolean | undefined): void => {
+      if (value !== undefined) gauge(name, help, value, { target });
+    };
+    const { contents, verification } = status ?? {};
+    const newest = contents?.snapshots.find(({ isForeign }) => !isForeign);
+    const backup = jobs.find(
+      (job) => job.targetName === target && job.kind === JobKind.BACKUP && job.state === JobState.RUNNING,
+    );
+    const { totalBytes, doneBytes = 0n } = backup?.progress ?? {};
+    known("offsite_overdue", "1 while a scheduled backup is overdue.", isOverdue);
+    known("offsite_failures", "Backups that have failed in a row.", status?.failureCount);
+    known("offsite_running", "1 while a backup is running.", backup !== undefined);
+    known(
+      "offsite_remaining_bytes",
+      "Data left in the current step of a running backup.",
+      totalBytes && totalBytes - doneBytes,
+    );
+    known("offsite_snapshots", "Number of snapshots in a target.", contents?.snapshotCount);
+    known(
+      "offsite_damaged_snapshots",
+      "Snapshots that cannot be restored completely.",
+      status?.damagedSnapshotIds.length,
+    );
+    known("offsite_stored_bytes", "Size of the data in a target.", contents?.storedBytes);
+    known("offsite_snapshot_timestamp_seconds", "Time of the newest snapshot.", newest && newest.createdAtMs / 1000n);
+    known("offsite_uploaded_bytes", "Data that the newest snapshot added.", newest?.uploadedBytes);
+    known("offsite_missing_chunks", "Chunks that the newest snapshot lacks.", newest?.missingChunkCount);
+    known(
+      "offsite_verified_timestamp_seconds",
+      "Time of the last verification.",
+      verification && verification.atMs / 1000n,
+    );
+  }
 }

@@ -6,6 +6,7 @@ import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
@@ -28,6 +29,7 @@ import { deviceHandlers } from "./device-service.ts";
 import { driveHandlers } from "./drive-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
 import { lockHandlers } from "./lock-service.ts";
+import { offsiteHandlers } from "./offsite-service.ts";
 import { securityHandlers } from "./security-service.ts";
 import { sessionHandlers } from "./session-service.ts";
 import { shareHandlers } from "./share-service.ts";
@@ -74,6 +76,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(FsckService, fsckHandlers),
   ...methodsOf(OverviewService, overviewHandlers),
   ...methodsOf(EncryptionService, encryptionHandlers),
+  ...methodsOf(OffsiteService, offsiteHandlers),
   ...methodsOf(SupportService, supportHandlers),
 ];
 

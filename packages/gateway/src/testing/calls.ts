@@ -2,6 +2,7 @@ import { create, type DescService, type MessageInitShape, type MessageShape } fr
 import { HoldfastError } from "@holdfast/base";
 import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { Call } from "../api/call.ts";
 import { servedMethods } from "../api/connect-routes.ts";
@@ -19,12 +20,15 @@ type ClientOf<S extends DescService> = {
 };
 
 type Api = Omit<
-  ClientOf<typeof DriveService> & ClientOf<typeof ShareService> & ClientOf<typeof AdminService>,
+  ClientOf<typeof DriveService> &
+    ClientOf<typeof ShareService> &
+    ClientOf<typeof AdminService> &
+    ClientOf<typeof OffsiteService>,
   "watch" | "watchStatus"
 >;
 
 const methods = servedMethods.filter(({ method }) =>
-  [DriveService, ShareService, AdminService].some((one) => one === method.parent),
+  [DriveService, ShareService, AdminService, OffsiteService].some((one) => one === method.parent),
 );
 
 /** Calls the file and administration handlers without HTTP, as a caller who has just entered their password. */

@@ -16,6 +16,8 @@ import { assembleGateway, type GatewayDeps } from "../server.ts";
 import type { Gateway } from "../gateway.ts";
 import type { FileBytes, Masters, RequestScope } from "../fs/ports.ts";
 import { defaultGatewayConfig, type GatewayConfig } from "../gateway-config.ts";
+import type { OffsiteWorker } from "../offsite/job-order.ts";
+import type { JobPorts } from "../offsite/work/job-context.ts";
 
 /** The account that exists in these clusters. */
 export const ada = { email: "ada@example.org", password: "correct horse" };
@@ -37,6 +39,11 @@ export interface SimulatedGatewayDeps {
   readonly messageTransports?: NonNullable<GatewayDeps["messageTransports"]>;
   readonly createMailTransport?: GatewayDeps["createMailTransport"];
   readonly outboxFile?: OutboxFile;
+  /** Creates the worker that runs a gateway's off-site jobs, or returns undefined if that gateway runs none. */
+  readonly createOffsiteWorker?: (
+    name: string,
+    ports: Omit<JobPorts, "temporaryFolder" | "openTarget">,
+  ) => OffsiteWorker | undefined;
   /**
    * Creates the controls for local nodes. If it is omitted, the gateway behaves as if the cluster had not been started
    * by `npm start`.
@@ -219,6 +226,7 @@ function connectGateway(
       ...ports,
       addresses: () => ({ masters: masterAddresses, gateways: [] }),
       localNodes: deps.createLocalNodes?.(world, cluster) ?? createLocalNodes(undefined),
+      offsiteWorker: deps.createOffsiteWorker?.(name, { ...ports, masters, bytes }),
       searchIndex: deps.searchIndexOf?.(name),
       masters,
       bytes,

@@ -1,5 +1,5 @@
 import { checkPath, HoldfastError, must, normaliseName } from "@holdfast/base";
-import { chunkTable } from "../domain/cluster/chunks/tables.ts";
+import { chunkTable, type ChunkRow } from "../domain/cluster/chunks/tables.ts";
 import { holdersOf } from "../domain/files/changes/holders.ts";
 import { trashCount } from "../domain/files/changes/purge.ts";
 import { extentsOf } from "../domain/files/changes/version-content.ts";
@@ -163,14 +163,17 @@ export class Catalogue implements AsyncDisposable {
    * Yields each version that needs one of the chunks for which `isAffected` returns true, once. It reads the row of
    * every chunk, and regularly yields undefined, so that the caller can pause.
    */
-  *versionsUsing(isAffected: (sha256: Uint8Array) => boolean): Generator<VersionPlace | undefined> {
+  *versionsUsing(
+    isAffected: (sha256: Uint8Array, chunk: Pick<ChunkRow, "lengthBytes" | "crc32">) => boolean,
+  ): Generator<VersionPlace | undefined> {
     // Only a version with several chunks can be found twice.
     const seenLongIds = new Set<number>();
     let rowCount = 0;
     for (const [key, value] of this.#rows.rowsFrom(Uint8Array.of(chunkTable.tag))) {
       if (key[0] !== chunkTable.tag) return;
       if (++rowCount % 1000 === 0) yield undefined;
-      if (!isAffected(chunkTable.value.decode(value).sha256)) continue;
+      const chunk = chunkTable.value.decode(value);
+      if (!isAffected(chunk.sha256, chunk)) continue;
       const [chunkId] = parseTableKey(chunkTable, key);
       for (const versionId of holdersOf(this.#tables, chunkId)) {
         const version = seenLongIds.has(versionId) ? undefined : readVersion(this.#tables, versionId);

@@ -11,6 +11,7 @@ import { chunksFeature } from "./cluster/chunks/feature.ts";
 import { encryptionFeature } from "./cluster/encryption/feature.ts";
 import { machinesFeature } from "./cluster/machines/feature.ts";
 import { nodesFeature } from "./cluster/nodes/feature.ts";
+import { offsiteFeature } from "./cluster/offsite/feature.ts";
 import { operationsFeature } from "./cluster/operations/feature.ts";
 import { setupFeature } from "./cluster/setup/feature.ts";
 import { activityFeature } from "./files/activity/feature.ts";
@@ -74,6 +75,7 @@ const features = [
   ...nodesFeature,
   ...machinesFeature,
   ...encryptionFeature,
+  ...offsiteFeature,
   ...operationsFeature,
   ...entriesFeature,
   ...attributesFeature,

@@ -16,6 +16,7 @@ import { sessionTable, setupTable } from "./accounts/users/state.ts";
 import { encryptionSettingsTable } from "./cluster/encryption/state.ts";
 import { backupKeyTable, machinesTable } from "./cluster/machines/state.ts";
 import { nodeIntent, nodeTable } from "./cluster/nodes/tables.ts";
+import { offsiteTargetsTable } from "./cluster/offsite/targets.ts";
 import { retentionLimitTable } from "./cluster/setup/retention-limit.ts";
 import { trashRetentionTable } from "./cluster/setup/trash-retention.ts";
 import { carriedAccessTable } from "./files/changes/carried-shares.ts";
@@ -74,6 +75,7 @@ const copiedTables = [
   mailServerTable,
   backupKeyTable,
   encryptionSettingsTable,
+  offsiteTargetsTable,
   suspensionTable,
   ancestryTable,
 ];

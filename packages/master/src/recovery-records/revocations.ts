@@ -42,6 +42,7 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "removeAuthenticator",
   "removeGroup",
   "removeLink",
+  "removeOffsiteTarget",
   "removePasskey",
   "removeShare",
   "removeTeamFolder",

@@ -46,22 +46,42 @@ export function createBackupService(sources: BackupSources): ServedService {
  * fields of `withoutRows`. Throws `precondition`, or any error from `ReadGate.pass` or `BackupPorts.encrypt`.
  */
 export async function* streamBackup(
-  { backup, snapshots, gate, members, clock }: BackupSources,
+  sources: BackupSources,
   recipient: string,
   signal: AbortSignal,
-  withoutRows?: Pick<BackupHeader, "replication" | "backupRecipient">,
+  withoutRows?: HeaderWithoutRows,
 ): AsyncGenerator<Uint8Array> {
+  await using opened = await openBackup(sources, signal, withoutRows);
+  yield* opened.encrypt(recipient, opened.content);
+}
+
+type HeaderWithoutRows = Pick<BackupHeader, "replication" | "backupRecipient">;
+
+/** The state of one moment, which is kept until the object is disposed. */
+interface OpenedBackup extends AsyncDisposable, Pick<BackupPorts, "encrypt"> {
+  /** The unencrypted stream of `BackupRecord`s. */
+  readonly content: AsyncIterable<Uint8Array>;
+  /** Undefined for a backup without rows. */
+  readonly snapshot: StateSnapshot | undefined;
+}
+
+/** Opens a backup that contains every acknowledged change. Throws `precondition`, or any error from `ReadGate.pass`. */
+export async function openBackup(
+  { backup, snapshots, gate, members, clock }: BackupSources,
+  signal: AbortSignal,
+  withoutRows?: HeaderWithoutRows,
+): Promise<OpenedBackup> {
   if (backup === undefined || snapshots === undefined)
     throw new HoldfastError("precondition", "This cluster keeps its data in memory, so it cannot be backed up.");
   await gate.pass({ atLeastIndex: 0, signal });
+  const masterAddresses = Object.fromEntries(members().map(({ id, address }) => [id, address]));
   const snapshot = withoutRows === undefined ? await snapshots.open() : undefined;
-  try {
-    const masterAddresses = Object.fromEntries(members().map(({ id, address }) => [id, address]));
-    const cluster = { ...backup.cluster, masterAddresses, ...withoutRows };
-    yield* backup.encrypt(recipient, contentOf(snapshot, cluster, clock.wallMs()));
-  } finally {
-    await snapshot?.close();
-  }
+  return {
+    content: contentOf(snapshot, { ...backup.cluster, masterAddresses, ...withoutRows }, clock.wallMs()),
+    snapshot,
+    encrypt: backup.encrypt,
+    [Symbol.asyncDispose]: async () => snapshot?.close(),
+  };
 }
 
 async function* contentOf(

@@ -18,6 +18,7 @@ import { viewEncryption, withEncryption } from "./encryption/describe-encryption
 import { describeCapacity, readStoredBytes, type CapacityInput } from "./overview/capacity.ts";
 import { describeFeatureLevel } from "./overview/feature-level.ts";
 import { groupByMachine, type OverviewInput } from "./overview/machines.ts";
+import { viewOffsite } from "./overview/offsite-problems.ts";
 import { findProblems } from "./overview/problems.ts";
 import { findSinglePointsOfFailure } from "./overview/outages.ts";
 import { describeTolerance, outageTexts } from "./overview/tolerance.ts";
@@ -56,6 +57,7 @@ export async function readOverviewInput(
     rollback: readerOf(store).get(rollbackTable, []),
     nowMs: clusterClock.wallMs(),
     backupKeyLostWith: findLostBackupKey(readerOf(store), options.machines),
+    offsite: viewOffsite(readerOf(store), options.clock.wallMs()),
   };
 }
 

@@ -12,6 +12,7 @@ import { multipartSampleEvents } from "./sample-multipart-events.ts";
 import { objectSampleEvents, versioningSampleEvents } from "./sample-object-events.ts";
 import { heightSampleEvents } from "./sample-height-events.ts";
 import { linkSampleEvents } from "./sample-link-events.ts";
+import { offsiteSampleEvents } from "./sample-offsite-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
 import { purgeSampleEvents } from "./sample-purge-events.ts";
@@ -360,6 +361,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "mailServerRemoved" },
   { kind: "backupKeyMoved", machineId: 2 },
   ...encryptionSampleEvents,
+  ...offsiteSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

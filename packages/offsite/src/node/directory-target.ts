@@ -270,7 +270,11 @@ function directoryError(
       "noSpace",
       `The disk of ${root} is full. The existing snapshots are not affected. Free up space, keep fewer snapshots, or use a larger disk.`,
     );
-  if (code === "EROFS") return error("denied", `${root} is on a read-only file system. Mount it with write access.`);
+  if (code === "EROFS")
+    return error(
+      "denied",
+      `${root} is on a read-only file system. Mount it with write access. The Debian service can only write below /mnt, /media, /srv and /var/backups.`,
+    );
   if (code === "EACCES" || code === "EPERM")
     return error(
       "denied",

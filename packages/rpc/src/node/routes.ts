@@ -26,6 +26,8 @@ const routes: Readonly<Record<string, Route>> = {
   "holdfast.raft.v1.RaftService/Exchange": steady,
   "holdfast.master.v1.FleetService": steady,
   "holdfast.master.v1.WatchService": steady,
+  // Every gateway asks for a job when it starts, and must not load grpc-js for that.
+  "holdfast.master.v1.OffsiteJobService": steady,
   // Supervisors call this method frequently, but lack the certificate that the shared stream requires.
   "holdfast.machines.v1.MachineService/Report": steady,
   // A machine that is stopping must not have to load grpc-js first.

@@ -10,6 +10,8 @@ export interface ClusterAddresses {
   readonly masters: readonly { readonly id: number; readonly address: string; readonly isOwn?: true }[];
   /** URLs of the gateways that other machines can reach. */
   readonly gateways: readonly string[];
+  /** The name of this machine in the cluster. Version 0.1.0 does not write it. */
+  readonly machine?: string;
 }
 
 /** The polling interval if the folder cannot be watched. */
@@ -26,8 +28,9 @@ const watchedCheckIntervalMs = 10_000;
  */
 export async function readAddresses(file: string): Promise<ClusterAddresses | undefined> {
   const text = await readFile(file, "utf8").catch(ignoreSystemError);
-  const { masters, gateways } = parseObject(text ?? "") ?? {};
-  return Array.isArray(masters) && masters.length > 0 && Array.isArray(gateways) ? { masters, gateways } : undefined;
+  const { masters, gateways, machine } = parseObject(text ?? "") ?? {};
+  if (!Array.isArray(masters) || masters.length === 0 || !Array.isArray(gateways)) return undefined;
+  return { masters, gateways, ...(typeof machine === "string" && { machine }) };
 }
 
 /**

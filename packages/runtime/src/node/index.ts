@@ -21,7 +21,7 @@ export { shownHost } from "./shown-host.ts";
 export { isShownInTerminal } from "./terminal.ts";
 export { syncFolder, writeFileDurably } from "./write-file-durably.ts";
 export { becomeUser } from "./become-user.ts";
-export { bulkOptions, ensureBulkOptions, replaceProcess } from "./bulk-options.ts";
+export { bulkOptions, ensureBulkOptions, replacementOptions, replaceProcess } from "./bulk-options.ts";
 export { exitLasting, followParent, ignoreDebugSignal, runMain } from "./run-main.ts";
 export { defineProgram, isLasting, runProgram } from "./run-program.ts";
 export type { MainLogger, MainProgram, RunningProcess } from "./run-program.ts";
@@ -30,7 +30,7 @@ export type { ParsedSettings, Settings, SettingSpec, SettingsOf, SettingsSource,
 export { defaultConfigFile, oneTimeSettings, readConfigFile } from "./config-file.ts";
 export type { ConfigEntry, ConfigFile } from "./config-file.ts";
 export { installation, installedCommands, releaseProgram } from "./installation.ts";
-export { findMountSource, findUnmounted } from "./file-system-id.ts";
+export { findFileSystemId, findMountSource, findUnmounted } from "./file-system-id.ts";
 export {
   addFolderKey,
   encryptEmptyFolder,

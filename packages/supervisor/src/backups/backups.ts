@@ -93,20 +93,25 @@ export class Backups {
   }
 
   /**
-   * Handles a response from the leader. It creates the backup key if the cluster has none, and starts a backup if one
-   * is due.
+   * Handles a response from the leader. It creates the backup key if the cluster has none and needs one, and starts a
+   * backup if one is due.
    */
   async onAnswer(
-    { recipient, mayMakeKey }: { readonly recipient: string; readonly mayMakeKey: boolean },
+    {
+      recipient,
+      mayMakeKey,
+      needsKey,
+    }: { readonly recipient: string; readonly mayMakeKey: boolean; readonly needsKey?: boolean },
     signal: AbortSignal,
   ): Promise<void> {
     const { intervalMs } = this.#options;
     if (recipient === this.newRecipient) this.newRecipient = "";
     this.#isNewestUnusable ||= this.#recipient !== "" && recipient !== this.#recipient;
     this.#recipient = recipient;
-    if (intervalMs === 0 || this.newRecipient !== "" || this.#working !== undefined) return;
-    if (mayMakeKey && (recipient === "" || this.#isKeyNew)) return this.#makeKey();
-    if (performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return;
+    if (this.newRecipient !== "" || this.#working !== undefined) return;
+    const lacksKey = recipient === "" && (intervalMs > 0 || needsKey === true);
+    if (mayMakeKey && (lacksKey || this.#isKeyNew)) return this.#makeKey();
+    if (intervalMs === 0 || performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return;
     const isRecent = (atMs: number): boolean => atMs <= Date.now() && Date.now() - atMs < intervalMs;
     // The cached time is checked first, so that the folder is only read when a backup may be due.
     if (!this.#isNewestUnusable && (isRecent(this.#newestSeenMs) || isRecent(await this.#readNewestMs()))) return;

@@ -76,13 +76,13 @@ export function addressesFileOf(dataPath: string): string {
 /** Durably stores `addresses.json`. `ownIds` are the masters that run on this machine. */
 export function writeAddresses(
   dataPath: string,
-  { masters, gateways }: ClusterAddresses,
+  { masters, gateways, machine }: ClusterAddresses,
   ownIds: readonly number[] = [],
 ): Promise<void> {
   const sorted = masters
     .map(({ id, address }) => ({ id, address, ...(ownIds.includes(id) && { isOwn: true }) }))
     .sort((left, right) => left.id - right.id);
-  return writeIfChanged(addressesFileOf(dataPath), { masters: sorted, gateways });
+  return writeIfChanged(addressesFileOf(dataPath), { masters: sorted, gateways, machine });
 }
 
 /**

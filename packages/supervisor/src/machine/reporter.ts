@@ -157,7 +157,8 @@ export class Reporter {
       { index: answer.index, idFloor: Number(answer.idFloor), recipient: answer.backupRecipient },
       signal,
     );
-    await backups.onAnswer({ recipient: answer.backupRecipient, mayMakeKey: shape.joinSecretFile !== "" }, signal);
+    const key = { recipient: answer.backupRecipient, needsKey: answer.needsBackupKey };
+    await backups.onAnswer({ ...key, mayMakeKey: shape.joinSecretFile !== "" }, signal);
   }
 
   async #buildReport(state: MachineState, { joinSecretFile, masters }: ClusterShape): Promise<MachineReport> {

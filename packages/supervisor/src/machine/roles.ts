@@ -89,7 +89,8 @@ export class Roles {
       ...state.masterIds.map((id) => ({ id, address: joinAddress(fixed.innerHost, this.#ports[`master-${id}`] ?? 0) })),
       ...known.masters.filter(({ id }) => !state.masterIds.includes(id)),
     ];
-    await writeAddresses(fixed.dataPath, { masters: this.#addresses, gateways: known.gateways }, state.masterIds);
+    const addresses = { masters: this.#addresses, gateways: known.gateways, machine: state.name };
+    await writeAddresses(fixed.dataPath, addresses, state.masterIds);
     await writeMachineState(fixed.dataPath, state);
     this.#state = state;
     for (const id of newIds) {

@@ -133,6 +133,7 @@ export const fileKinds: readonly FileKind[] = [
         String.raw`^run/([\w-]+\.log|supervisor\.secret)$`,
         String.raw`^run/lock/`,
         String.raw`^cache/search-\d+-`,
+        String.raw`^cache/offsite/`,
         String.raw`/holdfast\.ballast$`,
         String.raw`^master-\d+/history(\.new)?$`,
         String.raw`^master-\d+/start-record$`,

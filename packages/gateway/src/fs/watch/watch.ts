@@ -112,6 +112,7 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
     case "upload":
     case "account":
     case "placement":
+    case "offsiteJobs":
     case undefined:
       return false;
   }

@@ -2,9 +2,11 @@ import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideTrimGarbage } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { garbageTable, grantExpiryTable } from "../../domain/cluster/chunks/tables.ts";
+import { listChunkHolds } from "../../domain/cluster/offsite/jobs.ts";
+import { readerOf } from "../../domain/store/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 import { submitEvents, type Controller } from "../controller.ts";
-import { planGarbage, type GarbageView } from "./plan.ts";
+import { planGarbage, rangesBetween, type GarbageView } from "./plan.ts";
 
 /**
  * The maximum number of chunks in one batch. It is low because each replica needs a trim command, which changes four
@@ -46,8 +48,14 @@ export function createGarbageController(options: GarbageControllerOptions): Cont
 
 async function observe(store: KeyValueStore): Promise<Pick<GarbageView, "garbageChunkIds" | "granted">> {
   const garbageChunkIds: number[] = [];
-  for await (const [[chunkId]] of tableRange(store, garbageTable, { limit: chunksPerBatchMax }))
-    garbageChunkIds.push(chunkId);
+  for (const { firstChunkId, lastChunkId } of rangesBetween(listChunkHolds(readerOf(store)))) {
+    const rows = tableRange(store, garbageTable, {
+      prefix: [firstChunkId],
+      through: [lastChunkId],
+      limit: chunksPerBatchMax,
+    });
+    for await (const [[chunkId]] of rows) garbageChunkIds.push(chunkId);
+  }
   const granted: { chunkId: number; expiresAtMs: number }[] = [];
   for await (const [[expiresAtMs, chunkId]] of tableRange(store, grantExpiryTable, { limit: chunksPerBatchMax }))
     granted.push({ chunkId, expiresAtMs });

@@ -1,3 +1,5 @@
+import type { ChunkHold } from "../../domain/cluster/offsite/jobs.ts";
+
 /** The chunks that may be ready for deletion, and the limits of one batch. */
 export interface GarbageView {
   /** The chunks that are no longer needed, in ascending order of their ids. */
@@ -12,4 +14,16 @@ export interface GarbageView {
 export function planGarbage(view: GarbageView): readonly number[] {
   const expired = view.granted.filter((chunk) => chunk.expiresAtMs <= view.nowMs).map((chunk) => chunk.chunkId);
   return [...new Set([...view.garbageChunkIds, ...expired])].slice(0, view.chunksMax);
+}
+
+/** Returns the ranges of chunk ids that no hold covers, in ascending order. */
+export function rangesBetween(holds: readonly ChunkHold[]): readonly ChunkHold[] {
+  const ranges: ChunkHold[] = [];
+  let firstChunkId = 1;
+  for (const hold of holds.toSorted((left, right) => left.firstChunkId - right.firstChunkId)) {
+    if (hold.firstChunkId > firstChunkId) ranges.push({ firstChunkId, lastChunkId: hold.firstChunkId - 1 });
+    firstChunkId = Math.max(firstChunkId, hold.lastChunkId + 1);
+  }
+  const lastChunkId = Number.MAX_SAFE_INTEGER;
+  return firstChunkId > lastChunkId ? ranges : [...ranges, { firstChunkId, lastChunkId }];
 }

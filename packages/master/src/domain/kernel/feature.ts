@@ -100,7 +100,8 @@ export type FeedChange =
   | { readonly kind: "node"; readonly nodeId: number }
   | { readonly kind: "account"; readonly userId: number }
   | { readonly kind: "sessionGone"; readonly tokenSha256: Uint8Array }
-  | { readonly kind: "placement" };
+  | { readonly kind: "placement" }
+  | { readonly kind: "offsiteJobs" };
 
 /**
  * A change that the recovery records must learn about (ADR 34). It names either an entry whose record is now outdated

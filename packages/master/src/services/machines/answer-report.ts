@@ -21,6 +21,7 @@ import {
   listAllMachines,
   type MachineRow,
 } from "../../domain/cluster/machines/state.ts";
+import { lacksBackupKey } from "../../domain/cluster/offsite/decide-jobs.ts";
 import { describeRollback, isCertain, rollbackTable } from "../../domain/cluster/setup/rollback.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
@@ -59,6 +60,9 @@ export function answerTo(
     idFloor: BigInt(readCounter(tables, idFloorCounter)),
     index: BigInt(readProgress(tables).appliedIndex),
     backupRecipient: tables.get(backupKeyTable, [])?.recipient ?? "",
+    // Only one machine is asked, because each would create a different key.
+    needsBackupKey:
+      lacksBackupKey(tables) && machines.find(({ wantsMaster }) => wantsMaster)?.machineId === row.machineId,
     rollback: rollbackNoticeOf(tables, clock.wallMs()),
     ...(hasGateway ? { joinSecret } : {}),
     ...(row.wantsMaster ? { joinSecret, authority, sealingKeys } : {}),

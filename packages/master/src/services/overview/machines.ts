@@ -8,6 +8,7 @@ import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/st
 import type { Rollback } from "../../domain/cluster/setup/rollback.ts";
 import type { MachineLiveness, MachineObserver } from "../../observed/machine-observer.ts";
 import type { EncryptionView } from "../encryption/describe-encryption.ts";
+import type { OffsiteView } from "./offsite-problems.ts";
 import { isResponding, type MasterRole } from "./states.ts";
 
 export interface OverviewInput {
@@ -19,6 +20,7 @@ export interface OverviewInput {
   /** The name of a removed machine that had the only known copy of the backup key. */
   readonly backupKeyLostWith?: string | undefined;
   readonly encryption?: EncryptionView;
+  readonly offsite?: OffsiteView | undefined;
   /** The current wall-clock time. */
   readonly nowMs: number;
 }

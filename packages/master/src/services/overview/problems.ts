@@ -9,6 +9,7 @@ import { checkEncryption } from "./encryption-problems.ts";
 import { incidentShownMs, recoveryHelpPage, severities, type Finding } from "./finding.ts";
 import { checkMachines } from "./machine-problems.ts";
 import { isSupervised, type OverviewInput } from "./machines.ts";
+import { checkOffsite } from "./offsite-problems.ts";
 
 /**
  * Returns the problems that need an administrator's attention, the most urgent first.
@@ -22,6 +23,7 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
     ...checkSingleDisk(view),
     ...checkBackupsEnabled(view),
     ...checkLostBackupKey(view),
+    ...checkOffsite(view.offsite),
     ...checkMachines(view),
     ...checkEncryption(view),
     ...checkSuspension(view, suspension),

@@ -3,6 +3,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { drillBehindDamage } from "../nodes/drills.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
+import { isOnHold, listChunkHolds } from "../offsite/jobs.ts";
 import { idFloorCounter, readCounter, replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { chunkTable, grantedTable, isHeld, isTrimPending, type ChunkRow } from "./tables.ts";
@@ -121,15 +122,20 @@ export function damagedReplicas(
   }));
 }
 
-/** Issues trim commands for all replicas of chunks that nobody needs: garbage, and chunks whose grant has expired. */
+/**
+ * Issues trim commands for all replicas of chunks that nobody needs: garbage, and chunks whose grant has expired. Garbage
+ * that an off-site backup still has to read is skipped.
+ */
 export function decideTrimGarbage(
   tables: TableReader,
   chunkIds: readonly number[],
   context: DecideContext,
 ): readonly DomainEvent[] {
+  const holds = listChunkHolds(tables);
   return chunkIds.flatMap((chunkId) => {
     const row = tables.get(chunkTable, [chunkId]);
-    if (row !== undefined) return isHeld(row) ? [] : trimEverywhere(tables, { chunkId, row }, context);
+    if (row !== undefined)
+      return isHeld(row) || isOnHold(holds, chunkId) ? [] : trimEverywhere(tables, { chunkId, row }, context);
     const granted = tables.get(grantedTable, [chunkId]);
     if (granted === undefined || context.atMs < granted.expiresAtMs) return [];
     return trimGranted(tables, { chunkId, reason: "grant-expired" }, context);

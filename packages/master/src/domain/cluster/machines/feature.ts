@@ -1,6 +1,7 @@
 import { aboutCluster, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { noteId } from "../../kernel/state.ts";
 import { revokeUnlockSecret } from "../encryption/state.ts";
+import { listOpenJobs } from "../offsite/jobs.ts";
 import { backupKeyTable, listAllMachines, machinesTable } from "./state.ts";
 
 /**
@@ -27,6 +28,7 @@ export const machinesFeature = [
     since: "first",
     evolve: (tables, { recipient }) => tables.set(backupKeyTable, [], { recipient, holderId: 0 }),
     describe: () => "The backup key was changed",
+    changes: (_event, tables) => (listOpenJobs(tables).length === 0 ? [] : [{ kind: "offsiteJobs" }]),
     timeline: ({ recipient }) => ({ kind: "change", detail: `the new public key ends in ${recipient.slice(-8)}` }),
   }),
   defineEvent("backupKeyMoved", {

@@ -3,6 +3,7 @@ import { replicasNeeded } from "../../cluster/chunks/decide.ts";
 import { isNearlyFull } from "../../cluster/chunks/placement/plan.ts";
 import type { DecideContext, ObservedNode } from "../../kernel/decision.ts";
 import { readStandings } from "../../cluster/nodes/standing.ts";
+import { isOnHold, listChunkHolds } from "../../cluster/offsite/jobs.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 
@@ -30,7 +31,7 @@ export interface InPlacePlan {
   readonly packId: number | undefined;
   /**
    * The dead bytes on the nodes that are low on space, if those bytes cannot be freed at the moment. This happens when
-   * too little space is left or too few nodes are online.
+   * too little space is left, too few nodes are online, or an off-site backup still has to read the pack.
    */
   readonly blockedBytes: number;
 }
@@ -48,6 +49,7 @@ export function planInPlace(tables: TableReader, context: InPlaceContext): InPla
   const lowIds = new Set(low.map(({ nodeId }) => nodeId));
   const freeBytesById = freeBytesOnDisks(live);
   const { counts } = readStandings(tables);
+  const holds = listChunkHolds(tables);
   let next: PackWithDeadBytes | undefined;
   let blockedBytes = 0;
   for (const pack of context.packs) {
@@ -56,7 +58,8 @@ export function planInPlace(tables: TableReader, context: InPlaceContext): InPla
     const nodeIds = pack.confirmedNodeIds.filter(counts);
     const write = { lengthBytes: pack.heldBytes, replicaCount: nodeIds.length };
     const fits = nodeIds.every((nodeId) => fitsInReserve(write, freeBytesById.get(nodeId) ?? 0));
-    if (!fits || nodeIds.length < replicasNeeded(cluster, context)) blockedBytes += lowCount * pack.deadBytes;
+    const isBlocked = !fits || nodeIds.length < replicasNeeded(cluster, context) || isOnHold(holds, pack.chunkId);
+    if (isBlocked) blockedBytes += lowCount * pack.deadBytes;
     else if (next === undefined || isBefore(pack, next)) next = pack;
   }
   return { isLowOnSpace: true, packId: next?.chunkId, blockedBytes };

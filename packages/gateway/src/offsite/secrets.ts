@@ -1,0 +1,88 @@
+/** Encrypts and decrypts the credentials and the repository key of a target (ADR 15). */
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { HoldfastError, ignoringPrecondition, isFailedPrecondition, must, taskActors } from "@holdfast/base";
+import { ResealOffsiteTargetSchema } from "@holdfast/proto/master/v1/offsite";
+import {
+  S3CredentialsSchema,
+  type S3Credentials,
+  type StoredTarget,
+  type TargetSettings,
+} from "@holdfast/proto/offsite/v1/model";
+import type { Encryptor } from "../auth/encryptor.ts";
+import { newRequestId } from "../fs/request-id.ts";
+import type { OffsiteDeps } from "./deps.ts";
+
+/** The secrets of a target. */
+export interface Secrets {
+  readonly repositoryKey: Uint8Array;
+  /** Undefined for a directory. */
+  readonly credentials: S3Credentials | undefined;
+}
+
+type Sealed = Pick<StoredTarget, "sealedCredentials" | "sealedRepositoryKey">;
+
+/** The purpose names the location and the endpoint, so that a secret cannot be decrypted for any other place. */
+function purposeOf(secret: keyof Secrets, { location, endpoint }: TargetSettings): string {
+  return `off-site ${secret} ${JSON.stringify([location, endpoint])}`;
+}
+
+/** Encrypts a target's secrets. Errors: those of `Encryptor`. */
+export async function seal(
+  encryptor: Encryptor,
+  settings: TargetSettings,
+  { repositoryKey, credentials }: Secrets,
+  signal: AbortSignal,
+): Promise<Sealed> {
+  return {
+    sealedRepositoryKey: await encryptor.encrypt(purposeOf("repositoryKey", settings), repositoryKey, signal),
+    sealedCredentials:
+      credentials === undefined
+        ? new Uint8Array()
+        : await encryptor.encrypt(
+            purposeOf("credentials", settings),
+            toBinary(S3CredentialsSchema, credentials),
+            signal,
+          ),
+  };
+}
+
+/** Decrypts a target's secrets. Errors: `precondition` (no key of the cluster fits), `unavailable`. */
+export async function unseal(encryptor: Encryptor, target: StoredTarget, signal: AbortSignal): Promise<Secrets> {
+  const settings = must(target.settings, "a stored target has settings");
+  const decrypt = (secret: keyof Secrets, sealed: Uint8Array) =>
+    encryptor.decryptStored(purposeOf(secret, settings), sealed, signal);
+  try {
+    const hasCredentials = target.sealedCredentials.length > 0;
+    return {
+      repositoryKey: await decrypt("repositoryKey", target.sealedRepositoryKey),
+      credentials: hasCredentials
+        ? fromBinary(S3CredentialsSchema, await decrypt("credentials", target.sealedCredentials))
+        : undefined,
+    };
+  } catch (cause) {
+    if (!isFailedPrecondition(cause, "NoUsableKey")) throw cause;
+    const message = `The cluster cannot decrypt the secrets of the target ${settings.name}, because its encryption keys were replaced. Add the target again with your backup key.`;
+    throw new HoldfastError("precondition", message, { reason: "NoUsableKey", cause });
+  }
+}
+
+/** Encrypts a target's secrets with the newest key. Secrets that no key can decrypt are left for an administrator to replace. */
+export async function reencrypt(
+  { masters, encryptor, random }: OffsiteDeps,
+  target: StoredTarget,
+  signal: AbortSignal,
+): Promise<void> {
+  const sealed = [target.sealedRepositoryKey, target.sealedCredentials].filter(({ length }) => length > 0);
+  if ((await Promise.all(sealed.map((each) => encryptor.isCurrent(each, signal)))).every(Boolean)) return;
+  const secrets = await unseal(encryptor, target, signal).catch(ignoringPrecondition("NoUsableKey"));
+  if (secrets === undefined || target.settings === undefined) return;
+  const value = create(ResealOffsiteTargetSchema, {
+    name: target.settings.name,
+    formerSealedRepositoryKey: target.sealedRepositoryKey,
+    ...(await seal(encryptor, target.settings, secrets, signal)),
+  });
+  await masters.execute(
+    { case: "resealOffsiteTarget", value },
+    { requestId: newRequestId(random), signal, actor: taskActors.reencryption },
+  );
+}

@@ -1,0 +1,160 @@
+/** What the jobs that back up, verify and prune do with an open repository. */
+import { fromBinary } from "@bufbuild/protobuf";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { planRetention, type Snapshot, type VerifyReport } from "@holdfast/offsite";
+import { JobProgress_Phase, PruneInputSchema, type Snapshot as WireSnapshot } from "@holdfast/proto/offsite/v1/model";
+import type { PlainOf } from "@holdfast/proto/plain";
+import { nameAffectedFiles } from "./affected-files.ts";
+import type { JobContext } from "./job-context.ts";
+import { writeSnapshot } from "./write-snapshot.ts";
+
+const listedProblemsMax = 10;
+/** The number of snapshots that the masters store for a target. */
+export const listedSnapshotsMax = 200;
+
+type Depth = "sample" | "full";
+
+/** Converts a snapshot to the form that the masters store. */
+export function describeSnapshot(snapshot: Snapshot, writerId: string): PlainOf<WireSnapshot> {
+  const {
+    id: snapshotId,
+    createdAtMs,
+    fileCount,
+    fileBytes,
+    uploadedBytes,
+    unreadableChunkCount: missingChunkCount,
+  } = snapshot;
+  return {
+    snapshotId,
+    createdAtMs,
+    fileCount,
+    fileBytes,
+    uploadedBytes,
+    missingChunkCount,
+    isForeign: snapshot.writerId !== writerId,
+  };
+}
+
+/** Writes a snapshot, verifies it, and prunes the target. */
+export async function backUp(context: JobContext): Promise<void> {
+  const snapshot = await addSnapshot(context).catch(async (error: unknown) => {
+    // Snapshots that have expired, for example after the retention was lowered, may be what fills the target.
+    if (!isHoldfastError(error, "noSpace") || (await pruneSnapshots(context, [])) === 0) throw error;
+    return addSnapshot(context);
+  });
+  const report = await check(context, "sample", [snapshot.id]);
+  // A snapshot whose only problem is the chunks that the cluster has lost is incomplete, but the target is intact.
+  const isIncomplete = report.lostChunkCount > 0 && report.lostChunkCount <= snapshot.unreadableChunkCount;
+  if (isIncomplete && report.problems.length === 1) {
+    noteVerification(context, "sample", { ...report, problems: [] }, []);
+    await nameAffectedFiles(context, snapshot.id, report);
+  } else await repair(context, "sample", report);
+  await pruneSnapshots(context, []);
+}
+
+/** Verifies all snapshots, and uploads what is missing or damaged. */
+export async function verify(context: JobContext, depth: Depth): Promise<void> {
+  await repair(context, depth, await check(context, depth, undefined));
+}
+
+/** Deletes the snapshots that have expired or that the administrator has chosen, and the data that only they need. */
+export async function prune(context: JobContext): Promise<void> {
+  const { snapshots, damagedIds } = await context.repository.listSnapshots();
+  const allIds = [...snapshots.map(({ id }) => id), ...damagedIds];
+  const chosenIds = fromBinary(PruneInputSchema, context.job.input).snapshotIds.flatMap((prefix) => {
+    const matches = allIds.filter((id) => id.startsWith(prefix));
+    // An earlier attempt may have deleted the snapshot.
+    if (matches.length === 0 && context.job.attemptCount > 1) return [];
+    if (matches.length === 1 && prefix !== "") return matches;
+    throw new HoldfastError(
+      "notFound",
+      `"${prefix.slice(0, 64)}" does not identify one snapshot. Nothing was deleted.`,
+    );
+  });
+  await pruneSnapshots(context, chosenIds);
+}
+
+async function addSnapshot(context: JobContext): Promise<Snapshot> {
+  const snapshot = await writeSnapshot(context);
+  context.result.snapshot = describeSnapshot(snapshot, context.writerId);
+  return snapshot;
+}
+
+function check(
+  { repository, reportProgress }: JobContext,
+  depth: Depth,
+  snapshotIds: readonly string[] | undefined,
+): Promise<VerifyReport> {
+  reportProgress(JobProgress_Phase.VERIFYING);
+  return repository.verify({
+    depth,
+    snapshotIds,
+    onProgress: ({ doneBytes, totalBytes }) => reportProgress(JobProgress_Phase.VERIFYING, doneBytes, totalBytes),
+  });
+}
+
+/**
+ * Repairs the damage that a verification has found, by writing a new snapshot. That uploads every lost chunk which the
+ * cluster still has, and so repairs the older snapshots too.
+ */
+async function repair(context: JobContext, depth: Depth, report: VerifyReport): Promise<void> {
+  noteVerification(context, depth, report, report.damagedSnapshotIds);
+  if (report.damagedSnapshotIds.length === 0) return;
+  let remaining = report;
+  if (!context.isReadOnly) {
+    await addSnapshot(context);
+    remaining = await check(context, depth, report.damagedSnapshotIds);
+    noteVerification(context, depth, report, remaining.damagedSnapshotIds);
+  }
+  if (remaining.lostChunkCount === 0) return;
+  const { snapshots } = await context.repository.listSnapshots();
+  const newest = snapshots.findLast(({ id }) => remaining.damagedSnapshotIds.includes(id));
+  if (newest !== undefined) await nameAffectedFiles(context, newest.id, remaining);
+}
+
+function noteVerification(
+  { result, clock }: JobContext,
+  depth: Depth,
+  { readBytes, problems }: VerifyReport,
+  damagedIds: readonly string[],
+): void {
+  result.verification = {
+    atMs: Math.floor(clock.wallMs()),
+    isFull: depth === "full",
+    readBytes,
+    problems: problems.slice(0, listedProblemsMax),
+    damagedSnapshotIds: damagedIds.slice(-listedSnapshotsMax),
+  };
+}
+
+/** Returns the number of snapshots that were deleted. */
+async function pruneSnapshots(context: JobContext, chosenIds: readonly string[]): Promise<number> {
+  const { repository, settings, writerId, clock, reportProgress, result, found } = context;
+  reportProgress(JobProgress_Phase.PRUNING);
+  const { snapshots } = await repository.listSnapshots();
+  // A snapshot that is damaged or is about to be deleted must not take the place of an intact one.
+  const unusableIds = new Set([
+    ...chosenIds,
+    ...context.damagedSnapshotIds,
+    ...(result.verification?.damagedSnapshotIds ?? []),
+  ]);
+  const policy = { daily: settings.keepDaily, weekly: settings.keepWeekly, monthly: settings.keepMonthly };
+  const expiredAmong = (candidates: readonly Snapshot[]) =>
+    planRetention(candidates, policy, writerId).map(({ id }) => id);
+  const expiredIds = [
+    ...expiredAmong(snapshots.filter(({ id }) => !unusableIds.has(id))),
+    ...expiredAmong(snapshots).filter((id) => unusableIds.has(id)),
+  ];
+  const report = await repository.prune({
+    snapshotIds: [...new Set([...chosenIds, ...expiredIds])],
+    onProgress: ({ doneBytes, totalBytes }) => reportProgress(JobProgress_Phase.PRUNING, doneBytes, totalBytes),
+  });
+  found.storedBytes = report.storedBytes;
+  result.pruning = {
+    atMs: Math.floor(clock.wallMs()),
+    deletedSnapshotCount: (result.pruning?.deletedSnapshotCount ?? 0) + report.deletedSnapshotIds.length,
+    freedBytes: (result.pruning?.freedBytes ?? 0) + Math.max(0, report.deletedBytes - report.rewrittenBytes),
+    obstacle: report.obstacle?.message ?? "",
+  };
+  return report.deletedSnapshotIds.length;
+}

@@ -1,0 +1,106 @@
+/** Copies the state of one moment to a target: first the metadata, then the chunks that the target lacks. */
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { must, secondMs, sumOf } from "@holdfast/base";
+import type { Snapshot, SnapshotWriter } from "@holdfast/offsite";
+import {
+  ReadSnapshotRequestSchema,
+  ReadSnapshotResponseSchema,
+  SnapshotSummarySchema,
+  type ReadSnapshotResponse,
+  type SnapshotChunk,
+} from "@holdfast/proto/master/v1/offsite";
+import { JobProgress_Phase } from "@holdfast/proto/offsite/v1/model";
+import { messageOf, plainOf } from "@holdfast/proto/plain";
+import { ClusterChunks, locatedChunksMax } from "./cluster-chunks.ts";
+import { blameCluster, type JobContext } from "./job-context.ts";
+
+const everyChunk = { firstChunkId: 1n, lastChunkId: BigInt(Number.MAX_SAFE_INTEGER) };
+/** How often the chunks that have been read are released. Each release is an entry in the log. */
+const releaseIntervalMs = 10 * secondMs;
+
+/** The chunks of a snapshot, in the order of their ids. */
+interface ChunkList {
+  /** Encoded `ReadSnapshotResponse` messages. They need about 50 bytes for each chunk, far less than objects would. */
+  readonly pages: Uint8Array[];
+  lastChunkId: bigint;
+  /** The size of the chunks that the target lacks. */
+  missingBytes: number;
+}
+
+/** Writes a snapshot. Throws `ClusterError`, or an error of the target. */
+export async function writeSnapshot(context: JobContext): Promise<Snapshot> {
+  const { repository, clusterId, writerId, recipient, found } = context;
+  const chunks = new ClusterChunks(context);
+  // The hold is committed before the moment is chosen, so no chunk of that moment can be deleted in between.
+  await chunks.hold(everyChunk);
+  await using stream = readSnapshot(context);
+  const first = await stream.next();
+  const summary = plainOf(SnapshotSummarySchema, must(first.value?.summary, "the stream begins with a summary"));
+  await using writer = await repository.beginSnapshot({ ...summary, clusterId, writerId, backupRecipient: recipient });
+  found.recipient = recipient;
+  const list: ChunkList = { pages: [], lastChunkId: 0n, missingBytes: 0 };
+  await writer.writeMetadata(splitOffChunks(context, stream, { writer, list }));
+  await copyChunks(context, chunks, { writer, list });
+  await chunks.hold(undefined);
+  return await writer.finish(summary);
+}
+
+async function* readSnapshot({ masters, job, signal }: JobContext): AsyncGenerator<ReadSnapshotResponse, undefined> {
+  try {
+    yield* masters.offsite.readSnapshot(messageOf(ReadSnapshotRequestSchema, { lease: job }), { signal });
+  } catch (error) {
+    blameCluster(error);
+  }
+}
+
+interface Run {
+  readonly writer: SnapshotWriter;
+  readonly list: ChunkList;
+}
+
+/** Yields the metadata of a stream, and adds its chunks to the list. */
+async function* splitOffChunks(
+  { reportProgress }: JobContext,
+  stream: AsyncIterable<ReadSnapshotResponse>,
+  { writer, list }: Run,
+): AsyncGenerator<Uint8Array> {
+  let doneBytes = 0;
+  for await (const message of stream) {
+    const { metadata, chunks } = message;
+    reportProgress(JobProgress_Phase.METADATA, (doneBytes += metadata.length));
+    if (metadata.length > 0) yield metadata;
+    if (chunks.length === 0) continue;
+    list.pages.push(toBinary(ReadSnapshotResponseSchema, message));
+    list.lastChunkId = must(chunks.at(-1), "the page has a chunk").chunkId;
+    list.missingBytes += sumOf(chunks, (chunk) => (writer.has(chunk) ? 0 : chunk.lengthBytes));
+  }
+}
+
+async function copyChunks(
+  { clock, reportProgress }: JobContext,
+  chunks: ClusterChunks,
+  { writer, list }: Run,
+): Promise<void> {
+  const { lastChunkId, missingBytes } = list;
+  let doneBytes = 0;
+  let releasedAtMs = -Infinity;
+  const read = async (chunk: SnapshotChunk) => {
+    const content = await chunks.read(chunk);
+    doneBytes += chunk.lengthBytes;
+    reportProgress(JobProgress_Phase.COPYING, Math.min(doneBytes, missingBytes), missingBytes);
+    return content;
+  };
+  reportProgress(JobProgress_Phase.COPYING, 0, missingBytes);
+  for (const page of list.pages) {
+    const listed = fromBinary(ReadSnapshotResponseSchema, page).chunks;
+    while (listed.length > 0) {
+      const batch = listed.splice(0, locatedChunksMax);
+      if (clock.monotonicMs() - releasedAtMs > releaseIntervalMs) {
+        await chunks.hold({ firstChunkId: must(batch[0], "the batch has a chunk").chunkId, lastChunkId });
+        releasedAtMs = clock.monotonicMs();
+      }
+      await chunks.prefetch(batch.filter((chunk) => !writer.has(chunk)));
+      await writer.addChunks(batch, read);
+    }
+  }
+}

@@ -1,0 +1,30 @@
+import type { Target } from "@holdfast/proto/offsite/v1/offsite";
+import type { PlainOf } from "@holdfast/proto/plain";
+import {
+  isOverdue,
+  listTargets,
+  nextBackupAtMs,
+  statusOf,
+  type Settings,
+  type Status,
+} from "../../domain/cluster/offsite/targets.ts";
+import { isSuspended } from "../../domain/kernel/suspension.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+
+/** A target as administrators see it, without its secrets. */
+export type DescribedTarget = PlainOf<Target> & { readonly settings: Settings; readonly status: Status };
+
+/** Describes all targets at the leader time `nowMs`. */
+export function describeTargets(tables: TableReader, nowMs: number): readonly DescribedTarget[] {
+  return listTargets(tables).map((target) => {
+    const nextAtMs = nextBackupAtMs(tables, target);
+    return {
+      settings: target.settings,
+      status: statusOf(tables, target.settings.name),
+      isReadOnly: target.isReadOnly,
+      isSuspended: !target.isReadOnly && isSuspended(tables, target),
+      nextBackupAtMs: nextAtMs === Infinity ? 0 : nextAtMs,
+      isOverdue: isOverdue(tables, target, nowMs),
+    };
+  });
+}

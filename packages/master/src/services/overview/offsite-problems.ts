@@ -1,0 +1,163 @@
+import { counted, spanText } from "@holdfast/base";
+import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
+import { backupKeyTable } from "../../domain/cluster/machines/state.ts";
+import { listOpenJobs } from "../../domain/cluster/offsite/jobs.ts";
+import { featureLevels, hasLevel } from "../../domain/kernel/feature-level.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { describeTargets, type DescribedTarget } from "../offsite/describe-targets.ts";
+import type { Finding } from "./finding.ts";
+
+/** The state from which the problems of off-site backups are computed. */
+export interface OffsiteView {
+  readonly targets: readonly DescribedTarget[];
+  /** The names of the targets to which a backup is running. */
+  readonly runningNames: readonly string[];
+  /** The public key of the current backup key. */
+  readonly recipient: string;
+  /** Leader time. */
+  readonly nowMs: number;
+}
+
+const helpPage = "administration/back-up-and-restore";
+
+/** Reads the state of off-site backups. Returns undefined while the cluster's feature level is too low for them. */
+export function viewOffsite(tables: TableReader, nowMs: number): OffsiteView | undefined {
+  if (!hasLevel(tables, featureLevels.isolation)) return undefined;
+  const running = listOpenJobs(tables).filter(
+    ({ kind, state }) => kind === JobKind.BACKUP && state === JobState.RUNNING,
+  );
+  return {
+    targets: describeTargets(tables, nowMs),
+    runningNames: running.map(({ targetName }) => targetName),
+    recipient: tables.get(backupKeyTable, [])?.recipient ?? "",
+    nowMs,
+  };
+}
+
+/** Finds the problems of the off-site targets, and advises adding one if the cluster has none. */
+export function* checkOffsite(view: OffsiteView | undefined): Generator<Finding> {
+  if (view === undefined) return;
+  const own = view.targets.filter(({ isReadOnly }) => !isReadOnly);
+  if (own.length === 0)
+    yield {
+      kind: "offsite_none",
+      severity: "notice",
+      title: "Your files have no off-site backup",
+      cause: "Replicas do not protect your files against a fire, a theft or a mistake that affects every machine.",
+      action: "Add a USB disk, a network share or an S3 bucket as a target:",
+      command: "holdfast admin offsite add NAME LOCATION",
+      helpPage,
+    };
+  for (const target of own)
+    for (const finding of [...checkRuns(target, view), ...checkSnapshots(target), ...checkLocation(target, view)])
+      yield { ...finding, subject: target.settings.name, helpPage };
+}
+
+function* checkRuns(
+  { settings: { name }, status, isSuspended, isOverdue, nextBackupAtMs }: DescribedTarget,
+  view: OffsiteView,
+): Generator<Finding> {
+  const runNow = `holdfast admin offsite run ${name}`;
+  if (isSuspended)
+    yield {
+      kind: "offsite_suspended",
+      severity: "warning",
+      title: `Off-site backups to ${name} are suspended`,
+      cause:
+        "The cluster was restored or rolled back. It writes nothing to this target until you confirm that it should.",
+      action: "If you still trust the target, and the original cluster no longer writes to it, resume the backups:",
+      command: `holdfast admin offsite resume ${name}`,
+    };
+  else if (status.failure !== "")
+    yield {
+      kind: "offsite_failed",
+      severity: "warning",
+      sinceMs: BigInt(status.attemptedAtMs),
+      title: `The last off-site backup to ${name} failed`,
+      cause: status.failure,
+      action: `${nextBackupAtMs === 0 ? "" : "Holdfast retries automatically. "}After you have fixed the cause, you can start a backup:`,
+      command: runNow,
+    };
+  if (!isOverdue || isSuspended) return;
+  const isRunning = view.runningNames.includes(name);
+  const { backedUpAtMs } = status;
+  yield {
+    kind: "offsite_overdue",
+    severity: "warning",
+    title: `The off-site backup to ${name} is overdue`,
+    cause:
+      backedUpAtMs === 0
+        ? "No backup to this target has finished since it was added."
+        : `The last backup finished ${spanText(view.nowMs - backedUpAtMs)} ago, so newer changes are not protected.`,
+    action: isRunning
+      ? "A backup is running. To see its progress, run:"
+      : "Check that the target is reachable, and start a backup:",
+    command: isRunning ? "holdfast admin offsite ls" : runNow,
+  };
+}
+
+function* checkSnapshots({ settings: { name }, status }: DescribedTarget): Generator<Finding> {
+  const missingCount = status.contents?.snapshots.find(({ isForeign }) => !isForeign)?.missingChunkCount ?? 0;
+  if (missingCount > 0)
+    yield {
+      kind: "offsite_incomplete",
+      severity: "warning",
+      title: `The newest snapshot in ${name} is missing some files`,
+      cause: `The cluster could not read ${counted(missingCount, "chunk")} during the backup. All other files were backed up.`,
+      action: "Start another backup once the files are readable or have been deleted. To list them, run:",
+      command: "holdfast admin fsck",
+    };
+  const [damagedId, ...moreIds] = status.damagedSnapshotIds;
+  const [problem] = status.verification?.problems ?? [];
+  if (damagedId !== undefined)
+    yield {
+      kind: "offsite_damaged",
+      severity: "warning",
+      title: `${counted(moreIds.length + 1, "snapshot")} in ${name} cannot be restored completely`,
+      cause: "Some data is missing or damaged in the target, and the cluster no longer has that data.",
+      action: "Check the target's disk or service. Then delete the damaged snapshots, which this command marks:",
+      command: `holdfast admin offsite snapshots ${name}`,
+    };
+  else if (problem !== undefined)
+    yield {
+      kind: "offsite_damaged",
+      severity: "notice",
+      title: `The last verification found damaged data in ${name}`,
+      cause: `${problem} The remaining snapshots are intact again.`,
+      action: "Check the target's disk or service, and then verify all of its data:",
+      command: `holdfast admin offsite verify ${name} --full`,
+    };
+}
+
+function* checkLocation(
+  { settings: { name, location, machine }, status, isSuspended }: DescribedTarget,
+  view: OffsiteView,
+): Generator<Finding> {
+  const { contents, pruning } = status;
+  if (contents?.isOnDataDisk === true)
+    yield {
+      kind: "offsite_same_disk",
+      severity: "warning",
+      title: `The off-site target ${name} is on the same disk as your files`,
+      cause: `If this disk of ${machine} fails, you lose both. If ${location} should be on another disk, that disk is not mounted.`,
+      action: "Add a target on a separate disk or in another building, and remove this one.",
+    };
+  if (contents !== undefined && contents.recipient !== view.recipient && !isSuspended)
+    yield {
+      kind: "offsite_key_old",
+      severity: "warning",
+      title: `The off-site target ${name} still needs the previous backup key`,
+      cause: "The backup key has changed, and the target has not received the new key yet.",
+      action: "Keep the previous key until this warning disappears. Check that the target is reachable, and run:",
+      command: `holdfast admin offsite snapshots ${name} --refresh`,
+    };
+  if (pruning !== undefined && pruning.obstacle !== "")
+    yield {
+      kind: "offsite_not_pruned",
+      severity: "notice",
+      title: `Old snapshots in ${name} are not being deleted`,
+      cause: pruning.obstacle,
+      action:
+        "Backups continue, but the target keeps growing. This is expected if it uses Object Lock or append-only credentials.",
+    };
+}
