@@ -4,6 +4,8 @@
  * the body to `bodies`.
  */
 import { hash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { GetEncryptionStatusResponseSchema } from "@holdfast/proto/encryption/v1/encryption";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Requester } from "../fs/requester.ts";
 import { newPerson } from "../testing/access-table/scene.ts";
@@ -21,6 +23,8 @@ const bodies: Readonly<Record<string, string>> = {
   PutBucketTagging: tagging,
   PutObjectTagging: tagging,
   PutBucketCors: `<CORSConfiguration><CORSRule><AllowedMethod>GET</AllowedMethod><AllowedOrigin>https://${canary}</AllowedOrigin></CORSRule></CORSConfiguration>`,
+  PutBucketEncryption:
+    "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>",
   PutBucketVersioning: "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
   PutObjectLockConfiguration:
     "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>",
@@ -90,6 +94,9 @@ const connectWithoutEmails: typeof connectS3 = async (account, ...rest) => {
 
 beforeAll(async () => {
   http = await startHttpGateway();
+  // The operations on a bucket's encryption succeed only in an encrypted cluster.
+  const getEncryptionStatus = async () => create(GetEncryptionStatusResponseSchema, { areAllEncrypted: true });
+  http.masters.queries = { ...http.masters.queries, getEncryptionStatus };
   owner = await connectWithoutEmails(http, await http.serveS3(), { mayLockObjects: true });
   victim = await fillBucket("victim");
   http.cluster.onApplied(({ actor }) => void (actor.startsWith("controller:") || actors.push(actor)));
@@ -98,7 +105,7 @@ afterAll(() => http.stop());
 
 function send(s3: S3Client, operation: Operation, aim: Aim): Promise<S3Answer> {
   const { name, method, on, selector, isCopy, parameters = [] } = operation;
-  if (name === "PostObject") return postForm(s3, aim);
+  if (name === "PostObject") return s3.postForm(aim.bucket, { key: aim.key });
   const values: Record<string, string> = { uploadId: aim.uploadId, "list-type": "2" };
   const query = new URLSearchParams(selector === undefined ? {} : { [selector]: values[selector] ?? "" });
   if (selector === "uploadId" && parameters.includes("partNumber")) query.set("partNumber", "1");
@@ -113,18 +120,6 @@ function send(s3: S3Client, operation: Operation, aim: Aim): Promise<S3Answer> {
     ...(selector === "attributes" ? { "x-amz-object-attributes": "ETag" } : {}),
   };
   return s3.send(method, query.size === 0 ? path : `${path}?${query}`, { headers, body });
-}
-
-function postForm(s3: S3Client, { bucket, key }: Aim): Promise<S3Answer> {
-  const { credential, time, sign } = s3.signerAt();
-  const fields = { key, "x-amz-algorithm": "AWS4-HMAC-SHA256", "x-amz-credential": credential, "x-amz-date": time };
-  const conditions = Object.entries({ bucket, ...fields }).map(([name, value]) => ({ [name]: value }));
-  const policy = btoa(JSON.stringify({ expiration: "2099-01-01T00:00:00Z", conditions }));
-  const parts = Object.entries({ ...fields, policy, "x-amz-signature": sign(policy), file: "content" }).map(
-    ([name, value]) => `--edge\r\nContent-Disposition: form-data; name="${name}"; filename="a"\r\n\r\n${value}\r\n`,
-  );
-  const headers = { "content-type": "multipart/form-data; boundary=edge" };
-  return s3.sendUnsigned("POST", `/${bucket}`, { headers, body: `${parts.join("")}--edge--\r\n` });
 }
 
 /** Preflight requests are excluded, because they are not signed with a key. */

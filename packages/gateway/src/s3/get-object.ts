@@ -7,6 +7,7 @@ import { contentTypeOf } from "../http/content-type.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import { parseRange } from "../http/range.ts";
 import { isNotModified } from "./conditions.ts";
+import { reportEncryption } from "./encryption.ts";
 import { S3Error } from "./errors.ts";
 import { headerValueOf } from "./headers.ts";
 import { countOf } from "./listing.ts";
@@ -37,6 +38,7 @@ export async function getObject(request: S3Request): Promise<void> {
   const isCached = isNotModified(headers, object);
   const piece = isCached ? undefined : pieceOf(request, object);
   setObjectHeaders(request, object);
+  await reportEncryption(request);
   if (isCached) return void response.writeHead(304).end();
   const { sizeBytes, metadata, file } = object;
   const { checksum } = metadata;

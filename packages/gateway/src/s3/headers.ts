@@ -5,6 +5,9 @@ import { notImplemented, S3Error } from "./errors.ts";
 /** Headers by their lower-case names. Each character of a value is one byte. */
 export type S3Headers = Readonly<Record<string, string | undefined>>;
 
+/** The header with which a write asks for server-side encryption, and with which a response reports it. */
+export const encryptionHeader = "x-amz-server-side-encryption";
+
 /** Whether a presigned URL may carry this header in its query. `name` is in lower case. */
 export function isHeaderInQuery(name: string): boolean {
   return name.startsWith("x-amz-") || name === "content-type" || name === "content-md5";
@@ -77,9 +80,23 @@ export function requireSupportedHeaders(headers: S3Headers, extraHeaders: readon
     if (name.startsWith("x-amz-") ? alwaysAllowed.test(name) : !meaningfulInHttp.has(name)) continue;
     if (extraHeaders.includes(name)) continue;
     const values = allowedValues.get(name);
-    if (values === undefined) throw notImplemented(`The header ${name}`);
+    if (values === undefined) throw unsupportedHeader(name);
     if (!values.includes(headers[name] ?? "")) throw notImplemented(`${name}: ${headers[name]}`);
   }
+}
+
+function unsupportedHeader(name: string): S3Error {
+  if (name.includes("-encryption-customer-")) return unsupportedKeys("customer-provided keys (SSE-C)");
+  if (name.startsWith(`${encryptionHeader}-`)) return unsupportedKeys("KMS keys (SSE-KMS)");
+  return notImplemented(`The header ${name}`);
+}
+
+/** Returns the error for a kind of server-side encryption that Holdfast does not support. */
+export function unsupportedKeys(keys: "KMS keys (SSE-KMS)" | "customer-provided keys (SSE-C)"): S3Error {
+  return new S3Error(
+    "NotImplemented",
+    `Encryption with ${keys} is not implemented. Encrypt the data in your client, or ask for AES256 (SSE-S3), which works if all machines are encrypted. Nothing was changed.`,
+  );
 }
 
 /**
@@ -87,6 +104,6 @@ export function requireSupportedHeaders(headers: S3Headers, extraHeaders: readon
  * Errors: NotImplemented.
  */
 export function requireNoCustomerKey(headers: S3Headers): void {
-  if (headers["x-amz-server-side-encryption-customer-algorithm"] !== undefined)
-    throw notImplemented("Encryption with a customer's key");
+  const name = "x-amz-server-side-encryption-customer-algorithm";
+  if (headers[name] !== undefined) throw unsupportedHeader(name);
 }

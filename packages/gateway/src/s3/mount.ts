@@ -4,8 +4,10 @@ import type { PortMount } from "../http/http-handler.ts";
 import { parseAddress, serviceNamesOf } from "./address.ts";
 import { authenticate, claimOf, findKey } from "./authenticate.ts";
 import { allowOrigin } from "./cors.ts";
+import { EncryptionStatus } from "./encryption-status.ts";
+import { acceptEncryption } from "./encryption.ts";
 import { notImplemented } from "./errors.ts";
-import { headersOf, requireNoCustomerKey, requireSupportedHeaders } from "./headers.ts";
+import { encryptionHeader, headersOf, requireNoCustomerKey, requireSupportedHeaders } from "./headers.ts";
 import { operations } from "./operations.ts";
 import type { Operation, S3Exchange } from "./request.ts";
 import { createRouter, isReading } from "./routing.ts";
@@ -25,6 +27,7 @@ const sandboxPolicy = "sandbox; default-src 'none'; style-src 'unsafe-inline'; i
 export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): PortMount {
   const serviceNames = serviceNamesOf(hostNames);
   const findOperation = createRouter(operations);
+  const encryption = new EncryptionStatus(gateway);
   return {
     route(request) {
       try {
@@ -35,7 +38,7 @@ export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): P
           name: `S3 ${operation?.name ?? "unknown"}`,
           serve(exchange, ip) {
             setCommonHeaders(exchange);
-            return serve({ ...exchange, gateway, address, headers, ip }, operation);
+            return serve({ ...exchange, gateway, encryption, address, headers, ip }, operation);
           },
         };
       } catch (thrown) {
@@ -75,5 +78,6 @@ async function serve(exchange: S3Exchange, operation: Operation | undefined): Pr
   if (operation === undefined) throw notImplemented("This operation");
   if (isReading(operation.method)) requireNoCustomerKey(request.headers);
   else requireSupportedHeaders(request.headers, operation.extraHeaders);
+  if (operation.extraHeaders?.includes(encryptionHeader) === true) await acceptEncryption(request);
   return operation.serve(request);
 }

@@ -3,7 +3,9 @@ import { completeMultipartUpload } from "./complete-upload.ts";
 import { writeConditionHeaders } from "./conditions.ts";
 import { deleteBucketCors, getBucketCors, preflight, putBucketCors } from "./cors.ts";
 import { deleteConditionHeaders, deleteObject, deleteObjects } from "./delete-objects.ts";
+import { deleteBucketEncryption, getBucketEncryption, putBucketEncryption } from "./encryption.ts";
 import { getObject, getObjectAttributes } from "./get-object.ts";
+import { encryptionHeader } from "./headers.ts";
 import { listObjects, listObjectsV2 } from "./listing.ts";
 import { abortMultipartUpload, createMultipartUpload, listMultipartUploads, listParts } from "./multipart.ts";
 import {
@@ -31,13 +33,14 @@ import { getBucketVersioning, listObjectVersions, putBucketVersioning } from "./
 
 const onBucket = { on: "bucket" } as const;
 const onLock = { on: "bucket", selector: "object-lock" } as const;
+const onEncryption = { on: "bucket", selector: "encryption" } as const;
 const onObject = { on: "object" } as const;
 const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
 const onUpload = { on: "object", selector: "uploadId" } as const;
 const toPart = { method: "PUT", ...onUpload, parameters: ["partNumber"] } as const;
-const partCopyHeaders = [...copySourceHeaders, "x-amz-copy-source-range"];
-const writeHeaders = [...writeConditionHeaders, ...lockHeaders];
+const partCopyHeaders = [...copySourceHeaders, "x-amz-copy-source-range", encryptionHeader];
+const writeHeaders = [...writeConditionHeaders, ...lockHeaders, encryptionHeader];
 const copyHeaders = [...writeHeaders, ...copySourceHeaders];
 
 /** The S3 operations that Holdfast supports. Any other request gets status 501 and changes nothing. */
@@ -54,6 +57,9 @@ export const operations: readonly Operation[] = [
   { name: "GetBucketCors", method: "GET", ...onBucket, selector: "cors", serve: getBucketCors },
   { name: "PutBucketCors", method: "PUT", ...onBucket, selector: "cors", serve: putBucketCors },
   { name: "DeleteBucketCors", method: "DELETE", ...onBucket, selector: "cors", serve: deleteBucketCors },
+  { name: "GetBucketEncryption", method: "GET", ...onEncryption, serve: getBucketEncryption },
+  { name: "PutBucketEncryption", method: "PUT", ...onEncryption, serve: putBucketEncryption },
+  { name: "DeleteBucketEncryption", method: "DELETE", ...onEncryption, serve: deleteBucketEncryption },
   { name: "Preflight", method: "OPTIONS", ...onBucket, serveUnsigned: preflight },
   { name: "Preflight", method: "OPTIONS", ...onObject, serveUnsigned: preflight },
 
@@ -78,16 +84,16 @@ export const operations: readonly Operation[] = [
     method: "POST",
     ...onObject,
     selector: "uploads",
-    extraHeaders: lockHeaders,
+    extraHeaders: [...lockHeaders, encryptionHeader],
     serve: createMultipartUpload,
   },
-  { name: "UploadPart", ...toPart, serve: uploadPart },
+  { name: "UploadPart", ...toPart, extraHeaders: [encryptionHeader], serve: uploadPart },
   { name: "UploadPartCopy", ...toPart, isCopy: true, extraHeaders: partCopyHeaders, serve: uploadPartCopy },
   {
     name: "CompleteMultipartUpload",
     method: "POST",
     ...onUpload,
-    extraHeaders: writeConditionHeaders,
+    extraHeaders: [...writeConditionHeaders, encryptionHeader],
     serve: completeMultipartUpload,
   },
   { name: "AbortMultipartUpload", method: "DELETE", ...onUpload, serve: abortMultipartUpload },

@@ -4,8 +4,9 @@ import { percentEncoded } from "./address.ts";
 import { authenticate, findKey } from "./authenticate.ts";
 import { verifiedFile } from "./body.ts";
 import { allowOrigin } from "./cors.ts";
+import { acceptEncryption } from "./encryption.ts";
 import { S3Error } from "./errors.ts";
-import { headerValueOf, requireSupportedHeaders, type S3Headers } from "./headers.ts";
+import { encryptionHeader, headerValueOf, requireSupportedHeaders, type S3Headers } from "./headers.ts";
 import { contentHeaders } from "./metadata.ts";
 import { judgePolicy, type SizeLimits } from "./post-policy.ts";
 import { locationOf, storeObject } from "./put-object.ts";
@@ -29,7 +30,8 @@ export async function postObject(exchange: S3Exchange): Promise<void> {
     if (exchange.headers["origin"] !== undefined) await allowOrigin(request);
     const limits = judgePolicy(required(fields, "policy"), fields, exchange.gateway.clock.wallMs());
     const headers = headersOfFields(fields);
-    requireSupportedHeaders(headers);
+    requireSupportedHeaders(headers, [encryptionHeader]);
+    await acceptEncryption({ ...request, headers });
     const tagging = fields.get("tagging");
     const tags =
       tagging === undefined ? tagsOfHeader(headers) : tagsOfDocument(parseDocument(Buffer.from(tagging), "Tagging"));

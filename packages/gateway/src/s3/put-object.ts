@@ -6,7 +6,7 @@ import { openBody, type VerifiedBody } from "./body.ts";
 import { checksumOfStream, parseAlgorithm } from "./checksums.ts";
 import { readConditionsOf, requireSourceConditions, writeConditionsOf } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
-import type { S3Headers } from "./headers.ts";
+import { encryptionHeader, type S3Headers } from "./headers.ts";
 import { keptHeadersOf, modifiedAtMsOf, setChecksumHeaders, type NamedText } from "./metadata.ts";
 import { lockOfHeaders } from "./object-lock.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
@@ -84,7 +84,8 @@ export async function copyObject(request: S3Request): Promise<void> {
   const replacesHeaders = isReplaced(headers, "x-amz-metadata-directive");
   const replacesTags = isReplaced(headers, "x-amz-tagging-directive");
   const isOntoItself = source.bucket === address.bucket && source.key === address.key && source.versionId === undefined;
-  const changesStorage = (headers["x-amz-storage-class"] ?? headers["x-amz-checksum-algorithm"]) !== undefined;
+  const changesStorage =
+    (headers["x-amz-storage-class"] ?? headers["x-amz-checksum-algorithm"] ?? headers[encryptionHeader]) !== undefined;
   if (isOntoItself && !replacesHeaders && !replacesTags && !changesStorage)
     throw new S3Error("InvalidRequest", "A copy onto itself must replace the metadata. Nothing was changed.");
   const rules: CopyRules = {

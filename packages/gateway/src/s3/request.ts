@@ -3,6 +3,7 @@ import type { FileSystem } from "../fs/file-system.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { BareExchange } from "../http/exchange.ts";
 import type { Address } from "./address.ts";
+import type { EncryptionStatus } from "./encryption-status.ts";
 import type { S3Headers } from "./headers.ts";
 import type { Route } from "./routing.ts";
 import type { Payload } from "./signature.ts";
@@ -10,6 +11,7 @@ import type { Payload } from "./signature.ts";
 /** A request that has not been authenticated yet. */
 export interface S3Exchange extends BareExchange {
   readonly gateway: Gateway;
+  readonly encryption: EncryptionStatus;
   readonly address: Address;
   /** Use these headers instead of `request.headers`, because they include the headers in a presigned URL's query. */
   readonly headers: S3Headers;
@@ -38,7 +40,7 @@ export type Operation = Route & {
   readonly name: string;
   /**
    * The extra headers that this write operation supports, such as conditional headers. Headers that `requireSupportedHeaders`
-   * always allows do not need to be listed.
+   * always allows do not need to be listed. If the list includes `encryptionHeader`, the response reports the encryption.
    */
   readonly extraHeaders?: readonly string[];
 } & (

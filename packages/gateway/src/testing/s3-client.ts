@@ -79,6 +79,24 @@ export class S3Client {
     return `${unsigned}&X-Amz-Signature=${signer.next("", sha256(canonical))}`;
   }
 
+  /** Uploads a small file with a signed form that has these fields. */
+  postForm(bucket: string, ownFields: Readonly<Record<string, string>>): Promise<S3Answer> {
+    const { credential, time, sign } = this.signerAt();
+    const fields = {
+      ...ownFields,
+      "x-amz-algorithm": "AWS4-HMAC-SHA256",
+      "x-amz-credential": credential,
+      "x-amz-date": time,
+    };
+    const conditions = Object.entries({ bucket, ...fields }).map(([name, value]) => ({ [name]: value }));
+    const policy = btoa(JSON.stringify({ expiration: "2099-01-01T00:00:00Z", conditions }));
+    const parts = Object.entries({ ...fields, policy, "x-amz-signature": sign(policy), file: "content" }).map(
+      ([name, value]) => `--edge\r\nContent-Disposition: form-data; name="${name}"; filename="a"\r\n\r\n${value}\r\n`,
+    );
+    const headers = { "content-type": "multipart/form-data; boundary=edge" };
+    return this.sendUnsigned("POST", `/${bucket}`, { headers, body: `${parts.join("")}--edge--\r\n` });
+  }
+
   /** Sends a request without signing it. */
   sendUnsigned(method: string, target: string, call: Pick<S3Call, "headers" | "body"> = {}): Promise<S3Answer> {
     const body = Buffer.from(call.body ?? "");
