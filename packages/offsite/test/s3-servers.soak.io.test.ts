@@ -61,7 +61,7 @@ function testServer(start: () => Promise<S3Server>): () => S3Server {
   it("trusts a private certificate authority only if it is given", async () => {
     const request =
       "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out cert.pem -subj /CN=test -addext subjectAltName=IP:127.0.0.1";
-    execFileSync("openssl", request.split(" "), { cwd: server.folder, stdio: "pipe" });
+    execFileSync("/usr/bin/openssl", request.split(" "), { cwd: server.folder, stdio: "pipe" });
     const [key = "", cert = ""] = ["key.pem", "cert.pem"].map((name) =>
       readFileSync(path.join(server.folder, name), "utf8"),
     );

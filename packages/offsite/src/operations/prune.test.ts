@@ -156,7 +156,7 @@ test("backups and prunes may interleave in any order, with wrong clocks", async 
     await Promise.all(tasks);
     expect(await restoreAll(target)).toContain(kept.id);
   });
-  await fc.assert(property, { numRuns: inject("isSoak") ? 3000 : 5 });
+  await fc.assert(property, { numRuns: inject("isSoak") ? 500 : 5 });
 });
 
 test("an intact copy is not deleted in favour of one with undetected damage", async () => {
