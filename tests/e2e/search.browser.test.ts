@@ -54,6 +54,11 @@ describe.skipIf(mustSkipBrowser("search"))("search in the web app", () => {
     await page.getByRole("status").getByText("Still indexing files…").waitFor();
     search.workers.heldNames.clear();
     await result.filter({ hasText: "Take the <b>Ferry</b> at six" }).locator("mark", { hasText: "Ferry" }).waitFor();
+    // On a phone, a long excerpt must not cover the following results.
+    await page.setViewportSize({ width: 390, height: 844 });
+    const excerptHeight = async () => (await result.locator("small").boundingBox())?.height;
+    await page.getByRole("button", { name: "Open the menu" }).waitFor();
+    await expect.poll(excerptHeight).toBeLessThan(20);
     await field.fill("no such name");
     await page.getByText("Nothing found for").waitFor();
     await field.press("Escape");
