@@ -23,6 +23,7 @@ import { contentFeature } from "./files/content/feature.ts";
 import { judgeCopies } from "./files/copy/judge-copies.ts";
 import { copyFeature } from "./files/copy/feature.ts";
 import { entriesFeature } from "./files/entries/feature.ts";
+import { folderRestoresFeature } from "./files/folder-restores/feature.ts";
 import { linksFeature } from "./files/links/feature.ts";
 import { scheduleLinkReview, withDueStops } from "./files/links/review.ts";
 import { checkVisitorQuery, decideForVisitor } from "./files/links/visitors.ts";
@@ -95,6 +96,7 @@ const features = [
   ...zipFeature,
   ...usageFeature,
   ...transfersFeature,
+  ...folderRestoresFeature,
   ...usersFeature,
   ...groupsFeature,
   ...teamsFeature,

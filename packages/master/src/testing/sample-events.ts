@@ -6,6 +6,7 @@ import { rollbackSampleEvents } from "./sample-rollback-events.ts";
 import { attributeSampleEvents } from "./sample-attribute-events.ts";
 import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
+import { folderRestoreSampleEvents } from "./sample-folder-restore-events.ts";
 import { lockSampleEvents } from "./sample-lock-events.ts";
 import { namedUploadSampleEvents } from "./sample-named-upload-events.ts";
 import { multipartSampleEvents } from "./sample-multipart-events.ts";
@@ -362,6 +363,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "backupKeyMoved", machineId: 2 },
   ...encryptionSampleEvents,
   ...offsiteSampleEvents,
+  ...folderRestoreSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

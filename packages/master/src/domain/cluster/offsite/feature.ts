@@ -124,7 +124,9 @@ function timelineOfEnd(
   tables: TableReader,
 ): TimelineInfo | undefined {
   const kind = findJob(tables, jobId)?.kind;
-  if (result === undefined || (kind === JobKind.REFRESH && state === JobState.SUCCEEDED)) return undefined;
+  // Listings and restores have their own events, which say whose files they concern.
+  const isUnremarkable = state === JobState.SUCCEEDED && (kind === JobKind.REFRESH || kind === JobKind.RESTORE);
+  if (result === undefined || isUnremarkable || kind === JobKind.BROWSE) return undefined;
   if (state === JobState.FAILED) return { kind: "failure", severity: "warning", detail: asDetail(result.error) };
   if (state === JobState.CANCELLED) return { kind: "change", detail: asDetail(result.error) };
   if (kind === JobKind.CONNECT) return undefined;

@@ -32,6 +32,8 @@ const jobRules: ReadonlyMap<number, JobRules> = new Map([
   [JobKind.VERIFY, { noun: "verification", isExclusive: true, mustWrite: false }],
   [JobKind.VERIFY_FULL, { noun: "full verification", isExclusive: true, mustWrite: false }],
   [JobKind.PRUNE, { noun: "pruning", isExclusive: true, mustWrite: true }],
+  [JobKind.RESTORE, { noun: "restore", isExclusive: true, mustWrite: false }],
+  [JobKind.BROWSE, { noun: "listing", isExclusive: false, mustWrite: false }],
 ]);
 
 /** Whether a number is a kind of job. */

@@ -20,7 +20,9 @@ import { checkClientChecksums, checksumOf } from "./checksums.ts";
 import { checkDepth } from "./depth.ts";
 import { chooseName } from "./new-entries.ts";
 import { decidePacked } from "./packed-files.ts";
+import { checkQuota } from "./quota.ts";
 import { decideResave, type ComparisonContext } from "./resave.ts";
+import { checkRestored, withRestoredVersion, type RestoredAttributes } from "./restored.ts";
 import type { IncomingContent } from "./same-content.ts";
 import { checkSpaceForFile, decideSpaceForFile, decideSpaceForVersion, type SaveContext } from "./save-space.ts";
 import { continuedFile, decideContinuing, dropReplaced } from "./saves.ts";
@@ -46,6 +48,8 @@ export interface Content extends IncomingContent, MayBeSaving, Omit<WriteTarget,
   readonly restoredVersionId?: number;
   /** Set if the source file is deleted by the same command, so the content needs no additional space. */
   readonly isMoved?: boolean;
+  /** Set if the content comes from an off-site snapshot. */
+  readonly restored?: RestoredAttributes | undefined;
 }
 
 /** The context that `decideContent` needs. */
@@ -86,7 +90,10 @@ export function decideContent(tables: TableReader, content: Content, requestCont
   const context = withWriterIn(content.parent.ownerId, requestContext);
   const problem = checkStorable(tables, content);
   if (problem !== undefined) return problem;
-  const stored = decideAsFormerFile(tables, content, context) ?? decideStoring(tables, content, context);
+  const stored =
+    content.restored === undefined
+      ? (decideAsFormerFile(tables, content, context) ?? decideStoring(tables, content, context))
+      : decideRestoring(tables, { ...content, restored: content.restored }, context);
   return withTimes(stored, { birthAtMs: content.birthAtMs });
 }
 
@@ -130,6 +137,28 @@ function decideStoring(tables: TableReader, content: Content, context: ContentCo
   if (resaved !== undefined) return ok(resaved);
   if (!mayReplace(content)) return nameTaken(content.name);
   return checkVersionLimit(tables, existing.entry) ?? decideNewVersion(tables, existing, content, context);
+}
+
+/** Stores a version from an off-site snapshot. It never deletes older versions, not even to free up space. */
+function decideRestoring(
+  tables: TableReader,
+  content: Content & { readonly restored: RestoredAttributes },
+  { writer, atMs }: SaveContext,
+): DecideResult {
+  const { parent, name, sizeBytes, restored } = content;
+  const problem = checkRestored(tables, content, writer);
+  if (problem !== undefined) return problem;
+  const existing = content.ifVersionId === undefined ? undefined : replacedBy(tables, targetOf(content));
+  if (existing === undefined) {
+    const decideSpace = () => checkSpaceForFile(tables, parent.ownerId, sizeBytes) ?? ok([]);
+    return withRestoredVersion(decideNewFile(tables, content, writer, decideSpace), restored, atMs);
+  }
+  const ids = { entryId: existing.entryId, versionId: nextId(tables, "version") };
+  const added =
+    checkVersionLimit(tables, existing.entry) ??
+    checkQuota(tables, parent.ownerId, sizeBytes) ??
+    ok({ events: [versionCommitted(content, writer, ids)], outcome: { ...ids, name, isReplaced: true } });
+  return withRestoredVersion(added, restored, atMs);
 }
 
 /** Creates a file. `decideSpace` returns either the events that free up space for the file, or a refusal. */

@@ -26,6 +26,7 @@ import {
   identifyObjectContent,
   identifyPlace,
 } from "../changes/request-identity.ts";
+import { decideRestoredFolder } from "../changes/restored.ts";
 import { decideStoreObject } from "../changes/store-object.ts";
 import { isTransfer } from "../changes/transferring-move.ts";
 import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "../changes/trash.ts";
@@ -76,7 +77,11 @@ export const entriesFeature = [
       target: destination(idOrPath(parentId, parentPath), createParents),
     }),
     decide: (tables, folder, context) =>
-      decideIn(tables, context, (now, parent) => decideCreateFolder(now, parent, folder)),
+      decideIn(tables, context, (now, parent) =>
+        folder.restored === undefined
+          ? decideCreateFolder(now, parent, folder)
+          : decideRestoredFolder(now, parent, { ...folder, restored: folder.restored }, context.writer),
+      ),
   }),
   defineCommand("commitFile", {
     since: "first",

@@ -256,6 +256,7 @@ export function decideCommitUpload(
     birthAtMs: command.birthAtMs,
     clientId: command.clientId,
     startedAtMs: startedAtMsOf(upload),
+    restored: command.wholeFile?.restored,
   };
   const object = command.wholeFile?.object;
   const committed =
