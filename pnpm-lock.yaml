@@ -428,6 +428,12 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@holdfast/chunkserver':
+        specifier: workspace:*
+        version: link:../chunkserver
+      '@holdfast/master':
+        specifier: workspace:*
+        version: link:../master
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../observability

@@ -31,7 +31,8 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
     "master",
   ],
   web: ["base", "proto", "text", "i18n"],
-  cli: ["base", "proto", "runtime", "observability", "offsite"],
+  // Only `holdfast export` uses the last three, because it reads stored data without a server.
+  cli: ["base", "proto", "runtime", "observability", "offsite", "master", "chunkserver"],
   supervisor: ["base", "proto", "runtime", "observability", "rpc", "trust"],
 };
 
@@ -73,6 +74,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "stars",
     "copy",
     "notifications",
+    "folder-restores",
     "shares",
     "uploads",
     "zip",
@@ -109,8 +111,8 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "auth",
     "search",
     "admin",
-    "offsite",
     "gateway-config.ts",
+    "offsite",
     "gateway.ts",
     "webdav",
     "sync",
@@ -126,5 +128,5 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   offsite: ["core", "target.ts", "repository.ts", "map-ahead.ts", "format", "chunk-index", "operations", ".", "node"],
   previews: ["core", "node", "decoders", "readers"],
   web: ["lib", "ui", "features", "app"],
-  cli: ["local", "transfer", "admin", "commands"],
+  cli: ["local", "transfer", "export", "admin", "commands"],
 };

@@ -29,6 +29,7 @@ import {
 } from "./commands/admin-offsite-jobs.ts";
 import { adminOffsiteLs, adminOffsiteSnapshots } from "./commands/admin-offsite-list.ts";
 import { adminOffsiteAdd, adminOffsiteChange, adminOffsiteResume, adminOffsiteRm } from "./commands/admin-offsite.ts";
+import { adminOffsiteBrowse, adminOffsiteRestore } from "./commands/admin-offsite-restore.ts";
 import { adminHealth, adminMetricsToken, adminStatus } from "./commands/admin-status.ts";
 import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
 import {
@@ -44,6 +45,7 @@ import { mkdir, mv, rm } from "./commands/change.ts";
 import { completion } from "./commands/completion.ts";
 import { cp } from "./commands/copy.ts";
 import { encrypt, unlock } from "./commands/encrypt.ts";
+import { exportCommand } from "./commands/export.ts";
 import { cat, get } from "./commands/get.ts";
 import {
   groupAddMember,
@@ -132,7 +134,7 @@ export const commandGroups: readonly CommandGroup[] = [
   },
   {
     title: "On this machine",
-    commands: [start, init, join, encrypt, unlock, serviceInstall, nodeStart, masterRecover, completion],
+    commands: [start, init, join, encrypt, unlock, serviceInstall, nodeStart, masterRecover, exportCommand, completion],
   },
   {
     title: "Accounts",
@@ -190,6 +192,8 @@ export const commandGroups: readonly CommandGroup[] = [
       adminOffsiteRun,
       adminOffsiteLs,
       adminOffsiteSnapshots,
+      adminOffsiteBrowse,
+      adminOffsiteRestore,
       adminOffsiteVerify,
       adminOffsitePrune,
       adminOffsiteCancel,

@@ -21,6 +21,8 @@ interface Declaration extends Syntax {
   readonly details?: string;
   /** Set if the program that the command runs answers `--help` itself. */
   readonly hasOwnHelp?: true;
+  /** Set if the command must run with the Node options of a server, which halve the processor time for large files. */
+  readonly needsBulkOptions?: true;
   /** Complete command lines, which may end with a "# comment". A test checks that every example can be parsed. */
   readonly examples: readonly [string, ...string[]];
 }

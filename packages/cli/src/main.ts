@@ -38,6 +38,7 @@ async function main(words: readonly string[]): Promise<number> {
       return exitCodes.ok;
     }
     const { command, rest } = requireCommand(words);
+    if (command.needsBulkOptions) (await import("@holdfast/runtime/node")).ensureBulkOptions();
     await command.run(rest, { output, signal: controller.signal, terminal: createTerminal() });
     return exitCodes.ok;
   } catch (thrown) {

@@ -42,14 +42,10 @@ import { FailureReporter } from "./failure-reporter.ts";
 import { createArchives } from "./fs/archive/archives.ts";
 import { ChangeFeed } from "./fs/change-feed.ts";
 import { startCompaction } from "./fs/compaction.ts";
-import type { FileSystemDeps } from "./fs/deps.ts";
-import { CrowdedReads } from "./fs/crowded-reads.ts";
-import { FairBudget } from "./fs/fair-budget.ts";
+import { createBudget, createFileSystemDeps } from "./fs/deps.ts";
 import { FileHasher } from "./fs/file-hasher.ts";
 import { FileSystem } from "./fs/file-system.ts";
-import { limitCounters, type LimitedResource } from "./fs/limit-metrics.ts";
 import type { FileBytes, Masters } from "./fs/ports.ts";
-import { SharedLayouts } from "./fs/shared-layouts.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { Gateway } from "./gateway.ts";
 import { createMessages, type MessageTransport } from "./messages/messages.ts";
@@ -244,47 +240,23 @@ function assembleFiles(
   readonly early: EarlyThumbnails | undefined;
 } {
   const { masters, bytes, clock, timers, random, logger, metrics, thumbnails, searchIndex: index } = gatewayDeps;
-  const { inlineBytesMax, partSizeBytes, segmentBytes, downloadHeldBytesMax } = config;
-  const waiting = { waitingMax: config.transfersWaitingMax, waitMsMax: config.transferWaitMsMax };
-  const budgetOf = (resource: LimitedResource, capacity: number, isRestricted?: () => boolean) =>
-    new FairBudget(
-      { ...waiting, capacity },
-      { clock, timers, counters: limitCounters(metrics, resource), isRestricted },
-    );
-  const isShortOfMemory = () => thumbnails?.isShortOfMemory === true;
-  const uploadMemory = budgetOf("upload_memory", config.uploadsHeldBytesMax, isShortOfMemory);
-  const downloadSlots = budgetOf("download_slots", config.downloadSlotsMax);
-  const readAheadMemory = budgetOf("read_ahead_memory", config.downloadsHeldBytesMax, isShortOfMemory);
-  const crowdedReads = new CrowdedReads({ clock, timers, busyMs: gatewayDeps.busyMs ?? (() => 0) });
+  const deps = createFileSystemDeps(config, {
+    ...gatewayDeps,
+    feed,
+    onStored: (caller, file) => early?.add(caller, file),
+    isShortOfMemory: () => thumbnails?.isShortOfMemory === true,
+  });
+  const { uploadMemory, readAheadMemory } = deps;
   const isTransferring = () => uploadMemory.held + readAheadMemory.held > 0;
   const files: Gateway["files"] = (caller, scope) => new FileSystem(deps, caller, scope);
-  const early =
+  const early: EarlyThumbnails | undefined =
     thumbnails && new EarlyThumbnails({ masters, thumbnails, files, isTransferring, timers, random, logger });
-  const deps: FileSystemDeps = {
-    onStored: (caller, file) => early?.add(caller, file),
-    masters,
-    bytes,
-    feed,
-    clock,
-    timers,
-    random,
-    logger,
-    inlineBytesMax,
-    partSizeBytes,
-    segmentBytes,
-    downloadHeldBytesMax,
-    uploadMemory,
-    downloadSlots,
-    crowdedReads,
-    readAheadMemory,
-    layouts: new SharedLayouts(),
-  };
   const pace = new Pace(clock, isTransferring);
   // The indexer and the hasher have separate budgets, so that their reads do not count as transfers or against any
   // client's share.
   const ownBudgets = {
-    downloadSlots: budgetOf("download_slots", config.downloadSlotsMax),
-    readAheadMemory: budgetOf("read_ahead_memory", downloadHeldBytesMax),
+    downloadSlots: createBudget(config, gatewayDeps, "download_slots", config.downloadSlotsMax),
+    readAheadMemory: createBudget(config, gatewayDeps, "read_ahead_memory", config.downloadHeldBytesMax),
   };
   return {
     files(caller, scope) {

@@ -83,6 +83,7 @@ const phaseTexts: Readonly<Record<number, string>> = {
   [JobProgress_Phase.COPYING]: "copying files",
   [JobProgress_Phase.VERIFYING]: "verifying",
   [JobProgress_Phase.PRUNING]: "pruning",
+  [JobProgress_Phase.RESTORING]: "restoring files",
 };
 
 /** Describes what an open job is doing, such as "copying files on attic, 1 GB of 4 GB (25%), 20 MB/s, 2:30 left". */

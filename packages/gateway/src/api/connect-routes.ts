@@ -6,6 +6,7 @@ import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { FolderRestoreService } from "@holdfast/proto/offsite/v1/folder_restore";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
@@ -27,6 +28,7 @@ import {
 } from "./cluster-services.ts";
 import { deviceHandlers } from "./device-service.ts";
 import { driveHandlers } from "./drive-service.ts";
+import { folderRestoreHandlers } from "./folder-restore-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
 import { lockHandlers } from "./lock-service.ts";
 import { offsiteHandlers } from "./offsite-service.ts";
@@ -77,6 +79,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(OverviewService, overviewHandlers),
   ...methodsOf(EncryptionService, encryptionHandlers),
   ...methodsOf(OffsiteService, offsiteHandlers),
+  ...methodsOf(FolderRestoreService, folderRestoreHandlers),
   ...methodsOf(SupportService, supportHandlers),
 ];
 

@@ -34,6 +34,8 @@ export interface Caller {
   /** For a visitor, this is the link's id, which is never the id of an account. */
   readonly userId: bigint;
   readonly visitor?: Visitor;
+  /** Set if somebody else acts with this user's rights: the name of that actor in the event log. */
+  readonly actor?: string;
   readonly email: string;
   /** The person's name, which can be empty. It is absent for an app password. */
   readonly name?: string;

@@ -1,11 +1,12 @@
-import type { Logger } from "@holdfast/observability";
+import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { ChangeFeed } from "./change-feed.ts";
-import type { CrowdedReads } from "./crowded-reads.ts";
-import type { FairBudget } from "./fair-budget.ts";
+import { CrowdedReads } from "./crowded-reads.ts";
+import { FairBudget } from "./fair-budget.ts";
 import type { Caller } from "./caller.ts";
+import { limitCounters, type LimitedResource } from "./limit-metrics.ts";
 import type { FileBytes, Masters } from "./ports.ts";
-import type { SharedLayouts } from "./shared-layouts.ts";
+import { SharedLayouts } from "./shared-layouts.ts";
 
 /** A file whose content has just been stored. */
 export interface StoredNote {
@@ -50,4 +51,57 @@ export interface FileSystemDeps {
    * whereas a large upload can take hours. The value is a multiple of the chunk size.
    */
   readonly segmentBytes: number;
+}
+
+type Sizes = "downloadHeldBytesMax" | "inlineBytesMax" | "partSizeBytes" | "segmentBytes";
+type Budgets = "uploadsHeldBytesMax" | "downloadSlotsMax" | "downloadsHeldBytesMax";
+/** The limits of `GatewayConfig` that apply to files. */
+type FileLimits = Readonly<Record<Sizes | Budgets | "transfersWaitingMax" | "transferWaitMsMax", number>>;
+
+interface BudgetPorts extends Pick<FileSystemDeps, "clock" | "timers"> {
+  readonly metrics: Metrics;
+  /** While this returns true, the budget grants less; see `FairBudgetDeps.isRestricted`. */
+  readonly isShortOfMemory?: (() => boolean) | undefined;
+}
+
+interface FileSystemPorts
+  extends BudgetPorts, Pick<FileSystemDeps, "masters" | "bytes" | "feed" | "random" | "logger" | "onStored"> {
+  /** Returns how long the event loop has been busy. */
+  readonly busyMs?: () => number;
+}
+
+/** Creates the budgets and caches that file requests share. */
+export function createFileSystemDeps(limits: FileLimits, ports: FileSystemPorts): FileSystemDeps {
+  const { masters, bytes, feed, clock, timers, random, logger, metrics, onStored, busyMs = () => 0 } = ports;
+  const { inlineBytesMax, partSizeBytes, segmentBytes, downloadHeldBytesMax } = limits;
+  return {
+    onStored,
+    masters,
+    bytes,
+    feed,
+    clock,
+    timers,
+    random,
+    logger,
+    inlineBytesMax,
+    partSizeBytes,
+    segmentBytes,
+    downloadHeldBytesMax,
+    uploadMemory: createBudget(limits, ports, "upload_memory", limits.uploadsHeldBytesMax),
+    downloadSlots: createBudget(limits, { clock, timers, metrics }, "download_slots", limits.downloadSlotsMax),
+    readAheadMemory: createBudget(limits, ports, "read_ahead_memory", limits.downloadsHeldBytesMax),
+    crowdedReads: new CrowdedReads({ clock, timers, busyMs }),
+    layouts: new SharedLayouts(),
+  };
+}
+
+/** Creates the budget for one resource, whose `capacity` is in bytes or slots. */
+export function createBudget(
+  { transfersWaitingMax: waitingMax, transferWaitMsMax: waitMsMax }: FileLimits,
+  { clock, timers, metrics, isShortOfMemory: isRestricted }: BudgetPorts,
+  resource: LimitedResource,
+  capacity: number,
+): FairBudget {
+  const counters = limitCounters(metrics, resource);
+  return new FairBudget({ waitingMax, waitMsMax, capacity }, { clock, timers, counters, isRestricted });
 }

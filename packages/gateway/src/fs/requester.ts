@@ -92,8 +92,8 @@ export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions 
 }
 
 /** Returns the name of a caller in the event log. */
-export function actorOf({ userId, visitor }: Caller): string {
-  return visitor === undefined ? userActor(userId) : linkActor(userId);
+export function actorOf({ userId, visitor, actor }: Caller): string {
+  return actor ?? (visitor === undefined ? userActor(userId) : linkActor(userId));
 }
 
 /**

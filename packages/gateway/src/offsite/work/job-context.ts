@@ -53,8 +53,8 @@ export interface JobContext
 
 /** The masters or the nodes have failed, rather than the target. The job is then resumed instead of failing. */
 export class ClusterError extends HoldfastError {
-  constructor(cause: unknown) {
-    super("unavailable", `The cluster could not be read: ${errorMessageOf(cause)}`, { cause });
+  constructor(cause: unknown, message = `The cluster could not be read: ${errorMessageOf(cause)}`) {
+    super("unavailable", message, { cause });
   }
 }
 

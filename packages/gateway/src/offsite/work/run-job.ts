@@ -4,6 +4,7 @@ import { JobKind, JobProgress_Phase } from "@holdfast/proto/offsite/v1/model";
 import { interrupted, type JobOrder, type JobOutcome, type JobStatus } from "../job-order.ts";
 import { connect, shareKey } from "./connect.ts";
 import { ClusterError, type JobContext, type JobPorts } from "./job-context.ts";
+import { browseSnapshot, restoreFolder } from "./restore/tasks.ts";
 import { backUp, describeSnapshot, listedSnapshotsMax, prune, verify } from "./tasks.ts";
 
 type Task = (context: JobContext, options: RepositoryOptions) => Promise<void>;
@@ -22,6 +23,8 @@ const tasks: ReadonlyMap<number, Task> = new Map<number, Task>([
   [JobKind.VERIFY, (context) => verify(context, "sample")],
   [JobKind.VERIFY_FULL, (context) => verify(context, "full")],
   [JobKind.PRUNE, prune],
+  [JobKind.RESTORE, restoreFolder],
+  [JobKind.BROWSE, browseSnapshot],
 ]);
 
 /**

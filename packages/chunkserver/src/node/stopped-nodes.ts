@@ -1,0 +1,82 @@
+import { hash } from "node:crypto";
+import { readdir, readFile } from "node:fs/promises";
+import { crc32 } from "node:zlib";
+import { equalBytes, errorCodeOf, HoldfastError, ignoreSystemError, isSystemError } from "@holdfast/base";
+import { decodeFooter, footerSizeBytes } from "../store/chunk-file.ts";
+import { chunkKeyFromFileName, ChunkPaths, parseTrashName } from "../store/chunk-paths.ts";
+import type { ChunkKey } from "../store/chunk-store.ts";
+
+/** A chunk with the checksums that the masters have recorded for it. */
+interface ExpectedChunk extends ChunkKey {
+  readonly lengthBytes: number;
+  readonly sha256: Uint8Array;
+  readonly crc32: number | undefined;
+}
+
+/** Reads replicas from the data folders of nodes that are not running. It never writes to these folders. */
+export class StoppedNodes {
+  readonly #folders: readonly ChunkPaths[];
+  #strays: Promise<ReadonlyMap<number, readonly string[]>> | undefined;
+
+  constructor(dataFolders: readonly string[]) {
+    this.#folders = dataFolders.map((folder) => new ChunkPaths(folder));
+  }
+
+  /** Returns the content of the first intact replica, or a `dataLoss` error that says why there is none. */
+  async read(chunk: ExpectedChunk): Promise<Uint8Array | HoldfastError> {
+    let problem = "None of the given data folders contains its data.";
+    for await (const file of this.#candidates(chunk)) {
+      try {
+        const bytes = await readFile(file);
+        if (isIntact(bytes, chunk)) return bytes.subarray(0, chunk.lengthBytes);
+        problem = `Its data is damaged in ${file}, and the given data folders contain no intact replica.`;
+      } catch (error) {
+        if (!isSystemError(error)) throw error;
+        if (error.code !== "ENOENT") problem = `Its data in ${file} cannot be read (${errorCodeOf(error)}).`;
+      }
+    }
+    return new HoldfastError("dataLoss", problem);
+  }
+
+  async *#candidates(chunk: ChunkKey): AsyncGenerator<string> {
+    for (const folder of this.#folders) yield folder.file(chunk);
+    this.#strays ??= this.#findStrays();
+    yield* (await this.#strays).get(chunk.chunkId) ?? [];
+  }
+
+  /**
+   * Lists the replicas outside `chunks/` by chunk id. After a power cut, the newest small replicas may exist only in
+   * `prepared/`. A replica in the trash or in quarantine may still be intact too.
+   */
+  async #findStrays(): Promise<ReadonlyMap<number, readonly string[]>> {
+    const strays = new Map<number, string[]>();
+    const add = (chunkId: number | undefined, file: string): void => {
+      if (chunkId !== undefined) strays.set(chunkId, [...(strays.get(chunkId) ?? []), file]);
+    };
+    // These folders are only a last resort, so one that cannot be read does not stop the search.
+    const namesIn = async (folder: string) => (await readdir(folder).catch(ignoreSystemError)) ?? [];
+    for (const { prepared, trash, quarantine } of this.#folders) {
+      for (const name of await namesIn(prepared)) {
+        const bytes = await readFile(`${prepared}/${name}`).catch(ignoreSystemError);
+        const footer = bytes && decodeFooter(bytes.subarray(-footerSizeBytes));
+        add(footer?.ok === true ? footer.value.chunkId : undefined, `${prepared}/${name}`);
+      }
+      for (const name of await namesIn(trash)) add(parseTrashName(name)?.key.chunkId, `${trash}/${name}`);
+      for (const name of await namesIn(quarantine))
+        add(chunkKeyFromFileName(name.split(".", 2).join("."))?.chunkId, `${quarantine}/${name}`);
+    }
+    return strays;
+  }
+}
+
+/**
+ * Checks a chunk file against the masters' record. The footer shows that the file belongs to this chunk, and the CRC-32
+ * that its data is undamaged. Only if that fails is the much slower SHA-256 computed.
+ */
+function isIntact(file: Uint8Array, { lengthBytes, sha256, crc32: expectedCrc32 }: ExpectedChunk): boolean {
+  const data = file.subarray(0, lengthBytes);
+  if (data.length < lengthBytes) return false;
+  const footer = decodeFooter(file.subarray(-footerSizeBytes));
+  if (footer.ok && equalBytes(footer.value.sha256, sha256) && crc32(data) === expectedCrc32) return true;
+  return equalBytes(hash("sha256", data, "buffer"), sha256);
+}

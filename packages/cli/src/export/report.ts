@@ -1,0 +1,95 @@
+import { appendFileSync } from "node:fs";
+import path from "node:path";
+import { counted, errorCodeOf, type HoldfastError } from "@holdfast/base";
+import { exitCodes, ExitSignal } from "../exit-code.ts";
+import { displayPath } from "../local/escaped-name.ts";
+import { localFailure } from "../local/local-failure.ts";
+import type { Output } from "../output.ts";
+import { Progress } from "../progress.ts";
+
+/** An item of the export, with its original location and its local path. */
+export interface Exported {
+  /** The e-mail address of the account, or the name of the team folder. */
+  readonly owner: string;
+  /** The original path. For the trash and for older versions, a remark in parentheses follows it. */
+  readonly path: string;
+  readonly localPath: Buffer;
+}
+
+/** The errors that end an export, because every other file would fail in the same way. */
+const endingCodes = ["ENOSPC", "EDQUOT", "EROFS", "EIO"];
+
+/** Shows the progress of an export. Skipped and renamed items are printed, and are also saved in a text file. */
+export class ExportReport {
+  readonly progress: Progress;
+  readonly #output: Output;
+  readonly #file: string;
+  #renamedCount = 0;
+
+  constructor(output: Output, folder: string) {
+    this.progress = new Progress(output);
+    this.#output = output;
+    this.#file = path.join(folder, `export-report-${fileNameTime(Date.now()).replace(" ", "-")}-${process.pid}.txt`);
+  }
+
+  done(item: Exported, sizeBytes: number): void {
+    if (this.#output.isJson) this.#output.record({ messageType: "file", ...shown(item), sizeBytes });
+  }
+
+  /** Reports a file that an earlier run has exported. */
+  unchanged(item: Exported, sizeBytes: number): void {
+    const { counts } = this.progress;
+    counts.filesUnchanged++;
+    this.progress.setTotals(counts.filesTotal - 1, counts.bytesTotal - sizeBytes);
+    if (this.#output.isJson) this.#output.record({ messageType: "unchanged", ...shown(item), sizeBytes });
+  }
+
+  /** Reports an item whose local name or place differs from the original. */
+  renamed(item: Exported): void {
+    this.#renamedCount++;
+    this.#output.record({ messageType: "renamed", ...shown(item) });
+    this.#list(`renamed: ${item.owner}: ${item.path} -> ${displayPath(item.localPath)}`);
+  }
+
+  /** Reports an item that was not exported. If the error affects all other items too, it is thrown instead. */
+  failed(item: Exported, thrown: unknown): void {
+    const error: HoldfastError = localFailure(thrown, item.localPath, "written");
+    if (error.kind !== "dataLoss" && endingCodes.includes(errorCodeOf(error.cause) ?? "")) throw error;
+    const { kind, message } = error;
+    this.progress.counts.errorCount++;
+    this.#output.record({ messageType: "error", ...shown(item), kind, message });
+    this.#list(`skipped: ${item.owner}: ${item.path}: ${message}`);
+  }
+
+  /** Prints the summary. Throws `ExitSignal` (8) if any item was skipped. */
+  finish(): void {
+    this.progress.finish();
+    const { errorCount } = this.progress.counts;
+    if (this.#renamedCount > 0)
+      this.#output.note(`${counted(this.#renamedCount, "item")} had to be renamed. The list is in ${this.#file}.`);
+    if (errorCount === 0) return;
+    throw new ExitSignal(
+      exitCodes.partial,
+      `${counted(errorCount, "item")} could not be exported. The list is in ${this.#file}. Everything else was exported.`,
+    );
+  }
+
+  #list(line: string): void {
+    if (!this.#output.isJson) this.progress.interject(line);
+    const isFirst = this.#renamedCount + this.progress.counts.errorCount === 1;
+    try {
+      appendFileSync(this.#file, `${line}\n`, { flag: isFirst ? "ax" : "a", mode: 0o600 });
+    } catch (error) {
+      throw localFailure(error, this.#file, "written");
+    }
+  }
+}
+
+/** Formats a time in UTC with characters that every file system allows, such as "2026-12-31 17.33.05". */
+export function fileNameTime(unixMs: number): string {
+  return new Date(unixMs).toISOString().slice(0, 19).replace("T", " ").replaceAll(":", ".");
+}
+
+function shown({ owner, path: original, localPath }: Exported): Record<string, string> {
+  return { owner, path: original, localPath: displayPath(localPath) };
+}
