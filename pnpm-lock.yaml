@@ -833,9 +833,15 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@holdfast/client':
+        specifier: workspace:*
+        version: link:../client
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../observability
+      '@holdfast/offsite':
+        specifier: workspace:*
+        version: link:../offsite
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../proto

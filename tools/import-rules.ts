@@ -33,7 +33,7 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
   web: ["base", "proto", "text", "i18n"],
   // Only `holdfast export` uses the last three, because it reads stored data without a server.
   cli: ["base", "proto", "runtime", "observability", "offsite", "master", "chunkserver"],
-  supervisor: ["base", "proto", "runtime", "observability", "rpc", "trust"],
+  supervisor: ["base", "proto", "runtime", "observability", "rpc", "trust", "client", "offsite"],
 };
 
 /**
@@ -124,7 +124,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   "gateway/auth": [".", "single-sign-on", "node"],
   "gateway/offsite": [".", "work", "node"],
   "gateway/search": ["core", ".", "node"],
-  supervisor: ["backups", "encryption", "machine", "health", "seeds"],
+  supervisor: ["backups", "encryption", "machine", "health", "seeds", "cluster-restore"],
   offsite: ["core", "target.ts", "repository.ts", "map-ahead.ts", "format", "chunk-index", "operations", ".", "node"],
   previews: ["core", "node", "decoders", "readers"],
   web: ["lib", "ui", "features", "app"],

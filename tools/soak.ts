@@ -54,6 +54,7 @@ const parts: readonly Step[] = [
   tests("s3", "--network", "s3-kills.soak"),
   tests("spread", "--network", "spread.soak"),
   tests("rolling", "--network", "rolling.soak"),
+  tests("restore", "--network", "offsite-restore"),
   tests("memory", "--network", "small-memory.soak"),
   tests("encryption", "--network", "src/encryption/"),
   chaos("chaos", "process"),

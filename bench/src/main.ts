@@ -17,6 +17,7 @@ import { measureTransfer } from "./files/transfer.ts";
 import type { Measurement } from "./measurement.ts";
 import { type AttackName, attackNames, defaultAttacks } from "./noisy-neighbour/attacks.ts";
 import { measureNoisyNeighbour } from "./noisy-neighbour/noisy-neighbour.ts";
+import { measureOffsite } from "./offsite/offsite.ts";
 import { printReport } from "./report.ts";
 import { separateProcesses, startLocalCluster } from "@holdfast/tests-conformance";
 import { measureTracing } from "./versus/tracing.ts";
@@ -63,6 +64,12 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
       fileCount: Math.ceil(numberOf(values["dav-files"], "dav-files")),
       runCount: values["no-copies"] ? 0 : Math.ceil(numberOf(values.runs, "runs")),
       rclone: values.rclone.includes("/") ? path.resolve(process.env["INIT_CWD"] ?? "", values.rclone) : values.rclone,
+    }),
+  offsite: () =>
+    measureOffsite({
+      scale: numberOf(values.scale, "scale"),
+      runCount: Math.ceil(numberOf(values.runs, "runs")),
+      isCold: values.cold,
     }),
   "app-passwords": () => measureAppPasswords(),
   thumbnails: (options) => measureThumbnails(options.photos),
@@ -129,7 +136,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "webdav" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "webdav", "offsite" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --minio PATH, --garage PATH, --weed PATH
@@ -139,12 +146,13 @@ Benchmarks: ${Object.keys(benches).join(", ")}
   --loopback          "versus" puts its machines on loopback addresses, even if it could use network namespaces
   --http              "versus" uses Holdfast's HTTP API instead of S3, with additional rows and no peers
   --workloads REGEX   only these rows of "versus" or "tracing", such as "16 KiB GET|HEAD|memory at rest"
-  --runs N            "versus" and "tracing" report the median of N runs, each with new stores (1)
+  --runs N            "versus", "tracing" and "offsite" report the median of N runs, each with new stores (1)
   --processes         "versus", "tracing" and "noisy-neighbour" start Holdfast with a process for each role
   --report FILE       "versus" also writes its report to this file, and updates it after each run
   --chart FILE        "versus" writes its comparison with the peers as an SVG
   --scale N           "versus" and "tracing" multiply times and sizes by this, such as 0.1 to try it out (1);
-                      "noisy-neighbour" multiplies only its times
+                      "noisy-neighbour" multiplies only its times; "offsite", which needs restic and 20 GB, multiplies its input
+  --cold              "offsite" empties the page cache before each measurement, which needs root
   --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
                       ${attackNames.join(", ")}
   --dav-files N       files that "webdav" lists and copies (10000), which needs apache2-bin and rclone; it also takes --runs
@@ -222,6 +230,7 @@ function parseWords() {
       scale: { type: "string", default: "1" },
       "dav-files": { type: "string", default: "10000" },
       rclone: { type: "string", default: "rclone" },
+      cold: { type: "boolean", default: false },
       "no-copies": { type: "boolean", default: false },
       gib: { type: "string", default: "1" },
       files: { type: "string", default: "3000" },
@@ -271,7 +280,7 @@ const options: BenchOptions = {
  * These benchmarks run only when requested by name, because they need minutes of time, gigabytes of space or other
  * programs.
  */
-const rare = ["noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "webdav", "second-sync"];
+const rare = ["noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "webdav", "offsite", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {

@@ -35,7 +35,10 @@ interface Cluster extends Pick<Store, "pids" | "description" | "verify"> {
 
 export const thisBuild: Build = { name: "Holdfast", checkout: path.join(import.meta.dirname, "../../..") };
 
-const account = { DFS_DEFAULT_USER_EMAIL: testUser.email, DFS_DEFAULT_USER_PASSWORD: testUser.password };
+/** The settings that create the first administrator. */
+export const defaultAccount = { DFS_DEFAULT_USER_EMAIL: testUser.email, DFS_DEFAULT_USER_PASSWORD: testUser.password };
+/** This machine, without a network namespace. */
+export const localMachine: Machine = { name: "one", address: "127.0.0.1", inside: (command) => command };
 const syncs = "It syncs at least two replicas and the log of two masters";
 
 /** Names another checkout by its commit. */
@@ -61,9 +64,8 @@ export async function startHoldfast(build: Build, layout: Layout, place: Place):
 }
 
 async function startOneMachine(build: Build, hasProcesses: boolean, place: Place): Promise<Cluster> {
-  const machine: Machine = { name: "one", address: "127.0.0.1", inside: (command) => command };
-  const settings = { ...account, HOLDFAST_PROCESSES: String(hasProcesses) };
-  const { pid, httpOrigin, s3Origin } = await launch(build, machine, settings, place);
+  const settings = { ...defaultAccount, HOLDFAST_PROCESSES: String(hasProcesses) };
+  const { pid, httpOrigin, s3Origin } = await launch(build, localMachine, settings, place);
   return {
     description: `\`npm start\`: three masters, four nodes and a gateway; three replicas. ${syncs}.`,
     pids: [pid],
@@ -93,7 +95,7 @@ export async function startMachines(build: Build, plan: MachinesPlan, place: Pla
     return launch(build, machine, { ...own, ...settings }, { ...place, folder: path.join(place.folder, machine.name) });
   };
   const first = await start(firstMachine, {
-    ...account,
+    ...defaultAccount,
     HOLDFAST_MASTERS: "1",
     HOLDFAST_CHUNKSERVERS: "1",
     HOLDFAST_PRESET: "production",
@@ -124,7 +126,7 @@ export async function startMachines(build: Build, plan: MachinesPlan, place: Pla
 }
 
 /** Starts one machine with the build's own launcher, which builds what is missing and chooses Node's options. */
-async function launch(build: Build, machine: Machine, settings: Readonly<Record<string, string>>, place: Place) {
+export async function launch(build: Build, machine: Machine, settings: Readonly<Record<string, string>>, place: Place) {
   const [port, s3Port] = await freePorts(2);
   const command = ["node_modules/nodejs/bin/node", "tools/launch.mjs"].map((file) => path.join(build.checkout, file));
   const own = {
@@ -153,7 +155,7 @@ async function launch(build: Build, machine: Machine, settings: Readonly<Record<
 }
 
 /** Runs the build's own `holdfast` and returns its output. */
-async function runCommandLine(
+export async function runCommandLine(
   { checkout }: Build,
   { origin, token }: EdgeClient,
   { folder }: Place,
@@ -168,5 +170,7 @@ async function runCommandLine(
     NODE_OPTIONS: `--import=${inCheckout("tools/bundles.mjs")}`,
   };
   const parameters = [inCheckout("packages/cli/src/main.ts"), ...words];
-  return (await promisify(execFile)(inCheckout("node_modules/nodejs/bin/node"), parameters, { env })).stdout;
+  return (
+    await promisify(execFile)(inCheckout("node_modules/nodejs/bin/node"), parameters, { env, maxBuffer: Infinity })
+  ).stdout;
 }

@@ -33,9 +33,9 @@ export function describeOneDisk(replicaCount: number): Advice {
     title: "All replicas and backups are on one disk",
     cause: `If this disk fails, you will lose all files. ${protection}`,
     action:
-      "Add two machines to protect your files. Until then, each user should download a copy of their files. This command downloads only your own files and the folders that are shared with you, including your team folders:",
-    command: 'holdfast get -r / ./copy && holdfast get -r "/Shared with me" ./shared',
-    helpPage: "administration/add-machines",
+      "Add two machines to protect your files, and back up all accounts and team folders to another disk or an S3 bucket:",
+    command: "holdfast admin offsite add NAME LOCATION",
+    helpPage: "administration/back-up-and-restore",
   };
 }
 

@@ -119,6 +119,7 @@ export { keptModifiedAtMs, checkModifiedAt } from "./modification-time.ts";
 export { checkName, checkPath, invalidNameMessage, nameBytesMax, normaliseGranteeName, normaliseName } from "./name.ts";
 export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { describeCheck, describeReplicas, type ReplicaState } from "./replica-words.ts";
+export { describeRestoreProgress } from "./restore-progress.ts";
 export { ok, refused } from "./result.ts";
 export {
   generationMax,

@@ -26,6 +26,7 @@ export function describeReplicas(
   const reason = unreadableReason(unreadable);
   if (reason === "lost") return { state: reason, text: "Lost: part of this file has no replica" };
   if (reason === "away") return { state: reason, text: "Unavailable: the nodes that store it are offline" };
+  if (reason === "restoring") return { state: reason, text: "Still being restored from a backup" };
   if (chunkCount === 0) return { state: "inline", text: "Stored on the masters" };
   const checked = describeCheck(Number(verifiedAtMs), nowMs);
   if (replicaCount < wantedReplicaCount)

@@ -14,6 +14,10 @@ export const unreadableWords = {
       "The content of this file has been lost. Upload the file again, or restore an older version. An administrator can list all lost files with `holdfast admin fsck`.",
     ),
   },
+  restoring: {
+    label: "restoring",
+    message: phrase("This file is still being restored from a backup. Try again later."),
+  },
 } as const;
 
 /** Why a file can't be read; see `holdfast.model.v1.Unreadable`. */
@@ -21,5 +25,5 @@ export type UnreadableReason = keyof typeof unreadableWords;
 
 /** Converts a `holdfast.model.v1.Unreadable` value. Returns undefined if the file has no known problem. */
 export function unreadableReason(wire: number): UnreadableReason | undefined {
-  return ([undefined, "away", "lost"] as const)[wire];
+  return ([undefined, "away", "lost", "restoring"] as const)[wire];
 }

@@ -103,9 +103,9 @@ function readsOf({ layout }: LocatedFile, range: ByteRange): readonly ChunkRead[
   const plannedBytes = reads.reduce((total, { lengthBytes }) => total + lengthBytes, 0);
   if (plannedBytes !== range.lengthBytes)
     throw new HoldfastError("invalidArgument", "The range is not within the file.");
-  // Check for lost chunks before sending any data, so that the download fails with a clear error instead of being cut
+  // Check for missing chunks before sending any data, so that the download fails with a clear error instead of being cut
   // off.
-  for (const read of reads) requireNotLost(chunkAt(layout, read));
+  for (const read of reads) requireStored(chunkAt(layout, read));
   return reads;
 }
 
@@ -135,7 +135,7 @@ async function readFromAnyReplica(
       await options.timers.sleep(backOffMs(layoutRetryPauses, retries), scope.signal);
       const known = await locateAgain(options, file, { read, scope });
       if (known === undefined) throw error;
-      requireNotLost(known);
+      requireStored(known);
       chunk = known;
     }
   }
@@ -161,8 +161,11 @@ async function locateAgain(
   return fresh.chunks[lost.read.chunkIndex];
 }
 
-function requireNotLost({ unreadable }: ChunkLayout): void {
-  if (unreadableReason(unreadable) === "lost") throw new HoldfastError("dataLoss", unreadableWords.lost.message);
+/** Throws if no node has the chunk. A chunk on offline nodes is tried anyway, because they may be back already. */
+function requireStored({ unreadable }: ChunkLayout): void {
+  const reason = unreadableReason(unreadable);
+  if (reason === "lost") throw new HoldfastError("dataLoss", unreadableWords.lost.message);
+  if (reason === "restoring") throw new HoldfastError("unavailable", unreadableWords.restoring.message);
 }
 
 function chunkAt(layout: GetFileLayoutResponse, read: ChunkRead): ChunkLayout {

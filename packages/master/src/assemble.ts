@@ -30,6 +30,7 @@ import { FleetObserver } from "./observed/fleet-observer.ts";
 import { leadershipOf } from "./observed/leadership.ts";
 import { MachineObserver } from "./observed/machine-observer.ts";
 import { UnlockObserver } from "./observed/unlock-observer.ts";
+import { RestoreObserver } from "./observed/restore-observer.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
 import { createQueryServices, viewMasters } from "./query-services.ts";
 import { recordHistory } from "./record-history.ts";
@@ -37,6 +38,7 @@ import { RevocationTracker } from "./recovery-records/revocations.ts";
 import { RollbackGuard } from "./recovery/rollback-guard.ts";
 import { createBackupService } from "./services/backup-service.ts";
 import { ClientScheduler } from "./services/client-scheduler.ts";
+import { createClusterRestoreService } from "./services/cluster-restore-service.ts";
 import { createCommandService } from "./services/command-service.ts";
 import { createEncryptionService } from "./services/encryption/encryption-service.ts";
 import { UnlockRecorder } from "./services/encryption/unlock-recorder.ts";
@@ -164,6 +166,7 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
     createFsckService({ store, copySets, search, machines, submitter, leadership, gate, timers }),
     createBackupService(backups),
     createOffsiteJobService({ ...common, backups, store, timers }),
+    createClusterRestoreService({ ...common, store }),
     createSupportService(leadership, diagnostics),
     createEncryptionService(common),
     createUnlockService({ store, clock, unlocks: common.unlocks, secrets, recorder: unlockRecorder, members }),
@@ -233,6 +236,7 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     observer,
     machines,
     unlocks: new UnlockObserver(ports.clock),
+    restores: new RestoreObserver(ports.clock),
     staging: new StagingController({ ...ports, raft, store, submitter, observer, writeCopiesMin }),
     writeCopiesMin,
     submitter,

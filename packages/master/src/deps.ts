@@ -29,6 +29,7 @@ import type { FleetObserver } from "./observed/fleet-observer.ts";
 import type { Leadership } from "./observed/leadership.ts";
 import type { MachineObserver } from "./observed/machine-observer.ts";
 import type { UnlockObserver } from "./observed/unlock-observer.ts";
+import type { RestoreObserver } from "./observed/restore-observer.ts";
 import type { ChangeFeed } from "./projections/change-feed.ts";
 import type { ClientScheduler } from "./services/client-scheduler.ts";
 import type { ListingSnapshots } from "./services/listing-snapshots.ts";
@@ -83,6 +84,7 @@ export interface Common {
   readonly observer: FleetObserver;
   readonly machines: MachineObserver;
   readonly unlocks: UnlockObserver;
+  readonly restores: RestoreObserver;
   readonly writeCopiesMin: number;
   readonly submitter: CommandHandler;
   readonly commitTimes: CommitTimes;

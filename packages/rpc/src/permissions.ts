@@ -13,12 +13,14 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.fleet.v1.FleetQueryService": ["gateway", "master"],
   "holdfast.fleet.v1.FleetControlService": ["gateway"],
   "holdfast.history.v1.HistoryService": ["gateway", "master"],
-  "holdfast.fsck.v1.FsckService": ["gateway"],
+  "holdfast.fsck.v1.FsckService": ["gateway", "supervisor"],
+  // A supervisor that restores the cluster from an off-site backup writes its chunks, and lists the files that failed.
+  "holdfast.recovery.v1.ClusterRestoreService": ["supervisor"],
   "holdfast.machines.v1.OverviewService": ["gateway"],
   "holdfast.support.v1.SupportService": ["gateway"],
   "holdfast.encryption.v1.EncryptionService": ["gateway"],
   "holdfast.encryption.v1.UnlockRecordService": ["master"],
-  "holdfast.chunk.v1.ChunkDataService": ["gateway", "master", "node"],
+  "holdfast.chunk.v1.ChunkDataService": ["gateway", "master", "node", "supervisor"],
   "holdfast.chunk.v1.ChunkControlService": ["gateway", "master", "node"],
   "holdfast.chunk.v1.ChunkFileService": ["gateway"],
   "holdfast.chunk.v1.ChunkScrubService": ["gateway"],
@@ -26,8 +28,8 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.supervisor.v1.LocalNodesService": ["gateway"],
   // This entry only allows opening the shared stream. The permission for each call on that stream is checked
   // separately.
-  "holdfast.rpc.v1.MultiplexService": ["gateway", "master", "node"],
-  "holdfast.rpc.v1.BulkConnectionService": ["gateway", "master", "node"],
+  "holdfast.rpc.v1.MultiplexService": ["gateway", "master", "node", "supervisor"],
+  "holdfast.rpc.v1.BulkConnectionService": ["gateway", "master", "node", "supervisor"],
   // New processes have no certificate yet; the service checks their credentials itself.
   "holdfast.master.v1.JoinService": "anybody",
   // Supervisors authenticate with a secret instead, because a certificate could expire while their machine is offline.

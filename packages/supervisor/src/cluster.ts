@@ -55,6 +55,10 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
     (await readMachineState(data.path)) === undefined && data.settings.restore === "" && data.seeds === undefined;
   const machine = await startMachine(data.settings, data, options, cleanup);
   options.onStarted(machine);
+  if (data.restore !== undefined) {
+    const { continueRestore } = await import("./cluster-restore/continue-restore.ts");
+    cleanup.defer(continueRestore({ data, roles: machine.roles, source: data.restore.source, report: options.report }));
+  }
   if (data.seeds !== undefined) cleanup.defer(data.seeds.machine.watch(() => machine.reporter.trouble !== undefined));
   const openKeyFiles = await findOpenKeyFiles(data.path);
   if (openKeyFiles.length > 0) options.report(`Warning: ${adviceText(describeOpenKeyFiles(openKeyFiles))}`);

@@ -45,6 +45,8 @@ export interface DataDirectory {
 }
 
 const identityName = "holdfast.json";
+/** The file that records a restore from an off-site backup. */
+export const restoreRecordName = "restore.json";
 /** See `dataFormat` in packages/master. */
 const formatNewest = 13;
 /** See `oldestDataFormat` in packages/master. */
@@ -54,7 +56,7 @@ const formatOldest = 12;
  * leave them behind, or an administrator can add them for a restore.
  */
 const allowedWithoutIdentity =
-  /^(run|tls|backups|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|node-\d+)(\.spare)?$/;
+  /^(run|tls|backups|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|restore\.json|node-\d+)(\.spare)?$/;
 
 /**
  * Creates or opens the data directory and locks it for this process. `prepare` runs under the lock, before the identity

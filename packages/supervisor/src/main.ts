@@ -26,6 +26,7 @@ import {
   becomeDataOwner,
   findGatewayProblems,
   findMachineProblems,
+  findRestoreProblems,
   findUnreadableFiles,
   requireVolume,
 } from "./preflight.ts";
@@ -152,7 +153,7 @@ async function prepareStart(environment: EnvironmentSettings, directory: string)
   const dataPath = path.resolve(directory, data);
   try {
     if (becomeDataOwner(read, dataPath) && !check) report(`Running as the user that owns ${dataPath}.`);
-    const unreadable = findUnreadableFiles(read);
+    const unreadable = [...findUnreadableFiles(read), ...findRestoreProblems(read)];
     if (unreadable.length > 0) return refuseSettings(unreadable);
     const isStrict = check || read.configFile !== undefined;
     const objections = isStrict ? await findGatewayProblems(read, { root, directory }) : [];
@@ -172,7 +173,7 @@ async function prepareStart(environment: EnvironmentSettings, directory: string)
   }
   if ((restartReasonOf(environment) ?? "") === "") return read;
   // Recovery flags apply to a single start, and must not be repeated when the launcher restarts after a crash.
-  const once = { restore: "", recoverAccount: "", rolledBack: false, newBackupKey: false };
+  const once = { restore: "", recoverAccount: "", rolledBack: false, newBackupKey: false, abandonRestore: false };
   return { ...read, values: { ...read.values, ...once }, given: { ...read.given, ...once } };
 }
 

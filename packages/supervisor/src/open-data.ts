@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { encodeJoinToken, HoldfastError, ignoreSystemError, type JoinToken } from "@holdfast/base";
+import { findOffsiteRestore, remainingRestore, type OffsiteRestore } from "./cluster-restore/find-restore.ts";
 import { claimDataDirectory, type DataDirectory, hasIdentity, requireClaimable } from "./data-directory.ts";
 import type { ManagedDiskKey } from "./encryption/managed-disk-key.ts";
 import { encryptIfRequired, openDiskKey, unlockData } from "./encryption/open-encryption.ts";
@@ -27,6 +28,8 @@ export interface OpenData extends DataDirectory {
   readonly diskKey: ManagedDiskKey | undefined;
   /** Undefined without `--seeds`. */
   readonly seeds: OpenSeeds | undefined;
+  /** Set if chunks may have to be copied back from an off-site backup. */
+  readonly restore: OffsiteRestore | undefined;
 }
 
 /**
@@ -69,8 +72,9 @@ async function claimAndJoin(
   asked: GivenSettings,
   dataPath: string,
   seeds: OpenSeeds | undefined,
-  { callerDirectory, report, signal }: OpenOptions,
+  options: OpenOptions,
 ): Promise<Omit<OpenData, "seeds" | "diskKey">> {
+  const { callerDirectory, report, signal } = options;
   const settings = await resolveSettings(asked, dataPath);
   const token = tokenOf(settings);
   if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
@@ -84,9 +88,15 @@ async function claimAndJoin(
     await requirePort(settings.httpPort || 80, settings.host, "--http-port");
   const s3Port = await chooseS3Port(settings, asked.given.s3Port !== undefined);
   await requireOwnAddress(settings.advertiseHost);
+  const offsite = await findOffsiteRestore(settings, dataPath, callerDirectory);
+  const restoresMasters = settings.restore !== "" && offsite === undefined;
   const isInvitationNeeded =
-    seeds !== undefined && token === undefined && settings.restore === "" && (await needsInvitation(dataPath));
-  let invitation = isInvitationNeeded ? await seeds.machine.untilInvited() : undefined;
+    seeds !== undefined && token === undefined && !restoresMasters && (await needsInvitation(dataPath));
+  let invitation = isInvitationNeeded ? await seeds.machine.untilInvited(offsite !== undefined) : undefined;
+  const isJoining = (token ?? invitation) !== undefined;
+  using snapshot = isJoining
+    ? undefined
+    : await openSnapshot(offsite, { ...asked, values: settings }, dataPath, options);
   const encryptFor = (given: JoinToken | undefined) =>
     encryptIfRequired(
       dataPath,
@@ -105,21 +115,41 @@ async function claimAndJoin(
       invitation = await seeds.machine.join(invitation, (given) => join(given, wishes));
     }
     if (settings.rolledBack) await markRolledBack(dataPath, report);
-    if (settings.restore === "") return refuseLostMasters(dataPath);
+    if (!restoresMasters) return snapshot === undefined ? refuseLostMasters(dataPath) : snapshot.restore();
     const backupPath = path.resolve(callerDirectory, settings.restore);
     const keyFile = settings.restoreKeyFile === "" ? "" : path.resolve(callerDirectory, settings.restoreKeyFile);
     return restoreBackup(dataPath, { backupPath, keyFile, masters, host: settings.advertiseHost, report });
   });
   try {
     // Joining stores defaults for this machine, so the settings have to be resolved again.
-    const resolved = (token ?? invitation) === undefined ? settings : await resolveSettings(asked, dataPath);
+    const resolved = isJoining ? await resolveSettings(asked, dataPath) : settings;
+    const restore = offsite && (await remainingRestore(offsite, data, report));
     // The machine's first node joins with the same token.
-    return { ...data, settings: { ...resolved, s3Port, ...(invitation && { join: encodeJoinToken(invitation) }) } };
+    return {
+      ...data,
+      restore,
+      settings: { ...resolved, s3Port, ...(invitation && { join: encodeJoinToken(invitation) }) },
+    };
   } catch (error) {
     // A failure to release the lock must not hide the reason why the start failed.
     await data.release().catch(ignoreSystemError);
     throw error;
   }
+}
+
+/** Opens and checks the snapshot that a new cluster is restored from. The code for this is loaded only if needed. */
+async function openSnapshot(
+  offsite: OffsiteRestore | undefined,
+  { values, given }: GivenSettings,
+  dataPath: string,
+  { callerDirectory, report, signal, onWaiting }: OpenOptions,
+) {
+  if (offsite?.needsMetadata !== true || offsite.source === undefined) return undefined;
+  const { source, snapshot } = offsite;
+  onWaiting("Restoring the metadata from the off-site backup ...");
+  const { checkSnapshot } = await import("./cluster-restore/restore-metadata.ts");
+  const settings = { ...values, moreData: values.moreData.map((folder) => path.resolve(callerDirectory, folder)) };
+  return checkSnapshot({ dataPath, source, snapshot, settings, replication: given.replication, report, signal });
 }
 
 /**

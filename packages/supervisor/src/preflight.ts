@@ -16,8 +16,10 @@ import {
   type MainProgram,
   type SettingsTable,
 } from "@holdfast/runtime/node";
+import { isUrl } from "./cluster-restore/find-restore.ts";
 import { hasIdentity } from "./data-directory.ts";
 import { isOwnAddress } from "./ports.ts";
+import { isMetadataBackup } from "./restore.ts";
 import { gatewayFlags, isGatewaySetting, isPathSetting, type ClusterSettings } from "./settings.ts";
 import { originOf, type StartSettings } from "./start-settings.ts";
 
@@ -39,7 +41,9 @@ export function becomeDataOwner({ configured }: StartSettings, dataPath: string)
 /** Returns a message for each file that the configuration file names and that this user cannot read. */
 export function findUnreadableFiles({ configured }: StartSettings): readonly string[] {
   return [...configured].flatMap(([key, { text, place }]) => {
-    if (!isPathSetting(key) || ["data", "moreData", "markerFile"].includes(key) || text === "") return [];
+    // The files of a restore should be deleted once it is complete, even if its settings stay in the file.
+    const exempt = ["data", "moreData", "markerFile", "restoreKeyFile", "restoreCredentialsFile"];
+    if (!isPathSetting(key) || exempt.includes(key) || text === "") return [];
     try {
       readFileSync(text);
       return [];
@@ -47,6 +51,17 @@ export function findUnreadableFiles({ configured }: StartSettings): readonly str
       return [`${place}: ${text} cannot be read (${errorMessageOf(error)})`];
     }
   });
+}
+
+/** Returns a message if the configuration file names a backup that must not be restored at every start. */
+export function findRestoreProblems({ configured }: StartSettings): readonly string[] {
+  const { text = "", place = "" } = configured.get("restore") ?? {};
+  if (text === "" || isUrl(text)) return [];
+  if (!path.isAbsolute(text)) return [`${place}: restore: must be an absolute path, not "${text}"`];
+  if (!isMetadataBackup(text)) return [];
+  return [
+    `${place}: restore: a metadata backup must be restored only once, but the file would repeat it at every start. Pass --restore instead.`,
+  ];
 }
 
 /**
@@ -122,7 +137,9 @@ export async function requireVolume(settings: StartSettings, dataPath: string, m
         "Mount the disk, and start Holdfast again.",
       );
     const { join, restore } = settings.values;
-    if (markerPath !== "" && join === "" && restore === "" && existsSync(markerPath))
+    // A restore in the configuration file may be left over from long ago, and must not replace a missing disk.
+    const isRestoreAsked = restore !== "" && !settings.configured.has("restore");
+    if (markerPath !== "" && join === "" && !isRestoreAsked && existsSync(markerPath))
       refuse(
         `The data folder ${dataPath} contains no data, but this machine has run before, with its data in ${(await readFile(markerPath, "utf8")).trim()}.`,
         `Check that the disk is mounted and that the data folder is the right one. To start without the old data, delete ${markerPath}.`,

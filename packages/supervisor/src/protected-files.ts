@@ -5,11 +5,11 @@ import { HoldfastError } from "@holdfast/base";
 import { sparePathOf, type Reconcile } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import { isKeyOf, isSoundAuthorityCertificate } from "@holdfast/trust";
-import { reconcileIdentity } from "./data-directory.ts";
+import { reconcileIdentity, restoreRecordName } from "./data-directory.ts";
 import { helpPages } from "./help-pages.ts";
 
 /** The files that the supervisor rewrites while it runs. Their content is validated by the code that reads them. */
-const stateFiles = ["holdfast.json", "machine.json", "addresses.json", "local-nodes.json"];
+const stateFiles = ["holdfast.json", "machine.json", "addresses.json", "local-nodes.json", restoreRecordName];
 
 /** The cluster's keys, each with a check of its content. */
 const keyFiles: Readonly<Record<string, (text: string) => boolean>> = {

@@ -21,7 +21,8 @@ import { describeRestore, type Restored } from "./describe-restore.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
 import { helpPages } from "./help-pages.ts";
 
-const script = path.resolve(import.meta.dirname, "../../master/src/recovery/main.ts");
+/** The program that builds a master's folder from a backup. Run it with `askScript`. */
+export const recoveryScript = path.resolve(import.meta.dirname, "../../master/src/recovery/main.ts");
 
 export interface RestoreOptions {
   /** The folder of a backup, its file, or the folder of a node with recovery records. */
@@ -51,10 +52,6 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     refuse(
       `${dataPath} already contains ${master}, which may have been created by a start without --restore. To restore, move the masters' folders away first. Otherwise, start without --restore.`,
     );
-  if (!existsSync(file))
-    refuse(
-      `${backupPath} is not a backup, because it does not contain metadata.age. For automatic backups, specify one of the dated folders. If the file is lost, restore another backup.`,
-    );
   if (!existsSync(keyFile))
     refuse(`The backup key was not found at ${keyFile}. Specify its location with --restore-key-file.`);
   const presentKeys = await readPresentKeys(dataPath);
@@ -63,7 +60,7 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
   try {
     const records = await recoveryFilesIn(dataPath, isNodeFolder ? backupPath : undefined);
     const parameters = ["restore", unfinished, file, keyFile, String(masters), ...records.slice(0, 1)];
-    const header = (await askScript(script, parameters)) as Restored;
+    const header = (await askScript(recoveryScript, parameters)) as Restored;
     const addresses = Object.values(header.masterAddresses);
     await requireSameCluster(dataPath, header.clusterId);
     const state = await readMachineState(dataPath);
@@ -72,11 +69,7 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     // The keys on this machine may be newer than the keys in the backup. This machine's keys are therefore listed
     // first, because the first key is the active one.
     const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
-    for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys }, masters, oldPorts))) {
-      if (text === "") continue;
-      await rm(sparePathOf(path.join(dataPath, name)), { force: true });
-      await writeFileDurably(path.join(dataPath, name), text);
-    }
+    await writeClusterFiles(dataPath, { ...header, sealingKeys }, { masters, oldPorts });
     // This may be the last copy of the key. The restored masters may not know that, and would have it discarded.
     if (keyFile === path.join(dataPath, backupKeyCopyName)) await rename(keyFile, path.join(dataPath, "backup.key"));
     const masterIds = Array.from({ length: masters }, (_, position) => position + 1);
@@ -125,6 +118,13 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
   );
 }
 
+/** Whether a path is a metadata backup, its folder, or the folder of a node with recovery records. */
+export function isMetadataBackup(backupPath: string): boolean {
+  if (!existsSync(backupPath)) return false;
+  const names = [backupFile, path.join("labels", "keys.age")];
+  return statSync(backupPath).isFile() || names.some((name) => existsSync(path.join(backupPath, name)));
+}
+
 /** Returns the encrypted file and the key file that the options refer to. Neither is checked for existence. */
 function locateBackup(dataPath: string, { backupPath, keyFile }: RestoreOptions) {
   const isFile = statSync(backupPath, { throwIfNoEntry: false })?.isFile() === true;
@@ -147,18 +147,27 @@ function preferredPorts(own: ClusterAddresses["masters"], backedUp: readonly str
   return [...new Set(addresses.map((address) => splitAddress(address).port))];
 }
 
-/** Returns the content of the files that a restore writes, keyed by their paths in the data directory. */
-function filesOf(header: BackupHeader, masters: number, oldPorts: readonly number[]): Readonly<Record<string, string>> {
+/** Durably writes the identity and the keys of a restored cluster, and the ports that its masters should prefer. */
+export async function writeClusterFiles(
+  dataPath: string,
+  header: BackupHeader,
+  { masters, oldPorts }: { readonly masters: number; readonly oldPorts: readonly number[] },
+): Promise<void> {
   const { format, clusterId, chunkSizeBytes } = header;
   const identity: ClusterIdentity = { format, clusterId, masters, chunkSizeBytes };
   const ports = oldPorts.slice(0, masters).map((port, position) => [`master-${position + 1}`, port]);
-  return {
+  const files = {
     "holdfast.json": `${JSON.stringify(identity, undefined, 2)}\n`,
     "authority.pem": header.authority,
     "join.secret": header.joinSecret,
     "sealing.keys": header.sealingKeys,
     "run/ports.json": JSON.stringify(Object.fromEntries(ports)),
   };
+  for (const [name, text] of Object.entries(files)) {
+    if (text === "") continue;
+    await rm(sparePathOf(path.join(dataPath, name)), { force: true });
+    await writeFileDurably(path.join(dataPath, name), text);
+  }
 }
 
 /**

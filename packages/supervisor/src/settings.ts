@@ -3,6 +3,7 @@ import { presetChoices, withInstalledCommands } from "@holdfast/base";
 import { defaultConfigFile, defineSettings, flagOf, installedCommands, type SettingsOf } from "@holdfast/runtime/node";
 import { encryptionSettings } from "./encryption/settings.ts";
 import { gatewaySettings } from "./gateway-settings.ts";
+import { restoreSettings } from "./cluster-restore/settings.ts";
 import { healthSettings } from "./health/settings.ts";
 import { localNodesMax } from "./local-nodes.ts";
 import { traceSettings } from "./trace-settings.ts";
@@ -192,17 +193,7 @@ export const clusterSettings = defineSettings({
     default: false,
     help: "encrypt future backups with backup.key in the data folder, creating it if necessary",
   },
-  restore: {
-    type: "text",
-    default: "",
-    valueName: "BACKUP",
-    help: "restore the masters from this backup",
-  },
-  restoreKeyFile: {
-    type: "text",
-    default: "",
-    help: "the backup key; defaults to backup.key in the backup",
-  },
+  ...restoreSettings,
   rolledBack: {
     type: "boolean",
     default: false,

@@ -7,6 +7,7 @@ import {
   accessRemedy,
   findGatewayProblems,
   findMachineProblems,
+  findRestoreProblems,
   findUnreadableFiles,
   requireVolume,
   writeMarker,
@@ -45,8 +46,8 @@ describe("the configuration file", () => {
     ["more-data = /a,b", 'more-data: must be an absolute path, not "/a,b"'],
     ["check = true", "check: can only be given on the command line"],
     [
-      "restore = /a",
-      "restore: must be used only once, but the file would repeat it at every start. Pass --restore instead.",
+      "rolled-back = true",
+      "rolled-back: must be used only once, but the file would repeat it at every start. Pass --rolled-back instead.",
     ],
   ])("refuses %s, even if a flag overrides it", async (line, problem) => {
     const problems = [`${folder}/a.conf, line 2: ${problem}`];
@@ -105,6 +106,17 @@ describe("the configuration file", () => {
   });
 });
 
+it("the configuration file may name an off-site backup and a deleted key file, but no metadata backup", async () => {
+  const problemsOf = async (location: string) => {
+    const settings = await settingsOf(`restore = ${location}\nrestore-key-file = ${folder}/deleted.key`);
+    return [...findUnreadableFiles(settings), ...findRestoreProblems(settings)];
+  };
+  expect([await problemsOf("s3://backups/site"), await problemsOf(folder)]).toEqual([[], []]);
+  expect(await problemsOf("usb")).toEqual([expect.stringContaining("must be an absolute path")]);
+  await writeFile(path.join(folder, "metadata.age"), "");
+  expect(await problemsOf(folder)).toEqual([expect.stringContaining("must be restored only once")]);
+});
+
 describe("the data folder", () => {
   it("may be empty only until the machine has run, or for a restore", async () => {
     const [data, marker] = [path.join(folder, "data"), path.join(folder, "marker")];
@@ -114,6 +126,8 @@ describe("the data folder", () => {
     expect(await writeMarker(marker, data)).toBeUndefined();
     await expect(check()).rejects.toThrow(`this machine has run before, with its data in ${data}. Nothing was changed`);
     await check("--restore", "monday");
+    const leftOver = await settingsOf(`data = ${data}\nrestore = s3://backups/site`);
+    await expect(requireVolume(leftOver, data, marker)).rejects.toThrow("this machine has run before");
     expect(await readdir(data)).toEqual([]);
     await writeFile(path.join(data, "holdfast.json"), "");
     await check();

@@ -6,7 +6,7 @@ export function pemOfKey(key: KeyObject): string {
 }
 
 /** Encodes DER bytes as PEM. */
-export function pemOf(label: "CERTIFICATE" | "PRIVATE KEY", der: Uint8Array): string {
+export function pemOf(label: "CERTIFICATE" | "PRIVATE KEY" | "RETIRED SECRET", der: Uint8Array): string {
   const lines =
     Buffer.from(der)
       .toString("base64")

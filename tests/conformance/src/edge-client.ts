@@ -13,6 +13,7 @@ export interface EdgeClient {
   readonly origin: string;
   readonly email: string;
   readonly token: string;
+  readonly session: Client<typeof SessionService>;
   readonly drive: Client<typeof DriveService>;
   readonly admin: Client<typeof AdminService>;
   readonly share: Client<typeof ShareService>;
@@ -59,6 +60,7 @@ export async function signIn(
     email: user.email,
     token,
     rootId,
+    session: createClient(SessionService, transport),
     drive: createClient(DriveService, transport),
     admin: createClient(AdminService, transport),
     share: createClient(ShareService, transport),

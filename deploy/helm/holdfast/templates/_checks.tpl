@@ -6,8 +6,8 @@
 {{- range $name := concat (keys $settings) (keys $secretFiles) -}}
 {{- if has $name $managed -}}
 {{- fail (printf "The chart manages the setting %s. Remove it from settings and secretFiles." $name) -}}
-{{- else if has $name (list "restore" "restore-key-file") -}}
-{{- fail (printf "The setting %s would apply to every pod at every start. To restore a backup, see docs/administration/maintain-on-kubernetes.md." $name) -}}
+{{- else if and (has $name (list "restore" "restore-key-file")) (not (hasPrefix "s3://" (toString (get $settings "restore")))) -}}
+{{- fail (printf "The setting %s would apply to every pod at every start, which is safe only for an off-site backup in S3. To restore a metadata backup, see docs/administration/maintain-on-kubernetes.md." $name) -}}
 {{- else if has $name (list "new-backup-key" "recover-account") -}}
 {{- fail (printf "The setting %s would apply to every pod at every start. See \"Start a pod once with a recovery flag\" in docs/administration/maintain-on-kubernetes.md." $name) -}}
 {{- else if and (hasKey $settings $name) (hasKey $secretFiles $name) -}}

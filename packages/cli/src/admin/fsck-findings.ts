@@ -16,6 +16,9 @@ const pollMs = 250;
 /** After this many polls (about one second), the command tells the user what it is waiting for. */
 const pollsBeforeNote = 4;
 
+/** The leader refuses to check a cluster that is being restored, so no file is listed as "restoring". */
+export type FsckReason = Exclude<UnreadableReason, "restoring">;
+
 /** One run of `admin fsck`. */
 export interface FsckRun extends CommandContext {
   readonly session: Session;
@@ -24,9 +27,9 @@ export interface FsckRun extends CommandContext {
 
 /** The ids and counts of the problems that `fsck` has listed. `--give-up` deletes exactly these items. */
 export interface Findings {
-  readonly versionIds: Record<UnreadableReason, bigint[]>;
+  readonly versionIds: Record<FsckReason, bigint[]>;
   /** Each unreadable upload is identified by one of its chunks. */
-  readonly uploadChunkIds: Record<UnreadableReason, bigint[]>;
+  readonly uploadChunkIds: Record<FsckReason, bigint[]>;
   /** The replicas that may be freed, by node id. */
   readonly orphans: Map<number, Orphan[]>;
   orphanChunkCount: number;
@@ -134,8 +137,8 @@ function showUpload({ output }: FsckRun, upload: UnreadableUpload): void {
   output.line(row(unreadableWords[state].label, ownerEmail, `${path}  (unfinished upload)`));
 }
 
-function reasonOf({ unreadable }: UnreadableVersion | UnreadableUpload): UnreadableReason {
-  return unreadableReason(unreadable) ?? "away";
+function reasonOf({ unreadable }: UnreadableVersion | UnreadableUpload): FsckReason {
+  return unreadableReason(unreadable) === "lost" ? "lost" : "away";
 }
 
 function row(state: string, subject: string, detail: string): string {

@@ -87,12 +87,15 @@ export function findMachine({ machines }: GetOverviewResponse, name: string): Ma
 
 /** The overview for `--json`, with the fields of machines.proto. */
 export function overviewDocument(overview: GetOverviewResponse): Record<string, unknown> {
-  const { machines, tolerance, problems, featureLevel, capacity } = overview;
-  const json = JSON.stringify({ machines, tolerance, problems, featureLevel, capacity }, (key, value: unknown) => {
-    // The protobuf library adds fields such as `$typeName`.
-    if (key.startsWith("$")) return undefined;
-    return typeof value === "bigint" ? Number(value) : value;
-  });
+  const { machines, tolerance, problems, featureLevel, capacity, restore } = overview;
+  const json = JSON.stringify(
+    { machines, tolerance, problems, featureLevel, capacity, restore },
+    (key, value: unknown) => {
+      // The protobuf library adds fields such as `$typeName`.
+      if (key.startsWith("$")) return undefined;
+      return typeof value === "bigint" ? Number(value) : value;
+    },
+  );
   return JSON.parse(json) as Record<string, unknown>;
 }
 

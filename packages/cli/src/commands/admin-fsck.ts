@@ -1,7 +1,7 @@
-import { counted, formatBytes, HoldfastError, listWords, type UnreadableReason } from "@holdfast/base";
+import { counted, formatBytes, HoldfastError, listWords } from "@holdfast/base";
 import { freeAllOrphans, giveUpAll, statusOfListing } from "@holdfast/proto/fsck-paging";
 import type { GetFsckStatusResponse } from "@holdfast/proto/fsck/v1/fsck";
-import { awaitStatus, listFindings, type Findings, type FsckRun } from "../admin/fsck-findings.ts";
+import { awaitStatus, listFindings, type Findings, type FsckReason, type FsckRun } from "../admin/fsck-findings.ts";
 import { defineCommand } from "../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
 import { openSession } from "../session.ts";
@@ -42,7 +42,7 @@ export const adminFsck = defineCommand({
   },
 });
 
-function countOf({ versionIds, uploadChunkIds }: Findings, reason: UnreadableReason): number {
+function countOf({ versionIds, uploadChunkIds }: Findings, reason: FsckReason): number {
   return versionIds[reason].length + uploadChunkIds[reason].length;
 }
 

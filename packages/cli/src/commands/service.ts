@@ -68,7 +68,8 @@ async function refuseOneTimeSettings(flags: readonly string[]): Promise<void> {
     throw new UsageError(
       "Do not put a join token in the unit file, because every user can read it. Run `holdfast join TOKEN` once, stop it, and then install the service without the token.",
     );
-  const once = flags.find((flag) => oneTimeSettings.some((name) => flag.split("=")[0] === `--${name}`));
+  // Only the configuration file can hold --restore, because Holdfast then checks that it names an off-site backup.
+  const once = flags.find((flag) => [...oneTimeSettings, "restore"].some((name) => flag.split("=")[0] === `--${name}`));
   if (once !== undefined)
     throw new UsageError(
       `${once} must be used only once, but the service would repeat it at every boot. Install the service without it.`,

@@ -49,7 +49,7 @@ export async function checkAfterFailure(session: Session, file: ListedVersion, e
   if (version !== undefined) requireWorthTrying(session, version);
 }
 
-/** Returns "lost" or "unavailable", or undefined for a file that can be read. */
+/** Returns "lost", "unavailable" or "restoring", or undefined for a file that can be read. */
 export function unreadableLabel({ unreadable }: Pick<ListedVersion, "unreadable">): string | undefined {
   const reason = unreadableReason(unreadable);
   return reason && unreadableWords[reason].label;

@@ -13,6 +13,7 @@ import { machinesFeature } from "./cluster/machines/feature.ts";
 import { nodesFeature } from "./cluster/nodes/feature.ts";
 import { offsiteFeature } from "./cluster/offsite/feature.ts";
 import { operationsFeature } from "./cluster/operations/feature.ts";
+import { clusterRestoreFeature } from "./cluster/restore/feature.ts";
 import { setupFeature } from "./cluster/setup/feature.ts";
 import { activityFeature } from "./files/activity/feature.ts";
 import { recordActivity } from "./files/activity/record.ts";
@@ -78,6 +79,7 @@ const features = [
   ...encryptionFeature,
   ...offsiteFeature,
   ...operationsFeature,
+  ...clusterRestoreFeature,
   ...entriesFeature,
   ...attributesFeature,
   ...savingFeature,

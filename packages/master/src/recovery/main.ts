@@ -12,13 +12,16 @@ import {
   openLevelStore,
   removeLevelStore,
 } from "@holdfast/runtime/node";
+import type { RestoreStart } from "../domain/cluster/restore/decide.ts";
 import { decryptBackup } from "../node/backup-encryption.ts";
 import { resetStartRecord } from "../node/start-record.ts";
 import { recoverMaster } from "./recover.ts";
 import { restoreMaster } from "./restore.ts";
 
 // The CLI and the supervisor run this script with `askScript`. Its arguments are `inspect DATA [DISCARD_FROM]`,
-// `recover DATA [DISCARD_FROM]` or `restore DATA FILE KEY_FILE MASTERS [RECORDS]`.
+// `recover DATA [DISCARD_FROM]`, `restore DATA FILE KEY_FILE MASTERS [RECORDS]` or
+// `restore-snapshot DATA MASTERS START`. For the last action, START is a `RestoreStart` as JSON, and the decrypted
+// metadata of an off-site snapshot comes from standard input.
 const [action, data = "", ...operands] = process.argv.slice(2);
 const options = {
   data,
@@ -49,6 +52,12 @@ async function restore([file = "", keyFile = "", masterCount, recordsFile]: read
   return restoreMaster(options, decryptBackup(file, keyFile), sources);
 }
 
+function restoreSnapshot([masterCount, start = ""]: readonly string[]): Promise<object> {
+  const offsite = JSON.parse(start) as RestoreStart;
+  async function* noRecords(): AsyncGenerator<Uint8Array> {}
+  return restoreMaster(options, process.stdin, { masterCount: Number(masterCount), records: noRecords, offsite });
+}
+
 async function recover(
   [firstDiscardedIndex]: readonly string[],
   { isDryRun }: { readonly isDryRun: boolean },
@@ -62,9 +71,11 @@ async function recover(
 
 async function run(): Promise<object> {
   if (action === "inspect") return recover(operands, { isDryRun: true });
-  if (action !== "recover" && action !== "restore")
-    throw new HoldfastError("invalidArgument", "The action must be inspect, recover or restore.");
-  const result = await (action === "restore" ? restore(operands) : recover(operands, { isDryRun: false }));
+  let result: object;
+  if (action === "recover") result = await recover(operands, { isDryRun: false });
+  else if (action === "restore") result = await restore(operands);
+  else if (action === "restore-snapshot") result = await restoreSnapshot(operands);
+  else throw new HoldfastError("invalidArgument", "The action must be inspect, recover, restore or restore-snapshot.");
   await resetStartRecord(data);
   return result;
 }

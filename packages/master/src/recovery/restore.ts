@@ -3,7 +3,12 @@ import { HoldfastError, must, type SuspensionReason } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { openSurvivor, type LogIndex, type PeerId } from "@holdfast/raft";
+import { tableRange } from "../application/table-range.ts";
 import { dataFormat, oldestDataFormat, tooOldError } from "../data-format/data-format.ts";
+import { chunkTable } from "../domain/cluster/chunks/tables.ts";
+import { decideStartRestore, type RestoreStart } from "../domain/cluster/restore/decide.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { replicationOf } from "../domain/kernel/state.ts";
 import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
 import { etagSuffixFor } from "../domain/cluster/setup/initialise.ts";
@@ -11,7 +16,7 @@ import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { decryptRecoveryRecords } from "../recovery-records/record-file.ts";
 import { judgeRestored } from "./judge-recovery.ts";
 import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";
-import { type RecoveryOptions, openState, requireClock, leadAlone } from "./offline-master.ts";
+import { type RecoveryOptions, type State, openState, requireClock, leadAlone } from "./offline-master.ts";
 
 interface RestoreSources {
   readonly masterCount: number;
@@ -19,7 +24,12 @@ interface RestoreSources {
   readonly records: () => AsyncIterable<Uint8Array>;
   /** True if the recovery records file is shorter than its recorded size and has therefore been truncated. */
   readonly areRecordsCut?: boolean;
+  /** Set if the backup is an off-site snapshot, in which case none of the cluster's machines exists any more. */
+  readonly offsite?: RestoreStart;
 }
+
+/** The most chunks that one `replicasForgotten` event lists. */
+const forgottenChunksMax = 512;
 
 interface RestoredAccess {
   /** The reason why the restore suspended all credentials, or undefined if nothing was suspended. */
@@ -32,7 +42,7 @@ interface RestoredAccess {
 
 /**
  * Creates master 1 in a new folder from a decrypted backup and a file of recovery records. The new master can become
- * leader without any other masters.
+ * leader without any other masters. The result's `replication` is the number of replicas that the restored cluster keeps.
  *
  * Throws `invalidArgument` if the backup is too new or too old. May also throw `dataLoss`, `precondition` or any error
  * from reading `content`. After an error, the caller must remove the folder.
@@ -40,7 +50,7 @@ interface RestoredAccess {
 export async function restoreMaster(
   options: RecoveryOptions,
   content: AsyncIterable<Uint8Array>,
-  { masterCount, records, areRecordsCut = false }: RestoreSources,
+  { masterCount, records, areRecordsCut = false, offsite }: RestoreSources,
 ): Promise<BackupHeader & RecoveredFiles & RestoredAccess> {
   await options.disk.makeDirectory(options.data);
   await using cleanup = new AsyncDisposableStack();
@@ -79,16 +89,34 @@ export async function restoreMaster(
     if (areRecordsCut) yield undefined;
   };
   const { access, ...recovered } = await recoverFiles(state, decrypted, nowMs);
+  const events = offsite === undefined ? releaseMasters(state) : await forgetOldMachines(state, offsite, nowMs);
   const place = { clusterId, peer: 1, directory: `${options.data}/raft` };
   const survivor = await openSurvivor(place, options, state.machine);
   cleanup.defer(() => survivor.close());
   const members = Array.from({ length: masterCount }, (_, position) => (position + 1) as PeerId);
-  // The restored machines keep their roles. Each of them is assigned a new master when it next reports to the leader.
-  const events = listAllMachines(readerOf(state.store))
-    .filter(({ masters }) => masters.length > 0)
-    .map((row) => machineChanged({ ...row, masters: [] }, "has no master after the restore"));
   const { knownVersionId } = recovered;
   const judge = (tables: TableReader) => judgeRestored(tables, access);
   const suspension = await leadAlone(options, state, survivor, { members, events, knownVersionId, judge });
-  return { ...header, ...recovered, suspension, accessThroughMs: access.position.atMs };
+  const restored = { ...header, replication: replicationOf(readerOf(state.store)) };
+  return { ...restored, ...recovered, suspension, accessThroughMs: access.position.atMs };
+}
+
+/** The restored machines keep their roles. Each of them is assigned a new master when it next reports to the leader. */
+function releaseMasters({ store }: State): readonly DomainEvent[] {
+  return listAllMachines(readerOf(store))
+    .filter(({ masters }) => masters.length > 0)
+    .map((row) => machineChanged({ ...row, masters: [] }, "has no master after the restore"));
+}
+
+/**
+ * Forgets every replica before the master starts, so that the cluster never relies on one that no longer exists. Returns
+ * the events that remove the old machines and start the restore.
+ */
+async function forgetOldMachines(state: State, start: RestoreStart, nowMs: number): Promise<readonly DomainEvent[]> {
+  const chunkIds: number[] = [];
+  const forget = () => applyWithoutLog(state, [{ kind: "replicasForgotten", chunkIds: chunkIds.splice(0) }], nowMs);
+  for await (const [[chunkId]] of tableRange(state.store, chunkTable))
+    if (chunkIds.push(chunkId) === forgottenChunksMax) await forget();
+  if (chunkIds.length > 0) await forget();
+  return decideStartRestore(readerOf(state.store), start);
 }

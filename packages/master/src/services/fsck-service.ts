@@ -32,6 +32,7 @@ import { listMachines } from "../domain/cluster/machines/state.ts";
 import { findNode } from "../domain/cluster/nodes/refusals.ts";
 import { replicasCount } from "../domain/cluster/nodes/standing.ts";
 import { listNodes, type NodeRow } from "../domain/cluster/nodes/tables.ts";
+import { isRestoring } from "../domain/cluster/restore/state.ts";
 import { knownVersionCounter } from "../domain/cluster/setup/recovery.ts";
 import { applyEventRules } from "../domain/features.ts";
 import { decideGiveUp } from "../domain/files/versions/give-up.ts";
@@ -85,6 +86,11 @@ async function unreadableSetKeys({ store, copySets }: FsckServiceOptions): Promi
 
 async function getStatus(options: FsckServiceOptions, includeAway: boolean): Promise<GetFsckStatusResponse> {
   const tables = readerOf(options.store);
+  if (isRestoring(tables))
+    throw new HoldfastError(
+      "precondition",
+      "Files are still being restored from the off-site backup, so it is too early to check for lost files. To see the progress, run: holdfast admin health",
+    );
   const checkingNodeNames = await options.search.pendingNodeNames();
   const hasUnreadableChunks = (await unreadableSetKeys(options)).length > 0;
   const nodes = listNodes(tables);

@@ -7,12 +7,15 @@ import type { CommitTimes } from "../application/commit-times.ts";
 import type { CopySetSource } from "../application/copy-set-index.ts";
 import { findLostHolder } from "../domain/cluster/machines/backup-key.ts";
 import { backupKeyTable, hasLeft, listAllMachines, listMachines } from "../domain/cluster/machines/state.ts";
+import { isRestoring } from "../domain/cluster/restore/state.ts";
 import { rollbackTable } from "../domain/cluster/setup/rollback.ts";
 import { suspensionTable } from "../domain/kernel/suspension.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import type { UnlockObserver } from "../observed/unlock-observer.ts";
+import type { RestoreObserver } from "../observed/restore-observer.ts";
 import { cached } from "./cached.ts";
+import { readRestoreProgress } from "./cluster-restore-service.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
 import { viewEncryption, withEncryption } from "./encryption/describe-encryption.ts";
 import { describeCapacity, readStoredBytes, type CapacityInput } from "./overview/capacity.ts";
@@ -36,6 +39,7 @@ interface OverviewOptions {
   readonly copySets: CopySetSource;
   readonly machines: MachineObserver;
   readonly unlocks: UnlockObserver;
+  readonly restores: RestoreObserver;
   readonly clock: Clock;
   readonly clusterClock: Clock;
 }
@@ -55,6 +59,7 @@ export async function readOverviewInput(
     voterIds: raft.status().voters,
     sets: await copySets.sets(),
     rollback: readerOf(store).get(rollbackTable, []),
+    restore: isRestoring(readerOf(store)) ? readRestoreProgress(readerOf(store), options.restores) : undefined,
     nowMs: clusterClock.wallMs(),
     backupKeyLostWith: findLostBackupKey(readerOf(store), options.machines),
     offsite: viewOffsite(readerOf(store), options.clock.wallMs()),
@@ -92,6 +97,7 @@ export function createOverviewService(options: OverviewOptions & { readonly comm
         problems: findProblems(view, readerOf(store).get(suspensionTable, [])),
         capacity: describeCapacity({ ...view, stored: await stored() }),
         ...(withStatus ? { status } : {}),
+        ...(view.restore === undefined ? {} : { restore: view.restore }),
         featureLevel: describeFeatureLevel(readerOf(store), {
           members: raft.status(),
           masters: status.masters,

@@ -364,6 +364,9 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...encryptionSampleEvents,
   ...offsiteSampleEvents,
   ...folderRestoreSampleEvents,
+  { kind: "replicasForgotten", chunkIds: [1, 2] },
+  { kind: "clusterRestoreStarted", snapshotId: "0123abcd", snapshotAtMs: 1_798_689_600_000, replicationGoal: 3 },
+  { kind: "clusterRestoreEnded", missingChunkCount: 1 },
 ];
 
 /** Name of the file with the encoded event. */

@@ -10,12 +10,11 @@ export const defaultConfigFile = "/etc/holdfast/holdfast.conf";
  * refuse them.
  */
 export const oneTimeSettings: readonly string[] = [
+  "abandon-restore",
   "join",
   "moved",
   "new-backup-key",
   "recover-account",
-  "restore",
-  "restore-key-file",
   "rolled-back",
 ];
 

@@ -35,7 +35,9 @@ export function hasLittleMemory(): boolean {
 export async function resolveSettings({ values, given }: GivenSettings, dataPath: string): Promise<ClusterSettings> {
   const state = await readMachineState(dataPath);
   const small = given.small ?? (hasLittleMemory() && !values.processes);
-  const isNew = !hasIdentity(dataPath) && !existsSync(path.join(dataPath, "node-2"));
+  // A first start that was interrupted, for example during a restore, can leave an identity without any role's data.
+  const hasRun = hasIdentity(dataPath) && (state !== undefined || existsSync(path.join(dataPath, "node-1")));
+  const isNew = !hasRun && !existsSync(path.join(dataPath, "node-2"));
   const { masters } = await readKnownAddresses(dataPath, values.moved);
   const others = masters.filter(({ id }) => state?.masterIds.includes(id) !== true).map(({ address }) => address);
   const isStillOwn = state !== undefined && (await isOwnAddress(state.host));

@@ -86,9 +86,10 @@ export class SeededMachine {
 
   /**
    * Waits until a seed has had a join token issued, and returns it. Returns undefined if `holdfast init` has chosen this
-   * machine to create the cluster. Nothing is written. Errors: `denied` (wrong secret), `cancelled`.
+   * machine to create the cluster. With `wantsToRestore`, the machine does not wait for that command, but the same rules
+   * apply, so that only one machine restores. Nothing is written. Errors: `denied` (wrong secret), `cancelled`.
    */
-  async untilInvited(): Promise<JoinToken | undefined> {
+  async untilInvited(wantsToRestore = false): Promise<JoinToken | undefined> {
     const { ownSeed, onWaiting, signal } = this.#options;
     const askingSignal = AbortSignal.any([signal, this.#chosen.signal]);
     if (this.#phase === "starting") this.#phase = "waiting";
@@ -98,6 +99,12 @@ export class SeededMachine {
       const joining = judgeJoining(answers, ownSeed);
       if (joining.kind === "wrongSecret") throw new HoldfastError("denied", `${joining.reason} Nothing was changed.`);
       if (membersIn(answers).length > 0) this.#clusterSeenAtMs = performance.now();
+      if (wantsToRestore && membersIn(answers).length === 0) {
+        const refusal = await this.#found(newSecret());
+        if (this.#isFounding()) break;
+        onWaiting(`The first seed restores the backup if it has --restore, once all seeds are running. ${refusal}`);
+        continue;
+      }
       const outcome = joining.kind === "ask" ? await this.#askToJoin(joining.members, answers) : joining.reason;
       if (typeof outcome === "string") onWaiting(outcome);
       else if (!this.#isFounding()) {

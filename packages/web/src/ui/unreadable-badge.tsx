@@ -11,6 +11,10 @@ export const unreadableTexts: Readonly<Record<UnreadableReason, { readonly label
       label: t("Unavailable"),
       advice: t("The machines that store this file are offline. Try again later, or contact your administrator."),
     },
+    restoring: {
+      label: t("Restoring"),
+      advice: t("This file is still being restored from a backup. Try again later."),
+    },
     lost: {
       label: t("Lost"),
       advice: t("The content of this file has been lost. Upload the file again, or restore an older version."),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { cp, readdir, rename, rm } from "node:fs/promises";
-import { testUser } from "@holdfast/tests-conformance";
+import { signIn, testUser } from "@holdfast/tests-conformance";
 import type { Host } from "./host.ts";
 import type { Site } from "./site.ts";
 import type { Experience } from "./users.ts";
@@ -84,15 +84,54 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
   await site.untilAnyCanFail();
 }
 
+/** Backs up to a disk and to another site's S3 server, and then restores all three machines from the disk. */
+export async function loseAllMachines(site: Site): Promise<undefined> {
+  const { cellar, attic, slip, shelf, laptop } = site.hosts;
+  const usb = { "/mnt/usb/holdfast": shelf.path("usb") };
+  await site.signIn(cellar);
+  await site.admin("holdfast admin offsite add usb /mnt/usb/holdfast", usb);
+  await addBucketOfOtherSite(site);
+  await site.admin("holdfast admin offsite run usb");
+  assert.match(await site.admin("holdfast admin offsite ls"), /cloud[^]*usb/);
+
+  for (const host of site.servers) await host.cutPower();
+  for (const host of site.servers) await host.lose(/./);
+  await cp(laptop.path("holdfast.key"), cellar.path("holdfast.key"));
+  const line = site.line(
+    "holdfast start --small --advertise-host 192.168.1.10 --restore /mnt/usb/holdfast --restore-key-file holdfast.key",
+    { ...usb, "192.168.1.10": cellar.address },
+  );
+  await cellar.start(`${line} --name cellar --host 0.0.0.0 --base-port 7300 --preset demo`, "The restore is complete");
+  await site.signInWhenPossible(cellar);
+  for (const host of [attic, slip]) await site.join(host);
+  await site.admin("holdfast admin health --wait --timeout 24h");
+  await site.admin("holdfast admin offsite resume usb");
+  await rm(cellar.path("holdfast.key"));
+  await site.untilAnyCanFail();
+}
+
+async function addBucketOfOtherSite(site: Site): Promise<void> {
+  const { loft, laptop } = site.hosts;
+  const [loftEnvironment, laptopEnvironment] = [loft.environment, laptop.environment];
+  loft.environment = { DFS_DEFAULT_USER_EMAIL: testUser.email, DFS_DEFAULT_USER_PASSWORD: testUser.password };
+  await loft.start("holdfast start --small --host 0.0.0.0 --data other-site");
+  const owner = await signIn(`http://${loft.address}:8080`);
+  await owner.drive.createFolder({ parentId: owner.rootId, name: "backups" });
+  const key = await owner.devices.createS3Key({ name: "backups" });
+  laptop.environment = { AWS_ACCESS_KEY_ID: key.accessKeyId, AWS_SECRET_ACCESS_KEY: key.secretAccessKey };
+  await site.admin("holdfast admin offsite add cloud s3://backups/holdfast --endpoint https://s3.example.org", {
+    "https://s3.example.org": `http://${loft.address}:9000`,
+  });
+  await loft.stop();
+  [loft.environment, laptop.environment] = [loftEnvironment, laptopEnvironment];
+}
+
 /**
  * Rolls all machines back to a snapshot. A link that was revoked after the snapshot was taken must stay suspended until
  * its owner confirms it.
  */
 export async function rollBackAllMachines(site: Site): Promise<undefined> {
   const { cellar, attic, slip, laptop } = site.hosts;
-  await site.admin("holdfast get -r / ./copy                    # only your own files");
-  await site.admin('holdfast get -r "/Shared with me" ./shared  # your team folders, and what others share with you');
-  await rm(laptop.path("copy"), { recursive: true });
   await laptop.run("holdfast mkdir /linked");
   const url = (await laptop.run("holdfast share link /linked")).stdout.trim();
 

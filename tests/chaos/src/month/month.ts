@@ -28,6 +28,7 @@ const days: readonly Day[] = [
   { title: "two machines are lost", run: losses.loseTwoMachines },
   { title: "all masters are lost", run: losses.loseAllMasters },
   { title: "all masters and backups are lost", run: losses.loseAllMastersAndBackups, isInShortForm: true },
+  { title: "all machines are lost", run: losses.loseAllMachines },
   { title: "upgrade, and no way back", run: routine.upgrade },
 ];
 

@@ -25,6 +25,7 @@ const pages = [
   "upgrade",
   "recover-from-a-failure",
   "replace-a-failed-machine",
+  "restore-the-cluster",
 ];
 
 /** The commands on these pages, except for sudo and git commands. */

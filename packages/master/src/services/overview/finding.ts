@@ -50,6 +50,7 @@ type FindingKind =
   | "one_disk"
   | "process_failing"
   | "reports_pending"
+  | "restore_running"
   | "rolled_back"
   | "supervisor_silent"
   | "swap_not_encrypted"

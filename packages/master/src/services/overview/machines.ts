@@ -3,6 +3,7 @@ import { listFewWords, splitAddress } from "@holdfast/base";
 import { MachineSchema, type Machine } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
+import type { ClusterRestoreProgress } from "@holdfast/proto/recovery/v1/cluster_restore";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/state.ts";
 import type { Rollback } from "../../domain/cluster/setup/rollback.ts";
@@ -17,6 +18,8 @@ export interface OverviewInput {
   readonly voterIds: readonly number[];
   readonly sets: readonly Pick<CountedSet, "nodeIds" | "heldCount">[];
   readonly rollback?: Rollback | undefined;
+  /** Set while the cluster is being restored from an off-site snapshot. */
+  readonly restore?: ClusterRestoreProgress | undefined;
   /** The name of a removed machine that had the only known copy of the backup key. */
   readonly backupKeyLostWith?: string | undefined;
   readonly encryption?: EncryptionView;

@@ -10,6 +10,7 @@ import { incidentShownMs, recoveryHelpPage, severities, type Finding } from "./f
 import { checkMachines } from "./machine-problems.ts";
 import { isSupervised, type OverviewInput } from "./machines.ts";
 import { checkOffsite } from "./offsite-problems.ts";
+import { checkRestore } from "./restore-problems.ts";
 
 /**
  * Returns the problems that need an administrator's attention, the most urgent first.
@@ -18,6 +19,7 @@ import { checkOffsite } from "./offsite-problems.ts";
 export function findProblems(view: OverviewInput, suspension?: Suspension): Problem[] {
   return [
     ...checkPendingReports(view),
+    ...checkRestore(view),
     ...checkReplicas(view),
     ...checkRollback(view),
     ...checkSingleDisk(view),
@@ -62,7 +64,7 @@ function* checkPendingReports({ machines, status }: OverviewInput): Generator<Fi
   };
 }
 
-function* checkReplicas({ status }: OverviewInput): Generator<Finding> {
+function* checkReplicas({ status, restore }: OverviewInput): Generator<Finding> {
   const { chunks, repair, nodes, replication, stagedFileCount } = status;
   if (chunks === undefined) return;
   const chunksHave = (count: bigint): string => (count === 1n ? "1 chunk has" : `${count} chunks have`);
@@ -71,7 +73,7 @@ function* checkReplicas({ status }: OverviewInput): Generator<Finding> {
       ({ liveness, intent }) => intent !== Intent.REMOVED && (liveness === Liveness.DEAD || intent === Intent.FAILED),
     )
     .map(({ name }) => name);
-  if (chunks.missing > 0n) {
+  if (chunks.missing > 0n && restore === undefined) {
     const firstStep =
       offlineNames.length === 0 ? "No node is offline." : `Bring ${listFewWords(offlineNames)} back online if you can.`;
     yield {
@@ -113,9 +115,13 @@ function* checkReplicas({ status }: OverviewInput): Generator<Finding> {
 
 /**
  * Reports a problem if the entire cluster is on one disk. Nothing is reported while any node's disks are unknown,
- * because that node may be on a different disk.
+ * because that node may be on a different disk. Nothing is reported either once another disk has an off-site backup.
  */
-function* checkSingleDisk({ status: { masters, nodes, replication }, machines }: OverviewInput): Generator<Finding> {
+function* checkSingleDisk({ status, machines, offsite }: OverviewInput): Generator<Finding> {
+  const { masters, nodes, replication } = status;
+  const contents =
+    offsite?.targets.flatMap((target) => (target.isReadOnly ? [] : (target.status.contents ?? []))) ?? [];
+  if (contents.some(({ snapshotCount, isOnDataDisk }) => snapshotCount > 0 && !isOnDataDisk)) return;
   const disk = diskOfMasters(masters);
   const areNodesOnDisk = nodes.every(
     ({ disks }) => disks.length > 0 && disks.every(({ fileSystemId }) => fileSystemId === disk),

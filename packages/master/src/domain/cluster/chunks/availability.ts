@@ -1,6 +1,7 @@
 import type { Slices } from "../../kernel/feature.ts";
 import { replicasCount, readStandings, standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable, type NodeRow } from "../nodes/tables.ts";
+import { isAwaitedFromSnapshot } from "../restore/state.ts";
 import { idFloorCounter, readCounter, setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -9,15 +10,16 @@ import { chunkTable, type ChunkRow } from "./tables.ts";
 
 /**
  * Whether a chunk can be read. It is "away" if it can exist only on nodes that are down or have been declared failed.
- * It is "lost" if it cannot exist on any node.
+ * It is "restoring" until it has been copied back from an off-site snapshot, and "lost" if it cannot exist on any node.
  */
-export type Availability = "readable" | "away" | "lost";
+export type Availability = "readable" | "away" | "restoring" | "lost";
 
 const searchedCounter = "recovery:searchedFloor";
 
 /** Returns whether a chunk can be read, according to the log. */
 export function chunkAvailability(tables: TableReader, chunkId: number, row: ChunkRow): Availability {
   if (row.confirmedNodeIds.some(standingsIn(tables).counts)) return "readable";
+  if (row.confirmedNodeIds.length === 0 && isAwaitedFromSnapshot(tables, chunkId)) return "restoring";
   const mayHaveIt = (nodeId: number): boolean => {
     const node = tables.get(nodeTable, [nodeId]);
     return node !== undefined && isAway(node) && !row.corruptNodeIds.includes(nodeId);
@@ -35,7 +37,7 @@ export function* worstAvailability(tables: TableReader, chunkIds: readonly numbe
     // The row is missing if the chunk's file was deleted while the generator was paused.
     const availability = row === undefined ? "readable" : chunkAvailability(tables, chunkId, row);
     if (availability === "lost") return availability;
-    if (availability === "away") worst = availability;
+    if (availability !== "readable") worst = availability;
     yield;
   }
   return worst;

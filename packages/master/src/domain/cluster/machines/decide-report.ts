@@ -11,6 +11,7 @@ import { admitByToken, type JoinProof } from "../nodes/decide-admission.ts";
 import { joinTokenTable } from "../nodes/join-tokens.ts";
 import { nodeByNameTable, nodeByUuidTable, nodeNamePattern, nodeTable, nodeUuidPattern } from "../nodes/tables.ts";
 import { eventsOfCrashes } from "../operations/feature.ts";
+import { replicationGoalOf } from "../restore/state.ts";
 import { decideBackupKey } from "./backup-key.ts";
 import { findPredecessor, replacedEvent } from "./predecessor.ts";
 import {
@@ -73,13 +74,11 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
 
 /**
  * Returns the event that raises the number of replicas when nodes join. The number rises only if the cluster currently
- * keeps a replica on every node, and only up to the machines' replication goal.
+ * keeps a replica on every node, and only up to its replication goal.
  */
 function raiseReplication(tables: TableReader, current: number, addedNodeCount: number): readonly DomainEvent[] {
-  const machines = listMachines(tables);
-  const nodeCount = machines.flatMap(({ nodeIds }) => nodeIds).length;
-  const goal = Math.max(0, ...machines.map(({ replicationGoal }) => replicationGoal));
-  const replication = Math.min(goal, nodeCount + addedNodeCount);
+  const nodeCount = listMachines(tables).flatMap(({ nodeIds }) => nodeIds).length;
+  const replication = Math.min(replicationGoalOf(tables), nodeCount + addedNodeCount);
   return current === nodeCount && replication > nodeCount ? [{ kind: "replicationChanged", replication }] : [];
 }
 
@@ -144,12 +143,12 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
  */
 function freeName(tables: TableReader, report: ReportRequest): string {
   const nodeIds = nodeIdsOf(tables, report);
-  // The node of a machine that founds the cluster can join before the machine has reported it.
+  // The node of a machine that founds or restores the cluster can join before the machine has reported it.
   const isOwn = (nodeId: number): boolean =>
     nodeIds.includes(nodeId) ||
     (report.masters.length > 0 &&
       splitAddress(tables.get(nodeTable, [nodeId])?.address ?? "").host === report.host &&
-      listAllMachines(tables).length === 0);
+      listMachines(tables).length === 0);
   for (let number = 1; ; number++) {
     const name = numberedName(report.name, number);
     const node = tables.get(nodeByNameTable, [name]);

@@ -6,6 +6,7 @@ import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/
 import { currentEpoch, isSuspended } from "../../kernel/suspension.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { listMachines } from "../machines/state.ts";
+import { isRestoring } from "../restore/state.ts";
 import { findTarget, listTargets, type Settings, type TargetRow } from "./targets.ts";
 
 const targetsMax = 8;
@@ -65,6 +66,12 @@ export function checkMachine(tables: TableReader, { name, machine }: Settings): 
  * same. Errors: `invalidArgument`, `nameTaken`, `precondition`.
  */
 export function checkCandidate(tables: TableReader, candidate: TargetRow): Refused | undefined {
+  // The restore has suspended all targets. A snapshot of the incomplete cluster could displace the good ones.
+  if (isRestoring(tables))
+    return refuse(
+      "precondition",
+      "The cluster is still being restored. Add, change or resume off-site targets when the restore has finished.",
+    );
   const { settings } = candidate;
   const refusal = checkSettings(settings) ?? checkSealed(candidate) ?? checkMachine(tables, settings);
   if (refusal !== undefined) return refusal;

@@ -98,6 +98,7 @@ export function usualFileFields(
 export const unreadableToWire: Readonly<Record<Availability, Unreadable>> = {
   readable: Unreadable.UNSPECIFIED,
   away: Unreadable.AWAY,
+  restoring: Unreadable.RESTORING,
   lost: Unreadable.LOST,
 };
 

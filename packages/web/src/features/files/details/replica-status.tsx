@@ -16,6 +16,7 @@ const icons: Readonly<Record<ReplicaState, LucideIcon>> = {
   healthy: ShieldCheck,
   short: ShieldAlert,
   away: ShieldAlert,
+  restoring: ShieldAlert,
   lost: ShieldX,
 };
 
@@ -71,6 +72,8 @@ function summaryOf(replicas: FileReplicas, state: ReplicaState, nowMs: number): 
       return t("Lost: part of this file has no replica");
     case "away":
       return t("Unavailable: the nodes that store this file are offline");
+    case "restoring":
+      return unreadableTexts.restoring.label;
     case "inline":
       return t("Stored on the masters");
     case "short":
@@ -94,7 +97,7 @@ function lastCheckText(verifiedAtMs: number, nowMs: number): string {
 function explanationOf(replicas: FileReplicas, state: ReplicaState): string {
   if (state === "inline")
     return t("This file is so small that every master stores it together with the file’s metadata.");
-  if (state === "away" || state === "lost") return unreadableTexts[state].advice;
+  if (state === "away" || state === "lost" || state === "restoring") return unreadableTexts[state].advice;
   const { chunkCount, shortChunkCount, isPacked, nodeCount } = replicas;
   const layout = isPacked
     ? t("This file is packed with other small files and stored on {nodeCount, plural, one {# node} other {# nodes}}.", {

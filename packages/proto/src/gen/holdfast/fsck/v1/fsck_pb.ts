@@ -500,7 +500,8 @@ export const FreeOrphansResponseSchema: GenMessage<FreeOrphansResponse> = /*@__P
  */
 export const FsckService: GenService<{
   /**
-   * Returns whether the lists are final, and anything that currently prevents deleting orphans.
+   * Returns whether the lists are final, and anything that currently prevents deleting orphans. Errors:
+   * precondition (the cluster is still being restored from an off-site backup).
    *
    * @generated from rpc holdfast.fsck.v1.FsckService.GetFsckStatus
    */

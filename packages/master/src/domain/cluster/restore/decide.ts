@@ -1,0 +1,83 @@
+/** The decisions of a restore of the whole cluster from an off-site snapshot (ADR 99). */
+import type { DecideContext } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { replicationOf } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { decidePlaceReplicas } from "../chunks/decide-placed.ts";
+import { decideReplicaReport, type HeldReplica } from "../chunks/decide-replicas.ts";
+import { decideFreeOrphans } from "../chunks/orphans.ts";
+import { copySetKey, copySetTable, type CopySetRow } from "../chunks/tables.ts";
+import { backupKeyTable, listAllMachines, machineChanged } from "../machines/state.ts";
+import { listNodes } from "../nodes/tables.ts";
+import { isRestoring, replicationGoalOf } from "./state.ts";
+
+/** What the restored cluster starts with. */
+export interface RestoreStart {
+  readonly snapshotId: string;
+  readonly snapshotAtMs: number;
+  /** The number of replicas that the administrator has asked for. By default, the old cluster's number is kept. */
+  readonly replication?: number | undefined;
+  /** The number of nodes that the restored cluster has at first. It keeps fewer replicas until enough nodes have joined. */
+  readonly nodeCount: number;
+  /** The public key of the backup key that opened the snapshot. */
+  readonly backupRecipient: string;
+}
+
+/** Counts the needed chunks that have no confirmed replica. */
+export function countWithoutReplicas(tables: TableReader): Pick<CopySetRow, "heldCount" | "heldBytes"> {
+  return tables.get(copySetTable, [copySetKey([])]) ?? { heldCount: 0, heldBytes: 0 };
+}
+
+/**
+ * Returns the events that remove all machines and nodes of the lost cluster, and start the restore. The replicas of
+ * those nodes must have been forgotten already.
+ */
+export function decideStartRestore(tables: TableReader, start: RestoreStart): readonly DomainEvent[] {
+  const { snapshotId, snapshotAtMs, nodeCount, backupRecipient } = start;
+  const noRoles = { isRemoved: true, wantsMaster: false, masters: [], hasGateway: false, gatewayUrl: "" };
+  const events: DomainEvent[] = [
+    ...listNodes(tables).map(({ nodeId }) => ({ kind: "nodeRemoved", nodeId, copiesLeft: 0 }) as const),
+    ...listAllMachines(tables)
+      .filter(({ isRemoved, masters }) => !isRemoved || masters.length > 0)
+      .map((row) => machineChanged({ ...row, ...noRoles }, "is not part of the restored cluster")),
+  ];
+  const former = replicationOf(tables);
+  // A cluster that had a replica on every node may still have been waiting for more nodes.
+  const formerGoal = former === listNodes(tables).length ? Math.max(former, replicationGoalOf(tables)) : former;
+  const replication = Math.min(start.replication ?? former, nodeCount);
+  if (replication !== former) events.push({ kind: "replicationChanged", replication });
+  // The administrator has just used this key, so it was not lost with the machine that stored it.
+  const key = tables.get(backupKeyTable, []);
+  if (key?.recipient === backupRecipient && key.holderId !== 0) events.push({ kind: "backupKeyMoved", machineId: 0 });
+  return [
+    ...events,
+    { kind: "clusterRestoreStarted", snapshotId, snapshotAtMs, replicationGoal: start.replication ?? formerGoal },
+  ];
+}
+
+/**
+ * Returns the events that record replicas which were copied back from the snapshot. If a chunk was deleted while it was
+ * being copied, its replicas are trimmed instead.
+ */
+export function decideRestoredReplicas(
+  tables: TableReader,
+  chunks: readonly (HeldReplica & { readonly nodeIds: readonly number[] })[],
+  context: Pick<DecideContext, "term">,
+): readonly DomainEvent[] {
+  const replicas = chunks.flatMap(({ nodeIds, ...replica }) => nodeIds.map((nodeId) => ({ ...replica, nodeId })));
+  const confirmations = [...Map.groupBy(replicas, ({ nodeId }) => nodeId)].flatMap(([nodeId, added]) => [
+    ...decideReplicaReport(
+      tables,
+      { nodeId, added, corrupt: [], trimmed: [], listed: [], missingChunkIds: [] },
+      context,
+    ),
+    ...decideFreeOrphans(tables, { nodeId, orphans: added }, context),
+  ]);
+  return [...decidePlaceReplicas(tables, replicas, "restore"), ...confirmations];
+}
+
+/** Returns the event that ends a running restore. */
+export function decideEndRestore(tables: TableReader): readonly DomainEvent[] {
+  if (!isRestoring(tables)) return [];
+  return [{ kind: "clusterRestoreEnded", missingChunkCount: countWithoutReplicas(tables).heldCount }];
+}

@@ -1,0 +1,67 @@
+import { counted, must, utcMinuteText } from "@holdfast/base";
+import { dateOf } from "../../kernel/evolve-context.ts";
+import { defineEvent, unannounced } from "../../kernel/feature.ts";
+import { readCounter } from "../../kernel/state.ts";
+import type { Tables } from "../../store/tables.ts";
+import { changeChunk } from "../chunks/replicas.ts";
+import { chunkTable, garbageTable, isHeld, moveTable } from "../chunks/tables.ts";
+import { countWithoutReplicas } from "./decide.ts";
+import { clusterRestoreTable } from "./state.ts";
+
+/** The restore of the whole cluster from an off-site snapshot. */
+export const clusterRestoreFeature = [
+  defineEvent("replicasForgotten", {
+    ...unannounced,
+    since: "isolation",
+    evolve: (tables, { chunkIds }) => {
+      for (const chunkId of chunkIds) forgetReplicas(tables, chunkId);
+    },
+    describe: ({ chunkIds }) => `The replicas of ${counted(chunkIds.length, "chunk")} were lost with the old cluster`,
+  }),
+  defineEvent("clusterRestoreStarted", {
+    ...unannounced,
+    since: "isolation",
+    evolve: (tables, { snapshotId, snapshotAtMs, replicationGoal }, context) =>
+      tables.set(clusterRestoreTable, [], {
+        snapshotId,
+        snapshotAtMs,
+        startedAtMs: dateOf(context),
+        totalBytes: countWithoutReplicas(tables).heldBytes,
+        lastChunkId: readCounter(tables, "id:chunk"),
+        replicationGoal,
+        isEnded: false,
+      }),
+    describe: () => "The restore from an off-site backup started",
+    timeline: ({ snapshotAtMs }) => ({
+      kind: "change",
+      detail: `the snapshot is from ${utcMinuteText(snapshotAtMs)} UTC`,
+    }),
+  }),
+  defineEvent("clusterRestoreEnded", {
+    ...unannounced,
+    since: "isolation",
+    evolve: (tables) => {
+      const restore = must(tables.get(clusterRestoreTable, []), "a restore starts before it ends");
+      tables.set(clusterRestoreTable, [], { ...restore, isEnded: true });
+    },
+    describe: () => "The restore from an off-site backup finished",
+    timeline: ({ missingChunkCount }) =>
+      missingChunkCount === 0
+        ? { kind: "change", severity: "ok" }
+        : {
+            kind: "failure",
+            severity: "critical",
+            detail: `${counted(missingChunkCount, "chunk")} could not be restored`,
+          },
+  }),
+];
+
+/** Records that no node has or expects a replica of a chunk. The row of a garbage chunk is deleted. */
+function forgetReplicas(tables: Tables, chunkId: number): void {
+  const row = tables.get(chunkTable, [chunkId]);
+  if (row === undefined) return;
+  tables.delete(moveTable, [chunkId]);
+  tables.delete(garbageTable, [chunkId]);
+  const withoutReplicas = { ...row, placedNodeIds: [], confirmedNodeIds: [], corruptNodeIds: [] };
+  changeChunk(tables, chunkId, isHeld(row) ? withoutReplicas : undefined);
+}

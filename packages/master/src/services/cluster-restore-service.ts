@@ -1,0 +1,161 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, must, ok, secondMs, taskActors } from "@holdfast/base";
+import { messageOf, plainOf } from "@holdfast/proto/plain";
+import {
+  ClusterRestoreProgressSchema,
+  ClusterRestoreService,
+  ConfirmRestoredChunksRequestSchema,
+  ConfirmRestoredChunksResponseSchema,
+  EndRestoreResponseSchema,
+  ListMissingChunksResponseSchema,
+  MissingChunkSchema,
+  PlaceMissingChunkRequestSchema,
+  PlaceMissingChunkResponseSchema,
+  ReportRestoreRequestSchema,
+  ReportRestoreResponseSchema,
+  type ClusterRestoreProgress,
+  type ListMissingChunksResponse,
+  type PlaceMissingChunkRequest,
+  type PlaceMissingChunkResponse,
+} from "@holdfast/proto/recovery/v1/cluster_restore";
+import { serve, type ServedService } from "@holdfast/rpc";
+import type { KeyValueStore } from "@holdfast/runtime";
+import type { ReadGate } from "../application/read-gate.ts";
+import type { Submitter } from "../application/submission.ts";
+import { tableRange } from "../application/table-range.ts";
+import { grantChunksMax } from "../domain/cluster/chunks/decide.ts";
+import { planPlacement } from "../domain/cluster/chunks/placement/plan.ts";
+import { chunkTable, isHeld } from "../domain/cluster/chunks/tables.ts";
+import { placementNodes } from "../domain/cluster/nodes/placement-nodes.ts";
+import { countWithoutReplicas, decideEndRestore, decideRestoredReplicas } from "../domain/cluster/restore/decide.ts";
+import { clusterRestoreTable, type ClusterRestore } from "../domain/cluster/restore/state.ts";
+import { requestInteger } from "../domain/kernel/request.ts";
+import { clusterTable } from "../domain/kernel/state.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import type { FleetObserver } from "../observed/fleet-observer.ts";
+import { requireLeader, type Leadership } from "../observed/leadership.ts";
+import type { RestoreObserver } from "../observed/restore-observer.ts";
+
+interface ClusterRestoreServiceOptions {
+  readonly store: KeyValueStore;
+  readonly submitter: Submitter;
+  readonly leadership: Leadership;
+  readonly gate: ReadGate;
+  readonly observer: Pick<FleetObserver, "observedNodes">;
+  readonly restores: RestoreObserver;
+}
+
+/** A page of missing chunks ends after this many rows have been read. */
+const pageRowsMax = 2048;
+
+/** Creates the service through which a supervisor copies the chunks of an off-site snapshot back (ADR 99). */
+export function createClusterRestoreService(options: ClusterRestoreServiceOptions): ServedService {
+  const { store, submitter, leadership, gate, restores } = options;
+  const tables = readerOf(store);
+  const requireRestore = (): ClusterRestore => {
+    requireLeader(leadership);
+    const restore = tables.get(clusterRestoreTable, []);
+    if (restore !== undefined) return restore;
+    throw new HoldfastError("precondition", "This cluster was not restored from an off-site backup.");
+  };
+  const actor = taskActors.recovery;
+  return serve(ClusterRestoreService, {
+    async reportRestore(request, { signal }) {
+      requireLeader(leadership);
+      await gate.pass({ atLeastIndex: 0, signal });
+      restores.note(plainOf(ReportRestoreRequestSchema, request));
+      const progress = readRestoreProgress(tables, restores);
+      return create(ReportRestoreResponseSchema, progress === undefined ? {} : { progress });
+    },
+    async listMissingChunks({ firstChunkId }, { signal }) {
+      await gate.pass({ atLeastIndex: 0, signal });
+      return listMissingChunks(store, requestInteger(firstChunkId, "first_chunk_id"), requireRestore());
+    },
+    async placeMissingChunk(request) {
+      requireRestore();
+      return placeMissingChunk(options, request);
+    },
+    async confirmRestoredChunks(request) {
+      requireRestore();
+      const { chunks } = plainOf(ConfirmRestoredChunksRequestSchema, request);
+      if (chunks.length > grantChunksMax)
+        throw new HoldfastError("invalidArgument", `A request can confirm at most ${grantChunksMax} chunks.`);
+      await submitter.submit({
+        actor,
+        decide: (state, context) => ok({ events: decideRestoredReplicas(state, chunks, context), outcome: {} }),
+      });
+      return create(ConfirmRestoredChunksResponseSchema);
+    },
+    async endRestore() {
+      requireRestore();
+      await submitter.submit({ actor, decide: (state) => ok({ events: decideEndRestore(state), outcome: {} }) });
+      return create(EndRestoreResponseSchema);
+    },
+  });
+}
+
+/** Returns the state of the last restore from an off-site snapshot, or undefined if there has been none. */
+export function readRestoreProgress(
+  tables: TableReader,
+  restores: RestoreObserver,
+): ClusterRestoreProgress | undefined {
+  const restore = tables.get(clusterRestoreTable, []);
+  if (restore === undefined) return undefined;
+  const { snapshotId, snapshotAtMs, startedAtMs, isEnded, totalBytes } = restore;
+  const { machineName = "", bytesPerSecond = 0, trouble = "" } = restores.copier() ?? {};
+  const missingBytes = Math.min(totalBytes, countWithoutReplicas(tables).heldBytes);
+  const isMoving = bytesPerSecond > 0 && trouble === "";
+  return messageOf(ClusterRestoreProgressSchema, {
+    snapshotId,
+    snapshotAtMs,
+    startedAtMs,
+    isEnded,
+    totalBytes,
+    missingBytes,
+    machineName,
+    trouble,
+    ...(isMoving ? { remainingMs: Math.ceil((missingBytes / bytesPerSecond) * secondMs) } : {}),
+  });
+}
+
+/**
+ * A chunk whose replicas are on offline nodes is not listed. Otherwise, a restart of the restoring machine would
+ * download everything again.
+ */
+async function listMissingChunks(
+  store: KeyValueStore,
+  firstChunkId: number,
+  { lastChunkId }: ClusterRestore,
+): Promise<ListMissingChunksResponse> {
+  const page = create(ListMissingChunksResponseSchema);
+  if (firstChunkId > lastChunkId || countWithoutReplicas(readerOf(store)).heldCount === 0) return page;
+  let rowCount = 0;
+  const range = { prefix: [firstChunkId], through: [lastChunkId], limit: pageRowsMax + 1 } as const;
+  for await (const [[id], row] of tableRange(store, chunkTable, range)) {
+    const chunkId = BigInt(id);
+    if (++rowCount > pageRowsMax) return { ...page, nextChunkId: chunkId };
+    if (!isHeld(row) || row.confirmedNodeIds.length > 0) continue;
+    const { generation, lengthBytes, sha256, crc32 } = row;
+    page.chunks.push({ ...create(MissingChunkSchema, { chunkId, generation, lengthBytes, sha256 }), crc32 });
+  }
+  return page;
+}
+
+/** One replica is enough, because the snapshot still has the chunk. Repair creates the other replicas. */
+function placeMissingChunk(
+  { store, observer }: ClusterRestoreServiceOptions,
+  request: PlaceMissingChunkRequest,
+): PlaceMissingChunkResponse {
+  const tables = readerOf(store);
+  const { chunkId, avoidNodeIds } = plainOf(PlaceMissingChunkRequestSchema, request);
+  const { replication, chunkSizeBytes } = must(tables.get(clusterTable, []), "a restored cluster is initialised");
+  const nodes = placementNodes(tables, { nodes: observer.observedNodes() });
+  const wanted = { chunkIds: [chunkId], replicaCount: replication, replicasMin: 1, chunkSizeBytes, avoidNodeIds };
+  const planned = planPlacement({ nodes, ...wanted });
+  if (!planned.ok) throw new HoldfastError(planned.error.kind, planned.error.message);
+  const places = planned.value.flat().map((nodeId) => {
+    const node = nodes.find((each) => each.nodeId === nodeId);
+    return { nodeId, address: must(node, "places are nodes of the cluster").address };
+  });
+  return create(PlaceMissingChunkResponseSchema, { places });
+}

@@ -1,0 +1,151 @@
+/** Connects a `RestoreJob` to the running cluster, and tells the administrator how the restore has ended. */
+import { existsSync } from "node:fs";
+import { readFile, rm, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { create } from "@bufbuild/protobuf";
+import { counted, errorMessageOf, HoldfastError, isHoldfastError, isSystemError, minuteMs, must } from "@holdfast/base";
+import { createMetrics, silentLogger } from "@holdfast/observability";
+import { listAllUnreadable } from "@holdfast/proto/fsck-paging";
+import { FsckService, GetFsckStatusRequestSchema, ListUnreadableRequestSchema } from "@holdfast/proto/fsck/v1/fsck";
+import { createLeaderCaller } from "@holdfast/rpc";
+import { createGrpcNetwork } from "@holdfast/rpc/node";
+import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
+import { ClusterTrust, issueOwnCredentials, keepRenewed, openAuthority } from "@holdfast/trust";
+import type { DataDirectory } from "../data-directory.ts";
+import { hasDiskKeyFile } from "../encryption/file-names.ts";
+import { helpPages } from "../help-pages.ts";
+import type { Roles } from "../machine/roles.ts";
+import type { ClusterLink } from "./chunk-copier.ts";
+import { readRestoreRecord, writeRestoreRecord, type RestoreRecord } from "./find-restore.ts";
+import { openSource, type OpenSource, type RestoreSource } from "./open-source.ts";
+import { RestoreJob, type RestoreOutcome } from "./restore-job.ts";
+
+export interface ContinueOptions {
+  readonly data: DataDirectory;
+  readonly roles: Pick<Roles, "masterAddresses" | "state">;
+  /** Undefined to abandon the restore. */
+  readonly source: RestoreSource | undefined;
+  readonly report: (line: string) => void;
+}
+
+const printedFilesMax = 20;
+const pollMs = 250;
+
+/** Copies the missing chunks back in the background. Returns a function that stops this; the next start resumes it. */
+export function continueRestore(options: ContinueOptions): () => Promise<void> {
+  const stopping = new AbortController();
+  const running = run(options, stopping.signal).catch((error: unknown) => {
+    if (stopping.signal.aborted) return;
+    if (!isHoldfastError(error) && !isSystemError(error)) throw error;
+    options.report(`The restore cannot continue. ${errorMessageOf(error)}`);
+  });
+  return () => (stopping.abort(), running);
+}
+
+async function run(options: ContinueOptions, signal: AbortSignal): Promise<void> {
+  const { data, roles, source, report } = options;
+  const authorityFile = path.join(data.path, "authority.pem");
+  // A machine without a master has no key with which it could write chunks.
+  if (!existsSync(authorityFile)) return report("This machine has no master, so it does not take part in the restore.");
+  await using cleanup = new AsyncDisposableStack();
+  const link = connect(options, await readFile(authorityFile, "utf8"), signal, cleanup);
+  const record = await readRestoreRecord(data.path);
+  const openBackup = () => reopen(must(source, "an abandoned restore reads nothing"), signal);
+  const job = new RestoreJob({ ...link, machineName: roles.state.name, openBackup, report });
+  const save = (stage: RestoreRecord["stage"]) =>
+    record && writeRestoreRecord(data.path, { ...record, ...(source && { source }), stage });
+  await save(record?.stage ?? "chunks");
+  let outcome: RestoreOutcome;
+  if (source === undefined) outcome = await job.abandon();
+  else outcome = await (record?.stage === "incomplete" ? job.fillGaps() : job.run());
+  // A machine that has joined says nothing about a restore that it had no part in.
+  if (record === undefined && outcome.wasEndedElsewhere) return;
+  const files = outcome.hasGaps ? await listUnreadableFiles(link) : [];
+  await announceEnd(options, files, outcome.failure);
+  await save(files.length === 0 ? "complete" : "incomplete");
+}
+
+async function reopen(source: RestoreSource, signal: AbortSignal): Promise<OpenSource> {
+  try {
+    return await openSource(source, signal);
+  } catch (cause) {
+    if (!isHoldfastError(cause, "notFound")) throw cause;
+    const message = `The backup was not found at ${source.location}. Reconnect it, or restart with --restore and its new location.`;
+    throw new HoldfastError("notFound", message, { cause });
+  }
+}
+
+async function announceEnd(
+  { data, report }: ContinueOptions,
+  files: readonly string[],
+  failure: string,
+): Promise<void> {
+  const listFile = path.join(data.runPath, "not-restored.txt");
+  if (files.length === 0) {
+    await rm(listFile, { force: true });
+    return report(
+      `The restore is complete. Off-site backups stay suspended until you resume them. For the remaining steps, see ${helpPages.restore}.`,
+    );
+  }
+  await writeFile(listFile, `${files.join("\n")}\n`, { mode: 0o600 });
+  const sentences = [
+    `Error: The restore has finished, but ${counted(files.length, "file")} could not be restored.`,
+    failure,
+    "All other files are intact. If you have another copy of the backup, restart with --restore and its location to fill the gaps.",
+    `The affected files are listed in ${listFile}.`,
+  ];
+  // The output may go to the system's journal, which must not reveal the names in an encrypted data folder.
+  const printed = hasDiskKeyFile(data.path) ? [] : files.slice(0, printedFilesMax);
+  report([sentences.filter(Boolean).join(" "), ...printed].join("\n  "));
+}
+
+/** The supervisor has the authority's key, and issues its own certificate. */
+function connect(
+  { data, roles }: ContinueOptions,
+  authorityPem: string,
+  signal: AbortSignal,
+  cleanup: AsyncDisposableStack,
+): ClusterLink {
+  const { clusterId, chunkSizeBytes } = data.identity;
+  const ports = {
+    clock: createNodeClock(),
+    timers: createNodeTimers(),
+    random: createNodeRandom(),
+    logger: silentLogger,
+  };
+  const authority = openAuthority(authorityPem);
+  const identity = { clusterId, role: "supervisor", id: "restore" } as const;
+  const issue = () => issueOwnCredentials(authority, identity, ports.clock.wallMs());
+  const security = new ClusterTrust(clusterId, issue());
+  cleanup.defer(keepRenewed(security, async () => issue(), ports));
+  const network = createGrpcNetwork({ ...ports, metrics: createMetrics(), security });
+  cleanup.defer(() => network.close());
+  const leader = createLeaderCaller({ ...ports, network, addresses: () => roles.masterAddresses });
+  return { ...ports, clusterId, chunkSizeBytes, network, leader, signal };
+}
+
+/** Returns a line with the owner and the path of each file version and upload that cannot be read. */
+async function listUnreadableFiles({ leader, timers, signal }: ClusterLink): Promise<readonly string[]> {
+  // The files on a node that is still starting cannot be read either, although they have been restored.
+  for (let waitedMs = 0; waitedMs < minuteMs; waitedMs += pollMs) {
+    const request = create(GetFsckStatusRequestSchema);
+    const status = await leader.call(FsckService, (client, call) => client.getFsckStatus(request, call), { signal });
+    if (status.awayNodes.length + status.checkingNodes.length === 0) break;
+    await timers.sleep(pollMs, signal);
+  }
+  const findings = listAllUnreadable(({ cursor }) => {
+    const request = create(ListUnreadableRequestSchema, cursor && { cursor });
+    return leader.call(FsckService, (client, call) => client.listUnreadable(request, call), {
+      signal,
+      timeoutMs: minuteMs,
+    });
+  });
+  const lines: string[] = [];
+  for await (const finding of findings) {
+    const { ownerEmail, path: filePath } = "version" in finding ? finding.version : finding.upload;
+    const note = "upload" in finding ? " (unfinished upload)" : finding.version.isCurrent ? "" : " (older version)";
+    // Quoting escapes the control characters that an S3 key may contain.
+    lines.push(`${ownerEmail}: ${JSON.stringify(filePath)}${note}`);
+  }
+  return lines;
+}

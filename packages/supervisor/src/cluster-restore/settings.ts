@@ -1,0 +1,32 @@
+import type { SettingsTable } from "@holdfast/runtime/node";
+
+/** The settings for restoring from a backup. */
+export const restoreSettings = {
+  restore: {
+    type: "text",
+    default: "",
+    valueName: "BACKUP",
+    help: "restore the cluster from an off-site backup (a folder or s3://BUCKET/PREFIX), or its masters from a metadata backup",
+  },
+  restoreKeyFile: {
+    type: "text",
+    default: "",
+    help: "the backup key; for a metadata backup, it defaults to backup.key in the backup",
+  },
+  restoreSnapshot: {
+    type: "text",
+    default: "",
+    valueName: "ID",
+    help: "the snapshot of the off-site backup to restore; defaults to the newest",
+  },
+  restoreCredentialsFile: {
+    type: "text",
+    default: "",
+    help: "a file with AWS_ACCESS_KEY_ID and the other variables for an S3 backup; by default they come from the environment",
+  },
+  abandonRestore: {
+    type: "boolean",
+    default: false,
+    help: "end a restore whose off-site backup is permanently lost; files that have not been restored are then lost",
+  },
+} as const satisfies SettingsTable;

@@ -1,0 +1,115 @@
+/** The steps that the restore tests share. */
+import { randomBytes } from "node:crypto";
+import { copyFile, mkdtemp, rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { onTestFailed, onTestFinished } from "vitest";
+import { CommandLine } from "../command-line.ts";
+import { signIn, type EdgeClient } from "../edge-client.ts";
+import { clusterBasePort, freePort } from "../free-port.ts";
+import { runSupervisor, startLocalCluster, type StartedSupervisor } from "../local-cluster.ts";
+import { waitFor } from "../wait-for.ts";
+import type { Destination } from "./destinations.ts";
+
+/** Creates a folder that is removed when the test ends. */
+export async function makeTestFolder(): Promise<string> {
+  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-restore-"));
+  onTestFinished(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }));
+  return folder;
+}
+
+/** Returns a function that runs a `holdfast` command as this user, and throws if it fails. */
+export function commandsOf({ origin, token }: EdgeClient, folder: string, more: Destination["environment"] = {}) {
+  const environment = { ...more, HOLDFAST_SERVER: origin, HOLDFAST_TOKEN: token };
+  return (...words: readonly string[]) => new CommandLine(folder).ok(words, { environment });
+}
+
+/** Copies the backup key out of whichever data folder has it, as an administrator would. Returns the copy's path. */
+export async function saveBackupKey(dataPaths: readonly string[], folder: string): Promise<string> {
+  const find = () => dataPaths.map((dataPath) => path.join(dataPath, "backup.key")).find(existsSync);
+  await waitFor("the backup key", () => find() !== undefined);
+  const keyFile = path.join(folder, "holdfast.key");
+  await copyFile(find() ?? "", keyFile);
+  return keyFile;
+}
+
+/** A file with random content. */
+export interface StoredFile {
+  readonly name: string;
+  readonly entryId: bigint;
+  readonly bytes: Buffer;
+}
+
+/** Starts a cluster with one master and one node, stores files of these sizes, and backs it up. It keeps running. */
+export async function startBackedUpCluster(folder: string, destination: Destination, sizes: readonly number[]) {
+  const cluster = await startLocalCluster({ dataPath: path.join(folder, "living"), flags: ["--small"] });
+  onTestFinished(() => cluster.destroy());
+  const client = await signIn(cluster.origin);
+  const files: StoredFile[] = [];
+  for (const [position, sizeBytes] of sizes.entries()) {
+    const [name, bytes] = [`file-${position}.bin`, randomBytes(sizeBytes)];
+    const { entryId } = (await (await client.put(name, bytes)).json()) as { readonly entryId: string };
+    files.push({ name, bytes, entryId: BigInt(entryId) });
+  }
+  const keyFile = await saveBackupKey([cluster.dataPath], folder);
+  const holdfast = commandsOf(client, folder, destination.environment);
+  await holdfast("admin", "offsite", "add", "away", destination.location);
+  await holdfast("admin", "offsite", "run", "away");
+  return { cluster, client, files, keyFile, holdfast };
+}
+
+/** Returns for each file "intact", "wrong bytes", or the HTTP status with which its download was refused. */
+export async function checkDownloads(client: EdgeClient, files: readonly StoredFile[]) {
+  const states: (string | number)[] = [];
+  for (const { entryId, bytes } of files) {
+    const response = await client.get(entryId);
+    const body = Buffer.from(await response.arrayBuffer());
+    states.push(response.ok ? (body.equals(bytes) ? "intact" : "wrong bytes") : response.status);
+  }
+  return states;
+}
+
+/** A machine that can be started again and again on the same data folder and ports. */
+export class RestoringMachine {
+  readonly dataPath: string;
+  readonly origin: string;
+  readonly #options: { readonly port: number; readonly environment: Destination["environment"] };
+  readonly #starts: StartedSupervisor[] = [];
+
+  private constructor(dataPath: string, port: number, environment: Destination["environment"]) {
+    this.dataPath = dataPath;
+    this.origin = `http://127.0.0.1:${port}`;
+    this.#options = { port, environment };
+    onTestFailed(() => this.#starts.forEach((each) => process.stdout.write(`--- a start\n${each.output()}`)));
+    onTestFinished(() => this.kill());
+  }
+
+  static async prepare(dataPath: string, environment: Destination["environment"] = {}): Promise<RestoringMachine> {
+    const basePort = String(await clusterBasePort());
+    return new RestoringMachine(dataPath, await freePort(), { ...environment, HOLDFAST_BASE_PORT: basePort });
+  }
+
+  /** The output of the last start. */
+  get output(): string {
+    return this.#starts.at(-1)?.output() ?? "";
+  }
+
+  start(...flags: readonly string[]): void {
+    this.#starts.push(runSupervisor({ ...this.#options, dataPath: this.dataPath, flags, isWithoutUser: true }));
+  }
+
+  /** Waits until the last start has printed all these texts. Throws if it exits first. */
+  untilPrinted(...texts: readonly string[]): Promise<void> {
+    const hasPrinted = (): boolean => texts.every((text) => this.output.includes(text));
+    return waitFor(texts.join(" and "), () => {
+      if (hasPrinted() || this.#starts.at(-1)?.child.stderr?.readableEnded === false) return hasPrinted();
+      throw new Error(`Holdfast exited before it printed ${texts.join(" and ")}:\n${this.output}`);
+    });
+  }
+
+  async kill(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
+    this.#starts.at(-1)?.child.kill(signal);
+    await this.#starts.at(-1)?.exited;
+  }
+}
