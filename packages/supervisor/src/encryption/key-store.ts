@@ -4,6 +4,7 @@ import path from "node:path";
 import {
   HoldfastError,
   ignoreMissingFile,
+  ignoreSystemError,
   ignoringCodes,
   parseChecksummed,
   stringifyChecksummed,
@@ -61,7 +62,7 @@ export class KeyStore {
   async readRecords(): Promise<readonly KeyRecord[]> {
     const encryption = existsSync(this.dataPath) ? readFolderEncryption(this.dataPath) : undefined;
     const keyId = encryption !== undefined && "keyId" in encryption ? encryption.keyId : undefined;
-    const attribute = keyId === undefined ? [] : [readFolderAttribute(this.dataPath, attributeName)];
+    const attribute = keyId === undefined ? [] : [readAttachedRecord(this.dataPath)];
     return [...(await readCopies(this.#recordFile)), ...attribute]
       .flatMap((text) => parse<KeyRecord>(this.#recordFile, text) ?? [])
       .filter((record) => keyId === undefined || record.kind === "volume" || record.keyId === keyId);
@@ -121,7 +122,16 @@ export class KeyStore {
 /** Stores the record in a folder's attribute, so that the backup key opens the folder even without the unlock folder. */
 export function attachRecord(folder: string, record: KeyRecord): void {
   const text = textOf(record);
-  if (readFolderAttribute(folder, attributeName) !== text) writeFolderAttribute(folder, attributeName, text);
+  if (readAttachedRecord(folder) !== text) writeFolderAttribute(folder, attributeName, text);
+}
+
+/** An attribute on a damaged block counts as missing, so that the other copies can still open the folder. */
+function readAttachedRecord(folder: string): string | undefined {
+  try {
+    return readFolderAttribute(folder, attributeName);
+  } catch (error) {
+    return ignoreSystemError(error);
+  }
 }
 
 /** Writes a file and its spare copy, unless both already have this content. Returns whether it wrote anything. */
