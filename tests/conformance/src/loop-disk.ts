@@ -53,6 +53,9 @@ export class LoopDisk implements AsyncDisposable {
     const tryOnce = () => run("umount", [this.path]).then(Boolean, () => false);
     if (this.#isMounted) await waitFor(`${this.path} to be unused`, tryOnce);
     this.#isMounted = false;
+    // A sandbox that was created in the meantime has its own copy of the mount, which keeps the file system alive.
+    const isDetached = async () => (await run("losetup", ["--associated", this.#image])).stdout === "";
+    await waitFor(`the loop device of ${this.path} to be unused`, isDetached);
   }
 
   async reboot(): Promise<void> {

@@ -93,7 +93,7 @@ test(
     const opens = (identity: string) =>
       unlock(dataPath, identity).then(
         () => true,
-        () => false,
+        (error: unknown) => (expect(error).toMatchObject({ kind: "denied" }), false),
       );
     expect((await machine.run(["encrypt"], { input: backupKey })).code).toBe(0);
     const script = path.join(import.meta.dirname, "change-backup-key.ts");
