@@ -19,7 +19,7 @@ export class DirectorySyncer {
     this.#options = options;
   }
 
-  /** Settles when the folder is synced. Errors: diskFailed, noSpace. */
+  /** Settles when the folder is synced. Errors: diskFailed, noSpace, tooBusy (no free file descriptor). */
   sync(folder: string): Promise<void> {
     const batch = this.#waiting.get(folder);
     if (batch !== undefined) return batch;

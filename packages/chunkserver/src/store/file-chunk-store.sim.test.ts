@@ -1,4 +1,4 @@
-import { toHex } from "@holdfast/base";
+import { HoldfastError, toHex } from "@holdfast/base";
 import type { Disk } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
@@ -83,6 +83,30 @@ describe("FileChunkStore", () => {
       expect(store.status()).toMatchObject({ diskState: "failed", chunkCount: 1, activeWriteCount: 0 });
       expect(await readAll(store, wholeOf(chunk))).toEqual(sampleBytes(1000));
     }));
+
+  it("fails only the write if there is no free file descriptor for syncing its folder", async () => {
+    const world = createSimWorld(7);
+    let hasDescriptors = true;
+    const wrap = (disk: Disk): Disk => ({
+      ...disk,
+      async syncDirectory(path) {
+        if (!hasDescriptors) throw new HoldfastError("tooBusy", "Too many files are open.");
+        await disk.syncDirectory(path);
+      },
+    });
+    const { store, machine } = await openStoreInWorld(world, {}, { wrap });
+    const write = (chunkId: number) => world.settle(writeChunk(store, chunkId, sampleBytes(200_000)), 10_000);
+    await write(1);
+    hasDescriptors = false;
+    await expect(write(2)).rejects.toMatchObject({ kind: "tooBusy" });
+    expect(store.status()).toMatchObject({ diskState: "ok", chunkCount: 1 });
+    hasDescriptors = true;
+    const chunk = await write(2);
+    machine.powerCut();
+    const after = await openStoreInWorld(world);
+    const read = await world.settle(readAll(after.store, wholeOf(chunk)), 1000);
+    expect(Buffer.compare(read, sampleBytes(200_000))).toBe(0);
+  });
 
   it("refuses with noSpace at 95 % and when the disk says so, and recovers when there is room", async () => {
     await inWorld(
