@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { gatewayActor, isHoldfastError, must, toHex } from "@holdfast/base";
+import { gatewayActor, ignoringKinds, isHoldfastError, must, toHex } from "@holdfast/base";
 import { SaveVersionHashSchema } from "@holdfast/proto/master/v1/content";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { Semaphore } from "@holdfast/runtime";
@@ -125,7 +125,10 @@ export class FileHasher {
       const sha256 = knownSha256.length === 0 ? must(digests.shift(), "a SHA-256 was computed") : knownSha256;
       const sha1Hex = digests[0] && toHex(digests[0]);
       const value = create(SaveVersionHashSchema, { versionId, sha256, ...(sha1Hex !== undefined && { sha1Hex }) });
-      await masters.execute({ case: "saveVersionHash", value }, { ...scope, actor: gatewayActor(gatewayName) });
+      // If the masters' disks are full, the caller still gets the checksum, and a later request stores it.
+      await masters
+        .execute({ case: "saveVersionHash", value }, { ...scope, actor: gatewayActor(gatewayName) })
+        .catch(ignoringKinds("noSpace"));
       return {
         sha256,
         clientChecksums: sha1Hex === undefined ? clientChecksums : `${clientChecksums} SHA1:${sha1Hex}`.trim(),
