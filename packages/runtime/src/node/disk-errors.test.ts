@@ -27,6 +27,7 @@ it("treats unknown errors as a failed disk", () => {
 // The words are those of LevelDB 1.20; "No such device" was seen on mergerfs with cache.files=off.
 it.each([
   ["Corruption: checksum mismatch", "dataLoss"],
+  ["IO error: /data/000012.ldb: Too many open files", "tooBusy"],
   ["IO error: /data/MANIFEST-000004: No such file or directory", "dataLoss"],
   ["IO error: /data/000005.ldb: No such device", "invalidArgument"],
 ])("passes on LevelDB's own reason: %s", (words, kind) => {

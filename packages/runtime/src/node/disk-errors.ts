@@ -29,6 +29,7 @@ const sentenceByKind: Readonly<Partial<Record<ErrorKind, string>>> = {
  */
 const kindByLevelMessage: readonly (readonly [RegExp, ErrorKind])[] = [
   [/No space left on device|Disk quota exceeded/, "noSpace"],
+  [/^IO error: .*: Too many open files( in system)?$/, "tooBusy"],
   [/^IO error: .*: No such device$/, "invalidArgument"],
   [/^Corruption: /, "dataLoss"],
   // A file that the manifest lists is missing or truncated.
