@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { HoldfastError } from "@holdfast/base";
 import { GetOverviewResponseSchema } from "@holdfast/proto/machines/v1/machines";
 import { expect, it } from "vitest";
 import type { Encryptor } from "../auth/encryptor.ts";
@@ -11,7 +12,9 @@ it("calls a machine neither up nor down before it has reported to a new leader",
     getOverview: async () => create(GetOverviewResponseSchema, { status: {}, machines }),
   };
   const mac: Encryptor["mac"] = async () => Uint8Array.of(1);
-  const metrics = createClusterMetrics({ overview } as Masters, { mac } as Encryptor);
+  // Masters of version 0.1.0 refuse to list off-site targets.
+  const offsite = { getOffsiteState: () => Promise.reject(new HoldfastError("precondition", "Unknown method.")) };
+  const metrics = createClusterMetrics({ overview, offsite } as unknown as Masters, { mac } as Encryptor);
   const text = await metrics.render("hfm_01", { requestId: "1", signal: new AbortController().signal });
   expect(text.match(/^holdfast_machine_up.*/gm)?.toSorted()).toEqual([
     'holdfast_machine_up{machine="away"} 0',

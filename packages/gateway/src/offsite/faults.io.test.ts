@@ -72,6 +72,7 @@ async function start() {
       while ((await getJob(jobId)).result === undefined) await world.runFor(200);
       return getJob(jobId);
     },
+    runner: () => runner,
     killRunner: () => runner.process.crash(),
     stopRunner: () => settle(runner.gateway.stop()),
     restartRunner: () => void (runner = simulated.addGateway()),
@@ -117,7 +118,7 @@ test.each(Object.entries(faults))("a backup and its prune lose nothing if %s at 
   const { write, purge, startJob, untilEnded, readNewest, files } = cluster;
   await write(["kept", "changing"], 150_000);
   await untilEnded(await startJob());
-  const stride = inject("isSoak") ? 1 : 23;
+  const stride = inject("isSoak") ? 1 : 37;
   for (let step = inject("seed") % stride; ; step += stride) {
     await purge(["changing"]);
     await write(["changing"], 150_000);
@@ -199,3 +200,18 @@ test("a gateway that stops hands its job back, and the next gateway uploads only
   expect((await untilEnded(jobId)).result?.snapshot?.uploadedBytes).toBeLessThan(600_000);
   expect(await readNewest()).toEqual(files);
 });
+
+// This test needs a minute of simulated time. The tests above also cover resuming a job.
+if (inject("isSoak"))
+  test("a machine that cannot reach the nodes writes no snapshot, and the job is resumed", async () => {
+    const { write, startJob, untilEnded, getJob, readNewest, files, runner, world } = await start();
+    await write(["file"], 100_000);
+    const { bytes } = runner();
+    const working = { ...bytes };
+    bytes.readInBackground = () => Promise.reject(new HoldfastError("unavailable", "No route to the node."));
+    const jobId = await startJob();
+    while ((await getJob(jobId)).attemptCount < 2) await world.runFor(1000);
+    Object.assign(bytes, working);
+    expect((await untilEnded(jobId)).result?.snapshot).toMatchObject({ missingChunkCount: 0n });
+    expect(await readNewest()).toEqual(files);
+  });

@@ -68,7 +68,7 @@ export async function unseal(encryptor: Encryptor, target: StoredTarget, signal:
 
 /** Encrypts a target's secrets with the newest key. Secrets that no key can decrypt are left for an administrator to replace. */
 export async function reencrypt(
-  { masters, encryptor, random }: OffsiteDeps,
+  { masters, encryptor, random }: Pick<OffsiteDeps, "masters" | "encryptor" | "random">,
   target: StoredTarget,
   signal: AbortSignal,
 ): Promise<void> {
