@@ -157,16 +157,35 @@ function thumbnailsOf(
   return openThumbnails({ ...ports, directory: resolve(cacheDirectory), cacheBytesMax, isOcrOff: ocr === "off" });
 }
 
+/** Follows what the supervisor knows about the cluster. Until its file has been read, the settings apply. */
+function followCluster(values: GatewaySettings) {
+  let addresses: ReturnType<Gateway["addresses"]> = { masters: values.masters, gateways: [] };
+  let ownMasters: readonly string[] = [];
+  let machineName = values.name;
+  const stop = followAddresses(values.addressesFile, ({ masters, gateways, machine }) => {
+    addresses = { masters: masters.map(({ address }) => address), gateways };
+    ownMasters = masters.filter(({ isOwn }) => isOwn).map(({ address }) => address);
+    machineName = machine ?? machineName;
+  });
+  return {
+    addresses: () => addresses,
+    ownMasters: () => ownMasters,
+    machineName: () => machineName,
+    [Symbol.dispose]: stop,
+  };
+}
+
 /** Runs off-site jobs in child processes. The code for that is loaded when the first job starts. */
 function offsiteWorkerOf(
   { name, cacheDirectory, dataDirectory, trustedNetwork }: GatewaySettings,
-  links: Pick<JobProcessOptions, "logger" | "trust" | "masters">,
-  machineName: () => string,
+  { addresses, machineName }: ReturnType<typeof followCluster>,
+  ports: Pick<JobProcessOptions, "logger" | "trust">,
 ): OffsiteWorker {
   const settings = { name, cacheDirectory, dataDirectory, trustedNetwork, memoryLimitBytes: memoryLimit.limitBytes };
+  const options = { ...ports, settings, masters: () => addresses().masters };
   return {
     machineName,
-    run: async (...job) => (await import("./offsite/node/job-process.ts")).runInProcess({ ...links, settings }, ...job),
+    run: async (...job) => (await import("./offsite/node/job-process.ts")).runInProcess(options, ...job),
   };
 }
 
@@ -189,16 +208,8 @@ export const program = defineProgram({
     const ports = { clock, logger, metrics, timers: createNodeTimers(), random: createNodeRandom() };
     const tracer = await openTracing({ ...ports, role: "gateway", name: values.name });
     cleanup.defer(() => tracer?.stop());
-    let addresses: ReturnType<Gateway["addresses"]> = { masters: values.masters, gateways: [] };
-    let ownMasters: readonly string[] = [];
-    let machineName = values.name;
-    const stopFollowing = followAddresses(values.addressesFile, ({ masters, gateways, machine }) => {
-      machineName = machine ?? machineName;
-      addresses = { masters: masters.map(({ address }) => address), gateways };
-      ownMasters = masters.filter(({ isOwn }) => isOwn).map(({ address }) => address);
-    });
-    cleanup.defer(stopFollowing);
-    const enrolment = await openEnrolment(values, () => addresses.masters, ports);
+    const known = cleanup.use(followCluster(values));
+    const enrolment = await openEnrolment(values, () => known.addresses().masters, ports);
     cleanup.defer(() => enrolment?.stop());
     const network = createGrpcNetwork({
       ...ports,
@@ -227,8 +238,8 @@ export const program = defineProgram({
       searchIndex: await openSearchIndex({ ...ports, memory, directory, bytesMax }),
       network,
       busyMs: () => performance.eventLoopUtilization().active,
-      addresses: () => addresses,
-      ownMasters: () => ownMasters,
+      addresses: known.addresses,
+      ownMasters: known.ownMasters,
       s3Listener: () => s3Listener,
       passwordHasher,
       setupLink: setupLinkOf(values, http),
@@ -237,11 +248,7 @@ export const program = defineProgram({
       ...(await openMessagePorts(values, ports.timers)),
       signInProvider,
       supervisor: supervisorOf(values),
-      offsiteWorker: offsiteWorkerOf(
-        values,
-        { logger, trust: enrolment?.trust, masters: () => addresses.masters },
-        () => machineName,
-      ),
+      offsiteWorker: offsiteWorkerOf(values, known, { logger, trust: enrolment?.trust }),
     });
     cleanup.defer(() => gateway.stop());
     cleanup.defer(measureEventLoopDelay(metrics));

@@ -151,15 +151,6 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     { ...deps, feed, gatewayName, hasher: deps.passwordHasher, encryptor, secrets },
     { accounts: config.firstAccounts, signal: stopping.signal, onSeeded: () => readiness.accountsSeeded() },
   );
-  const { localNodes } = deps;
-  const fleet = createFleet({
-    masters,
-    masterAddresses: () => deps.addresses().masters,
-    random,
-    clock,
-    authorityFingerprint: config.authorityFingerprint,
-    installation: config.installation ?? "checkout",
-  });
   return {
     config,
     masters,
@@ -172,9 +163,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     ...signIn,
     statusFeed,
     clusterMetrics: createClusterMetrics(masters, encryptor),
-    fleet,
-    localNodes,
-    startReplacement: createReplacementStart({ fleet, localNodes, random }),
+    ...assembleFleet(config, deps),
     readiness,
     failures,
     thumbnails,
@@ -193,6 +182,23 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       masters.stop();
     },
   };
+}
+
+/** Creates the services with which administrators manage nodes and machines. */
+function assembleFleet(
+  config: GatewayConfig,
+  deps: GatewayDeps,
+): Pick<Gateway, "fleet" | "localNodes" | "startReplacement"> {
+  const { masters, random, clock, localNodes } = deps;
+  const fleet = createFleet({
+    masters,
+    masterAddresses: () => deps.addresses().masters,
+    random,
+    clock,
+    authorityFingerprint: config.authorityFingerprint,
+    installation: config.installation ?? "checkout",
+  });
+  return { fleet, localNodes, startReplacement: createReplacementStart({ fleet, localNodes, random }) };
 }
 
 /** Creates the services for authentication, and for the messages that deliver its codes and links. */

@@ -46,7 +46,7 @@ export function createClusterMetrics(masters: Masters, encryptor: Encryptor): Cl
       // Masters of version 0.1.0 refuse this call, and have no targets.
       const offsite = await masters.offsite
         .getOffsiteState(create(GetOffsiteStateRequestSchema), scope)
-        .catch(ignoringKinds("precondition", "denied"));
+        .catch(ignoringKinds("precondition"));
       const metrics = createMetrics();
       addCluster(gaugeIn(metrics), status, overview);
       if (offsite?.listing !== undefined) addOffsite(gaugeIn(metrics), offsite.listing);

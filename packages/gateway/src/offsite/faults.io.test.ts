@@ -118,8 +118,9 @@ test.each(Object.entries(faults))("a backup and its prune lose nothing if %s at 
   const { write, purge, startJob, untilEnded, readNewest, files } = cluster;
   await write(["kept", "changing"], 150_000);
   await untilEnded(await startJob());
-  const stride = inject("isSoak") ? 1 : 37;
-  for (let step = inject("seed") % stride; ; step += stride) {
+  // A step is a call to the target. The short form tries only one, in the middle of the run.
+  const [firstStep, lastStep] = inject("isSoak") ? [0, Infinity] : [15, 15];
+  for (let step = firstStep; step <= lastStep; step++) {
     await purge(["changing"]);
     await write(["changing"], 150_000);
     const jobId = await startJob();

@@ -107,7 +107,7 @@ export class Offsite {
 }
 
 /** Masters of version 0.1.0 do not know the service, and have no targets. */
-const ignoreOldMasters = ignoringKinds("precondition", "denied");
+const ignoreOldMasters = ignoringKinds("precondition");
 
 function mayHaveJob({ isReset, changes }: WatchResponse): boolean {
   return isReset || changes.some(({ change }) => change.case === "offsiteJobs");
