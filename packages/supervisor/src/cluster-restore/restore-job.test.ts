@@ -63,7 +63,7 @@ class Scene {
     placeMissingChunk: () => ({ places: [{ nodeId: 1, address: "node:1" }] }),
     confirmRestoredChunks: ({ chunks }: ConfirmRestoredChunksRequest) =>
       chunks.forEach(({ chunkId }) => this.confirmed.add(Number(chunkId))),
-    endRestore: () => void (this.confirmedAtEnd ??= [...this.confirmed].sort()),
+    endRestore: () => void (this.confirmedAtEnd ??= [...this.confirmed].sort((a, b) => a - b)),
   };
 
   readonly #repository = {

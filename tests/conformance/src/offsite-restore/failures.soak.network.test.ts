@@ -110,7 +110,7 @@ test(
     const { cluster, files, keyFile } = await startBackedUpCluster(folder, destination, sizes);
     await cluster.stop();
     await cp(destination.location, path.join(folder, "copy"), { recursive: true });
-    const [{ file: largest = "" } = {}] = await listFiles(destination.location);
+    const largest = (await listFiles(destination.location))[0]?.file ?? "";
     const bytes = await readFile(largest);
     bytes.writeUInt8(bytes.readUInt8(bytes.length >> 1) ^ 1, bytes.length >> 1);
     await rm(largest);
