@@ -1,9 +1,13 @@
+import { create, fromBinary } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
+import { ApproveUnlockRequestSchema, ClusterEncryptionSchema } from "@holdfast/proto/encryption/v1/encryption";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from "vitest";
+import { createBackupKey, SimulatedOffsite } from "../../packages/gateway/src/testing/simulated-offsite.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
-import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { answerOverview, madeUpOverview } from "./src/made-up-overview.ts";
 import { translateLikeChrome } from "./src/translate-like-chrome.ts";
 
 /** The tests run in order on one in-memory cluster. The last test destroys its files. */
@@ -15,7 +19,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
 
   beforeAll(async () => {
     browser = await launchBrowser();
-    shown = await startClusterPage({ browser });
+    shown = await startClusterPage({ browser, createOffsiteWorker: new SimulatedOffsite().createOffsiteWorker });
     for (const name of ["node-3", "node-4"])
       await shown.administer({
         case: "labelNode",
@@ -213,7 +217,50 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
       await phone.context.close();
     });
 
+  test("an off-site target can be added and backed up to, and a file can be restored from its snapshot", async () => {
+    await createBackupKey(shown.cluster);
+    await open("Off-site backup");
+    await press("Add a target");
+    await page.getByLabel("Name").fill("usb");
+    const directory = page.getByLabel("Directory", { exact: true });
+    await directory.fill("usb");
+    await directory.press("Enter");
+    await page.getByRole("alert").getByText("Enter the full path of the directory").waitFor();
+    await directory.fill("/mnt/usb");
+    await directory.press("Enter");
+    await page.getByRole("heading", { name: "usb", exact: true }).waitFor();
+    await press("Back up now");
+    await page.getByRole("heading", { name: /^Backup finished/ }).waitFor();
+    await press(/^Browse and restore/);
+    await page.getByRole("button", { name: seedAccount.email, exact: true }).press("Enter");
+    await untilFocused(page.getByRole("navigation", { name: "Current folder" }));
+    await press("Restore notes.md…");
+    await page.getByLabel("Name of the new folder").fill("Recovered");
+    await press("Restore");
+    await page.getByText("restored to the folder “Recovered”").waitFor();
+    expect(await shown.read("/Recovered/notes.md")).toEqual(await shown.read("/notes.md"));
+    expect(await axeFindings(page)).toEqual([]);
+  });
+
+  test("a locked machine is approved for the address that the administrator has seen", async () => {
+    const request = { machineId: 3, name: "host-3", address: "192.168.1.12" };
+    const encryption = create(ClusterEncryptionSchema, { waiting: [request] });
+    await answerOverview(page, async () => ({ ...madeUpOverview(3, 1), encryption }));
+    await open("Encryption");
+    await page.locator("[data-machine='host-1']").getByText("unknown", { exact: true }).waitFor();
+    await press("Approve host-3 at 192.168.1.12…");
+    encryption.waiting = create(ClusterEncryptionSchema, { waiting: [{ ...request, address: "203.0.113.9" }] }).waiting;
+    await page.getByText("The request comes from 203.0.113.9.").waitFor();
+    const [sent] = await Promise.all([page.waitForRequest(/ApproveUnlock$/), press("Approve")]);
+    const body = must(sent.postDataBuffer() ?? undefined, "the request has a body");
+    expect(fromBinary(ApproveUnlockRequestSchema, body)).toMatchObject({ machineId: 3, address: "192.168.1.12" });
+    await page.getByRole("dialog").getByRole("alert").waitFor();
+    await press("Cancel");
+    await page.unroute(/GetOverview$/);
+  });
+
   test("files with too few replicas are listed, and fsck finds and deletes unreadable files", async () => {
+    await open("Data");
     await press("Run check");
     await page.getByText("No files have missing chunks. There are no unused chunks.").waitFor();
     await confirm("Resume repair");

@@ -77,7 +77,7 @@ test.skipIf(mustSkipBrowser("machines"))(
     await add("slip", "--master", "no");
     await says("cellar is a single point of failure.");
     await page
-      .locator("[data-upkeep=Backup]")
+      .locator("[data-upkeep='Metadata backup']")
       .getByText(/ s ago, on [23] machines/)
       .waitFor();
     expect(await axeFindings(page)).toEqual([]);

@@ -38,6 +38,12 @@ const NodePage = lazyRouteComponent(() => import("../features/admin/machine/node
 const DataPage = lazyRouteComponent(() => import("../features/admin/data/data-page.tsx"), "DataPage");
 const MastersPage = lazyRouteComponent(() => import("../features/admin/masters/masters-page.tsx"), "MastersPage");
 const SettingsPage = lazyRouteComponent(() => import("../features/admin/settings/settings-page.tsx"), "SettingsPage");
+const OffsitePage = lazyRouteComponent(() => import("../features/admin/offsite/offsite-page.tsx"), "OffsitePage");
+const TargetPage = lazyRouteComponent(() => import("../features/admin/offsite/target-page.tsx"), "TargetPage");
+const EncryptionPage = lazyRouteComponent(
+  () => import("../features/admin/encryption/encryption-page.tsx"),
+  "EncryptionPage",
+);
 const AddMachinePage = lazyRouteComponent(() => import("../features/admin/add/add-machine-page.tsx"), "AddMachinePage");
 const PeoplePage = lazyRouteComponent(() => import("../features/admin/people/people-page.tsx"), "PeoplePage");
 const GroupsPage = lazyRouteComponent(() => import("../features/admin/teams/groups-page.tsx"), "GroupsPage");
@@ -116,6 +122,9 @@ const adminPages = admin.addChildren([
   adminPage("/data", DataPage),
   adminPage("/masters", MastersPage),
   timeline,
+  adminPage("/offsite", OffsitePage),
+  adminPage("/offsite/$name", TargetPage),
+  adminPage("/encryption", EncryptionPage),
   adminPage("/settings", SettingsPage),
   adminPage("/add", AddMachinePage),
   adminPage("/people", PeoplePage),

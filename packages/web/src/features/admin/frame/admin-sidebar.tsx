@@ -4,11 +4,13 @@ import { Link } from "@tanstack/react-router";
 import {
   Activity,
   ChartNoAxesGantt,
+  DatabaseBackup,
   Folder,
   Folders,
   Group,
   Layers,
   Link2,
+  LockKeyhole,
   Network,
   Plus,
   Server,
@@ -36,6 +38,8 @@ const pages: readonly Page[] = [
   { to: "/admin/data", label: "Data", icon: Layers },
   { to: "/admin/masters", label: "Masters", icon: Network },
   { to: "/admin/timeline", label: "Timeline", icon: ChartNoAxesGantt },
+  { to: "/admin/offsite", label: "Off-site backup", icon: DatabaseBackup },
+  { to: "/admin/encryption", label: "Encryption", icon: LockKeyhole },
   { to: "/admin/people", label: "People", icon: Users },
   { to: "/admin/groups", label: "Groups", icon: Group },
   { to: "/admin/teams", label: "Team folders", icon: Folders },
@@ -74,7 +78,11 @@ export function AdminSidebar(): ReactNode {
 
 function PageLink({ to, label, icon: Icon, count }: Page & { readonly count?: number | undefined }): ReactNode {
   return (
-    <Link to={to} className={sidebar["place"] ?? ""} activeOptions={{ exact: true, includeSearch: false }}>
+    <Link
+      to={to}
+      className={sidebar["place"] ?? ""}
+      activeOptions={{ exact: to !== "/admin/offsite", includeSearch: false }}
+    >
       <Icon size={20} strokeWidth={1.5} aria-hidden />
       {label}
       {count !== undefined && <small className={styles["count"]}>{formatCount(count)}</small>}

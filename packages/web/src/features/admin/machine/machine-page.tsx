@@ -7,6 +7,7 @@ import { nowMs } from "../../../lib/time.ts";
 import { actionsOfMachine } from "../actions/actions.ts";
 import { RecentEvents } from "../events/event-list.tsx";
 import type { ClusterNode } from "../model/cluster.ts";
+import { protectionOf } from "../model/encryption.ts";
 import { heartbeatTimesOf, nodesOf, stateOf, type State } from "../model/snapshot.ts";
 import { backupText, modeNames, stateText } from "../model/state-words.ts";
 import { Section } from "../parts/admin-sheet.tsx";
@@ -125,8 +126,14 @@ function Details({ machine, nodes }: { readonly machine: Machine; readonly nodes
           hasGateway && ["Gateway", gatewayUrl || notKnown],
           certificateEndsAtMs > 0 && ["Certificate", `valid until ${formatDate(certificateEndsAtMs)}`],
           ...(nodes.length === 0 ? [] : propertiesOfNodes(nodes)),
+          [
+            "Encryption",
+            <Link key="encryption" to="/admin/encryption">
+              {protectionOf(machine).text}
+            </Link>,
+          ],
           ["Version", condition?.version ?? notKnown],
-          ["Backups", isLive && condition !== undefined ? backupText(condition, nowMs()) : notKnown],
+          ["Metadata backups", isLive && condition !== undefined ? backupText(condition, nowMs()) : notKnown],
         ]}
       />
     </Section>

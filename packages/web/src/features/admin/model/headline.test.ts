@@ -79,3 +79,12 @@ test.each([
   const snapshot = snapshotFromWire(create(GetOverviewResponseSchema), create(GetClusterStatusResponseSchema, fields));
   expect(headlineOf(snapshot, { files, hasMore }).text.split(". ").at(-1)).toBe(text);
 });
+
+test("chunks that a restore has not copied back yet are not reported as unreadable files", () => {
+  const status = create(GetClusterStatusResponseSchema, { ...nodes(Liveness.LIVE), chunks: { missing: 2n } });
+  const overview = create(GetOverviewResponseSchema, { restore: { totalBytes: 9n, missingBytes: 2n } });
+  expect(headlineOf(snapshotFromWire(overview, status))).toMatchObject({
+    tone: "warn",
+    text: "Files are being restored.",
+  });
+});

@@ -28,10 +28,11 @@ export interface FilesAtRisk {
  * affected files, or the number of affected chunks if `atRisk` lists no files.
  */
 export function headlineOf(
-  { cluster, overview: { problems, capacity } }: Pick<Snapshot, "cluster" | "overview">,
+  { cluster, overview: { problems, capacity, restore } }: Pick<Snapshot, "cluster" | "overview">,
   atRisk?: FilesAtRisk,
 ): Headline {
-  const data = describeData(cluster, Number(capacity?.trashedFileCount ?? 0n), atRisk);
+  const trashedCount = Number(capacity?.trashedFileCount ?? 0n);
+  const data = restore === undefined ? describeData(cluster, trashedCount, atRisk) : restoring;
   const dead = problems.filter(({ kind }) => kind === "machine_away" || kind === "node_away");
   const suspects = cluster.nodes.filter(({ liveness }) => liveness === "suspect").map(({ name }) => name);
   const other =
@@ -51,6 +52,13 @@ export function headlineOf(
     );
   return other === undefined ? data : withLead(other.title);
 }
+
+/** The state of the data during a restore, when chunks without a replica are not lost. */
+const restoring: Headline = {
+  tone: "warn",
+  text: "Files are being restored.",
+  basis: "A file can be read as soon as its contents have been copied back from the off-site backup.",
+};
 
 /** Returns the opening words of a sentence about all files, such as "All 36 files, and 4 in the trash,". */
 function describeFiles(totalCount: number, trashedCount: number): string {

@@ -166,7 +166,7 @@ function Upkeep(): ReactNode {
     ["Repair", repair, "/admin/data"],
     ["Balancing", balancing, "/admin/data"],
     ["Scrub", scrub, "/admin/data"],
-    ["Backup", backup, "/admin/machines"],
+    ["Metadata backup", backup, "/admin/machines"],
     ["Masters", masters, "/admin/masters"],
   ] as const;
   return (

@@ -4,6 +4,7 @@ import { Info } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
+import { isAboutEncryption } from "../model/encryption.ts";
 import type { Tone } from "../model/headline.ts";
 import { momentText } from "../model/state-words.ts";
 import { MachineLink, NodeLink } from "../parts/links.tsx";
@@ -28,7 +29,9 @@ export function NeedsAttention({ problems }: { readonly problems: readonly Probl
       {problems.length === 0 && <p className={styles["calm"]}>No problems found.</p>}
       <ul>
         {problems.slice(0, shownMax).map((problem) => (
-          <ProblemItem key={`${problem.kind} ${problem.subject}`} problem={problem} />
+          <ProblemItem key={`${problem.kind} ${problem.subject}`} problem={problem}>
+            <ProblemLink problem={problem} />
+          </ProblemItem>
         ))}
       </ul>
       {problems.length > problemsAtFirst && (
@@ -44,6 +47,28 @@ export function NeedsAttention({ problems }: { readonly problems: readonly Probl
   );
 }
 
+interface PageProblemsProps {
+  readonly matches: (problem: Problem) => boolean;
+  /** The name of the list for screen readers. */
+  readonly label?: string;
+}
+
+/** Lists the problems that concern another Admin page, if there are any. */
+export function PageProblems({ matches, label = "Needs attention" }: PageProblemsProps): ReactNode {
+  const problems = useAdmin().overview.problems.filter(matches);
+  if (problems.length === 0) return null;
+  return (
+    <section className={`${styles["needs"]} ${styles["onPage"]}`} aria-label={label}>
+      <h2>Needs attention</h2>
+      <ul>
+        {problems.map((problem) => (
+          <ProblemItem key={`${problem.kind} ${problem.subject}`} problem={problem} />
+        ))}
+      </ul>
+    </section>
+  );
+}
+
 /**
  * Returns the tone in which a problem is shown, or undefined if the problem is only a notice. Outages are shown in red
  * even if they are not critical.
@@ -54,7 +79,7 @@ function toneOf({ kind, severity }: Problem): Tone | undefined {
   return severity === "warning" ? "warn" : undefined;
 }
 
-function ProblemItem({ problem }: { readonly problem: Problem }): ReactNode {
+function ProblemItem({ problem, children }: { readonly problem: Problem; readonly children?: ReactNode }): ReactNode {
   const { kind, severity, title, sinceMs } = problem;
   const tone = toneOf(problem);
   return (
@@ -69,9 +94,7 @@ function ProblemItem({ problem }: { readonly problem: Problem }): ReactNode {
           {title}
           {sinceMs > 0n && <span> since {momentText(Number(sinceMs), nowMs())}</span>}
         </h3>
-        <ProblemDetails problem={problem}>
-          <ProblemLink problem={problem} />
-        </ProblemDetails>
+        <ProblemDetails problem={problem}>{children}</ProblemDetails>
       </div>
     </li>
   );
@@ -81,10 +104,13 @@ function ProblemItem({ problem }: { readonly problem: Problem }): ReactNode {
  * Links to the page on which a problem can be fixed. The page is chosen by the problem's subject, which starts with the
  * name of a machine or node, as in "attic:node-1".
  */
-function ProblemLink({ problem: { kind, subject } }: { readonly problem: Problem }): ReactNode {
+function ProblemLink({ problem }: { readonly problem: Problem }): ReactNode {
+  const { kind, subject } = problem;
   const { cluster, overview } = useAdmin();
   const isOwner = ({ name }: { readonly name: string }) => `${subject}:`.startsWith(`${name}:`);
   if (kind === "chunks_missing" || kind === "copies_short") return <Link to="/admin/data">Show affected files</Link>;
+  if (kind.startsWith("offsite_") || kind === "one_disk") return <Link to="/admin/offsite">Open Off-site backup</Link>;
+  if (isAboutEncryption(problem)) return <Link to="/admin/encryption">Open Encryption</Link>;
   if (cluster.masters.some(isOwner)) return <Link to="/admin/masters">Open Masters</Link>;
   if (kind === "backup_key") return null;
   const machine = kind === "node_away" ? undefined : overview.machines.find(isOwner);

@@ -10,6 +10,7 @@ import { useAdmin } from "../use-admin.ts";
 import { Figures } from "./figures.tsx";
 import { MachinesSection } from "./machines-section.tsx";
 import styles from "./overview.module.css";
+import { RestoreBar } from "./restore-bar.tsx";
 import { Summary } from "./summary.tsx";
 
 const Charts = lazy(() => import("../charts/charts.tsx").then((module) => ({ default: module.Charts })));
@@ -26,6 +27,7 @@ export function OverviewPage(): ReactNode {
     <AdminSheet title="Overview" lead={null}>
       <Summary />
       <DrillNotices fleet={fleet} />
+      <RestoreBar />
       <RepairBar>
         {cluster.repair.stoppedReason === "" ? (
           <Link to="/admin/settings" className={parts["textButton"]}>

@@ -1,4 +1,11 @@
-import { useId, type FormEvent, type InputHTMLAttributes, type ReactNode } from "react";
+import {
+  useId,
+  type FormEvent,
+  type InputHTMLAttributes,
+  type ReactNode,
+  type SelectHTMLAttributes,
+  type TextareaHTMLAttributes,
+} from "react";
 import { explainFailure } from "../../../lib/failure.ts";
 import { formText } from "../../../lib/form-text.ts";
 import { problemOf, queryClient, useMutation } from "../../../lib/query.ts";
@@ -21,6 +28,11 @@ interface FormDialogProps {
   readonly title: string;
   readonly text?: string;
   readonly verb: string;
+  /** Replaces `verb` while the form is being saved. */
+  readonly pendingVerb?: string;
+  /** Returns the text to show for an error, if the usual text does not suit the form. */
+  readonly explain?: (error: Error | null) => string;
+  readonly isWide?: boolean;
   readonly isDangerous?: boolean;
   readonly isDisabled?: boolean;
   /**
@@ -35,6 +47,7 @@ interface FormDialogProps {
 /** A dialog that saves its fields, closes, and reloads the data of the Admin pages. */
 export function FormDialog(props: FormDialogProps): ReactNode {
   const { title, text, verb, isDangerous = false, isDisabled = false, save, onClose, children } = props;
+  const { pendingVerb = verb, explain = refusalOf, isWide = false } = props;
   const formId = useId();
   const { mutate, error, isPending } = useMutation({
     mutationFn: (data: FormData) => save((name) => formText(data, name).trim()),
@@ -52,6 +65,7 @@ export function FormDialog(props: FormDialogProps): ReactNode {
     <Modal
       lang="en"
       title={title}
+      isWide={isWide}
       {...(text === undefined ? {} : { text })}
       onClose={onClose}
       footer={
@@ -63,17 +77,26 @@ export function FormDialog(props: FormDialogProps): ReactNode {
             form={formId}
             disabled={isPending || isDisabled}
           >
-            {verb}
+            {isPending ? pendingVerb : verb}
           </Button>
         </>
       }
     >
       <form id={formId} className={form["form"]} onSubmit={submit}>
         {children}
-        <Problem text={refusalOf(error)} />
+        {/* A long form scrolls, so its error may be outside the visible area. */}
+        {error !== null && (
+          <div ref={scrollIntoView}>
+            <Problem text={explain(error)} />
+          </div>
+        )}
       </form>
     </Modal>
   );
+}
+
+function scrollIntoView(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: "nearest" });
 }
 
 const suggestedMax = 500;
@@ -105,11 +128,65 @@ export function Field({ label, hint, suggestions, ...input }: FieldProps): React
           ))}
         </datalist>
       )}
-      {hint !== undefined && (
-        <span id={hintId} className={form["muted"]} aria-live="polite">
-          {hint}
-        </span>
-      )}
+      <Hint id={hintId} text={hint} />
     </div>
+  );
+}
+
+interface SelectFieldProps extends SelectHTMLAttributes<HTMLSelectElement> {
+  readonly label: string;
+  readonly hint?: string;
+  readonly choices: readonly (readonly [value: string, words: string])[];
+}
+
+/** A drop-down list with its label. */
+export function SelectField({ label, hint, choices, ...select }: SelectFieldProps): ReactNode {
+  const [id, hintId] = [useId(), useId()];
+  return (
+    <div className={form["field"]}>
+      <label htmlFor={id}>{label}</label>
+      <select id={id} className={form["input"]} aria-describedby={hint && hintId} {...select}>
+        {choices.map(([value, words]) => (
+          <option key={value} value={value}>
+            {words}
+          </option>
+        ))}
+      </select>
+      <Hint id={hintId} text={hint} />
+    </div>
+  );
+}
+
+interface TextAreaFieldProps extends TextareaHTMLAttributes<HTMLTextAreaElement> {
+  readonly label: string;
+  readonly hint: string;
+}
+
+/** A field for a key or a certificate. Spell checking is off, because some browsers send the text to a server for it. */
+export function TextAreaField({ label, hint, ...area }: TextAreaFieldProps): ReactNode {
+  const [id, hintId] = [useId(), useId()];
+  return (
+    <div className={form["field"]}>
+      <label htmlFor={id}>{label}</label>
+      <textarea
+        id={id}
+        className={`${form["input"]} ${form["area"]}`}
+        rows={3}
+        autoComplete="off"
+        spellCheck={false}
+        aria-describedby={hintId}
+        {...area}
+      />
+      <Hint id={hintId} text={hint} />
+    </div>
+  );
+}
+
+function Hint({ id, text }: { readonly id: string; readonly text: string | undefined }): ReactNode {
+  if (text === undefined) return null;
+  return (
+    <span id={id} className={form["muted"]} aria-live="polite">
+      {text}
+    </span>
   );
 }

@@ -1,5 +1,6 @@
 import { formatBytes, listFewWords } from "@holdfast/base";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
+import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { formatDuration, formatItems } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
@@ -29,11 +30,12 @@ export function SettingsPage(): ReactNode {
       {fleet?.trashDays !== undefined && <TrashSetting days={fleet.trashDays} />}
       {fleet !== undefined && <RetentionLimitSetting days={fleet.retentionLimitDays} />}
       <Setting
-        title="Backups"
+        title="Metadata backups"
         text={
           <>
             Each machine keeps encrypted backups of the metadata. To change how often they are created, start the
-            machine with <code>--backup-interval-seconds</code>.{" "}
+            machine with <code>--backup-interval-seconds</code>. To protect the contents of files too, set up an{" "}
+            <Link to="/admin/offsite">off-site backup</Link>.{" "}
             <HelpLink page="administration/back-up-and-restore">Learn more</HelpLink>
           </>
         }
