@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { appendFileSync } from "node:fs";
 import path from "node:path";
 import { counted, errorCodeOf, type HoldfastError } from "@holdfast/base";
@@ -48,7 +49,7 @@ export class ExportReport {
   renamed(item: Exported): void {
     this.#renamedCount++;
     this.#output.record({ messageType: "renamed", ...shown(item) });
-    this.#list(`renamed: ${item.owner}: ${item.path} -> ${displayPath(item.localPath)}`);
+    this.#list(`renamed: ${item.owner}: ${item.path} -> ${shownPath(item.localPath)}`);
   }
 
   /** Reports an item that was not exported. If the error affects all other items too, it is thrown instead. */
@@ -91,5 +92,11 @@ export function fileNameTime(unixMs: number): string {
 }
 
 function shown({ owner, path: original, localPath }: Exported): Record<string, string> {
-  return { owner, path: original, localPath: displayPath(localPath) };
+  return { owner, path: original, localPath: shownPath(localPath) };
+}
+
+/** Returns a path as it is on the disk, so that it can be copied. It is escaped only if it cannot be printed. */
+function shownPath(localPath: Buffer): string {
+  const text = localPath.toString();
+  return isUtf8(localPath) && !/\p{Cc}/u.test(text) ? text : displayPath(localPath);
 }

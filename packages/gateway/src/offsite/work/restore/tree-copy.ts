@@ -3,6 +3,7 @@ import {
   handledElsewhere,
   ignoringKinds,
   isHoldfastError,
+  must,
   sumOf,
   type HoldfastError,
 } from "@holdfast/base";
@@ -154,7 +155,7 @@ export class TreeCopy {
     const { repository, files, observer } = this.#options;
     for await (const { chunk, bytes, error } of repository.readChunks([...this.#waiting.values()]))
       for (const copy of chunk.copies) {
-        const { offsetBytes = 0, lengthBytes = 0 } = copy.versions[0]?.extents[0] ?? {};
+        const { offsetBytes, lengthBytes } = must(copy.versions[0]?.extents[0], "a waiting file has one extent");
         const content = bytes?.subarray(offsetBytes, offsetBytes + lengthBytes);
         if (content !== undefined) await this.#pool.start(lengthBytes, () => this.#copyFile(copy, () => once(content)));
         else observer.failed(copy.path, reasonOf(error?.message ?? "", copy.present !== undefined));
