@@ -1,6 +1,6 @@
 // The imports that tools/tidy.ts allows between packages, and between the folders of a package.
 
-/** For each package, the other packages that it may import. */
+/** For each package, the other packages that it may import. A name with a slash allows only that entry point. */
 export const arrows: Readonly<Record<string, readonly string[]>> = {
   base: [],
   proto: ["base"],
@@ -28,11 +28,20 @@ export const arrows: Readonly<Record<string, readonly string[]>> = {
     "previews",
     "i18n",
     "offsite",
-    "master",
+    "master/catalogue",
   ],
   web: ["base", "proto", "text", "i18n"],
   // Only `holdfast export` uses the last three, because it reads stored data without a server.
-  cli: ["base", "proto", "runtime", "observability", "offsite", "master", "chunkserver"],
+  cli: [
+    "base",
+    "proto",
+    "runtime",
+    "observability",
+    "offsite",
+    "master/catalogue",
+    "master/stopped-masters",
+    "chunkserver/stopped-nodes",
+  ],
   supervisor: ["base", "proto", "runtime", "observability", "rpc", "trust", "client", "offsite"],
 };
 

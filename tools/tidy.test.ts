@@ -78,6 +78,7 @@ describe("tidy: each rule reports its violations", () => {
       "gateway may not import master",
     );
     expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/client";')).toEqual([]);
+    expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/master/catalogue";')).toEqual([]);
   });
   it("refuses imports from a higher layer of a package", () => {
     const imports = (file: string, target: string): readonly string[] =>

@@ -194,9 +194,9 @@ export function checkSource(file: string, text: string): readonly Finding[] {
 
 function checkArrow(file: string, line: string): string | undefined {
   const from = /^packages\/([^/]+)\//.exec(file)?.[1];
-  const to = /from "@holdfast\/([^/"]+)/.exec(line)?.[1];
+  const [, entryPoint, to] = /from "@holdfast\/(([^/"]+)[^"]*)/.exec(line) ?? [];
   if (from === undefined || to === undefined || from === to || isTest(file)) return undefined;
-  if (arrows[from]?.includes(to) === true) return undefined;
+  if (arrows[from]?.some((allowed) => allowed === to || allowed === entryPoint) === true) return undefined;
   return `${from} may not import ${to}; communicate through proto/ instead (see arrows in tools/import-rules.ts)`;
 }
 
