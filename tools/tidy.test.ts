@@ -74,8 +74,8 @@ describe("tidy: each rule reports its violations", () => {
     ]);
   });
   it("refuses imports between packages that the import rules do not allow", () => {
-    expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/cli";')[0]).toContain(
-      "gateway may not import cli",
+    expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/master";')[0]).toContain(
+      "gateway may not import master",
     );
     expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/client";')).toEqual([]);
     expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/master/catalogue";')).toEqual([]);
