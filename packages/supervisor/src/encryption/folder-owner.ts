@@ -42,7 +42,7 @@ export class FolderOwner {
   /** Durably creates a folder next to `neighbour`, which must belong to the user. */
   create(folder: string, neighbour: string): void {
     this.#change(neighbour, (inParent, isRoot) => {
-      if (!isRoot || this.#user === undefined) return void mkdirSync(inParent(folder), 0o700);
+      if (!isRoot || this.#user === undefined) return mkdirSync(inParent(folder), 0o700);
       // The folder gets its name last, so that an interruption cannot leave a folder that the user cannot open.
       const unfinished = inParent(`${folder}.unfinished`);
       if (existsSync(unfinished)) rmdirSync(unfinished);
