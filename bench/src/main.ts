@@ -140,13 +140,13 @@ Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks 
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --minio PATH, --garage PATH, --weed PATH
-                      the programs of the peers of "versus", if they are not in PATH
+                      the other storage systems ("peers") that "versus" measures, if they are not in PATH
   --no-peers          "versus" measures only Holdfast
   --machines N        "versus" runs on 3 machines (the default), or on 1 with the defaults of "npm start" and no peers
   --loopback          "versus" puts its machines on loopback addresses, even if it could use network namespaces
   --http              "versus" uses Holdfast's HTTP API instead of S3, with additional rows and no peers
   --workloads REGEX   only these rows of "versus" or "tracing", such as "16 KiB GET|HEAD|memory at rest"
-  --runs N            "versus", "tracing" and "offsite" report the median of N runs, each with new stores (1)
+  --runs N            "versus", "tracing" and "offsite" report the median of N runs, each with new clusters (1)
   --processes         "versus", "tracing" and "noisy-neighbour" start Holdfast with a process for each role
   --report FILE       "versus" also writes its report to this file, and updates it after each run
   --chart FILE        "versus" writes its comparison with the peers as an SVG
