@@ -18,8 +18,8 @@ export const packagedService: Service = {
   unitLines: ["Documentation=man:holdfast(1) man:holdfast.conf(5)", "RequiresMountsFor=/var/lib/holdfast"],
   serviceLines: [
     "Environment=HOLDFAST_CONFIG=/etc/holdfast/holdfast.conf",
-    '# To keep data in another place, add a ReadWritePaths= line with "systemctl edit holdfast".',
-    "ReadWritePaths=-/var/lib/holdfast -/var/lib/holdfast.unlock -/srv -/mnt -/media",
+    '# To keep data or off-site backups in another place, add a ReadWritePaths= line with "systemctl edit holdfast".',
+    "ReadWritePaths=-/var/lib/holdfast -/var/lib/holdfast.unlock -/srv -/mnt -/media -/var/backups",
     "ProtectSystem=strict",
     "ProtectHome=yes",
     "PrivateTmp=yes",
