@@ -27,9 +27,10 @@ describe("call permissions", () => {
     [WatchService, ["gateway"], "master"],
     [FleetService, ["node"], "master"],
     [FleetQueryService, ["master", "gateway"], "master"],
-    [ChunkDataService, ["master", "node", "gateway"], "node"],
+    // A supervisor writes chunks during a restore. Only a machine with the authority's key can act in that role.
+    [ChunkDataService, roles, "node"],
     [ChunkControlService, ["master", "node", "gateway"], "node"],
-    [BulkConnectionService, ["master", "node", "gateway"], "node"],
+    [BulkConnectionService, roles, "node"],
     [ChunkScrubService, ["gateway"], "node"],
     [LocalNodesService, ["gateway"], "supervisor"],
     [JoinService, roles, "master"],
