@@ -60,6 +60,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
     report: (report, { signal }) => answerReport(options, report, signal),
 
     async prepareJoin({ credential }, { signal }) {
+      if (credential === "") throw new HoldfastError("unauthenticated", "The request has no join token.");
       requireLeader(leadership);
       await gate.pass({ atLeastIndex: 0, signal });
       return prepareJoin(tables, options.joinGate(credential), clock.wallMs());

@@ -2,7 +2,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
 import { errorMessageOf, HoldfastError, ignoringCodes, isHoldfastError, secondMs } from "@holdfast/base";
-import { RequestUnlockRequestSchema } from "@holdfast/proto/encryption/v1/encryption";
+import {
+  RequestUnlockRequestSchema,
+  RequestUnlockResponseSchema,
+  type RequestUnlockResponse,
+} from "@holdfast/proto/encryption/v1/encryption";
 import { fscryptKeyIdOf } from "@holdfast/runtime/node";
 import { runUnlockCommand } from "./ask-backup-key.ts";
 import { openWithBackupKey, openWithSecret, type KeyRecord } from "./disk-key.ts";
@@ -53,7 +57,9 @@ async function askMasters({ records, access, isUnlocked, signal, onWaiting }: Aw
   const request = create(RequestUnlockRequestSchema, { tokens: slots.map(({ token }) => Buffer.from(token, "hex")) });
   const known = new Set(addresses);
   for (; !isUnlocked(); await pause(askIntervalMs, signal)) {
-    const answers = (await link?.askAll([...known], (client, call) => client.requestUnlock(request, call))) ?? [];
+    const answers =
+      (await link?.askAll([...known], (client, call) => client.requestUnlock(request, call).catch(asUnknownToken))) ??
+      [];
     const key = answers
       .flatMap(({ secret }) => (secret.length === 0 ? [] : slots.flatMap((slot) => openWithSecret(slot, secret) ?? [])))
       .find((each) => fscryptKeyIdOf(each) === records[0]?.keyId);
@@ -62,6 +68,12 @@ async function askMasters({ records, access, isUnlocked, signal, onWaiting }: Aw
     if (!signal.aborted && !isUnlocked()) onWaiting(describeLocked(answers.map(({ verdict }) => verdict)));
   }
   return { key: undefined, source: "backupKey" };
+}
+
+/** A master that does not know the token has still answered, so its refusal must not count as an unreachable master. */
+function asUnknownToken(error: unknown): RequestUnlockResponse {
+  if (!isHoldfastError(error, "unauthenticated")) throw error;
+  return create(RequestUnlockResponseSchema);
 }
 
 async function runCommand({ records, unlockCommand, signal, report }: AwaitKeyOptions): Promise<ObtainedKey> {

@@ -44,7 +44,8 @@ export function createUnlockService(options: UnlockServiceOptions): ServedServic
     async requestUnlock({ tokens }, { peer }) {
       const machines = tokens.slice(0, tokensMax).flatMap((token) => findMachineByToken(tables, sha256(token)) ?? []);
       const [machine] = machines;
-      return machine === undefined ? create(RequestUnlockResponseSchema) : answer(options, machine, addressOf(peer));
+      if (machine === undefined) throw new HoldfastError("unauthenticated", "This master does not know the token.");
+      return answer(options, machine, addressOf(peer));
     },
 
     async notePresence({ secret, runId, isStopping }) {

@@ -905,7 +905,8 @@ export const EncryptionService: GenService<{
  */
 export const UnlockService: GenService<{
   /**
-   * Asks for the unlock secret of a locked machine. The caller repeats the request until it succeeds.
+   * Asks for the unlock secret of a locked machine. The caller repeats the request until it succeeds. Errors:
+   * unauthenticated, if this master does not know any of the tokens.
    *
    * @generated from rpc holdfast.encryption.v1.UnlockService.RequestUnlock
    */

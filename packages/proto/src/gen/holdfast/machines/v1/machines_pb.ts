@@ -2065,7 +2065,7 @@ export const MachineService: GenService<{
   },
   /**
    * Tells a machine that is about to join whether to encrypt its data folder, which it must do before it stores
-   * anything. Version 0.1.0 does not have this method. Errors: denied.
+   * anything. Version 0.1.0 does not have this method. Errors: unauthenticated (no credential), denied.
    *
    * @generated from rpc holdfast.machines.v1.MachineService.PrepareJoin
    */
