@@ -7,11 +7,22 @@ import { connect } from "node:http2";
 /** { services: [{ address, path }], files: [path], pids: [number], pages: [url] } */
 const wanted = JSON.parse(await readFile(process.argv[2], "utf8"));
 
-/** Makes a call with an empty message. Returns the gRPC status, or the reason why no status was received. */
-async function call(origin, path) {
+const connections = new Map();
+
+/** Returns the connection to an origin. It is reused while it stays open, because TLS handshakes are costly. */
+function connectionTo(origin) {
+  const known = connections.get(origin);
+  if (known !== undefined && !known.session.closed && !known.session.destroyed) return known;
   const session = connect(origin, { rejectUnauthorized: false });
   session.on("error", () => undefined);
   const broken = new Promise((resolve) => session.once("close", () => resolve("no answer")));
+  connections.set(origin, { session, broken });
+  return { session, broken };
+}
+
+/** Makes a call with an empty message. Returns the gRPC status, or the reason why no status was received. */
+async function call(origin, path) {
+  const { session, broken } = connectionTo(origin);
   const answer = (async () => {
     const stream = session.request({ ":method": "POST", ":path": path, "content-type": "application/grpc+proto" });
     stream.on("error", () => undefined);
@@ -22,9 +33,7 @@ async function call(origin, path) {
     const [trailers] = await once(stream, "trailers");
     return trailers["grpc-status"];
   })();
-  const outcome = await Promise.race([answer, broken]);
-  session.destroy();
-  return outcome;
+  return Promise.race([answer, broken]);
 }
 
 const services = await Promise.all(
@@ -33,6 +42,7 @@ const services = await Promise.all(
     return { address, path, secured: answers[0], inTheClear: answers[1] };
   }),
 );
+for (const { session } of connections.values()) session.destroy();
 
 /** Returns the paths that this user can open. */
 async function readable(paths) {
