@@ -142,9 +142,12 @@ test(
     const backups = path.join(first.dataPath, "backups");
     const listBackups = async () =>
       (existsSync(backups) ? await readdir(backups) : []).filter((name) => name !== "unfinished");
-    await waitFor("a backup", async () => (await listBackups()).length > 0);
+    // The first backups may or may not contain the machine's node. The second one after these always does.
+    const early = await listBackups();
+    const listLater = async () => (await listBackups()).filter((name) => !early.includes(name)).toSorted();
+    await waitFor("two more backups", async () => (await listLater()).length >= 2);
     const backup = path.join(folder, "backup");
-    await cp(path.join(backups, (await listBackups())[0] ?? ""), backup, { recursive: true });
+    await cp(path.join(backups, (await listLater()).at(-1) ?? ""), backup, { recursive: true });
 
     const { joinToken } = await (await signIn(first.origin)).admin.createJoinToken({ givesKeys: true });
     const [port = 0] = await freePorts(1);
@@ -167,7 +170,9 @@ test(
     await first.kill();
     await rebootJoiner();
     for (const name of [first.dataPath, `${first.dataPath}.unlock`]) await rm(name, { recursive: true });
-    await untilPrinted(first.start(["--encrypt", "--restore", backup, "--restore-key-file", keyFile]), ready);
+    // The lost node still owns its name in the backup, so the restored machine needs a second node to become ready.
+    const restoring = ["--encrypt", "--restore", backup, "--restore-key-file", keyFile, "--chunkservers", "2"];
+    await untilPrinted(first.start(restoring), ready);
     await untilPrinted(joiner, "The masters do not know this machine's token");
     expect((await first.run(["unlock", "--check"], { input: backupKey })).code).toBe(0);
     const unlocking = new CommandLine(folder).ok(["unlock", "--data", path.join(joinerDisk.path, "data")], {
