@@ -22,8 +22,12 @@ const environment = {
 
 test("options take precedence over the environment, and a token is used only with its own key", async () => {
   expect(await resolveS3Access({ region: "" }, { ...environment, AWS_CA_BUNDLE: fileWith("PEM") })).toEqual({
-    ...{ endpoint: "https://s3", region: "north", authorityPem: "PEM" },
-    ...{ accessKeyId: "id", secretAccessKey: "secret", sessionToken: "token" },
+    endpoint: "https://s3",
+    region: "north",
+    authorityPem: "PEM",
+    accessKeyId: "id",
+    secretAccessKey: "secret",
+    sessionToken: "token",
   });
   const options = { accessKeyId: "mine", secretAccessKey: "my secret", region: "south" };
   expect(await resolveS3Access(options, environment)).toMatchObject({ ...options, sessionToken: "" });
@@ -34,7 +38,11 @@ test.each([
   "[default]\naws_access_key_id = a\naws_secret_access_key = b/c=\nregion = west\n[other]\naws_access_key_id = x\n",
 ])("a credentials file takes precedence over the environment", async (text) => {
   expect(await resolveS3Access({ credentialsFile: fileWith(text) }, environment)).toMatchObject({
-    ...{ accessKeyId: "a", secretAccessKey: "b/c=", sessionToken: "", region: "west", endpoint: "https://s3" },
+    accessKeyId: "a",
+    secretAccessKey: "b/c=",
+    sessionToken: "",
+    region: "west",
+    endpoint: "https://s3",
   });
 });
 

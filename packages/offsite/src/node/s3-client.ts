@@ -98,8 +98,15 @@ export class S3Client {
     const { accessKeyId, secretAccessKey, sessionToken } = this.#access;
     const url = this.#urlOf(request);
     const signed = await new AwsV4Signer({
-      ...{ method, url: url.href, headers: request.headers ?? {}, service: "s3", region: this.#region },
-      ...{ accessKeyId, secretAccessKey, sessionToken, cache: this.#signingKeys },
+      method,
+      url: url.href,
+      headers: request.headers ?? {},
+      service: "s3",
+      region: this.#region,
+      accessKeyId,
+      secretAccessKey,
+      sessionToken,
+      cache: this.#signingKeys,
     }).sign();
     const headers = Object.fromEntries(signed.headers);
     try {

@@ -19,7 +19,7 @@ interface Needs {
   /** The objects from which a restore would read. */
   readonly objects: Set<StoredObject>;
   readonly lost: IdTable;
-  /** The number of lost chunks of each snapshot that has any. */
+  /** How many chunks each snapshot has lost. Snapshots that have lost none are omitted. */
   readonly lostCounts: Map<SnapshotFile, number>;
 }
 

@@ -117,7 +117,11 @@ class Run implements SnapshotWriter {
     const snapshot: Snapshot = {
       id: this.snapshotId,
       sequence: (files.at(-1)?.snapshot.sequence ?? 0) + 1,
-      ...{ clusterId, writerId, createdAtMs, fileCount, fileBytes },
+      clusterId,
+      writerId,
+      createdAtMs,
+      fileCount,
+      fileBytes,
       ...this.progress,
       metadataBytes: this.#metadata.contentBytes,
     };

@@ -69,7 +69,11 @@ async function describeFile(client: EdgeClient, entry: Entry): Promise<Inventory
   const links = hasLink === true ? (await client.links.listLinks({ entryId })).links : [];
   return {
     sha256: versions.find(({ isCurrent }) => isCurrent)?.content ?? "",
-    ...{ entryId, modifiedAtMs, locks, versions, shares },
+    entryId,
+    modifiedAtMs,
+    locks,
+    versions,
+    shares,
     links: links.map(({ linkId, address, state }) => ({ linkId, state, token: address.split("/").at(-1) })),
   };
 }
