@@ -1,6 +1,8 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoringKinds } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { Caller } from "../../../gateway/src/fs/caller.ts";
+import { once } from "../../../gateway/src/fs/incoming-bytes.ts";
 import { ada } from "../../../gateway/src/testing/http-gateway.ts";
 import { connectS3, type S3Client } from "../../../gateway/src/testing/s3-client.ts";
 import { openSession } from "../session.ts";
@@ -60,6 +62,14 @@ beforeAll(async () => {
   await holdfastOk(`team create Design --manager ${mia}`);
   await put(caller, "/Shared with me/Design/logo.svg", "logo");
   await put((await cluster.addUser(tom)).caller, "/thesis.txt", "thesis");
+  // A disk image keeps its size and modification time when it changes, and WebDAV stores no SHA-256 for large files.
+  for (const bytes of [randomContent(150_000), randomContent(150_000)]) {
+    await edge.world.runFor(10);
+    const body = { source: once(bytes), modifiedAtMs: BigInt(modifiedAtMs), skipsSha256: true };
+    await files(edge.caller).write({ parent: { path: "/" }, name: "disk.img" }, body, {
+      onConflict: ConflictPolicy.REPLACE,
+    });
+  }
   await cluster.backUp();
   [work, versions] = [await cluster.tree(caller, "/Work"), await versionsOf("/Work/plan.txt")];
   await put(caller, "/Work/plan.txt", "newer than the backup");
@@ -110,6 +120,21 @@ test("a restore resumes after an outage, and repeating it neither duplicates nor
   expect(await restore(`${mia} /Work --name bucket`)).toMatchObject({ code: 4 });
 });
 
+test("a resumed restore tells versions with the same size and modification time apart", async () => {
+  const files = () => cluster.files(cluster.edge.caller);
+  cluster.target.before = async ({ name }) => {
+    if (!name.startsWith("objects/")) return;
+    if ((await files().stat({ path: "/image/disk.img" }).catch(ignoringKinds("notFound"))) === undefined) return;
+    cluster.target.before = undefined;
+    throw new HoldfastError("unavailable", "The connection was reset.");
+  };
+  expect(await restore(`${ada.email} /disk.img --name image`)).toMatchObject({ code: 0 });
+  expect(cluster.target.before).toBeUndefined();
+  const tree = await cluster.tree(cluster.edge.caller, "/");
+  expect(tree["image/disk.img"]).toBe(tree["disk.img"]);
+  expect((await restore(`${ada.email} /disk.img --name image`)).document).toMatchObject({ presentFileCount: 1n });
+});
+
 test("a restored bucket has the same keys, ETags and metadata", async () => {
   expect(await restore(`${mia} /bucket --name copy`)).toMatchObject({ code: 0 });
   expect((await s3.send("GET", "/copy?list-type=2")).all("Key")).toEqual(["logs/day"]);
@@ -149,6 +174,11 @@ test("files with damaged data are named and never stored, not even as an older v
   const list = Object.keys(restored).find((name) => name.startsWith("Files that were not restored")) ?? "no list";
   const intact = Object.fromEntries(Object.entries(work).filter(([name]) => !named.includes(name)));
   expect(restored).toEqual({ ...intact, [list]: expect.any(String) as string });
+  const file = await cluster.files(caller).open({ path: `/damaged/${list}` });
+  const range = { offsetBytes: 0, lengthBytes: file.sizeBytes };
+  const text = Buffer.from(await cluster.edge.readAll(file.read(range, cluster.edge.scope()))).toString();
+  expect(text).toContain("/Work/large.raw: Its data in the backup is missing or damaged.");
+  expect(text).not.toContain(`in ${cluster.target.description}`);
   expect((await asMia("notifications")).text).toContain("but some files could not be restored");
 });
 

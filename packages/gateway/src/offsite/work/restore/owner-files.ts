@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
 import type { CatalogueItem, CatalogueVersion } from "@holdfast/master/catalogue";
 import { createMetrics } from "@holdfast/observability";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -72,6 +73,12 @@ export class OwnerFiles {
       if (page.cursor.length === 0) return present;
       page = await this.#files().listPage({ id: folderId }, { limit: listedPageItems, cursor: page.cursor });
     }
+  }
+
+  /** Returns the time at which a file's current version was stored. For a restored version, that is its original time. */
+  async readStoredAtMs({ entryId }: Entry): Promise<number> {
+    const [current] = await this.#files().listVersions(entryId);
+    return Number(must(current, "a file has a version").arrivedAtMs);
   }
 
   /** Creates a folder, or returns the existing one. See `RestoredAttributes` for `isImplied`. Errors: nameTaken. */

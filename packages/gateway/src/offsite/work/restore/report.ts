@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { counted, utf8Length } from "@holdfast/base";
+import { counted, utf8Length, type HoldfastError } from "@holdfast/base";
 import { RestoreFailureSchema, type FolderRestoreReport } from "@holdfast/proto/offsite/v1/folder_restore";
 import type { CopyObserver } from "./tree-copy.ts";
 
@@ -36,10 +36,14 @@ export class RestoreReport implements CopyObserver {
     this.summary.presentFileCount++;
   }
 
-  failed(path: string, reason: string): void {
-    const line = `${path}: ${reason}\n`;
+  failed(path: string, remark: string, cause?: HoldfastError): void {
+    const reason = `${remark} ${cause?.message ?? ""}`.trim();
+    // The target's errors name its location, which only administrators may know.
+    const reasonForOwner =
+      cause?.kind === "dataLoss" ? `${remark} Its data in the backup is missing or damaged.`.trim() : reason;
+    const line = `${path}: ${reasonForOwner}\n`;
     this.summary.failureCount++;
-    this.#summaryBytes += utf8Length(line) + failureOverheadBytes;
+    this.#summaryBytes += utf8Length(path) + utf8Length(reason) + failureOverheadBytes;
     if (this.#summaryBytes <= summaryBytesMax)
       this.summary.failures.push(create(RestoreFailureSchema, { path, reason }));
     this.#textLength += line.length;

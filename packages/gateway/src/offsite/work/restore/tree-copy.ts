@@ -22,7 +22,8 @@ export interface CopyObserver {
   restored(sizeBytes: number): void;
   /** Reports a file that the folder already contains. */
   present(): void;
-  failed(path: string, reason: string): void;
+  /** Reports an item that was not restored. `remark` is a sentence that precedes the message of `cause`, or is empty. */
+  failed(path: string, remark: string, cause?: HoldfastError): void;
 }
 
 interface CopyOptions {
@@ -114,7 +115,7 @@ export class TreeCopy {
           return [{ folder, path, entry }];
         } catch (error) {
           if (!isAboutItem(error)) throw error;
-          observer.failed(path, `The folder and everything in it were skipped. ${error.message}`);
+          observer.failed(path, "The folder and everything in it were skipped.", error);
           return [];
         }
       }),
@@ -132,7 +133,7 @@ export class TreeCopy {
     const all = catalogue.versions(file);
     const wanted = withVersions ? all : all.slice(-1);
     if (present?.kind === EntryKind.FOLDER) return observer.failed(path, "A folder with this name is in the way.");
-    const missing = present === undefined ? all : versionsAfter(present, all);
+    const missing = present === undefined ? all : await this.#versionsAfter(present, all);
     const versions = missing.filter((version) => wanted.includes(version));
     observer.advanced(sumOf(wanted, sizeOf) - sumOf(versions, sizeOf));
     const copy = { file, path, folderId, versions, present };
@@ -150,6 +151,24 @@ export class TreeCopy {
     if (++this.#waitingCount >= waitingFilesMax) await this.#flush();
   }
 
+  /**
+   * Returns the versions that are newer than the content of a restored file. If the file has none of these contents,
+   * somebody has changed it since it was restored. The result is then empty, so that their change stays current.
+   */
+  async #versionsAfter(present: Entry, versions: readonly CatalogueVersion[]): Promise<readonly CatalogueVersion[]> {
+    const matches = versions.filter(
+      ({ sizeBytes, modifiedAtMs, sha256 }) =>
+        sizeBytes === Number(present.sizeBytes) &&
+        modifiedAtMs === Number(present.modifiedAtMs) &&
+        (sha256.length === 0 || present.sha256.length === 0 || equalBytes(sha256, present.sha256)),
+    );
+    // The versions of a disk image differ only in the time at which they were stored. A restore keeps that time, unless
+    // it is in the future.
+    const storedAtMs = matches.length > 1 ? await this.#options.files.readStoredAtMs(present) : 0;
+    const match = matches.find(({ createdAtMs }) => createdAtMs >= storedAtMs);
+    return match === undefined ? [] : versions.slice(versions.indexOf(match) + 1);
+  }
+
   /** Stores the waiting files, and waits until everything that was started has been stored. */
   async #flush(): Promise<void> {
     const { repository, files, observer } = this.#options;
@@ -158,7 +177,7 @@ export class TreeCopy {
         const { offsetBytes, lengthBytes } = must(copy.versions[0]?.extents[0], "a waiting file has one extent");
         const content = bytes?.subarray(offsetBytes, offsetBytes + lengthBytes);
         if (content !== undefined) await this.#pool.start(lengthBytes, () => this.#copyFile(copy, () => once(content)));
-        else observer.failed(copy.path, reasonOf(error?.message ?? "", copy.present !== undefined));
+        else observer.failed(copy.path, remarkOn(copy.present !== undefined), error);
       }
     this.#waiting.clear();
     this.#waitingCount = 0;
@@ -181,12 +200,12 @@ export class TreeCopy {
       } catch (error) {
         if (!isAboutItem(error)) throw error;
         if (version !== versions.at(-1) && isHoldfastError(error, "dataLoss", "checksumMismatch")) {
-          observer.failed(path, `An older version was skipped. ${error.message}`);
+          observer.failed(path, "An older version was skipped.", error);
           continue;
         }
         // Without its current version, the file would show outdated content as if it were current.
         const isDiscarded = present === undefined && (stored === undefined || (await this.#discard(stored)));
-        return observer.failed(path, reasonOf(error.message, !isDiscarded));
+        return observer.failed(path, remarkOn(!isDiscarded), error);
       }
     }
     if (stored !== undefined && file.entry.hasProperties === true) await this.#copyAttributes(file, stored);
@@ -243,20 +262,6 @@ function heldBytesOf(versions: readonly CatalogueVersion[]): number {
   return versions.reduce((most, version) => Math.max(most, heldBytes(version)), 0);
 }
 
-/**
- * Returns the versions that are newer than the content of a restored file. If the file has none of these contents,
- * somebody has changed it since it was restored. The result is then empty, so that their change stays current.
- */
-function versionsAfter(present: Entry, versions: readonly CatalogueVersion[]): readonly CatalogueVersion[] {
-  const position = versions.findLastIndex(
-    ({ sizeBytes, modifiedAtMs, sha256 }) =>
-      sizeBytes === Number(present.sizeBytes) &&
-      modifiedAtMs === Number(present.modifiedAtMs) &&
-      (sha256.length === 0 || present.sha256.length === 0 || equalBytes(sha256, present.sha256)),
-  );
-  return position < 0 ? [] : versions.slice(position + 1);
-}
-
-function reasonOf(message: string, hasOtherVersion: boolean): string {
-  return hasOtherVersion ? `The file in the restored folder is not the newest version. ${message}` : message;
+function remarkOn(hasOtherVersion: boolean): string {
+  return hasOtherVersion ? "The file in the restored folder is not the newest version." : "";
 }
