@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { create, toBinary } from "@bufbuild/protobuf";
-import { errorKinds, HoldfastError, ignoringPrecondition, must, secondMs } from "@holdfast/base";
+import { errorKinds, HoldfastError, ignoringKinds, ignoringPrecondition, must, secondMs } from "@holdfast/base";
 import { formatLocation, parseLocation } from "@holdfast/offsite/core";
 import {
   GetOffsiteJobRequestSchema,
@@ -43,7 +43,10 @@ export class Targets {
     this.#deps = deps;
   }
 
-  /** Adds a target. Adding it again keeps its repository key, so that a retry or a replacement disk needs no backup key. */
+  /**
+   * Adds a target. Adding it again needs no backup key. An empty location always gets a new repository key, because
+   * whoever has the previous disk and an earlier backup key knows the old one.
+   */
   async add(requester: Requester, { credentials, backupKey, ...request }: AddTargetRequest): Promise<Target> {
     const { encryptor, random, offsiteWorker } = this.#deps;
     const settings = normalise(request.settings, offsiteWorker?.machineName() ?? "");
@@ -54,15 +57,16 @@ export class Targets {
     const kept = isKeyOwn
       ? await unseal(encryptor, former, requester.scope.signal).catch(ignoringPrecondition("NoUsableKey"))
       : undefined;
-    const repositoryKey = kept?.repositoryKey ?? random.bytes(repositoryKeyBytes);
-    await this.#connect(requester, {
-      settings,
-      repositoryKey,
-      credentials,
-      isReadOnly: false,
-      mayCreate: true,
-      backupKey,
-    });
+    const candidate = { settings, credentials, isReadOnly: false };
+    const reconnect = (repositoryKey: Uint8Array) =>
+      this.#connect(requester, { ...candidate, repositoryKey, mayCreate: false, backupKey: "" }).then(
+        () => true,
+        ignoringKinds("notFound", "denied"),
+      );
+    if (kept === undefined || (await reconnect(kept.repositoryKey)) !== true) {
+      const repositoryKey = random.bytes(repositoryKeyBytes);
+      await this.#connect(requester.withNewId(random), { ...candidate, repositoryKey, mayCreate: true, backupKey });
+    }
     return this.#describe(requester, settings.name);
   }
 
