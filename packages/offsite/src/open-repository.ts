@@ -7,6 +7,7 @@ import { checkRepository, encodeConfig, readRepositoryId, repairConfig, requireR
 import { encrypterFor, ensureKeyFiles, unlockRepositoryKey } from "./format/key-files.ts";
 import { readParts, readSnapshotFile, readSnapshotFiles } from "./format/snapshot-files.ts";
 import { Store } from "./format/store.ts";
+import { extendLocks } from "./operations/extend-locks.ts";
 import { Prune } from "./operations/prune.ts";
 import { readChunks } from "./operations/read-chunks.ts";
 import { Verification } from "./operations/verify.ts";
@@ -104,6 +105,7 @@ function repositoryOf(store: Store, { cache, objectBytes = 32 * mebibyte }: Repo
       throw new HoldfastError("internal", "Reading a chunk returned no result.");
     },
     verify: (options) => new Verification(context, options).run(),
+    extendLocks: (snapshotId, onProgress) => extendLocks(context, snapshotId, onProgress),
     prune: (options) => new Prune(context, options).run(),
   };
 }

@@ -62,6 +62,11 @@ export interface Repository {
   readChunk(chunk: ChunkIdentity): Promise<Uint8Array>;
   /** Checks the target. Damage is recorded on the target, so that the next run uploads those chunks again. */
   verify(options: VerifyOptions): Promise<VerifyReport>;
+  /**
+   * If Object Lock protects a snapshot's own file, locks all the files that the snapshot needs for at least as long.
+   * Throws `denied` if the target refuses.
+   */
+  extendLocks(snapshotId: string, onProgress?: OnProgress): Promise<void>;
   /** Deletes the given snapshots, and then the data that no remaining snapshot of any writer needs. */
   prune(options: PruneOptions): Promise<PruneReport>;
 }
@@ -128,6 +133,11 @@ export interface VerifyOptions {
   readonly depth: "existence" | "sample" | "full";
   /** The snapshots to check. The default is all of them. Throws `notFound` if one does not exist. */
   readonly snapshotIds?: readonly string[] | undefined;
+  /**
+   * The public half of the cluster's backup key, whose key files are replaced if they are missing or damaged. Without
+   * it, the verification only checks that the target has an intact key file.
+   */
+  readonly backupRecipient?: string | undefined;
   readonly onProgress?: OnProgress | undefined;
 }
 

@@ -18,6 +18,21 @@ export interface TransferOptions {
   readonly pace?: ((lengthBytes: number) => Promise<void>) | undefined;
 }
 
+/** The Object Lock retention of a file, which prevents its deletion. */
+export interface FileLock {
+  /** "GOVERNANCE" or "COMPLIANCE". */
+  readonly mode: string;
+  readonly untilMs: number;
+}
+
+/** Reads and extends the locks of a target's files. */
+export interface FileLocks {
+  /** Returns undefined if the file does not exist or is not locked, or if the credentials may not read its lock. */
+  read(name: string, options?: TransferOptions): Promise<FileLock | undefined>;
+  /** Sets or extends the lock of a file. Throws `denied` if the target refuses. */
+  write(name: string, lock: FileLock, options?: TransferOptions): Promise<void>;
+}
+
 /** The two copies of a repository's configuration. They are its first files, and are never both absent. */
 export const configNames: readonly string[] = ["config", "config.copy"];
 
@@ -31,6 +46,8 @@ export const configNames: readonly string[] = ["config", "config.copy"];
 export interface Target {
   /** The location, for messages. It contains no secrets. */
   readonly description: string;
+  /** Undefined if this kind of target cannot lock files. */
+  readonly locks?: FileLocks | undefined;
   /** Prepares the location for a new repository. Throws `precondition` if it already contains files. */
   prepare(options?: TransferOptions): Promise<void>;
   /**

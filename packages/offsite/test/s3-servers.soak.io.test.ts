@@ -6,7 +6,7 @@ import { connect, type AddressInfo } from "node:net";
 import path from "node:path";
 import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
-import { handledElsewhere, mebibyte } from "@holdfast/base";
+import { dayMs, handledElsewhere, mebibyte } from "@holdfast/base";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { requestAll } from "../src/map-ahead.ts";
 import { openTarget } from "../src/node/open-target.ts";
@@ -101,6 +101,23 @@ describe.runIf(hasServers)("MinIO", () => {
     );
     await expectUnprunable(targetIn("locked", server().access));
     expect(await server().send("GET", "/locked?versions")).not.toContain("<DeleteMarker>");
+  });
+
+  it("locks the older files that a snapshot needs for as long as the snapshot", async () => {
+    await server().send("PUT", "/extended", { headers: { "x-amz-bucket-object-lock-enabled": "true" } });
+    const lockFor = (days: number) =>
+      configure(
+        "/extended?object-lock",
+        `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>${days}</Days></DefaultRetention></Rule></ObjectLockConfiguration>`,
+      );
+    const [target, chunks] = [targetIn("extended", server().access), randomChunks(8)];
+    const repository = await create(target);
+    await lockFor(1);
+    await backUp(repository, chunks);
+    await lockFor(30);
+    await repository.extendLocks((await backUp(repository, chunks)).id);
+    for (const { name } of [{ name: "config" }, ...(await target.list("keys")), ...(await target.list("objects"))])
+      expect((await target.locks?.read(name))?.untilMs).toBeGreaterThan(Date.now() + 30 * dayMs);
   });
 
   it("frees the space of deleted files in a bucket with versioning", async () => {

@@ -58,6 +58,7 @@ function* resultLines({
   snapshot,
   verification,
   pruning,
+  lockFailure,
   affectedFiles,
   affectedFileCount,
 }: JobResult): Generator<string> {
@@ -73,6 +74,7 @@ function* resultLines({
   }
   if (pruning !== undefined && (snapshot === undefined || pruning.deletedSnapshotCount > 0))
     yield `Deleted ${counted(pruning.deletedSnapshotCount, "snapshot")}, and freed ${formatBytes(Number(pruning.freedBytes))}.`;
+  if (lockFailure !== "") yield `warning: The older files that this snapshot needs are not locked. ${lockFailure}`;
   if (pruning?.obstacle) yield `Not pruned: ${pruning.obstacle}`;
   if (affectedFiles.length === 0) return;
   yield "These files cannot be restored from the newest affected snapshot:";

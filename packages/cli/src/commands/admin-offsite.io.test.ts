@@ -3,7 +3,7 @@ import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { inspect } from "node:util";
-import { must } from "@holdfast/base";
+import { dayMs, HoldfastError, must } from "@holdfast/base";
 import { createRepository } from "@holdfast/offsite";
 import { createNodePorts } from "@holdfast/offsite/node";
 import { generateIdentity, identityToRecipient } from "age-encryption";
@@ -131,6 +131,65 @@ test("an existing backup needs its key and is never overwritten, and a new backu
     timeout: 60_000,
     interval: 200,
   });
+});
+
+test("snapshots that somebody else has deleted are reported, and their data is kept until the loss is accepted", async () => {
+  const { edge, target, problems } = await start();
+  await edge.store("old", randomBytes(200_000));
+  await offsite(`add usb ${location}`);
+  await offsite("run usb");
+  await holdfast("rm --forever /old");
+  const [name, file] = must(
+    [...target.files].find(([each]) => each.startsWith("snapshots/")),
+    "the target has a snapshot",
+  );
+  target.files.delete(name);
+  await offsite("snapshots usb --refresh");
+  expect(await problems()).toEqual(["offsite_snapshots_missing"]);
+  expect(await offsite("verify usb")).toMatchObject({ code: 9, text: containing("has disappeared") });
+  expect(await offsite("run usb")).toMatchObject({ code: 9, text: containing("Not pruned") });
+  target.files.set(name, file);
+  expect(await offsite("verify usb --full")).toMatchObject({ code: 0, text: containing("found no problems") });
+  expect(await problems()).not.toContain("offsite_snapshots_missing");
+
+  target.files.delete(name);
+  expect(await offsite("verify usb")).toMatchObject({ code: 9 });
+  expect(await offsite("prune usb")).toMatchObject({ code: 0 });
+  expect(await offsite("verify usb")).toMatchObject({ code: 0 });
+  expect(await problems()).toEqual([]);
+});
+
+test("a replacement disk gets a new repository key, which the owner of the old disk does not know", async () => {
+  const { target } = await start();
+  const readConfig = () => Buffer.from(must(target.files.get("config"), "it exists").bytes).toString();
+  await offsite(`add usb ${location}`);
+  const oldConfig = readConfig();
+  expect(await offsite(`add usb ${location}`)).toMatchObject({ code: 0, document: { isReadOnly: false } });
+  expect(readConfig()).toBe(oldConfig);
+  target.files.clear();
+  expect(await offsite(`add usb ${location}`)).toMatchObject({ code: 0 });
+  // The configuration contains the repository's id, which is derived from its key.
+  expect(readConfig()).not.toBe(oldConfig);
+  expect(await offsite("run usb")).toMatchObject({ code: 0 });
+});
+
+test("Object Lock is extended to the older files that a new snapshot needs, and a refusal is reported", async () => {
+  const { edge, target, problems } = await start();
+  await edge.store("file", randomBytes(200_000));
+  await offsite(`add usb ${location}`);
+  target.lockMs = dayMs;
+  await offsite("run usb");
+  const olderNames = [...target.files.keys()].filter((name) => /^(config|keys|objects)/.test(name));
+  target.lockMs = 30 * dayMs;
+  target.before = ({ method }) => {
+    if (method === "lock") throw new HoldfastError("denied", "Access denied.");
+  };
+  expect(await offsite("run usb")).toMatchObject({ code: 0, text: containing("are not locked. Access denied.") });
+  expect(await problems()).toEqual(["offsite_not_locked"]);
+  target.before = undefined;
+  await offsite("run usb");
+  for (const name of olderNames) expect(target.files.get(name)?.lock?.untilMs).toBeGreaterThan(Date.now() + 30 * dayMs);
+  expect(await problems()).toEqual([]);
 });
 
 test("nothing is sent to a repository that somebody else can decrypt, and no secret enters the log", async () => {

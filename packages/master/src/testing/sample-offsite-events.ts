@@ -61,6 +61,7 @@ export const offsiteSampleEvents: readonly DomainEvent[] = [
       affectedFileCount: 1,
       verification: { atMs, isFull: false, readBytes: 9500, problems: [], damagedSnapshotIds: [] },
       pruning: { atMs, deletedSnapshotCount: 1, freedBytes: 100, obstacle: "" },
+      lockFailure: "",
       output: Uint8Array.of(7),
     },
     contents: {
@@ -70,6 +71,8 @@ export const offsiteSampleEvents: readonly DomainEvent[] = [
       recipient: "age1",
       isOnDataDisk: false,
       unreadableSnapshotIds: [],
+      missingSnapshotIds: [],
+      writerId: "",
     },
   },
   { kind: "offsiteTargetRemoved", name: "cloud" },

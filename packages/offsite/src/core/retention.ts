@@ -1,5 +1,5 @@
 import { dayMs } from "@holdfast/base";
-import { compareSnapshots, type Snapshot } from "./snapshot.ts";
+import { compareSnapshots, type Snapshot, type SnapshotPosition } from "./snapshot.ts";
 
 /** For how many days, weeks and months the last snapshot is kept. Periods are in UTC, and weeks begin on Monday. */
 export interface RetentionPolicy {
@@ -27,11 +27,11 @@ const periodOf: Readonly<Record<keyof RetentionPolicy, (atMs: number) => number>
  * have a snapshot are counted, and the current time is not used, so neither a long pause nor a clock that jumps ahead
  * expires the older snapshots.
  */
-export function planRetention(
-  snapshots: readonly Snapshot[],
+export function planRetention<Candidate extends SnapshotPosition & Pick<Snapshot, "writerId" | "unreadableChunkCount">>(
+  snapshots: readonly Candidate[],
   policy: RetentionPolicy,
   writerId: string,
-): readonly Snapshot[] {
+): readonly Candidate[] {
   const own = snapshots.filter((snapshot) => snapshot.writerId === writerId);
   const newestFirst = own.sort(compareSnapshots).reverse();
   const kept = new Set(newestFirst.slice(0, Math.max(1, Math.min(newestKeptMax, policy.daily))));

@@ -28,8 +28,11 @@ export interface Snapshot {
   readonly uploadedBytes: number;
 }
 
+/** The fields that order snapshots. */
+export type SnapshotPosition = Pick<Snapshot, "id" | "sequence" | "createdAtMs">;
+
 /** Sorts snapshots from the oldest to the newest. */
-export function compareSnapshots(left: Snapshot, right: Snapshot): number {
+export function compareSnapshots(left: SnapshotPosition, right: SnapshotPosition): number {
   return left.sequence - right.sequence || left.createdAtMs - right.createdAtMs || (left.id < right.id ? -1 : 1);
 }
 

@@ -3,7 +3,7 @@ import { HoldfastError, ignoringInstancesOf, ignoringKinds } from "@holdfast/bas
 import type { Target, TransferOptions } from "../target.ts";
 import { keyBytes, RepositoryKey } from "./cipher.ts";
 import { idOfName } from "./names.ts";
-import type { Store } from "./store.ts";
+import type { Store, StoredFile } from "./store.ts";
 
 /** The library is loaded on first use, because most runs find their key files in place. */
 const age = () => import("age-encryption");
@@ -27,22 +27,32 @@ export async function encrypterFor(recipient: string): Promise<(content: Uint8Ar
 }
 
 /** The name lets a cluster find and verify its key files, although it does not have the backup key. */
-function keyFileName(key: RepositoryKey, recipient: string, content: Uint8Array): string {
-  return `keys/${key.nameFor("recipient", recipient)}-${key.nameFor("key file", content)}.age`;
+function keyFileName(key: RepositoryKey, recipientId: string, content: Uint8Array): string {
+  return `keys/${recipientId}-${key.nameFor("key file", content)}.age`;
 }
 
-/** Ensures that the target has two intact key files for a recipient. Those of earlier recipients are kept. */
-export async function ensureKeyFiles(store: Store, recipient: string): Promise<void> {
+/** Returns the intact key files of one recipient, or of all recipients. */
+export async function listIntactKeyFiles(store: Store, recipientId?: string): Promise<StoredFile[]> {
+  const intact: StoredFile[] = [];
+  for (const file of await store.list("keys")) {
+    const content = file.id === (recipientId ?? file.id) ? await store.get(file.name) : "missing";
+    if (typeof content !== "string" && file.name === keyFileName(store.key, file.id, content)) intact.push(file);
+  }
+  return intact;
+}
+
+/**
+ * Ensures that the target has two intact key files for a recipient, and returns whether it had to write any. Those of
+ * earlier recipients are kept.
+ */
+export async function ensureKeyFiles(store: Store, recipient: string): Promise<boolean> {
   const recipientId = store.key.nameFor("recipient", recipient);
-  let intactCount = 0;
-  for (const { id, name } of await store.list("keys")) {
-    const content = id === recipientId ? await store.get(name) : "missing";
-    if (typeof content !== "string" && name === keyFileName(store.key, recipient, content)) intactCount++;
-  }
-  for (; intactCount < copiesPerRecipient; intactCount++) {
+  const missingCount = copiesPerRecipient - (await listIntactKeyFiles(store, recipientId)).length;
+  for (let count = 0; count < missingCount; count++) {
     const content = await (await encrypterFor(recipient))(store.key.bytes);
-    await store.put(keyFileName(store.key, recipient, content), [content]);
+    await store.put(keyFileName(store.key, recipientId, content), [content]);
   }
+  return missingCount > 0;
 }
 
 /**

@@ -4,13 +4,13 @@ import type { Random } from "@holdfast/runtime";
 
 /** Each pattern captures the id of the object, snapshot or recipient that a file belongs to. */
 const patterns = {
-  keys: /^keys\/([\da-f]{32})-[\da-f]{32}\.age$/,
-  objects: /^objects\/[\da-f]{2}\/([\da-f]{32})$/,
-  snapshots: /^snapshots\/([\da-f]{32})$/,
-  parts: /^parts\/([\da-f]{32})-(?:metadata|chunks)-\d+$/,
-  runs: /^runs\/([\da-f]{32})-[\da-f]{32}-\d+$/,
-  deletions: /^deletions\/([\da-f]{32})$/,
-  damage: /^damage\/([\da-f]{32})-[\da-f]{32}$/,
+  keys: /^keys\/(?<id>[\da-f]{32})-[\da-f]{32}\.age$/,
+  objects: /^objects\/(?<folder>[\da-f]{2})\/(?<id>\k<folder>[\da-f]{30})$/,
+  snapshots: /^snapshots\/(?<id>[\da-f]{32})$/,
+  parts: /^parts\/(?<id>[\da-f]{32})-(?:metadata|chunks)-\d+$/,
+  runs: /^runs\/(?<id>[\da-f]{32})-[\da-f]{32}-\d+$/,
+  deletions: /^deletions\/(?<id>[\da-f]{32})$/,
+  damage: /^damage\/(?<id>[\da-f]{32})-[\da-f]{32}$/,
 } as const;
 
 export type Folder = keyof typeof patterns;
@@ -20,7 +20,7 @@ export type PartKind = "metadata" | "chunks";
 
 /** Returns the id in a file's name, or undefined if the file does not belong to the format. */
 export function idOfName(folder: Folder, name: string): string | undefined {
-  return patterns[folder].exec(name)?.[1];
+  return patterns[folder].exec(name)?.groups?.["id"];
 }
 
 /** Returns 128 random bits as hexadecimal digits. */

@@ -1,7 +1,7 @@
-import { HoldfastError } from "@holdfast/base";
+import { encodeUtf8, HoldfastError, secondMs } from "@holdfast/base";
 import { startThreadedHash } from "@holdfast/runtime/node";
 import type { S3Location } from "../core/location.ts";
-import type { ByteRange, Target, TargetFile, TransferOptions } from "../target.ts";
+import type { ByteRange, FileLock, FileLocks, Target, TargetFile, TransferOptions } from "../target.ts";
 import type { S3Client, S3Response } from "./s3-client.ts";
 import { parseXmlTexts, refusalError } from "./s3-responses.ts";
 
@@ -12,6 +12,27 @@ export class S3Target implements Target {
   /** Empty, or ends with a slash, so that "backup" never matches "backup-2". */
   readonly #prefix: string;
   #isConditional = true;
+
+  readonly locks: FileLocks = {
+    read: async (name, options = {}) => {
+      const head = await this.#client.send({ ...options, method: "HEAD", key: this.#prefix + name });
+      if (head.status === 404) return undefined;
+      this.#check("read from", head);
+      return lockOf(head);
+    },
+    write: async (name, { mode, untilMs }, options = {}) => {
+      const until = new Date(Math.ceil(untilMs / secondMs) * secondMs).toISOString();
+      const body = [
+        encodeUtf8(`<Retention><Mode>${mode}</Mode><RetainUntilDate>${until}</RetainUntilDate></Retention>`),
+      ];
+      const request = {
+        key: this.#prefix + name,
+        query: { retention: "" },
+        headers: { "content-md5": await md5Of(body) },
+      };
+      this.#check("extend Object Lock in", await this.#client.send({ ...options, ...request, method: "PUT", body }));
+    },
+  };
 
   constructor({ prefix }: S3Location, client: S3Client) {
     this.#client = client;
@@ -134,9 +155,15 @@ export class S3Target implements Target {
   }
 }
 
-function isLocked({ headers }: S3Response): boolean {
-  const retainedUntilMs = Date.parse(String(headers["x-amz-object-lock-retain-until-date"]));
-  return headers["x-amz-object-lock-legal-hold"] === "ON" || retainedUntilMs > Date.parse(headers.date ?? "");
+/** Returns the retention that a response states, unless it has ended according to the server's clock. */
+function lockOf({ headers }: S3Response): FileLock | undefined {
+  const untilMs = Date.parse(String(headers["x-amz-object-lock-retain-until-date"]));
+  const mode = headers["x-amz-object-lock-mode"] === "COMPLIANCE" ? "COMPLIANCE" : "GOVERNANCE";
+  return untilMs > Date.parse(headers.date ?? "") ? { mode, untilMs } : undefined;
+}
+
+function isLocked(head: S3Response): boolean {
+  return head.headers["x-amz-object-lock-legal-hold"] === "ON" || lockOf(head) !== undefined;
 }
 
 async function md5Of(pieces: readonly Uint8Array[]): Promise<string> {

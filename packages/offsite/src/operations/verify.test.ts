@@ -1,14 +1,19 @@
 import { HoldfastError, must } from "@holdfast/base";
 import { expect, test } from "vitest";
+import { idOfName } from "../format/names.ts";
+import { openRepository } from "../open-repository.ts";
 import { MemoryTarget } from "../testing/memory-target.ts";
 import {
   backUp,
+  backupKey,
+  backupRecipient,
   copyOf,
   createInMemory,
   flipBit,
   metadataOf,
   namesIn,
   open,
+  ports,
   randomChunks,
   restoreAll,
   unreadableAmong,
@@ -29,6 +34,11 @@ function swap(target: MemoryTarget, left: string, right: string): void {
   target.files.set(left, fileOf(target, right)).set(right, file);
 }
 
+function misplace(target: MemoryTarget): void {
+  const folder = first.startsWith("objects/00/") ? "objects/01/" : "objects/00/";
+  target.files.set(folder + first.slice(folder.length), fileOf(target, first)).delete(first);
+}
+
 /** Each kind of damage, and the chunks that it destroys. */
 const damages: readonly [string, (target: MemoryTarget) => unknown, readonly number[]][] = [
   ["has a flipped bit in a chunk", (target) => flipBit(target, first, 1500), [1]],
@@ -39,6 +49,7 @@ const damages: readonly [string, (target: MemoryTarget) => unknown, readonly num
   ["is truncated", (target) => truncate(target, 2500), [2, 3]],
   ["is empty", (target) => truncate(target, 0), [0, 1, 2, 3]],
   ["is missing", (target) => target.files.delete(first), [0, 1, 2, 3]],
+  ["is in the wrong folder", misplace, [0, 1, 2, 3]],
   ["is swapped with another", (target) => swap(target, first, second), [0, 1, 2, 3, 4, 5, 6, 7]],
 ];
 
@@ -62,7 +73,9 @@ test.each(damages)("an object that %s is reported, returns no wrong byte, and is
     expect((await (await reopen()).verify({ depth: "full" })).problems).toEqual([]);
     await (await reopen()).prune({ snapshotIds: [] });
     expect(await restoreAll(target)).toHaveLength(2);
-    expect([namesIn(target, "objects").length, namesIn(target, "damage")]).toEqual([3, []]);
+    // Files whose names do not belong to the format are never deleted.
+    const objects = namesIn(target, "objects").filter((name) => idOfName("objects", name) !== undefined);
+    expect([objects.length, namesIn(target, "damage")]).toEqual([3, []]);
   }
 });
 
@@ -72,6 +85,29 @@ test("damage that a machine without a cache has found is repaired by a machine w
   await (await open(target)).verify({ depth: "existence" });
   await backUp(await open(target, { cache: copyOf(baseCache) }), chunks);
   expect(await restoreAll(target)).toHaveLength(2);
+});
+
+test("an object that is listed but cannot be found is reported and replaced", async () => {
+  const target = copyOf(base);
+  const get = target.get.bind(target);
+  target.get = async (name, options) => (name === first ? undefined : get(name, options));
+  const cache = copyOf(baseCache);
+  expect(await (await open(target, { cache })).verify({ depth: "full" })).toMatchObject({ lostChunkCount: 4 });
+  await backUp(await open(target, { cache }), chunks);
+  expect(await restoreAll(target)).toHaveLength(2);
+});
+
+test("damaged key files are reported, and are replaced if the backup key's public half is known", async () => {
+  const target = copyOf(base);
+  for (const name of namesIn(target, "keys")) flipBit(target, name, -1);
+  const repository = await open(target);
+  expect(await repository.verify({ depth: "existence" })).toMatchObject({ damagedSnapshotIds: [snapshot.id] });
+  expect(await repository.verify({ depth: "existence", backupRecipient })).toMatchObject({
+    damagedSnapshotIds: [],
+    problems: [expect.stringContaining("has been replaced")],
+  });
+  expect((await openRepository({ target, ports }, { backupKey })).id).toBe(repository.id);
+  expect(await repository.verify({ depth: "existence", backupRecipient })).toMatchObject({ problems: [] });
 });
 
 test("a check of existence reads no intact object, and a sample reads one", async () => {

@@ -2,6 +2,7 @@ import { counted, isHoldfastError, sumOf } from "@holdfast/base";
 import { isDamaged, isIntact, type StoredObject } from "../chunk-index/chunk-index.ts";
 import { IdTable } from "../chunk-index/id-table.ts";
 import { checkRepository } from "../format/config.ts";
+import { ensureKeyFiles, listIntactKeyFiles } from "../format/key-files.ts";
 import { objectName, partName } from "../format/names.ts";
 import { noSuchSnapshot, readPart, readSnapshotFiles, type SnapshotFile } from "../format/snapshot-files.ts";
 import { mapAhead } from "../map-ahead.ts";
@@ -42,6 +43,7 @@ export class Verification {
     await checkRepository(store);
     const files = await this.#chooseSnapshots();
     const snapshotCount = files.length + this.#damagedIds.size;
+    await this.#checkKeyFiles(files);
     await this.#checkMetadata(files);
     await inventory.refresh();
     // A machine that has the index of an unreadable object in its cache would otherwise keep relying on it.
@@ -78,6 +80,19 @@ export class Verification {
     for (const id of damagedIds.filter((each) => wanted.has(each)))
       this.#reportSnapshot(id, `The description of snapshot ${id} is damaged, so that snapshot cannot be restored.`);
     return files.filter(({ snapshot }) => wanted.has(snapshot.id));
+  }
+
+  /** The cluster does not need the key files itself, but a restore can read nothing without them. */
+  async #checkKeyFiles(files: readonly SnapshotFile[]): Promise<void> {
+    const { store } = this.#context;
+    const { backupRecipient } = this.#options;
+    if (backupRecipient !== undefined) {
+      if (await ensureKeyFiles(store, backupRecipient))
+        this.#problems.add("A file in the folder keys was missing or damaged, and has been replaced.");
+    } else if ((await listIntactKeyFiles(store)).length === 0) {
+      const problem = "The files in the folder keys are missing or damaged, so no backup key opens this backup.";
+      for (const { snapshot } of files) this.#reportSnapshot(snapshot.id, problem);
+    }
   }
 
   /** Reads the parts of the metadata that have a wrong size, and as many others as the depth requires. */
@@ -136,14 +151,20 @@ export class Verification {
       check: await checkObject(this.#context, object),
     }));
     let hasChanged = false;
+    const missing: StoredObject[] = [];
     for await (const { object, check } of checks) {
       this.#read.add(object);
       this.#readBytes += object.sizeBytes;
       this.#options.onProgress?.({ doneBytes: this.#readBytes, totalBytes });
       if (check === "intact" && object.damage === undefined) continue;
       hasChanged = true;
-      if (check !== "missing") await this.#recordDamage(object, check === "intact" ? undefined : check);
+      if (check === "missing") missing.push(object);
+      else await this.#recordDamage(object, check === "intact" ? undefined : check);
     }
+    if (missing.length > 0) await this.#context.inventory.refresh();
+    // An object that a prune has deleted is no longer listed. If it is still listed, the target has lost its content.
+    for (const object of missing.filter(({ isPresent }) => isPresent))
+      await this.#recordDamage(object, [...Array.from({ length: object.entryCount }).keys()]);
     return hasChanged;
   }
 

@@ -1,9 +1,9 @@
-import { concatBytes, HoldfastError } from "@holdfast/base";
-import type { ByteRange, Target, TargetFile, TransferOptions } from "../target.ts";
+import { concatBytes, HoldfastError, must } from "@holdfast/base";
+import type { ByteRange, FileLock, FileLocks, Target, TargetFile, TransferOptions } from "../target.ts";
 
 /** A call to a target. For `list`, the name is the folder. */
 export interface TargetCall {
-  readonly method: "prepare" | "put" | "get" | "list" | "delete";
+  readonly method: "prepare" | "put" | "get" | "list" | "delete" | "lock";
   readonly name: string;
 }
 
@@ -13,7 +13,7 @@ type Hook = (call: TargetCall) => void | Promise<void>;
 export class MemoryTarget implements Target {
   readonly description = "memory";
   /** The stored files. Tests may change them to simulate damage. */
-  readonly files: Map<string, { bytes: Uint8Array; modifiedAtMs: number }>;
+  readonly files: Map<string, { bytes: Uint8Array; modifiedAtMs: number; lock?: FileLock }>;
   readonly calls: TargetCall[] = [];
   fault: "unreachable" | "readOnly" | "appendOnly" | undefined;
   capacityBytes = Infinity;
@@ -21,6 +21,15 @@ export class MemoryTarget implements Target {
   before: Hook | undefined;
   /** Runs after a call has taken effect. It may throw to simulate a lost response. */
   after: Hook | undefined;
+  /** Gives each new file a lock of this duration, like a bucket's default retention. The lock is not enforced. */
+  lockMs: number | undefined;
+  readonly locks: FileLocks = {
+    read: async (name) => this.files.get(name)?.lock,
+    write: (name, lock, options) =>
+      this.#call({ method: "lock", name }, options, () => {
+        must(this.files.get(name), "the file exists").lock = lock;
+      }),
+  };
   readonly #wallMs: () => number;
 
   /** Targets that share `files` act as separate connections to the same place, each with its own faults. */
@@ -47,7 +56,9 @@ export class MemoryTarget implements Target {
       if (this.files.has(name)) throw new HoldfastError("nameTaken", `${name} already exists.`);
       if (this.storedBytes + bytes.length > this.capacityBytes)
         throw new HoldfastError("noSpace", "The target is full.");
-      this.files.set(name, { bytes, modifiedAtMs: this.#wallMs() });
+      const modifiedAtMs = this.#wallMs();
+      const locked = this.lockMs !== undefined && { lock: { mode: "COMPLIANCE", untilMs: modifiedAtMs + this.lockMs } };
+      this.files.set(name, { bytes, modifiedAtMs, ...locked });
     });
   }
 

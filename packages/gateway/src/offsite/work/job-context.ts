@@ -40,6 +40,8 @@ export interface JobContext
   readonly repository: Repository;
   /** Identifies this history of the cluster. See `Snapshot.writerId`. */
   readonly writerId: string;
+  /** See `TargetContents`. */
+  readonly missingSnapshotIds: readonly string[];
   /** Aborts when the job is cancelled or has lost its lease. */
   readonly signal: AbortSignal;
   /** The task fills in its result as it goes, so that the result is kept even if a later step throws. */

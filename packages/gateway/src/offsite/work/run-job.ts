@@ -4,8 +4,9 @@ import { JobKind, JobProgress_Phase } from "@holdfast/proto/offsite/v1/model";
 import { interrupted, type JobOrder, type JobOutcome, type JobStatus } from "../job-order.ts";
 import { connect, shareKey } from "./connect.ts";
 import { ClusterError, type JobContext, type JobPorts } from "./job-context.ts";
+import { findMissingSnapshots, listedSnapshotsMax } from "./missing-snapshots.ts";
 import { browseSnapshot, restoreFolder } from "./restore/tasks.ts";
-import { backUp, describeSnapshot, listedSnapshotsMax, prune, verify } from "./tasks.ts";
+import { backUp, describeSnapshot, prune, verify } from "./tasks.ts";
 
 type Task = (context: JobContext, options: RepositoryOptions) => Promise<void>;
 
@@ -50,6 +51,11 @@ export async function runJob(
       ? await connect(order, options)
       : { repository: await openRepository(options, { repositoryKey }), isReadOnly: order.isReadOnly };
     const writerId = `${order.clusterId}-${job.idFloor}`;
+    // An administrator who prunes a target or adds it again accepts its current contents.
+    const missingSnapshotIds =
+      isConnect || job.kind === JobKind.PRUNE
+        ? []
+        : findMissingSnapshots(order, await repository.listSnapshots(), writerId);
     const context = {
       ...ports,
       ...order,
@@ -57,6 +63,7 @@ export async function runJob(
       repository,
       isReadOnly,
       writerId,
+      missingSnapshotIds,
       signal,
       result,
       found: {},
@@ -90,7 +97,7 @@ function statusReporter(onStatus: (status: JobStatus) => void): Pick<JobContext,
 }
 
 async function contentsOf(
-  { repository, writerId, found }: JobContext,
+  { repository, writerId, missingSnapshotIds, found }: JobContext,
   isOnDataDisk: boolean,
 ): Promise<JobOutcome["contents"]> {
   const { snapshots, damagedIds } = await repository.listSnapshots();
@@ -101,6 +108,8 @@ async function contentsOf(
       .map((snapshot) => describeSnapshot(snapshot, writerId)),
     snapshotCount: snapshots.length,
     unreadableSnapshotIds: damagedIds.slice(0, listedSnapshotsMax),
+    missingSnapshotIds,
+    writerId,
     storedBytes: found.storedBytes,
     recipient: found.recipient ?? "",
     isOnDataDisk,

@@ -1,16 +1,15 @@
 /** What the jobs that back up, verify and prune do with an open repository. */
 import { fromBinary } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
-import { planRetention, type Snapshot, type VerifyReport } from "@holdfast/offsite";
+import type { Snapshot, VerifyReport } from "@holdfast/offsite";
 import { JobProgress_Phase, PruneInputSchema, type Snapshot as WireSnapshot } from "@holdfast/proto/offsite/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { nameAffectedFiles } from "./affected-files.ts";
 import type { JobContext } from "./job-context.ts";
+import { findExpired, listedSnapshotsMax } from "./missing-snapshots.ts";
 import { writeSnapshot } from "./write-snapshot.ts";
 
 const listedProblemsMax = 10;
-/** The number of snapshots that the masters store for a target. */
-export const listedSnapshotsMax = 200;
 
 type Depth = "sample" | "full";
 
@@ -76,12 +75,23 @@ export async function prune(context: JobContext): Promise<void> {
 
 async function addSnapshot(context: JobContext): Promise<Snapshot> {
   const snapshot = await writeSnapshot(context);
-  context.result.snapshot = describeSnapshot(snapshot, context.writerId);
+  const { repository, result, writerId, reportProgress } = context;
+  result.snapshot = describeSnapshot(snapshot, writerId);
+  result.lockFailure = "";
+  try {
+    await repository.extendLocks(snapshot.id, ({ doneBytes, totalBytes }) =>
+      reportProgress(JobProgress_Phase.VERIFYING, doneBytes, totalBytes),
+    );
+  } catch (error) {
+    // The snapshot is complete, so the job continues. Failing it would cause retries, whose snapshots cannot be deleted.
+    if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
+    result.lockFailure = error.message;
+  }
   return snapshot;
 }
 
 function check(
-  { repository, reportProgress }: JobContext,
+  { repository, recipient, isReadOnly, reportProgress }: JobContext,
   depth: Depth,
   snapshotIds: readonly string[] | undefined,
 ): Promise<VerifyReport> {
@@ -89,6 +99,7 @@ function check(
   return repository.verify({
     depth,
     snapshotIds,
+    backupRecipient: isReadOnly ? undefined : recipient,
     onProgress: ({ doneBytes, totalBytes }) => reportProgress(JobProgress_Phase.VERIFYING, doneBytes, totalBytes),
   });
 }
@@ -113,23 +124,31 @@ async function repair(context: JobContext, depth: Depth, report: VerifyReport): 
 }
 
 function noteVerification(
-  { result, clock }: JobContext,
+  { result, clock, missingSnapshotIds }: JobContext,
   depth: Depth,
   { readBytes, problems }: VerifyReport,
   damagedIds: readonly string[],
 ): void {
+  const gone = missingSnapshotIds.map(
+    (id) => `Snapshot ${id} has disappeared, although this cluster did not delete it.`,
+  );
   result.verification = {
     atMs: Math.floor(clock.wallMs()),
     isFull: depth === "full",
     readBytes,
-    problems: problems.slice(0, listedProblemsMax),
-    damagedSnapshotIds: damagedIds.slice(-listedSnapshotsMax),
+    problems: [...problems, ...gone].slice(0, listedProblemsMax),
+    damagedSnapshotIds: [...missingSnapshotIds, ...damagedIds].slice(-listedSnapshotsMax),
   };
 }
 
 /** Returns the number of snapshots that were deleted. */
 async function pruneSnapshots(context: JobContext, chosenIds: readonly string[]): Promise<number> {
   const { repository, settings, writerId, clock, reportProgress, result, found } = context;
+  if (context.missingSnapshotIds.length > 0) {
+    const obstacle = "Snapshots have disappeared from the target. Their data is kept until you prune it manually.";
+    result.pruning = { atMs: Math.floor(clock.wallMs()), deletedSnapshotCount: 0, freedBytes: 0, obstacle };
+    return 0;
+  }
   reportProgress(JobProgress_Phase.PRUNING);
   const { snapshots } = await repository.listSnapshots();
   // A snapshot that is damaged or is about to be deleted must not take the place of an intact one.
@@ -138,9 +157,7 @@ async function pruneSnapshots(context: JobContext, chosenIds: readonly string[])
     ...context.damagedSnapshotIds,
     ...(result.verification?.damagedSnapshotIds ?? []),
   ]);
-  const policy = { daily: settings.keepDaily, weekly: settings.keepWeekly, monthly: settings.keepMonthly };
-  const expiredAmong = (candidates: readonly Snapshot[]) =>
-    planRetention(candidates, policy, writerId).map(({ id }) => id);
+  const expiredAmong = (candidates: readonly Snapshot[]) => findExpired(candidates, settings, writerId);
   const expiredIds = [
     ...expiredAmong(snapshots.filter(({ id }) => !unusableIds.has(id))),
     ...expiredAmong(snapshots).filter((id) => unusableIds.has(id)),

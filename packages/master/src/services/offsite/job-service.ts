@@ -230,6 +230,7 @@ function describeClaim(
     recipient: tables.get(backupKeyTable, [])?.recipient,
     backupKey,
     damagedSnapshotIds: statusOf(tables, job.targetName).damagedSnapshotIds,
+    knownContents: statusOf(tables, job.targetName).contents,
     dataDisks: disks.map(({ path, fileSystemId }) => ({ path, fileSystemId })),
     targetNames: listTargets(tables).map(({ settings }) => settings.name),
   });

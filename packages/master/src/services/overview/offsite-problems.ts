@@ -107,6 +107,17 @@ function* checkSnapshots({ settings: { name }, status }: DescribedTarget): Gener
       action: "Start another backup once the files are readable or have been deleted. To list them, run:",
       command: "holdfast admin fsck",
     };
+  const goneCount = status.contents?.missingSnapshotIds.length ?? 0;
+  if (goneCount > 0)
+    yield {
+      kind: "offsite_snapshots_missing",
+      severity: "warning",
+      title: `${counted(goneCount, "snapshot")} disappeared from ${name}`,
+      cause: "This cluster did not delete them. Somebody else did, or the target was replaced with an older copy.",
+      action:
+        "Find out who can change the target, and start a backup. Pruning is paused so that you can put the missing files back. To accept the loss, run:",
+      command: `holdfast admin offsite prune ${name}`,
+    };
   const [damagedId, ...moreIds] = status.damagedSnapshotIds;
   const [problem] = status.verification?.problems ?? [];
   if (damagedId !== undefined)
@@ -118,7 +129,7 @@ function* checkSnapshots({ settings: { name }, status }: DescribedTarget): Gener
       action: "Check the target's disk or service. Then delete the damaged snapshots, which this command marks:",
       command: `holdfast admin offsite snapshots ${name}`,
     };
-  else if (problem !== undefined)
+  else if (problem !== undefined && goneCount === 0)
     yield {
       kind: "offsite_damaged",
       severity: "notice",
@@ -151,7 +162,16 @@ function* checkLocation(
       action: "Keep the previous key until this warning disappears. Check that the target is reachable, and run:",
       command: `holdfast admin offsite snapshots ${name} --refresh`,
     };
-  if (pruning !== undefined && pruning.obstacle !== "")
+  if (status.lockFailure !== "")
+    yield {
+      kind: "offsite_not_locked",
+      severity: "warning",
+      title: `Object Lock does not fully protect the newest snapshot in ${name}`,
+      cause: `The snapshot needs older files whose locks end earlier than its own. ${status.lockFailure}`,
+      action: "Give the target's access key the permission s3:PutObjectRetention, and start a backup:",
+      command: `holdfast admin offsite run ${name}`,
+    };
+  if (pruning !== undefined && pruning.obstacle !== "" && (contents?.missingSnapshotIds.length ?? 0) === 0)
     yield {
       kind: "offsite_not_pruned",
       severity: "notice",

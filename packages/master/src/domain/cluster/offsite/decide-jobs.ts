@@ -93,7 +93,7 @@ export function jobEnded(
     kind: "offsiteJobEnded",
     jobId,
     state,
-    result: { errorKind, error, affectedFiles: [], affectedFileCount: 0, output: new Uint8Array() },
+    result: { errorKind, error, affectedFiles: [], affectedFileCount: 0, lockFailure: "", output: new Uint8Array() },
   };
 }
 

@@ -98,7 +98,7 @@ export function onJobEnded(tables: Tables, event: EventOf<"offsiteJobEnded">, { 
 /** Merges what a job has found out into its target's status. */
 function statusAfter(tables: Tables, name: string, event: EventOf<"offsiteJobEnded">, atMs: number): Partial<Status> {
   const before = statusOf(tables, name);
-  const { verification, pruning, snapshot } = event.result ?? {};
+  const { verification, pruning, snapshot, lockFailure = "" } = event.result ?? {};
   // A long job may end after a later job has given the target the current backup key.
   const former = before.contents?.recipient ?? "";
   const hasCurrentKey = former === tables.get(backupKeyTable, [])?.recipient;
@@ -122,6 +122,7 @@ function statusAfter(tables: Tables, name: string, event: EventOf<"offsiteJobEnd
       ...(contents?.unreadableSnapshotIds ?? []),
     ],
     pruning: pruning ?? before.pruning,
+    lockFailure: snapshot === undefined ? before.lockFailure : lockFailure,
     backedUpAtMs: snapshot === undefined ? before.backedUpAtMs : atMs,
   };
 }
