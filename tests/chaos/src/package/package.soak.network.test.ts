@@ -10,6 +10,9 @@ import { DebianMachine, debianMachineMissing } from "./debian-machine.ts";
 const repository = path.resolve(import.meta.dirname, "../../../..");
 const origin = "http://127.0.0.1:8080";
 const configFile = "/etc/holdfast/holdfast.conf";
+const logIn = `echo '${testUser.password}' | holdfast login --email ${testUser.email} --password-stdin`;
+/** Stands in for a USB disk that keeps its files when it is unplugged. */
+const plugInDisk = "mkdir -p /opt/usb /media/usb; mount --bind /opt/usb /media/usb";
 const minutes = (count: number): number => count * 60_000;
 
 const missing = (await debianMachineMissing()) ?? loopDiskMissing();
@@ -127,7 +130,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     await untilReadyAfter("ln -s /opt/office/program/soffice /usr/bin; systemctl enable --now holdfast");
     const setupToken = /\/setup\?token=(\S+)/.exec(await journal())?.[1];
     await post("SessionService/SetUp", { ...testUser, name: "Ada", token: setupToken });
-    await machine.run(`echo '${testUser.password}' | holdfast login --email ${testUser.email} --password-stdin
+    await machine.run(`${logIn}
       head -c 20000000 /dev/urandom >large.bin; echo "A holdfast anchors kelp." >notes.txt
       holdfast put large.bin notes.txt photo.heic /`);
     await expectFilesIntact();
@@ -168,6 +171,24 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     await expectFilesIntact();
   });
 
+  test("backs up to a disk that is mounted later, and restores and exports files from it", async () => {
+    await machine.run(`${logIn}; ${plugInDisk}; install -d -o holdfast /opt/elsewhere`);
+    const add = (folder: string) => machine.run(`holdfast admin offsite add usb ${folder}`);
+    await expect(add("/opt/elsewhere")).rejects.toThrow("The Debian service can only write below /mnt");
+    await expect(add("/media/usb/holdfast")).rejects.toThrow("Give the user that runs Holdfast access");
+    await machine.run("install -d -o holdfast -g holdfast -m 700 /media/usb/holdfast");
+    await add("/media/usb/holdfast");
+    await machine.run(`holdfast admin offsite run usb; holdfast admin offsite verify usb
+      holdfast admin offsite restore usb ${testUser.email} /large.bin --name restored
+      holdfast cat /restored/large.bin | cmp - large.bin
+      holdfast export /media/usb/holdfast ./files --key-file /var/lib/holdfast/backup.key
+      for name in large.bin notes.txt photo.heic; do cmp files/${testUser.email}/$name $name; done`);
+    expect(await machine.run("find /var/lib/holdfast* /media/usb/holdfast ! -user holdfast")).toBe("");
+    await machine.run("umount /media/usb");
+    await expect(machine.run("holdfast admin offsite run usb")).rejects.toThrow("mounted");
+    expect(await machine.run("ls -A /media/usb")).toBe("");
+  });
+
   test("lets root join a machine, and leaves only files of the service's user", async () => {
     await machine.run(`install -d -o holdfast -g holdfast /srv/second
       printf 'data = /srv/second\\nname = second\\nmaster = no\\ngateway = no\\n' >second.conf`);
@@ -188,7 +209,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     expect(await machine.run("holdfast admin new-encryption-key")).toContain("/var/lib/holdfast/sealing.keys");
     const recovering = "holdfast master recover --dry-run --data /var/lib/holdfast/master-1";
     await expect(machine.run(recovering)).rejects.toThrow("sudo -u holdfast");
-    expect(await machine.run(`runuser --user holdfast -- ${recovering}`)).toContain("Files: 3.");
+    expect(await machine.run(`runuser --user holdfast -- ${recovering}`)).toContain("Files: 4.");
     expect(await machine.run("find /var/lib/holdfast* ! -user holdfast")).toBe("");
   });
 
@@ -264,6 +285,21 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     const encryption = await machine.run("holdfast admin encryption");
     expect(encryption).toMatch(/encrypted by Holdfast +masters or backup key/);
     expect(encryption).not.toMatch(/Core dumps|needs attention/);
+    await machine.run(`${logIn}; ${plugInDisk}; holdfast admin offsite run usb`);
     await machine.run("dpkg --purge holdfast; test -e /var/lib/holdfast.unlock/disk-key.json");
+  });
+
+  test("restores the off-site backup into a new installation, and resumes the backups", async () => {
+    await untilLogged("The restore is complete", () =>
+      machine.run(`rm -r /var/lib/holdfast /var/lib/holdfast.unlock; dpkg --install new/*.deb
+        install -o holdfast -m 600 saved.key /etc/holdfast/restore.key
+        printf 'restore = /media/usb/holdfast\\nrestore-key-file = /etc/holdfast/restore.key\\n' >>${configFile}
+        systemctl enable --now holdfast`),
+    );
+    await waitFor("a sign-in", () => machine.succeeds(logIn));
+    await expectFilesIntact();
+    await machine.run("holdfast cat /restored/large.bin | cmp - large.bin");
+    await untilReadyAfter("rm /etc/holdfast/restore.key; systemctl restart holdfast");
+    await machine.run("holdfast admin offsite resume usb; holdfast admin offsite run usb");
   });
 });
