@@ -58,8 +58,7 @@ export class SingleMachine {
 
   /** Starts the machine without waiting for it. */
   start(flags: readonly string[] = [], options: LocalClusterOptions = {}): StartedSupervisor {
-    const shape = flags.includes("--chunkservers") ? ["--masters", "1"] : smallestCluster;
-    const all = [...shape, "--base-port", String(this.#ports.basePort), ...flags];
+    const all = [...smallestCluster, "--base-port", String(this.#ports.basePort), ...flags];
     const supervisor = runSupervisor({ dataPath: this.dataPath, ...options, port: this.#ports.port, flags: all });
     this.#started.push(supervisor);
     return supervisor;

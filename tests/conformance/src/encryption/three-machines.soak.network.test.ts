@@ -170,8 +170,7 @@ test(
     await first.kill();
     await rebootJoiner();
     for (const name of [first.dataPath, `${first.dataPath}.unlock`]) await rm(name, { recursive: true });
-    // The lost node still owns its name in the backup, so the restored machine needs a second node to become ready.
-    const restoring = ["--encrypt", "--restore", backup, "--restore-key-file", keyFile, "--chunkservers", "2"];
+    const restoring = ["--encrypt", "--restore", backup, "--restore-key-file", keyFile];
     await untilPrinted(first.start(restoring), ready);
     await untilPrinted(joiner, "The masters do not know this machine's token");
     expect((await first.run(["unlock", "--check"], { input: backupKey })).code).toBe(0);

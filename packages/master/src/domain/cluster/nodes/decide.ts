@@ -97,8 +97,10 @@ function decideJoin(
   { proof, atMs }: { readonly proof: JoinProof; readonly atMs: number },
 ): DecideResult {
   const { clusterId, ...reported } = introduction;
-  const isReturning = clusterId !== "" && proof.hasCertificate === true && mayNodesReturn(tables, atMs);
-  const own = isReturning ? { ...reported, name: nameAfterRestore(tables, introduction) } : reported;
+  const isAfterRestore = mayNodesReturn(tables, atMs);
+  const isReturning = clusterId !== "" && proof.hasCertificate === true && isAfterRestore;
+  const mayRename = isReturning || (proof.isAdmitted && isAfterRestore);
+  const own = mayRename ? { ...reported, name: nameAfterRestore(tables, introduction) } : reported;
   const admission = proof.isAdmitted || isReturning ? ok(0) : admitByToken(tables, introduction, { proof, atMs });
   if (!admission.ok) return admission;
   const nodeId = nextId(tables, "node");
@@ -111,15 +113,16 @@ function decideJoin(
   if (namesakeId !== undefined && !isNameFreed) {
     return refuseVerbatim(
       "nameTaken",
-      `Another node is called "${place.name}". Choose a different name, or use that node's data folder.`,
+      `Another node is called "${place.name}". Choose a different name, or use that node's data folder. If that folder is lost, remove the other node first.`,
     );
   }
   return ok({ events: [...events, { kind: "nodeJoined", nodeId, ...own, ...place, joinTokenId }], outcome: {} });
 }
 
 /**
- * Returns the name for a node that is missing from a restored backup. If the node replaced another node after the backup
- * was made, the old node still has its name in the restored tables, so a suffix is added.
+ * Returns the name for a node that is missing from a restored backup. A suffix is added if another node has that name in
+ * the restored tables. This happens if the node replaced the other node after the backup was made, or if the backup was
+ * restored into an empty data folder. The other node is not replaced, because its folder may still turn up.
  */
 function nameAfterRestore(tables: TableReader, { name, nodeUuid }: NodeIntroduction): string {
   if (tables.get(nodeByNameTable, [name]) === undefined) return name;

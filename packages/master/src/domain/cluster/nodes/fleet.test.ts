@@ -91,6 +91,14 @@ describe("decideIntroduction", () => {
     expect(world.introduce(change)).toMatchObject({ ok: false, error: { kind } });
   });
 
+  test("after a restore into an empty folder, the new node joins beside the lost node of the same name", () => {
+    const world = new World();
+    world.introduce();
+    world.fold([{ kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] }]);
+    world.introduce({ nodeUuid: "b".repeat(32) });
+    expect(listNodes(world.memory.tables).map((row) => row.name)).toEqual(["node-1", "node-1.bbbbbb"]);
+  });
+
   test("a removed node stays out, and is not listed", () => {
     const world = new World();
     world.introduce();
