@@ -46,9 +46,12 @@ export function decideStartRestore(tables: TableReader, start: RestoreStart): re
   const formerGoal = former === listNodes(tables).length ? Math.max(former, replicationGoalOf(tables)) : former;
   const replication = Math.min(start.replication ?? former, nodeCount);
   if (replication !== former) events.push({ kind: "replicationChanged", replication });
-  // The administrator has just used this key, so it was not lost with the machine that stored it.
+  // The administrator has just used this key, so it was not lost with the machine that stored it. An older snapshot may
+  // name an earlier key, which may have been lost or stolen, and must not encrypt new backups or disks.
   const key = tables.get(backupKeyTable, []);
   if (key?.recipient === backupRecipient && key.holderId !== 0) events.push({ kind: "backupKeyMoved", machineId: 0 });
+  if (key?.recipient !== backupRecipient && backupRecipient !== "")
+    events.push({ kind: "backupKeyChanged", recipient: backupRecipient });
   return [
     ...events,
     { kind: "clusterRestoreStarted", snapshotId, snapshotAtMs, replicationGoal: start.replication ?? formerGoal },

@@ -9,6 +9,7 @@ import { parseTableKey } from "../../store/tables.ts";
 import { chunkAvailability } from "../chunks/availability.ts";
 import { chunkTable, nodeBucketTable } from "../chunks/tables.ts";
 import { listNodes } from "../nodes/tables.ts";
+import { backupKeyTable } from "../machines/state.ts";
 import { decideEndRestore, decideRestoredReplicas, decideStartRestore, type RestoreStart } from "./decide.ts";
 import { clusterRestoreTable, isRestoring, replicationGoalOf } from "./state.ts";
 
@@ -36,7 +37,10 @@ function restoredWorld(start: Partial<RestoreStart> = {}) {
     world.history.find((event) => event.kind === "nodeJoined"),
     "a node has joined",
   );
-  world.fold([{ kind: "replicasForgotten", chunkIds }]);
+  world.fold([
+    { kind: "backupKeyChanged", recipient: "age1old" },
+    { kind: "replicasForgotten", chunkIds },
+  ]);
   world.fold([
     { kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] },
     ...decideStartRestore(world.tables, {
@@ -101,4 +105,9 @@ test.each([
 ])("with %o, the cluster keeps %i replicas at first, and %i once enough nodes have joined", (start, now, later) => {
   const { tables } = restoredWorld(start).world;
   expect([replicationOf(tables), replicationGoalOf(tables)]).toEqual([now, later]);
+});
+
+test("the key of the restore replaces an earlier backup key in the snapshot", () => {
+  const { tables } = restoredWorld({ backupRecipient: "age1new" }).world;
+  expect(tables.get(backupKeyTable, [])).toEqual({ recipient: "age1new", holderId: 0 });
 });
