@@ -23,6 +23,14 @@ interface Request {
   lastAtMs: number;
   approvedAtMs: number;
   isWaiting: boolean;
+  /** Whether any of these requests was answered with the secret. */
+  wasGranted: boolean;
+}
+
+/** A request that used the token of a running machine, and therefore came from a copy of its disk. */
+export interface Exposure {
+  readonly address: string;
+  readonly wasGranted: boolean;
 }
 
 /** A request that needs approval. */
@@ -48,16 +56,17 @@ export class UnlockObserver {
 
   /**
    * Records that a machine is running, which ends its requests and approvals. If somebody has used the machine's token
-   * during this run of the machine, returns their address.
+   * during this run of the machine, returns that request, preferring one that was granted.
    */
-  notePresence(machineId: number, { runId, isStopping }: Pick<Presence, "runId" | "isStopping">): string | undefined {
+  notePresence(machineId: number, { runId, isStopping }: Pick<Presence, "runId" | "isStopping">): Exposure | undefined {
     const monotonicMs = this.#clock.monotonicMs();
     const isSameRun = this.#presences.get(machineId)?.runId === runId;
     this.#presences.set(machineId, { monotonicMs, wallMs: this.#clock.wallMs(), runId, isStopping });
-    const [first] = this.#requests.get(machineId) ?? [];
+    const requests = [...(this.#requests.get(machineId) ?? [])];
+    const first = requests.find(([, { wasGranted }]) => wasGranted) ?? requests[0];
     if (isSameRun && first !== undefined && monotonicMs - first[1].sinceMs < presenceDelayMs) return undefined;
     this.#requests.delete(machineId);
-    return isSameRun ? first?.[0] : undefined;
+    return isSameRun && first !== undefined ? { address: first[0], wasGranted: first[1].wasGranted } : undefined;
   }
 
   /** Returns how long ago a machine was last running, and whether it still is. */
@@ -71,11 +80,14 @@ export class UnlockObserver {
   }
 
   /** Records a request with a machine's token. Returns for how long that address has been asking without a pause. */
-  noteRequest(machineId: number, address: string, { isWaiting }: Pick<Request, "isWaiting">): number {
+  noteRequest(machineId: number, address: string, answer: "waiting" | "granted" | "refused"): number {
     const nowMs = this.#clock.monotonicMs();
     const requests = this.#requests.get(machineId) ?? new Map<string, Request>();
     this.#requests.set(machineId, requests);
-    const request = requests.get(address) ?? { sinceMs: nowMs, lastAtMs: nowMs, approvedAtMs: -Infinity, isWaiting };
+    const isWaiting = answer === "waiting";
+    const fresh = { sinceMs: nowMs, lastAtMs: nowMs, approvedAtMs: -Infinity, isWaiting, wasGranted: false };
+    const request = requests.get(address) ?? fresh;
+    request.wasGranted ||= answer === "granted";
     if (nowMs - request.lastAtMs > requestLastsMs) request.sinceMs = nowMs;
     requests.set(address, Object.assign(request, { lastAtMs: nowMs, isWaiting }));
     for (const oldest of requests.keys()) if (requests.size > addressesPerMachineMax) requests.delete(oldest);

@@ -202,6 +202,8 @@ export class ManagedDiskKey {
     if (this.#key === undefined || ids.join() === before.join()) return;
     const { backupKeys } = await withBackupKey(this.#record, this.#key, recipient);
     const kept = ids.flatMap((wanted) => backupKeys.filter(({ id }) => id === wanted));
+    // Otherwise this machine would vouch for a dropped key if a restore brought it back.
+    if (isSaved && (await this.readConfirmedRecipient()) !== recipient) await this.#store.saveConfirmedRecipient("");
     await this.#save({}, { ...this.#record, backupKeys: kept });
   }
 

@@ -17,7 +17,8 @@ import {
   readEncryptionSettings,
   readEncryptionStatus,
 } from "../../domain/cluster/encryption/state.ts";
-import { backupKeyTable, listAllMachines, listMachines } from "../../domain/cluster/machines/state.ts";
+import { backupKeyTable, listAllMachines, listMachines, machineOfNode } from "../../domain/cluster/machines/state.ts";
+import { listNodes } from "../../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 import type { UnlockObserver } from "../../observed/unlock-observer.ts";
 
@@ -25,6 +26,8 @@ import type { UnlockObserver } from "../../observed/unlock-observer.ts";
 export interface EncryptionView {
   readonly cluster: ClusterEncryption;
   readonly isBackupKeyConfirmed: boolean;
+  /** The nodes that run on a machine's host but not in its data folder, so that its encryption does not cover them. */
+  readonly separateNodeNames: readonly string[];
   /** The machines whose unlock secret was deleted, with the leader time and the log index of the deletion. */
   readonly revoked: readonly { readonly name: string; readonly atMs: number; readonly index: number }[];
 }
@@ -40,6 +43,9 @@ export function viewEncryption(tables: TableReader, unlocks: UnlockObserver): En
       waiting: readWaiting(tables, unlocks),
     }),
     isBackupKeyConfirmed: isBackupKeyConfirmed(tables),
+    separateNodeNames: listNodes(tables)
+      .filter((node) => machineOfNode(listAllMachines(tables), node)?.nodeIds.includes(node.nodeId) === false)
+      .map(({ name }) => name),
     revoked: listAllMachines(tables).flatMap(({ machineId, name }) => {
       const { revokedAtMs: atMs, revokedIndex: index } = encryptionOf(tables, machineId);
       return index === 0 ? [] : [{ name, atMs, index }];

@@ -50,9 +50,12 @@ export function createUnlockService(options: UnlockServiceOptions): ServedServic
 
     async notePresence({ secret, runId, isStopping }) {
       const { machineId } = requireMember(tables, secret);
-      const address = unlocks.notePresence(machineId, { runId, isStopping });
-      if (address !== undefined) recorder.note({ machineId, outcome: UnlockOutcome.TOKEN_EXPOSED, address });
-      return create(NotePresenceResponseSchema, { isTokenExposed: address !== undefined });
+      const exposure = unlocks.notePresence(machineId, { runId, isStopping });
+      if (exposure !== undefined) {
+        const outcome = exposure.wasGranted ? UnlockOutcome.SECRET_EXPOSED : UnlockOutcome.TOKEN_EXPOSED;
+        recorder.note({ machineId, outcome, address: exposure.address });
+      }
+      return create(NotePresenceResponseSchema, { isTokenExposed: exposure !== undefined });
     },
 
     async reviewWaiting({ secret, approved }) {
@@ -89,12 +92,13 @@ function answer(options: UnlockServiceOptions, machine: MachineRow, address: str
   }
   const secret = secrets.open(encryptionOf(tables, machineId));
   if (secret === undefined) return create(RequestUnlockResponseSchema);
-  const isWaiting = verdict === Verdict.NEEDS_APPROVAL;
-  const waitingMs = unlocks.noteRequest(machineId, address, { isWaiting });
   if (verdict === Verdict.GRANTED) {
+    unlocks.noteRequest(machineId, address, "granted");
     note(isApproved ? UnlockOutcome.AFTER_APPROVAL : UnlockOutcome.UNATTENDED);
     return create(RequestUnlockResponseSchema, { verdict, secret });
   }
+  const isWaiting = verdict === Verdict.NEEDS_APPROVAL;
+  const waitingMs = unlocks.noteRequest(machineId, address, isWaiting ? "waiting" : "refused");
   if (isWaiting && waitingMs >= waitingNotedAfterMs) note(UnlockOutcome.WAITING);
   const masterAddresses = isWaiting ? members().map((member) => member.address) : [];
   return create(RequestUnlockResponseSchema, { verdict, masterAddresses });

@@ -14,6 +14,7 @@ it.each<[string, Partial<Record<"machine" | "master" | "view", object>>]>([
   ["", {}],
   ["notice not_encrypted", { machine: { encryption: { protection: Protection.NOT_ENCRYPTED } } }],
   ["", { machine: { encryption: { protection: Protection.DM_CRYPT } } }],
+  ["notice not_encrypted", { view: { separateNodeNames: ["shed"] } }],
   ["warning swap_not_encrypted", { machine: { condition: { encryption: { unencryptedSwap: ["/swap"] } } } }],
   ["warning core_dumps_allowed", { machine: { condition: { encryption: { allowsCoreDumps: true } } } }],
   ["notice unlock_needs_key", { machine: { masterIds: [] } }],
@@ -35,7 +36,7 @@ it.each<[string, Partial<Record<"machine" | "master" | "view", object>>]>([
     masters: [{ masterId: 0 }, { masterId: 1, ...attic.master }],
   });
   const cluster = create(ClusterEncryptionSchema, { isInUse: true });
-  const encryption = { cluster, isBackupKeyConfirmed: true, revoked: [], ...attic.view };
+  const encryption = { cluster, isBackupKeyConfirmed: true, separateNodeNames: [], revoked: [], ...attic.view };
   const findings = [...checkEncryption({ status, machines, encryption, voterIds: [], sets: [], nowMs: 0 })];
   expect(findings.map(({ severity, kind }) => `${severity} ${kind}`).join()).toBe(expected);
 });

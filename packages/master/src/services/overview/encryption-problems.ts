@@ -22,7 +22,21 @@ export function* checkEncryption(view: OverviewInput): Generator<Finding> {
     if (machine.encryption?.hasDiskKey === true) yield* checkUnlocking(machine, machines);
   }
   yield* checkRevokedSecrets(view, encryption);
-  if (encryption.cluster.isInUse) yield* checkBackupKey(machines, encryption);
+  if (!encryption.cluster.isInUse) return;
+  yield* encryption.separateNodeNames.map(describeSeparateNode);
+  yield* checkBackupKey(machines, encryption);
+}
+
+function describeSeparateNode(name: string): Finding {
+  return {
+    kind: "not_encrypted",
+    severity: "notice",
+    subject: name,
+    title: `The data on the node ${name} is not known to be encrypted`,
+    cause: "The node was started separately, so the encryption of its machine does not cover its folder.",
+    action: "Drain and remove the node, and add its disk to the machine with --more-data.",
+    helpPage,
+  };
 }
 
 function describeWaiting({ name, address, lastHost, waitingMs, offlineMs }: WaitingMachine, nowMs: number): Finding {

@@ -7,7 +7,7 @@ import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature
 import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { backupKeyTable, listAllMachines, listMachines } from "../machines/state.ts";
-import { encryptionOf, isEncrypted, readEncryptionSettings, type Unattended } from "./state.ts";
+import { confirmedRecipientOf, encryptionOf, isEncrypted, readEncryptionSettings, type Unattended } from "./state.ts";
 
 const limitMsMax = 30 * dayMs;
 /** Several masters note the same unlock. Their notes count as one if they are at most this far apart. */
@@ -58,7 +58,7 @@ export function eventsOfEncryptionReport(
   if (sealedSecret !== undefined) events.push({ kind: "unlockSecretStored", machineId, tokenSha256, sealedSecret });
   // A cluster without a backup key adopts this one; see `decideBackupKey`.
   const recipient = tables.get(backupKeyTable, [])?.recipient ?? (isTrusted ? confirmedRecipient : "");
-  const isNews = recipient !== "" && recipient !== readEncryptionSettings(tables).confirmedRecipient;
+  const isNews = recipient !== "" && recipient !== confirmedRecipientOf(tables);
   if (isNews && recipient === confirmedRecipient) events.push({ kind: "backupKeyConfirmed", recipient });
   if (backupKeyUnlockAgeMs === undefined) return events;
   const note = { machineId, outcome: UnlockOutcome.WITH_BACKUP_KEY, address: "", ageMs: Number(backupKeyUnlockAgeMs) };

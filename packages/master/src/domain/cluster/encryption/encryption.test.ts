@@ -121,7 +121,7 @@ it("says that all machines are encrypted only while that is known of every machi
   report({ protection: Protection.DM_CRYPT });
   expect([status().areAllEncrypted, report({ protection: Protection.DM_CRYPT })]).toEqual([true, []]);
   report({ protection: Protection.UNSPECIFIED });
-  const place = { address: "shed:1", ip: "", mac: "", capacityBytes: 1, zone: "", rack: "", joinTokenId: 0 };
+  const place = { address: "attic:9", ip: "", mac: "", capacityBytes: 1, zone: "", rack: "", joinTokenId: 0 };
   world.fold({ kind: "nodeJoined", nodeId: 6, nodeUuid: "6".repeat(32), name: "shed", ...place });
   expect(status()).toEqual({ areAllEncrypted: false, unencryptedNames: ["attic", "shed"] });
 });
@@ -136,6 +136,16 @@ it("counts a new backup key as saved only after it has been entered and deleted 
     { diskKey: { confirmedRecipient: secondKey }, isKeyDeleted: true },
   ];
   expect(steps.map((step) => (report(step), isBackupKeySaved(world.tables)))).toEqual([true, false, false, true]);
+});
+
+it("does not rely on a backup key that a restore has brought back, until a machine confirms it again", () => {
+  const { world, report } = encryptedCluster();
+  world.fold({ kind: "clusterRecovered", idFloor: 1e9, grantedChunkIds: [] });
+  const isSavedAfter = (confirmedRecipient: string) => (
+    report({ diskKey: { confirmedRecipient } }),
+    isBackupKeySaved(world.tables)
+  );
+  expect([secondKey, firstKey].map(isSavedAfter)).toEqual([false, true]);
 });
 
 it("records an unlock once, however many masters note it, unless it comes from another address", () => {

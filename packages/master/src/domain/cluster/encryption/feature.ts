@@ -38,6 +38,7 @@ const outcomeWords: Readonly<Record<number, string>> = {
   [UnlockOutcome.APPROVED]: "was approved to be unlocked",
   [UnlockOutcome.REVOKED]: "asked to be unlocked and was refused",
   [UnlockOutcome.TOKEN_EXPOSED]: "was running when a copy of its disk asked to be unlocked, and the copy was refused",
+  [UnlockOutcome.SECRET_EXPOSED]: "was running but not responding when a copy of its disk was unlocked",
 };
 
 function nameOf(tables: TableReader, machineId: number): string {
@@ -112,8 +113,10 @@ export const encryptionFeature = [
   defineEvent("backupKeyConfirmed", {
     ...unannounced,
     since: "isolation",
-    evolve: (tables, { recipient }) =>
-      tables.set(encryptionSettingsTable, [], { ...readEncryptionSettings(tables), confirmedRecipient: recipient }),
+    evolve: (tables, { recipient }) => {
+      const confirmed = { confirmedRecipient: recipient, confirmedIdFloor: readCounter(tables, idFloorCounter) };
+      tables.set(encryptionSettingsTable, [], { ...readEncryptionSettings(tables), ...confirmed });
+    },
     describe: () => "An administrator confirmed that they have the backup key",
     timeline: ({ recipient }) => ({ kind: "change", detail: `its public key ends in ${recipient.slice(-8)}` }),
   }),

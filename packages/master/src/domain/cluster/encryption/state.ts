@@ -7,7 +7,7 @@ import { idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { uint32Part } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, flag, listOf, record, text, uint } from "../../store/value-codec.ts";
-import { backupKeyTable, listAllMachines, listMachines, machineOfNode, type MachineRow } from "../machines/state.ts";
+import { backupKeyTable, listAllMachines, listMachines, type MachineRow } from "../machines/state.ts";
 import { listNodes } from "../nodes/tables.ts";
 
 export interface MachineEncryptionRow {
@@ -73,6 +73,8 @@ export type Unattended = Omit<EventOf<"unattendedUnlockChanged">, "kind">;
 interface EncryptionSettings extends Unattended {
   /** The public key of the last backup key that an administrator has entered. */
   readonly confirmedRecipient: string;
+  /** The epoch in which a machine reported that key. */
+  readonly confirmedIdFloor: number;
 }
 
 /** The cluster's settings for encryption. The table has at most one row. */
@@ -80,13 +82,22 @@ export const encryptionSettingsTable = defineTable({
   name: "encryptionSettings",
   tag: 0xc9,
   keyParts: [],
-  value: record<EncryptionSettings>({ mode: uint, limitMs: uint, confirmedRecipient: text }),
+  value: record<EncryptionSettings>({ mode: uint, limitMs: uint, confirmedRecipient: text, confirmedIdFloor: uint }),
 });
 
 /** Returns the settings, or their defaults. */
 export function readEncryptionSettings(tables: TableReader): EncryptionSettings {
-  const defaults = { mode: UnattendedUnlock_Mode.UNSPECIFIED, limitMs: 30 * minuteMs, confirmedRecipient: "" };
-  return tables.get(encryptionSettingsTable, []) ?? defaults;
+  const unattended = { mode: UnattendedUnlock_Mode.UNSPECIFIED, limitMs: 30 * minuteMs };
+  return tables.get(encryptionSettingsTable, []) ?? { ...unattended, confirmedRecipient: "", confirmedIdFloor: 0 };
+}
+
+/**
+ * Returns the public key of the backup key that an administrator is known to have, or an empty string. A confirmation
+ * from an earlier epoch does not count, because a restore may have brought back a key that has been lost since.
+ */
+export function confirmedRecipientOf(tables: TableReader): string {
+  const { confirmedRecipient, confirmedIdFloor } = readEncryptionSettings(tables);
+  return confirmedIdFloor === readCounter(tables, idFloorCounter) ? confirmedRecipient : "";
 }
 
 /** Returns a machine's row, or a row without any encryption. */
@@ -128,7 +139,7 @@ export function isEncryptionInUse(tables: TableReader): boolean {
 
 /** Whether an administrator has entered the current backup key on an encrypted machine. */
 export function isBackupKeyConfirmed(tables: TableReader): boolean {
-  return tables.get(backupKeyTable, [])?.recipient === readEncryptionSettings(tables).confirmedRecipient;
+  return tables.get(backupKeyTable, [])?.recipient === confirmedRecipientOf(tables);
 }
 
 /**
@@ -148,9 +159,10 @@ export function isEncrypted(protection: number): boolean {
 export function readEncryptionStatus(tables: TableReader) {
   const isClear = ({ machineId }: MachineRow): boolean => !isEncrypted(encryptionOf(tables, machineId).protection);
   const machines = listMachines(tables);
-  // A machine that was replaced still stores replicas until its nodes are removed.
-  const clearNodes = listNodes(tables).filter((node) => {
-    const machine = machineOfNode(listAllMachines(tables), node);
+  // A machine that was replaced still stores replicas until its nodes are removed. A node that `holdfast node start`
+  // runs on a machine's host has its own folder, about which the machine knows nothing.
+  const clearNodes = listNodes(tables).filter(({ nodeId }) => {
+    const machine = listAllMachines(tables).find(({ nodeIds }) => nodeIds.includes(nodeId));
     return machine === undefined || (machine.isRemoved && isClear(machine));
   });
   const unencryptedNames = [...machines.filter(isClear), ...clearNodes].map(({ name }) => name);
