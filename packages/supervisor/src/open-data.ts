@@ -8,6 +8,7 @@ import { encryptIfRequired, openDiskKey, unlockData } from "./encryption/open-en
 import { makeRoomToStart } from "./full-disk.ts";
 import { readNodeId } from "./join-files.ts";
 import { killLeftovers } from "./leftovers.ts";
+import { gatewayUrls } from "./machine/gateway-urls.ts";
 import { askAboutEncryption, joinCluster, tokenOf, type JoinWishes } from "./machine/join.ts";
 import { parseMoves, readMachineState } from "./machine/machine-file.ts";
 import { resolveSettings, type GivenSettings } from "./machine/resolve-settings.ts";
@@ -50,7 +51,8 @@ export async function openData(asked: GivenSettings, options: OpenOptions): Prom
     ...stored.map(parseMoves(moved)),
     ...(tokenOf(asked.values)?.masterAddresses ?? []),
   ];
-  const unlocked = await unlockData(dataPath, { ...options, onWaiting, unlockCommand, masterAddresses });
+  const usesHttps = gatewayUrls(asked.values).own.startsWith("https:");
+  const unlocked = await unlockData(dataPath, { ...options, onWaiting, unlockCommand, masterAddresses, usesHttps });
   await refuseRunning(dataPath);
   if (hasIdentity(dataPath)) await makeRoomToStart(dataPath, report);
   // Leftover processes still use the ports and the data, so they must end before either is checked or changed.

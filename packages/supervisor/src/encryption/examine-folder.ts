@@ -32,6 +32,7 @@ export async function examineFolder(
 export function refuseUnusable({ dataPath, unlockFolder }: KeyStore, state: FolderState): void {
   const messages: Partial<Record<FolderState, string>> = {
     keyLost: `${dataPath} is encrypted and locked, but neither it nor ${unlockFolder} has an intact copy of its key. Nothing was changed. If another tool encrypted the folder, unlock it with that tool. Otherwise, see ${helpPages.encryption}.`,
+    keyUnreadable: `${dataPath} is encrypted, but no intact copy of its key can be read from it or from ${unlockFolder}. Nothing was changed. Check the system's log for disk errors. The folder is still unlocked, but you may not be able to unlock it again, so copy it to another disk before you reboot.`,
     dataMissing: `${dataPath} contains no data, but ${unlockFolder} shows that this machine has encrypted data. Nothing was changed. Check that the disk is mounted. To start without the old data, delete both folders.`,
     mismatch: `${unlockFolder} shows that this machine's data was encrypted, but ${dataPath} is not encrypted with that key. Nothing was changed. Check that the right disk is mounted. If you have restored or copied the data, delete the files in ${unlockFolder}, and run \`holdfast encrypt\` again.`,
   };

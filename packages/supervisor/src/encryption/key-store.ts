@@ -34,7 +34,7 @@ export interface MasterAccess {
   readonly addresses: readonly string[];
   /** There are two slots while the machine is replacing its secret, so that a crash leaves a usable one. */
   readonly slots: readonly TokenSlot[];
-  /** The host:port of the machine's gateway if it serves plain HTTP, or an empty string. */
+  /** The host:port of the machine's gateway, or an empty string if it has none. */
   readonly gatewayAddress: string;
 }
 

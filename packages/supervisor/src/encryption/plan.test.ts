@@ -12,7 +12,7 @@ test.each([
   ["none", undefined, true, false, "dataMissing"],
   ["unlocked", "folder", true, false, "dataMissing"],
   ["none", "folder", true, true, "mismatch"],
-  ["unlocked", undefined, true, true, "mismatch"],
+  ["unlocked", undefined, true, true, "keyUnreadable"],
 ] as const)(
   "encryption %s, record %s, unlock files %s and content %s mean %s",
   (encryption, record, hasUnlockFiles, hasContent, state) => {

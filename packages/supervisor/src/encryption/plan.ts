@@ -20,6 +20,8 @@ export type FolderState =
   | "locked"
   /** The folder is locked, and nothing is known about its key. */
   | "keyLost"
+  /** The folder is still unlocked, but no copy of its key can be read, so it could not be unlocked again. */
+  | "keyUnreadable"
   /** The unlock folder belongs to data that is not there, so a disk is probably not mounted. */
   | "dataMissing"
   /** The unlock folder exists, but its key does not encrypt the data. */
@@ -30,6 +32,7 @@ export function judgeFolder({ encryption, record, hasUnlockFiles, hasContent }: 
   if (encryption === "locked") return record === "folder" ? "locked" : "keyLost";
   if (record === undefined && !hasUnlockFiles) return "unmanaged";
   if (!hasContent) return "dataMissing";
+  if (record === undefined && encryption === "unlocked") return "keyUnreadable";
   return record === "volume" || (record === "folder" && encryption === "unlocked") ? "unlocked" : "mismatch";
 }
 

@@ -1,14 +1,14 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import { ignoreSystemError, splitAddress } from "@holdfast/base";
 import { addFolderKey, readFolderEncryption } from "@holdfast/runtime/node";
 import { awaitKey, type AwaitKeyOptions, type ObtainedKey } from "./await-key.ts";
 import { examineFolder, refuseUnusable } from "./examine-folder.ts";
 import { KeyStore } from "./key-store.ts";
+import { answerWhileLocked } from "./locked-gateway.ts";
 
 export interface UnlockOptions extends Pick<AwaitKeyOptions, "unlockCommand" | "signal" | "onWaiting" | "report"> {
   /** Returns the addresses at which to look for masters, given those that the machine has stored. */
   readonly masterAddresses: (stored: readonly string[]) => readonly string[];
+  /** Whether the machine's gateway serves HTTPS. */
+  readonly usesHttps: boolean;
 }
 
 /** How a locked data folder was unlocked. `atMs` is a `performance.now` time. */
@@ -25,7 +25,7 @@ export async function unlockAtStart(dataPath: string, options: UnlockOptions): P
   if (state !== "locked") return undefined;
   const stored = await store.readAccess();
   let reason = "Locked.";
-  await using _server = await answerWhileLocked(stored?.gatewayAddress ?? "", () => reason);
+  await using _server = await answerWhileLocked(stored?.gatewayAddress ?? "", options, () => reason);
   const obtained = await awaitKey({
     ...options,
     records,
@@ -39,25 +39,4 @@ export async function unlockAtStart(dataPath: string, options: UnlockOptions): P
   }
   options.report(`Unlocked ${obtained.source === "masters" ? "by another machine" : "with the backup key"}.`);
   return { ...obtained, atMs: performance.now() };
-}
-
-/**
- * Answers every request at the gateway's address, including `/readyz`, with 503 and the reason. A gateway with HTTPS
- * cannot do this, because its certificate is locked too. If the address is unavailable, the start reports that later.
- */
-async function answerWhileLocked(address: string, reasonOf: () => string): Promise<AsyncDisposable | undefined> {
-  if (address === "") return undefined;
-  const server = createServer({ requestTimeout: 5000, headersTimeout: 5000 }, (_request, response) => {
-    const headers = { "Content-Type": "text/plain; charset=utf-8", "Retry-After": "5", "Cache-Control": "no-store" };
-    response.writeHead(503, { ...headers, Connection: "close" }).end(`${reasonOf()}\n`);
-  });
-  server.maxConnections = 256;
-  if ((await once(server.listen(splitAddress(address)), "listening").catch(ignoreSystemError)) === undefined)
-    return undefined;
-  return {
-    async [Symbol.asyncDispose]() {
-      server.close().closeAllConnections();
-      await once(server, "close");
-    },
-  };
 }

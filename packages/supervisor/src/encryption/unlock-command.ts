@@ -82,12 +82,15 @@ export async function reviewWaiting(dataPath: string, approved: readonly Waiting
   const { secret, masterIds } = parseObject(text ?? "") ?? {};
   const access = await new KeyStore(dataPath).readAccess();
   const hasMaster = Array.isArray(masterIds) && masterIds.length > 0;
-  if (typeof secret !== "string" || !hasMaster || access === undefined) return { kind: "noMaster" };
+  if (typeof secret !== "string" || !hasMaster) return { kind: "noMaster" };
+  // Taking the machine's lock to find this out could make a supervisor that is just starting fail.
+  const noAnswer = { kind: "noAnswer", isRunning: existsSync(path.join(dataPath, "run", pidName)) } as const;
+  // If the unlock folder was lost, the supervisor recreates it when it starts.
+  if (access === undefined) return noAnswer;
   await using link = openMasterLink(access.authority);
   const request = create(ReviewWaitingRequestSchema, { secret, approved: [...approved] });
   const answers = await link.askAll(access.addresses, (client, call) => client.reviewWaiting(request, call));
-  // Taking the machine's lock to find this out could make a supervisor that is just starting fail.
-  if (answers.length === 0) return { kind: "noAnswer", isRunning: existsSync(path.join(dataPath, "run", pidName)) };
+  if (answers.length === 0) return noAnswer;
   const waiting = answers
     .flatMap((answer) => answer.waiting)
     .map(

@@ -176,8 +176,7 @@ async function followLeader(
     ...new Set([...roles.masterAddresses, ...tokenAddresses, ...(deps.seeds?.machine.masterAddresses ?? [])]),
   ];
   const link = openLeaderLink(certificate, roles.state.secret, addresses);
-  const isPlainHttp = gatewayUrls(settings).own.startsWith("http:");
-  const gatewayAddress = () => (roles.gateway && isPlainHttp ? joinAddress(settings.host, settings.port) : "");
+  const gatewayAddress = () => (roles.gateway ? joinAddress(settings.host, settings.port) : "");
   cleanup.use(await deps.diskKey?.announce({ secret: roles.state.secret, addresses, gatewayAddress }));
   const intervalMs = settings.backupIntervalSeconds * secondMs;
   const backups = new Backups({
