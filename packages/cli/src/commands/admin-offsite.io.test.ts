@@ -148,6 +148,8 @@ test("snapshots that somebody else has deleted are reported, and their data is k
   expect(await problems()).toEqual(["offsite_snapshots_missing"]);
   expect(await offsite("verify usb")).toMatchObject({ code: 9, text: containing("has disappeared") });
   expect(await offsite("run usb")).toMatchObject({ code: 9, text: containing("Not pruned") });
+  const browsed = await offsite("browse usb");
+  expect(browsed).toMatchObject({ code: 4, message: containing("may be the newest one") });
   target.files.set(name, file);
   expect(await offsite("verify usb --full")).toMatchObject({ code: 0, text: containing("found no problems") });
   expect(await problems()).not.toContain("offsite_snapshots_missing");

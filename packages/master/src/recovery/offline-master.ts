@@ -56,7 +56,11 @@ export function lastChangeAtMs({ store }: State): number {
 export function requireClock({ clock }: RecoveryOptions, changedAtMs: number): number {
   const nowMs = Math.floor(clock.wallMs());
   if (nowMs >= changedAtMs - clockBehindMsMax) return nowMs;
-  throw new HoldfastError("precondition", "The clock of this machine is behind the last change. Set it first.");
+  const [now, changed] = [nowMs, changedAtMs].map((atMs) => new Date(atMs).toISOString());
+  throw new HoldfastError(
+    "precondition",
+    `The clock of this machine is behind the last change: it shows ${now}, and the change was at ${changed}. Set the clock and try again. If the clock is right, the cluster's clock was wrong at that time, so restore another backup or snapshot.`,
+  );
 }
 
 /**

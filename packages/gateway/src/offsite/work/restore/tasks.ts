@@ -152,8 +152,15 @@ function explained(cause: unknown, { folderName, snapshotId }: FolderRestoreRepo
 /** Finds the requested snapshot. A resumed job keeps its snapshot, even if a newer one has appeared since. */
 async function findSnapshot(context: JobContext, requestedId: string): Promise<Snapshot> {
   const chosenId = new TextDecoder().decode(context.job.checkpoint);
-  const { snapshots } = await context.repository.listSnapshots();
-  const snapshot = selectSnapshot(snapshots, chosenId || requestedId || undefined);
+  const { snapshots, damagedIds } = await context.repository.listSnapshots();
+  const wantedId = chosenId || requestedId || undefined;
+  const [lostId] = [...damagedIds, ...context.missingSnapshotIds];
+  if (wantedId === undefined && lostId !== undefined)
+    throw new HoldfastError(
+      "precondition",
+      `Snapshot ${lostId.slice(0, 8)} is damaged or missing, and it may be the newest one. Choose a snapshot, which is the option --snapshot on the command line.`,
+    );
+  const snapshot = selectSnapshot(snapshots, wantedId);
   context.saveCheckpoint(new TextEncoder().encode(snapshot.id));
   return snapshot;
 }
