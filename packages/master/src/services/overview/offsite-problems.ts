@@ -113,7 +113,7 @@ function* checkSnapshots({ settings: { name }, status }: DescribedTarget): Gener
       kind: "offsite_snapshots_missing",
       severity: "warning",
       title: `${counted(goneCount, "snapshot")} disappeared from ${name}`,
-      cause: "This cluster did not delete them. Somebody else did, or the target was replaced with an older copy.",
+      cause: "Somebody other than this cluster has deleted files, or the target was replaced with an older copy.",
       action:
         "Find out who can change the target, and start a backup. Pruning is paused so that you can put the missing files back. To accept the loss, run:",
       command: `holdfast admin offsite prune ${name}`,
