@@ -48,6 +48,15 @@ test("unused objects are deleted, mostly unused ones are rewritten, and other fi
   await expect(reader.prune({ snapshotIds: ["../config"] })).rejects.toMatchObject({ kind: "notFound" });
 });
 
+test("a snapshot that the target omits from its listing keeps its data", async () => {
+  const target = copyOf(base);
+  const faulty = connect(target);
+  faulty.list = async (folder) => (await target.list(folder)).filter(({ name }) => name !== `snapshots/${old.id}`);
+  const report = await (await open(faulty)).prune({ snapshotIds: [] });
+  expect(report).toMatchObject({ deletedBytes: 0, obstacle: { kind: "incompleteListing" } });
+  expect(await restoreAll(target)).toEqual([old.id, kept.id]);
+});
+
 test("a prune may die at every step, and a later backup and prune complete its work", async () => {
   const counting = copyOf(base);
   await (await open(counting)).prune(dropOld);

@@ -88,12 +88,14 @@ export class Prune {
     const parts = await store.list("parts");
     const found = await this.#findUses();
     if (!Array.isArray(found)) return found;
+    const orphans = parts.filter(({ id }) => !this.#snapshotIds.has(id));
+    const obstacle = await this.#checkAbsent(orphans);
+    if (obstacle !== undefined) return obstacle;
 
     // An object without an index may hold the only copy of a lost chunk, so it is kept while any chunk is lost.
     const unused = found.filter(
       (object) => this.#usedBytesOf(object) === 0 && (object.entryCount > 0 || !this.#hasLostChunks),
     );
-    const orphans = parts.filter(({ id }) => !this.#snapshotIds.has(id));
     if (!(await this.#deleteSafely(unused, orphans))) return this.#inUse();
     const wasteful = found.filter((object) => this.#shouldRewrite(object));
     const totalBytes = sumOf(wasteful, (object) => this.#usedBytesOf(object));
@@ -131,6 +133,21 @@ export class Prune {
       }
     }
     return objects;
+  }
+
+  /**
+   * Asks for the snapshots of these parts by name. Some S3 servers and network file systems omit files from a listing,
+   * and the data of an omitted snapshot would look unused.
+   */
+  async #checkAbsent(parts: readonly StoredFile[]): Promise<Obstacle | undefined> {
+    const { store } = this.#context;
+    for (const id of new Set(parts.map((part) => part.id))) {
+      if ((await store.get(snapshotName(id))) === "missing") continue;
+      if ((await store.list("snapshots")).some((file) => file.id === id)) return this.#inUse();
+      const message = `The target has snapshot ${id}, but omits it from its list of files, so no data was deleted. Check the target's server, and update its software.`;
+      return { kind: "incompleteListing", message };
+    }
+    return undefined;
   }
 
   #bestCopiesIn(object: StoredObject): ChunkCopy[] {
