@@ -65,7 +65,17 @@ test("a new repository needs an existing parent, and a folder that is empty apar
     await expect(create(new DirectoryTarget(root))).rejects.toThrow("is not an empty folder");
   expect(readdirSync(folder)).toEqual(["letter.txt"]);
   renameSync(path.join(folder, "letter.txt"), path.join(folder, "lost+found"));
+  for (const name of ["._.DS_Store", "Thumbs.db", "desktop.ini", ".TemporaryItems", ".AppleDouble", ".DAV"])
+    writeFileSync(path.join(folder, name), "");
   await create(new DirectoryTarget(folder));
+});
+
+test("a listing does not enter the folders that a NAS adds, because they may be unreadable", async () => {
+  const folder = temporaryFolder();
+  const target = new DirectoryTarget(folder);
+  await target.put("config", []);
+  for (const name of ["objects/00/x", "objects/.DAV/x", "objects/00/@eaDir/x"]) await target.put(name, []);
+  expect((await target.list("objects")).map(({ name }) => name)).toEqual(["objects/00/x"]);
 });
 
 test("only one of several simultaneous writers gets a name, and abandoned files are deleted after a day", async () => {

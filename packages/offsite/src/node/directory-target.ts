@@ -22,8 +22,12 @@ import { slicesOf } from "./slices.ts";
 
 /** Files are written here, and get their name only when they are durable. */
 const unfinishedFolder = "unfinished";
-/** The folders that Windows and macOS add to a removable disk. */
-const desktopFiles = /^(System Volume Information|\$RECYCLE\.BIN|\.(Trash.*|Spotlight-V100|fseventsd|DS_Store))$/;
+/** The files and folders that Windows, macOS and file servers add to a removable disk or a share. */
+const desktopFiles = [
+  /^(System Volume Information|\$RECYCLE\.BIN|Thumbs\.db|desktop\.ini)$/i,
+  /^\.(_.*|Trash.*|Spotlight-V100|fseventsd|DS_Store|TemporaryItems|DocumentRevisions-V100|VolumeIcon\.icns)$/,
+  /^\.(Apple(Double|DB|Desktop)|DAV|recycle|@__thumb)$/,
+];
 const pacedSliceBytes = mebibyte / 4;
 /** A network file system blocks for as long as its server is away, so a call fails after this long without progress. */
 const stallMsMax = 10 * minuteMs;
@@ -65,7 +69,7 @@ export class DirectoryTarget implements Target {
         );
       await mkdir(this.#root).then(() => syncDirectory(parent), ignoringCodes("EEXIST"));
       const names = await readdir(this.#root).catch(ignoringCodes("ENOTDIR"));
-      if (names?.every((name) => name === unfinishedFolder || isVolumeFolder(name) || desktopFiles.test(name)) !== true)
+      if (names?.every((name) => name === unfinishedFolder || isAddedBySystem(name)) !== true)
         throw new HoldfastError(
           "precondition",
           `${this.#root} is not an empty folder. Nothing was changed. Choose an empty or new folder for the backup.`,
@@ -131,7 +135,7 @@ export class DirectoryTarget implements Target {
       const files: TargetFile[] = [];
       const visit = async (relative: string): Promise<void> => {
         const names = (await readdir(path.join(this.#root, relative)).catch(ignoreMissingFile)) ?? [];
-        const children = names.filter((name) => !isVolumeFolder(name)).map((name) => `${relative}/${name}`);
+        const children = names.filter((name) => !isAddedBySystem(name)).map((name) => `${relative}/${name}`);
         const states = await requestAll(children, (name) =>
           lstat(path.join(this.#root, name)).catch(ignoreMissingFile),
         );
@@ -215,6 +219,10 @@ export class DirectoryTarget implements Target {
       signal?.removeEventListener("abort", onAbort);
     }
   }
+}
+
+function isAddedBySystem(name: string): boolean {
+  return isVolumeFolder(name) || desktopFiles.some((pattern) => pattern.test(name));
 }
 
 async function writeDurably(file: string, parts: readonly Uint8Array[], pace: Advance | undefined): Promise<void> {

@@ -47,6 +47,8 @@ export class S3Client {
   readonly #agent: Agent;
   readonly #signingKeys = new Map<string, ArrayBuffer>();
   #region: string;
+  /** Whether the bucket is addressed in the host name instead of the path. */
+  #isVirtualHost: boolean;
   #hasResponded = false;
 
   /** Throws `invalidArgument`. */
@@ -60,6 +62,8 @@ export class S3Client {
     this.#access = access;
     this.#endpoint = endpoint === "" ? undefined : parseEndpoint(endpoint);
     this.#region = region === "" ? s3Region : region;
+    // Servers other than Amazon's rarely have a wildcard in DNS.
+    this.#isVirtualHost = this.#endpoint === undefined && fitsInHostName(bucket);
     this.#ports = ports;
     this.#limits = limits;
     this.#agent = createAgent(this.#urlOf({ key: "" }), access.authorityPem);
@@ -71,11 +75,15 @@ export class S3Client {
     let deadlineMs: number | undefined;
     let isRedirected = false;
     for (let failures = 0; ;) {
-      const region = this.#region;
+      const [region, isVirtualHost] = [this.#region, this.#isVirtualHost];
       const outcome = await this.#attempt(request);
       const refusal = "error" in outcome || outcome.status < 300 ? undefined : refusalOf(outcome);
       if (refusal !== undefined && !["", region].includes(refusal.region) && !isRedirected && isAboutRegion(refusal)) {
         [this.#region, isRedirected] = [refusal.region, true];
+        continue;
+      }
+      if (refusal?.needsVirtualHost === true && !isVirtualHost && this.#canUseVirtualHost()) {
+        this.#isVirtualHost = true;
         continue;
       }
       deadlineMs ??= clock.monotonicMs() + this.#limits.retryMsMax;
@@ -83,7 +91,7 @@ export class S3Client {
       if ("error" in outcome) {
         const isUnknown = !this.#hasResponded && failures + 1 >= firstContactAttemptsMax;
         if (isLate || isUnknown || isCertificateError(outcome.error))
-          throw networkError(this.description, this.#urlOf(request).host, outcome.error);
+          throw networkError(this.description, this.#urlOf(request), outcome.error);
       } else if (isLate || refusal?.isTemporary !== true) return { ...outcome, refusal, isRetry: failures > 0 };
       await timers.sleep(backOffMs(backOff, failures++, random.fraction()), request.signal);
     }
@@ -121,16 +129,23 @@ export class S3Client {
     }
   }
 
+  #canUseVirtualHost(): boolean {
+    return fitsInHostName(this.#bucket) && URL.canParse(`http://${this.#bucket}.${this.#urlOf({ key: "" }).host}`);
+  }
+
   #urlOf({ key, query = {} }: Pick<S3Request, "key" | "query">): URL {
     const amazon = `s3.${this.#region}.amazonaws.com${this.#region.startsWith("cn-") ? ".cn" : ""}`;
-    // Amazon's certificate does not cover bucket names with dots, and other servers rarely have a wildcard in DNS.
-    const isVirtualHost = this.#endpoint === undefined && /^[a-z\d-]+$/.test(this.#bucket);
     const server = this.#endpoint?.href.replace(/\/+$/, "") ?? `https://${amazon}`;
-    const bucket = isVirtualHost ? `https://${this.#bucket}.${amazon}` : `${server}/${this.#bucket}`;
+    const bucket = this.#isVirtualHost ? server.replace("://", `://${this.#bucket}.`) : `${server}/${this.#bucket}`;
     const path = key === "" ? "" : `/${key.split("/").map(percentEncoded).join("/")}`;
     const parameters = Object.entries(query).map(([name, value]) => `${name}=${percentEncoded(value)}`);
     return new URL(`${bucket}${path}${parameters.length === 0 ? "" : "?"}${parameters.join("&")}`);
   }
+}
+
+/** A wildcard certificate does not cover bucket names with dots. */
+function fitsInHostName(bucket: string): boolean {
+  return /^[a-z\d-]+$/.test(bucket);
 }
 
 /** Some servers name their region in every error, even if they accept any. */

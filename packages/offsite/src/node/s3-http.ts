@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import http from "node:http";
 import https from "node:https";
-import { handledElsewhere, mebibyte, plainBytes, sumOf } from "@holdfast/base";
+import { handledElsewhere, HoldfastError, mebibyte, plainBytes, sumOf } from "@holdfast/base";
 import type { TransferOptions } from "../target.ts";
 import { slicesOf } from "./slices.ts";
 
@@ -29,10 +29,34 @@ export interface HttpResponse {
   readonly body: Uint8Array;
 }
 
-/** Returns an agent that reuses connections. `authorityPem` replaces the public authorities unless it is empty. */
+/** Returns the name of the environment variable that sets a proxy for a URL. A loopback address never has a proxy. */
+export function proxyVariableFor({ protocol, hostname }: URL): string | undefined {
+  if (/^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)) return undefined;
+  const name = protocol === "http:" ? "HTTP_PROXY" : "HTTPS_PROXY";
+  return variableOf(name) === "" ? undefined : name;
+}
+
+function variableOf(name: string): string {
+  return process.env[name.toLowerCase()] || process.env[name] || "";
+}
+
+/**
+ * Returns an agent that reuses connections, and follows the standard proxy variables. `authorityPem` replaces the public
+ * authorities unless it is empty. Throws `invalidArgument` if the proxy's URL is not valid.
+ */
 export function createAgent(url: URL, authorityPem: string): http.Agent {
-  if (url.protocol === "http:") return new http.Agent({ keepAlive: true });
-  return new https.Agent({ keepAlive: true, ...(authorityPem !== "" && { ca: authorityPem }) });
+  const name = proxyVariableFor(url);
+  const proxy = name && { proxyEnv: { [name]: proxyUrlIn(name), NO_PROXY: variableOf("NO_PROXY") } };
+  if (url.protocol === "http:") return new http.Agent({ keepAlive: true, ...proxy });
+  return new https.Agent({ keepAlive: true, ...proxy, ...(authorityPem !== "" && { ca: authorityPem }) });
+}
+
+/** Like curl, this accepts a proxy without a scheme. The error does not quote the URL, because it may have a password. */
+function proxyUrlIn(name: string): string {
+  const text = variableOf(name);
+  const url = URL.parse(text.includes("://") ? text : `http://${text}`);
+  if (url !== null && /^https?:$/.test(url.protocol)) return url.href;
+  throw new HoldfastError("invalidArgument", `${name} must be a URL such as http://proxy.example.org:3128.`);
 }
 
 /** Sends a request and reads the whole response. Network errors are passed on. */

@@ -1,7 +1,7 @@
 /** Interprets the responses of an S3 server. Messages quote only its error code, because the rest may echo secrets. */
 import { errorCodeOf, HoldfastError } from "@holdfast/base";
 import { SaxesParser } from "saxes";
-import type { HttpResponse } from "./s3-http.ts";
+import { proxyVariableFor, type HttpResponse } from "./s3-http.ts";
 
 /**
  * Returns the texts of an XML document's elements by their path, such as "ListBucketResult/Contents/Key". The result is
@@ -38,7 +38,12 @@ export interface S3Refusal {
   readonly isFull: boolean;
   readonly isLocked: boolean;
   readonly isTemporary: boolean;
+  /** Whether the server accepts the bucket only in the host name, and not in the path. */
+  readonly needsVirtualHost: boolean;
 }
+
+/** The codes with which Alibaba OSS, Tencent COS and Huawei OBS refuse a path-style request. */
+const virtualHostCodes = ["SecondLevelDomainForbidden", "PathStyleDomainForbidden", "VirtualHostDomainRequired"];
 
 /** Reads the error document in a response. */
 export function refusalOf({ status, headers, body }: HttpResponse): S3Refusal {
@@ -55,6 +60,7 @@ export function refusalOf({ status, headers, body }: HttpResponse): S3Refusal {
     isFull,
     isLocked: /WORM|object ?lock/i.test(`${code} ${message}`),
     isTemporary: !isFull && (isBusy || (status >= 500 && status !== 501)),
+    needsVirtualHost: virtualHostCodes.includes(code),
   };
 }
 
@@ -76,7 +82,7 @@ export function refusalError(location: string, action: string, refusal: S3Refusa
   if (code === "InvalidObjectState")
     return error(
       "unavailable",
-      "The file is in an archive storage class. Restore it to a class with immediate access.",
+      "The file is in an archive storage class. Move the backup to a class with immediate access, and remove the lifecycle rule that archives it.",
     );
   if (credentialCodes.includes(code)) return error("denied", "The access key or its secret is wrong or has expired.");
   if (status === 401 || status === 403 || status === 405 || refusal.isLocked)
@@ -91,10 +97,13 @@ export function isCertificateError(error: unknown): boolean {
 }
 
 /** Returns the error for an exchange that got no complete response. */
-export function networkError(location: string, host: string, cause: unknown): HoldfastError {
+export function networkError(location: string, url: URL, cause: unknown): HoldfastError {
+  const proxy = proxyVariableFor(url);
   const advice = isCertificateError(cause)
     ? "Its certificate is not trusted. If it comes from a private certificate authority, provide that authority's certificate."
-    : "Check the endpoint and the network connection.";
-  const message = `Holdfast cannot reach ${host}, the server of ${location} (${errorCodeOf(cause) ?? "unknown error"}). ${advice}`;
+    : proxy === undefined
+      ? "Check the endpoint and the network connection."
+      : `Check the endpoint and the proxy in ${proxy}. If this server needs no proxy, add it to NO_PROXY.`;
+  const message = `Holdfast cannot reach ${url.host}, the server of ${location} (${errorCodeOf(cause) ?? "unknown error"}). ${advice}`;
   return new HoldfastError("unavailable", message, { cause });
 }

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { mebibyte } from "@holdfast/base";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { ports } from "../testing/sample-backups.ts";
 import { S3Client } from "./s3-client.ts";
 import { S3Target } from "./s3-target.ts";
@@ -22,8 +22,11 @@ const page = (key: string, rest: string) =>
     `<ListBucketResult><Contents><Key>a b/${key}</Key><Size>1</Size><LastModified>2026-01-01T00:00:00Z</LastModified></Contents>${rest}</ListBucketResult>`,
   );
 
-/** Starts a server that sends the replies in order and then repeats the last one. Pauses between retries take no time. */
-async function targetWith(replies: readonly Reply[], idleMsMax = 60_000) {
+/**
+ * Starts a server that sends the replies in order and then repeats the last one. Pauses between retries take no time.
+ * If `behindProxy` is set, it is the endpoint, and the server acts as the proxy.
+ */
+async function targetWith(replies: readonly Reply[], { idleMsMax = 60_000, behindProxy = "" } = {}) {
   const requests: IncomingMessage[] = [];
   const answer = (request: IncomingMessage, response: ServerResponse) =>
     (replies[requests.push(request) - 1] ?? replies.at(-1))?.(response);
@@ -34,9 +37,12 @@ async function targetWith(replies: readonly Reply[], idleMsMax = 60_000) {
   const sleep = (delayMs: number) => Promise.resolve(void (nowMs += delayMs));
   const virtual = { ...ports, clock: { ...ports.clock, monotonicMs: () => nowMs }, timers: { ...ports.timers, sleep } };
   const location = { kind: "s3", bucket: "bucket", prefix: "a b" } as const;
-  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  // An endpoint on this machine must not be sent to the proxy, so that proxy does not exist.
+  for (const name of ["http_proxy", "https_proxy"]) vi.stubEnv(name, behindProxy === "" ? "http://127.0.0.1:1" : url);
+  server.on("connect", (_, socket) => socket.end("HTTP/1.1 407 Proxy Authentication Required\r\n\r\n"));
   const access = {
-    endpoint,
+    endpoint: behindProxy || url,
     region: "",
     accessKeyId: "id",
     secretAccessKey: "secret",
@@ -45,6 +51,7 @@ async function targetWith(replies: readonly Reply[], idleMsMax = 60_000) {
   };
   const target = new S3Target(location, new S3Client(location, access, virtual, { idleMsMax, retryMsMax: 120_000 }));
   onTestFinished(() => {
+    vi.unstubAllEnvs();
     target.close();
     server.close().closeAllConnections();
   });
@@ -82,7 +89,7 @@ test("a server that stays busy or silent is reported as unavailable", async () =
   const busy = await targetWith([refuse(503, "SlowDown")]);
   await expect(busy.target.get("x")).rejects.toThrow("s3://bucket/a b (HTTP 503 SlowDown). The server is busy");
   expect(busy.requests.length).toBeGreaterThan(10);
-  const silent = await targetWith([() => undefined], 20);
+  const silent = await targetWith([() => undefined], { idleMsMax: 20 });
   await expect(silent.target.get("x")).rejects.toThrow(/cannot reach 127\.0\.0\.1:\d+.*ETIMEDOUT/);
 });
 
@@ -110,6 +117,26 @@ test("the region that the server names is used from then on", async () => {
   ]);
 });
 
+test("requests go through the machine's proxy, and an error names the proxy", async () => {
+  const { target, lines } = await targetWith([reply(200)], { behindProxy: "http://s3.invalid" });
+  await target.get("x");
+  expect(lines()).toEqual(["GET http://s3.invalid/bucket/a%20b/x"]);
+  const refusing = await targetWith([], { behindProxy: "https://s3.invalid" });
+  await expect(refusing.target.get("x")).rejects.toThrow(/cannot reach s3\.invalid.*HTTPS_PROXY/);
+});
+
+test("a server that refuses path-style requests gets the bucket in the host name from then on", async () => {
+  const replies = [refuse(403, "SecondLevelDomainForbidden"), reply(200)];
+  const { target, lines } = await targetWith(replies, { behindProxy: "http://s3.invalid:9000" });
+  for (const name of ["x", "y"]) await target.get(name);
+  expect(lines().slice(1)).toEqual([
+    "GET http://bucket.s3.invalid:9000/a%20b/x",
+    "GET http://bucket.s3.invalid:9000/a%20b/y",
+  ]);
+  const stubborn = await targetWith(replies.slice(0, 1), { behindProxy: "http://s3.invalid" });
+  await expect(stubborn.target.get("x")).rejects.toThrow("SecondLevelDomainForbidden");
+});
+
 test("a listing follows its pages", async () => {
   const more = "<IsTruncated>true</IsTruncated><NextContinuationToken>1+/=</NextContinuationToken>";
   const { target, lines } = await targetWith([
@@ -131,6 +158,19 @@ test("a response that does not come from an S3 server never counts as an empty l
   await expect((await targetWith([reply(404, "Not Found")])).target.get("x")).rejects.toMatchObject({
     kind: "unavailable",
   });
+});
+
+test("all versions of a file are deleted, so that an older one does not take its place", async () => {
+  const version = (id: string) => [reply(200, "", { "x-amz-version-id": id }), reply(204)];
+  const { target, lines } = await targetWith([...version("v2"), ...version("v1"), reply(404)]);
+  await target.delete("x");
+  expect(lines().filter((line) => line.startsWith("DELETE"))).toEqual([
+    "DELETE /bucket/a%20b/x?versionId=v2",
+    "DELETE /bucket/a%20b/x?versionId=v1",
+  ]);
+  const ignoring = await targetWith([...version("v1"), ...version("v1")]);
+  await ignoring.target.delete("x");
+  expect(ignoring.lines().at(-1)).toBe("DELETE /bucket/a%20b/x");
 });
 
 test("a version that may not be deleted is hidden instead, unless it is locked", async () => {

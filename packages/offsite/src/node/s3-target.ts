@@ -99,19 +99,22 @@ export class S3Target implements Target {
 
   /**
    * In a bucket with versioning, a plain deletion only hides the object, and succeeds even under Object Lock. Deleting
-   * the version frees its space, or reveals that it is locked.
+   * the version frees its space, or reveals that it is locked. An object that was copied or uploaded twice has several
+   * versions, and deleting only the newest would bring back the one before it.
    */
   async delete(name: string, options: TransferOptions = {}): Promise<void> {
     const request = { ...options, key: this.#prefix + name };
-    const head = await this.#client.send({ ...request, method: "HEAD" });
-    if (head.status === 404) return;
-    this.#check("delete from", head);
-    const versionId = head.headers["x-amz-version-id"];
-    if (typeof versionId === "string") {
+    for (const deletedIds = new Set<string>(); ;) {
+      const head = await this.#client.send({ ...request, method: "HEAD" });
+      if (head.status === 404) return;
+      this.#check("delete from", head);
+      const versionId = head.headers["x-amz-version-id"];
+      if (typeof versionId !== "string" || deletedIds.has(versionId)) break;
       const response = await this.#client.send({ ...request, method: "DELETE", query: { versionId } });
       // The credentials may allow only plain deletions, with a lifecycle rule that removes the hidden versions.
-      if (response.status !== 403 || response.refusal?.isLocked === true || isLocked(head))
-        return this.#checkDeleted(response);
+      if (response.status === 403 && response.refusal?.isLocked !== true && !isLocked(head)) break;
+      this.#checkDeleted(response);
+      deletedIds.add(versionId);
     }
     this.#checkDeleted(await this.#client.send({ ...request, method: "DELETE" }));
   }

@@ -19,7 +19,7 @@ test("a directory may share a disk with the data, but may not be inside a data f
 });
 
 test("an endpoint may be on a private network, but may not be a cloud's metadata service", async () => {
-  for (const endpoint of ["", "http://127.0.0.1:9000", "https://192.168.1.5"]) await checkEndpoint(endpoint);
+  for (const endpoint of ["", "http://127.0.0.1:9000", "https://192.168.1.5"]) await checkEndpoint(endpoint, "bucket");
   for (const endpoint of ["http://169.254.169.254", "http://[fd00:ec2::254]", "http://[::ffff:169.254.169.254]"])
-    await expect(checkEndpoint(endpoint)).rejects.toMatchObject({ kind: "invalidArgument" });
+    await expect(checkEndpoint(endpoint, "bucket")).rejects.toMatchObject({ kind: "invalidArgument" });
 });

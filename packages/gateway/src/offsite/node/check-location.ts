@@ -4,7 +4,7 @@
  */
 import { lookup } from "node:dns/promises";
 import { realpath } from "node:fs/promises";
-import { BlockList } from "node:net";
+import { BlockList, isIP } from "node:net";
 import path from "node:path";
 import { HoldfastError, ignoreSystemError } from "@holdfast/base";
 import { findFileSystemId } from "@holdfast/runtime/node";
@@ -54,11 +54,16 @@ metadataAddresses.addAddress("100.100.100.200");
 metadataAddresses.addSubnet("fe80::", 10, "ipv6");
 metadataAddresses.addSubnet("fd00:ec2::", 32, "ipv6");
 
-/** Throws `invalidArgument` if an endpoint has the address of a metadata service. An unknown name fails later. */
-export async function checkEndpoint(endpoint: string): Promise<void> {
+/**
+ * Throws `invalidArgument` if an endpoint, or the bucket's own host name below it, has the address of a metadata service.
+ * An unknown name fails later.
+ */
+export async function checkEndpoint(endpoint: string, bucket: string): Promise<void> {
   if (endpoint === "") return;
   const host = new URL(endpoint).hostname.replace(/^\[|\]$/g, "");
-  const addresses = (await lookup(host, { all: true }).catch(ignoreSystemError)) ?? [];
+  const hosts = isIP(host) === 0 ? [host, `${bucket}.${host}`] : [host];
+  const found = await Promise.all(hosts.map((name) => lookup(name, { all: true }).catch(ignoreSystemError)));
+  const addresses = found.flatMap((each) => each ?? []);
   if (addresses.some(({ address, family }) => metadataAddresses.check(address, family === 6 ? "ipv6" : "ipv4")))
     throw new HoldfastError(
       "invalidArgument",

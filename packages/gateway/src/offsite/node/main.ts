@@ -125,7 +125,7 @@ async function open(
   const location = parseLocation(target.location);
   const folders = [settings.dataDirectory, settings.cacheDirectory];
   const isOnDataDisk = location.kind === "directory" && (await checkDirectory(location.path, { folders, dataDisks }));
-  await checkEndpoint(endpoint);
+  if (location.kind === "s3") await checkEndpoint(endpoint, location.bucket);
   return {
     target: openTarget(location, credentials && { ...credentials, endpoint, region }),
     cache: cacheFolder === undefined ? undefined : openIndexCache(path.join(cacheFolder, indexFolderName(target.name))),
