@@ -64,6 +64,8 @@ export interface Target {
   list(folder: string, options?: TransferOptions): Promise<TargetFile[]>;
   /** Deletes a file durably, if it exists. Throws `denied` if the target refuses, for example because of Object Lock. */
   delete(name: string, options?: TransferOptions): Promise<void>;
+  /** Makes the next read of these files come from the medium. A target without a cache on this machine omits it. */
+  dropCache?(names: readonly string[], options?: TransferOptions): Promise<void>;
   /** Closes idle connections. */
   close(): void;
 }

@@ -61,6 +61,19 @@ export class Store {
     });
   }
 
+  /** Makes the next read of a file come from the medium. A copy in memory would hide damage from a verification. */
+  async dropCacheOfFile(name: string): Promise<void> {
+    await this.options.target.dropCache?.([name], this.#transfer);
+  }
+
+  /** Like `dropCacheOfFile`, for all files in a folder. */
+  async dropCacheOfFolder(folder: Folder): Promise<void> {
+    const { target } = this.options;
+    if (target.dropCache === undefined) return;
+    const names = (await this.list(folder)).map(({ name }) => name);
+    await target.dropCache(names, this.#transfer);
+  }
+
   /** Deletes a file, and returns false if the target refuses. */
   async delete(name: string): Promise<boolean> {
     try {

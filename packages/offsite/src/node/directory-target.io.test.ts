@@ -5,6 +5,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   utimesSync,
@@ -117,3 +118,28 @@ test.runIf(canMount)("a full or read-only disk gets a clear error, and keeps its
   await expect(backUp(repository, randomChunks(1))).rejects.toThrow("read-only file system");
   expect(await restoreAll(target)).toEqual([id]);
 });
+
+const hasLoopDevices = canMount && spawnSync("losetup", ["--find"]).status === 0;
+if (!hasLoopDevices) console.log("skipped: verifying an off-site backup on a failing disk (needs a loop device)");
+
+test.runIf(hasLoopDevices).each(["objects", "parts", "snapshots"])(
+  "a verification reads %s from the disk, not from the page cache",
+  async (kind) => {
+    const folder = temporaryFolder();
+    const [image, mountPoint] = [path.join(folder, "image"), path.join(folder, "usb")];
+    mkdirSync(mountPoint);
+    execFileSync("mkfs.ext4", ["-q", "-b", "4096", "-O", "^has_journal", image, "2M"]);
+    execFileSync("mount", ["-o", "loop", image, mountPoint]);
+    onTestFinished(() => void execFileSync("umount", [mountPoint]));
+    const target = new DirectoryTarget(mountPoint);
+    const repository = await create(target);
+    const { id } = await backUp(repository, randomChunks(1));
+    const [{ name = "" } = {}] = await target.list(kind);
+    const content = readFileSync(path.join(mountPoint, name));
+    // Changing the image bypasses the page cache of the mounted file system.
+    const bytes = readFileSync(image);
+    const start = bytes.indexOf(content);
+    writeFileSync(image, bytes.fill(0, start, start + content.length).subarray(0, start + content.length), { flag: "r+" });
+    expect(await repository.verify({ depth: "full" })).toMatchObject({ damagedSnapshotIds: [id] });
+  },
+);

@@ -16,6 +16,7 @@ import {
 } from "@holdfast/base";
 import { isVolumeFolder } from "@holdfast/runtime";
 import { findUnmounted, syncFolder } from "@holdfast/runtime/node";
+import { systemCalls } from "@holdfast/runtime/thread";
 import { requestAll } from "../map-ahead.ts";
 import { configNames, type ByteRange, type Target, type TargetFile, type TransferOptions } from "../target.ts";
 import { slicesOf } from "./slices.ts";
@@ -157,6 +158,17 @@ export class DirectoryTarget implements Target {
       const file = path.join(this.#root, name);
       await this.#checkMounted();
       await unlink(file).then(() => syncDirectory(path.dirname(file)), ignoreMissingFile);
+    });
+  }
+
+  dropCache(names: readonly string[], options: TransferOptions = {}): Promise<void> {
+    return this.#call("read", options, async (advance) => {
+      for (const name of names) {
+        // The read that follows reports a file that cannot be opened.
+        await using handle = await open(path.join(this.#root, name), "r").catch(ignoreSystemError);
+        if (handle !== undefined) systemCalls()?.dropFromPageCache(handle.fd);
+        await advance(0);
+      }
     });
   }
 

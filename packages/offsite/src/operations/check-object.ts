@@ -1,4 +1,5 @@
 import type { StoredObject } from "../chunk-index/chunk-index.ts";
+import { objectName } from "../format/names.ts";
 import { readIndex } from "../format/object.ts";
 import type { RepositoryContext } from "./context.ts";
 import { readCopies } from "./read-chunks.ts";
@@ -9,6 +10,7 @@ export type ObjectCheck = "intact" | "missing" | readonly number[];
 /** Reads and authenticates every byte of an object. */
 export async function checkObject(context: RepositoryContext, object: StoredObject): Promise<ObjectCheck> {
   const { store, inventory } = context;
+  await store.dropCacheOfFile(objectName(object.id));
   const positions: number[] = [];
   for await (const { copy, content } of readCopies(context, inventory.index.copiesIn(object))) {
     if (content === "missing") return content;

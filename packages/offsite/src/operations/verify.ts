@@ -41,6 +41,7 @@ export class Verification {
   async run(): Promise<VerifyReport> {
     const { store, inventory } = this.#context;
     await checkRepository(store);
+    for (const folder of ["keys", "snapshots", "parts"] as const) await store.dropCacheOfFolder(folder);
     const files = await this.#chooseSnapshots();
     const snapshotCount = files.length + this.#damagedIds.size;
     await this.#checkKeyFiles(files);

@@ -9,6 +9,8 @@ export interface SystemCalls {
    * in readv(2).
    */
   readFromPageCache(descriptor: number, positionBytes: number, target: Uint8Array): boolean;
+  /** Removes a file's clean pages from the page cache, so that the next read comes from the disk. See posix_fadvise(2). */
+  dropFromPageCache(descriptor: number): void;
   /** Returns the address of an array's memory, which is valid only while the caller keeps a reference to the array. */
   addressOf(bytes: Uint8Array): bigint;
   /** Returns a view of memory that another thread has lent to this one. Do not use the view after returning the memory. */
@@ -23,6 +25,8 @@ export interface SystemCalls {
 
 // From linux/fs.h.
 const rwfNowait = 8;
+// From linux/fadvise.h.
+const fadviseDontNeed = 4;
 // From linux/wait.h.
 const wnohang = 1;
 // From linux/prctl.h.
@@ -42,7 +46,8 @@ function load(): SystemCalls | undefined {
   if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return undefined;
   try {
     const { dlopen, getRawPointer, toBuffer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
-    const { preadv2, prctl, waitpid } = dlopen(null, {
+    const { posix_fadvise: advise, preadv2, prctl, waitpid } = dlopen(null, {
+      posix_fadvise: { arguments: ["int32", "int64", "int64", "int32"], return: "int32" },
       preadv2: { arguments: ["int32", "pointer", "int32", "int64", "int32"], return: "int64" },
       prctl: { arguments: ["int32", "uint64", "uint64", "uint64", "uint64"], return: "int32" },
       waitpid: { arguments: ["int32", "pointer", "int32"], return: "int32" },
@@ -53,6 +58,7 @@ function load(): SystemCalls | undefined {
     return {
       addressOf,
       bytesAt: (address, lengthBytes) => toBuffer(address, lengthBytes, false),
+      dropFromPageCache: (descriptor) => void advise(descriptor, 0n, 0n, fadviseDontNeed),
       reap: (pid) => void waitpid(pid, 0n, wnohang),
       trimHeap: loadTrimHeap(dlopen),
       allowHugePages(isAllowed) {
