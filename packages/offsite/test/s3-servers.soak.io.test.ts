@@ -128,6 +128,9 @@ describe.runIf(hasServers)("MinIO", () => {
     );
     const target = targetIn("versioned", server().access);
     await target.put("config", [Uint8Array.of(1)]);
+    const [, key = ""] = /<Key>(.*?)</.exec(await server().send("GET", "/versioned?encoding-type=url")) ?? [];
+    // Copying a backup into the bucket again adds a second version.
+    await server().send("PUT", `/versioned/${key.replaceAll("+", "%20")}`, { body: "1" });
     await target.delete("config");
     expect(await server().send("GET", "/versioned?versions")).not.toContain("<Key>");
   });

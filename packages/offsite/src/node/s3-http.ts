@@ -87,7 +87,8 @@ export async function exchange(options: HttpRequest): Promise<HttpResponse> {
   };
   send().catch((error: unknown) => ended.signal.aborted || request.destroy(error as Error));
   try {
-    const [response] = (await once(request, "response")) as [http.IncomingMessage];
+    // While a proxy is connecting, the request has no socket, and does not report that it was aborted.
+    const [response] = (await once(request, "response", { signal })) as [http.IncomingMessage];
     ended.abort();
     return { status: response.statusCode ?? 0, headers: response.headers, body: await readBody(response, pace) };
   } finally {

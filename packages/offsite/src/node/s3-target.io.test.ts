@@ -40,7 +40,6 @@ async function targetWith(replies: readonly Reply[], { idleMsMax = 60_000, behin
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   // An endpoint on this machine must not be sent to the proxy, so that proxy does not exist.
   for (const name of ["http_proxy", "https_proxy"]) vi.stubEnv(name, behindProxy === "" ? "http://127.0.0.1:1" : url);
-  server.on("connect", (_, socket) => socket.end("HTTP/1.1 407 Proxy Authentication Required\r\n\r\n"));
   const access = {
     endpoint: behindProxy || url,
     region: "",
@@ -55,7 +54,7 @@ async function targetWith(replies: readonly Reply[], { idleMsMax = 60_000, behin
     target.close();
     server.close().closeAllConnections();
   });
-  return { target, requests, lines: () => requests.map(({ method, url }) => `${method} ${url}`) };
+  return { target, server, requests, lines: () => requests.map(({ method, url }) => `${method} ${url}`) };
 }
 
 test("an upload is retried after 503, and after a lost response it finds its own object", async () => {
@@ -122,7 +121,18 @@ test("requests go through the machine's proxy, and an error names the proxy", as
   await target.get("x");
   expect(lines()).toEqual(["GET http://s3.invalid/bucket/a%20b/x"]);
   const refusing = await targetWith([], { behindProxy: "https://s3.invalid" });
+  refusing.server.on("connect", (_, socket) => socket.end("HTTP/1.1 407 Proxy Authentication Required\r\n\r\n"));
   await expect(refusing.target.get("x")).rejects.toThrow(/cannot reach s3\.invalid.*HTTPS_PROXY/);
+});
+
+test("a request can be cancelled while the proxy is silent", async () => {
+  const { target, server } = await targetWith([], { behindProxy: "https://s3.invalid" });
+  const stopping = new AbortController();
+  server.on("connect", (_, socket) => {
+    onTestFinished(() => void socket.destroy());
+    stopping.abort();
+  });
+  await expect(target.get("x", { signal: stopping.signal })).rejects.toMatchObject({ kind: "cancelled" });
 });
 
 test("a server that refuses path-style requests gets the bucket in the host name from then on", async () => {
