@@ -11,6 +11,8 @@ cd "$folder"
 micromamba create --yes --quiet --prefix "$folder/server" --channel conda-forge seaweedfs=4.18 >/dev/null
 
 mkdir data
+# With these variables, the server would require signed requests.
+unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
 server/bin/weed server -dir=data -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.port=24140 -master.port.grpc=24141 \
   -volume.port=24142 -volume.port.grpc=24143 -filer.port=24144 -filer.port.grpc=24145 \
   -s3 -s3.port=24146 -s3.port.grpc=24147 -s3.port.iceberg=0 -master.volumeSizeLimitMB=16 >log 2>&1 &
