@@ -172,6 +172,9 @@ export interface PruneReport {
   readonly storedBytes: number;
   /** Why some data was not deleted, with a message for the administrator. It is undefined after a complete prune. */
   readonly obstacle:
-    | { readonly kind: "deletionRefused" | "targetInUse" | "damagedSnapshot" | "incompleteListing"; readonly message: string }
+    | {
+        readonly kind: "deletionRefused" | "targetInUse" | "damagedSnapshot" | "incompleteListing";
+        readonly message: string;
+      }
     | undefined;
 }

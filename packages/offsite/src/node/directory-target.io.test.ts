@@ -134,12 +134,14 @@ test.runIf(hasLoopDevices).each(["objects", "parts", "snapshots"])(
     const target = new DirectoryTarget(mountPoint);
     const repository = await create(target);
     const { id } = await backUp(repository, randomChunks(1));
-    const [{ name = "" } = {}] = await target.list(kind);
+    const name = (await target.list(kind))[0]?.name ?? "";
     const content = readFileSync(path.join(mountPoint, name));
     // Changing the image bypasses the page cache of the mounted file system.
     const bytes = readFileSync(image);
     const start = bytes.indexOf(content);
-    writeFileSync(image, bytes.fill(0, start, start + content.length).subarray(0, start + content.length), { flag: "r+" });
+    writeFileSync(image, bytes.fill(0, start, start + content.length).subarray(0, start + content.length), {
+      flag: "r+",
+    });
     expect(await repository.verify({ depth: "full" })).toMatchObject({ damagedSnapshotIds: [id] });
   },
 );

@@ -84,6 +84,18 @@ test("a download that breaks off is repeated, and a server that ignores the rang
   expect(await target.get("x", { range: { offsetBytes: 1, lengthBytes: 2 } })).toEqual(Uint8Array.of(98, 99));
 });
 
+test("Content-Range says which bytes were sent, whatever the status, and other bytes never count as damage", async () => {
+  const read = async (status: number, body: string, range: string) => {
+    const { target } = await targetWith([reply(status, body, { "content-range": `bytes ${range}` })]);
+    return new TextDecoder().decode(await target.get("x", { range: { offsetBytes: 1, lengthBytes: 2 } }));
+  };
+  // `rclone serve s3` sends a range with the status 200.
+  expect(await read(200, "bc", "1-2/5")).toBe("bc");
+  expect([await read(206, "abcd", "0-3/5"), await read(206, "b", "1-1/2")]).toEqual(["bc", "b"]);
+  await expect(read(206, "cd", "2-3/5")).rejects.toMatchObject({ kind: "unavailable" });
+  await expect(read(206, "b", "1-1/5")).rejects.toMatchObject({ kind: "unavailable" });
+});
+
 test("a server that stays busy or silent is reported as unavailable", async () => {
   const busy = await targetWith([refuse(503, "SlowDown")]);
   await expect(busy.target.get("x")).rejects.toThrow("s3://bucket/a b (HTTP 503 SlowDown). The server is busy");

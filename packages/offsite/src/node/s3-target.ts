@@ -84,7 +84,7 @@ export class S3Target implements Target {
     if (response.refusal?.code === "NoSuchKey") return undefined;
     if (response.status === 416) return new Uint8Array();
     this.#check("read from", response);
-    return response.status === 206 ? response.body : response.body.subarray(start, end);
+    return this.#rangeIn(response, start, end);
   }
 
   async list(folder: string, options: TransferOptions = {}): Promise<TargetFile[]> {
@@ -147,6 +147,18 @@ export class S3Target implements Target {
       modifiedAtMs: Date.parse(times[at] ?? ""),
     }));
     return { files, token: isTruncated === "true" ? token : undefined };
+  }
+
+  /** Some servers ignore a range, and others send it with the status 200. Misplaced bytes would look like damage. */
+  #rangeIn({ status, headers, body }: S3Response, start: number, end: number): Uint8Array {
+    const [, first, size] = /^bytes (\d+)-\d+\/(\d+)?/.exec(headers["content-range"] ?? "") ?? [];
+    const bodyStart = Number(first ?? (status === 206 ? start : 0));
+    if (bodyStart <= start && bodyStart + body.length >= Math.min(end, Number(size ?? 0)))
+      return body.subarray(start - bodyStart, end - bodyStart);
+    throw new HoldfastError(
+      "unavailable",
+      `The server of ${this.description} did not send the requested part of a file. Check the server and any proxy in front of it.`,
+    );
   }
 
   #checkDeleted(response: S3Response): void {

@@ -46,7 +46,12 @@ function load(): SystemCalls | undefined {
   if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return undefined;
   try {
     const { dlopen, getRawPointer, toBuffer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
-    const { posix_fadvise: advise, preadv2, prctl, waitpid } = dlopen(null, {
+    const {
+      posix_fadvise: advise,
+      preadv2,
+      prctl,
+      waitpid,
+    } = dlopen(null, {
       posix_fadvise: { arguments: ["int32", "int64", "int64", "int32"], return: "int32" },
       preadv2: { arguments: ["int32", "pointer", "int32", "int64", "int32"], return: "int64" },
       prctl: { arguments: ["int32", "uint64", "uint64", "uint64", "uint64"], return: "int32" },

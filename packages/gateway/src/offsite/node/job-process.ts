@@ -25,8 +25,13 @@ const stopGraceMs = 3 * secondMs;
 const stderrLengthMax = 2000;
 
 /** The variables that the process needs. It gets no others, so that it cannot use the machine's own AWS credentials. */
-const passedVariables = ["NODE_OPTIONS", "NODE_COMPILE_CACHE", "NODE_EXTRA_CA_CERTS", "LD_LIBRARY_PATH",
- ...["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"].flatMap((name) => [name, name.toLowerCase()])];
+const passedVariables = [
+  "NODE_OPTIONS",
+  "NODE_COMPILE_CACHE",
+  "NODE_EXTRA_CA_CERTS",
+  "LD_LIBRARY_PATH",
+  ...["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"].flatMap((name) => [name, name.toLowerCase()]),
+];
 
 /**
  * Implements `OffsiteWorker.run` with a child process. The job then cannot delay the gateway's event loop, and all of
