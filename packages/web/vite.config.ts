@@ -1,27 +1,16 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
-import { brotliCompress, constants, gzip } from "node:zlib";
 import { must } from "@holdfast/base";
 import react from "@vitejs/plugin-react";
 import { defineConfig, minifySync, type Plugin } from "vite";
 import type * as development from "./dev/cluster.ts";
 import { adminChunk, adminPreloads, smallModulesChunk, withoutImportCycles } from "./build/admin-chunk.ts";
+import { compressFiles } from "./build/compress.ts";
 import { documentFrame } from "./build/document-frame.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
 import { translations } from "./build/translations.ts";
 import { withoutJson } from "./build/without-json.ts";
-
-async function compress(path: string): Promise<void> {
-  const bytes = await readFile(path);
-  // Large files, such as the document libraries, get a lower compression level, because the highest level would add
-  // seconds to the first start.
-  const level = bytes.length > 1_000_000 ? 5 : 9;
-  await writeFile(`${path}.gz`, await promisify(gzip)(bytes, { level }));
-  const params = { [constants.BROTLI_PARAM_QUALITY]: level };
-  await writeFile(`${path}.br`, await promisify(brotliCompress)(bytes, { params }));
-}
 
 /** Minifies theme.js and writes compressed versions of all text and code, which gateways send directly. */
 function compressed(): Plugin {
@@ -37,7 +26,7 @@ function compressed(): Plugin {
       await writeFile(theme, minifySync(theme, await readFile(theme, "utf8")).code);
       const items = await readdir(directory, { recursive: true, withFileTypes: true });
       const wanted = items.filter((item) => item.isFile() && /\.(js|css|html|svg|wasm)$/.test(item.name));
-      await Promise.all(wanted.map((item) => compress(join(item.parentPath, item.name))));
+      await compressFiles(wanted.map((item) => join(item.parentPath, item.name)));
     },
   };
 }
