@@ -50,8 +50,10 @@ function targetLines(target: TargetView): string {
   const facts = {
     "Newest snapshot": newest
       ? `${formatTime(newest.createdAtMs)} (${age} ago${newest.missingChunkCount > 0n ? ", incomplete" : ""})`
-      : "none",
-    Stored: contents ? `${counted(contents.snapshotCount, "snapshot")}${stored}` : "unknown",
+      : target.isSuspended
+        ? "unknown"
+        : "none",
+    Stored: contents && !target.isSuspended ? `${counted(contents.snapshotCount, "snapshot")}${stored}` : "unknown",
     Verified: verification
       ? `${formatTime(verification.atMs)} (${verification.isFull ? "all data" : "a sample"}): ${finding}`
       : "never",
@@ -93,7 +95,8 @@ export const adminOffsiteSnapshots = defineCommand({
   async run({ name, refresh }, context) {
     const { output, signal } = context;
     const session = await openSession();
-    if (refresh) {
+    // After a restore, the stored list is older than the snapshot that was restored.
+    if (refresh || (await readTarget(session, name, signal)).isSuspended) {
       const { jobId } = await session.offsite.startJob({ targetName: name, kind: JobKind.REFRESH }, { signal });
       requireSuccess(await followJob(session, jobId, context));
     }

@@ -10,6 +10,7 @@ import { generateIdentity, identityToRecipient } from "age-encryption";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import { createBackupKey, SimulatedOffsite } from "../../../gateway/src/testing/simulated-offsite.ts";
+import { backUp } from "../../../gateway/src/testing/simulated-restore.ts";
 import { exitCodeOf } from "../exit-code.ts";
 import { requireCommand } from "../find-command.ts";
 import { openSession } from "../session.ts";
@@ -215,4 +216,21 @@ test("nothing is sent to a repository that somebody else can decrypt, and no sec
     value instanceof Uint8Array ? Buffer.from(value).toString("latin1") : value;
   const seen = JSON.stringify(logged, asText) + inspect(must((await offsite("ls")).document, "it lists"), { depth: 9 });
   for (const secret of ["the-key-id", "the-secret", foreignKey]) expect(seen).not.toContain(secret);
+});
+
+test("after a restore, only resume resumes a target, and its newer snapshots are listed", async () => {
+  const { edge } = await start();
+  await offsite(`add usb ${location}`);
+  const restore = await backUp(edge);
+  await offsite("run usb");
+  await restore();
+  await vi.waitFor(async () => expect(await offsite("ls")).toMatchObject({ code: 5 }), { timeout: 30_000 });
+  vi.stubEnv("HOLDFAST_TOKEN", (await edge.signIn()).token);
+
+  expect(await offsite("change usb --every off")).toMatchObject({ code: 4, message: containing("offsite resume usb") });
+  expect(await offsite("ls")).toMatchObject({
+    text: expect.stringMatching(/suspended[^]*Stored: +unknown/) as unknown,
+  });
+  expect(await offsite("snapshots usb")).toMatchObject({ document: { snapshotCount: 1 } });
+  expect(await offsite("resume usb --keep-daily 2")).toMatchObject({ document: { isSuspended: false, keepDaily: 2 } });
 });

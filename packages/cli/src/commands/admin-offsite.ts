@@ -1,8 +1,8 @@
 /** The commands that add, change and remove off-site targets. */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { dayMs, minuteMs } from "@holdfast/base";
-import type { TargetSettings } from "@holdfast/proto/offsite/v1/model";
+import { dayMs, HoldfastError, minuteMs } from "@holdfast/base";
+import { JobKind, type TargetSettings } from "@holdfast/proto/offsite/v1/model";
 import {
   placeText,
   readTarget,
@@ -16,7 +16,7 @@ import { defineCommand, type CommandContext, type Given } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { locally } from "../local/local-failure.ts";
 import { formatTime } from "../output.ts";
-import { openSession } from "../session.ts";
+import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import {
   anyText,
@@ -141,28 +141,46 @@ export const adminOffsiteAdd = defineCommand({
   },
 });
 
+const changeOptions = {
+  ...settingOptions,
+  newCredentials: { help: "replace the S3 credentials with those in the environment" },
+} as const;
+
+/** Applies the options to a target. The server also resumes the target if it is suspended. */
+async function changeTarget(
+  session: Session,
+  { settings }: TargetView,
+  given: Given<Record<never, never>, typeof changeOptions>,
+  signal: AbortSignal,
+): Promise<TargetView> {
+  const hasCredentials = given.newCredentials || given.credentialsFile !== undefined || given.caFile !== undefined;
+  const credentials = hasCredentials ? (await readS3Access(given)).credentials : undefined;
+  const { target } = await session.offsite.changeTarget(
+    { settings: withOptions(settings, given), credentials },
+    { signal },
+  );
+  return viewOf(target);
+}
+
 export const adminOffsiteChange = defineCommand({
   name: "admin offsite change",
   summary: "change a target's schedule, retention, bandwidth limit or credentials",
   details:
     "A job that is already running keeps its settings. Lowering the retention deletes snapshots after the next backup.",
   arguments: { name: targetArgument },
-  options: {
-    ...settingOptions,
-    newCredentials: { help: "replace the S3 credentials with those in the environment" },
-  },
+  options: changeOptions,
   examples: ["holdfast admin offsite change usb --every 6h --keep-monthly 24"],
   async run(given, context) {
     const { signal } = context;
+    const { name } = given;
     const session = await openSession();
-    const current = await readTarget(session, given.name, signal);
-    const hasCredentials = given.newCredentials || given.credentialsFile !== undefined || given.caFile !== undefined;
-    const credentials = hasCredentials ? (await readS3Access(given)).credentials : undefined;
-    const { target } = await session.offsite.changeTarget(
-      { settings: withOptions(current.settings, given), credentials },
-      { signal },
-    );
-    report(current.isSuspended ? "Resumed" : "Changed", viewOf(target), context);
+    const current = await readTarget(session, name, signal);
+    if (current.isSuspended)
+      throw new HoldfastError(
+        "precondition",
+        `The target ${name} has been suspended since the cluster was restored, and changing it would resume its backups. Nothing was changed. If no other cluster writes to it, pass the same options to \`holdfast admin offsite resume ${name}\`.`,
+      );
+    report("Changed", await changeTarget(session, current, given, signal), context);
   },
 });
 
@@ -171,17 +189,17 @@ export const adminOffsiteResume = defineCommand({
   summary: "resume the backups to a target after the cluster was restored",
   details: "Do not resume a target in a cluster that you have restored only as a test.",
   arguments: { name: targetArgument },
-  options: { machine: settingOptions.machine },
-  examples: ["holdfast admin offsite resume usb"],
-  async run({ name, machine }, context) {
+  options: changeOptions,
+  examples: ["holdfast admin offsite resume usb", "holdfast admin offsite resume usb --machine attic"],
+  async run(given, context) {
     const { signal } = context;
     const session = await openSession();
-    const { settings } = await readTarget(session, name, signal);
-    const { target } = await session.offsite.changeTarget(
-      { settings: { ...settings, machine: machine ?? settings.machine } },
-      { signal },
-    );
-    report("Resumed", viewOf(target), context);
+    const current = await readTarget(session, given.name, signal);
+    const resumed = await changeTarget(session, current, given, signal);
+    // The restored list of snapshots is older than the snapshot that was restored.
+    if (current.isSuspended)
+      await session.offsite.startJob({ targetName: given.name, kind: JobKind.REFRESH }, { signal });
+    report("Resumed", resumed, context);
   },
 });
 
