@@ -98,12 +98,17 @@ export function isCertificateError(error: unknown): boolean {
 
 /** Returns the error for an exchange that got no complete response. */
 export function networkError(location: string, url: URL, cause: unknown): HoldfastError {
-  const proxy = proxyVariableFor(url);
-  const advice = isCertificateError(cause)
-    ? "Its certificate is not trusted. If it comes from a private certificate authority, provide that authority's certificate."
-    : proxy === undefined
-      ? "Check the endpoint and the network connection."
-      : `Check the endpoint and the proxy in ${proxy}. If this server needs no proxy, add it to NO_PROXY.`;
-  const message = `Holdfast cannot reach ${url.host}, the server of ${location} (${errorCodeOf(cause) ?? "unknown error"}). ${advice}`;
+  const message = `Holdfast cannot reach ${url.host}, the server of ${location} (${errorCodeOf(cause) ?? "unknown error"}). ${networkAdvice(url, cause)}`;
   return new HoldfastError("unavailable", message, { cause });
+}
+
+function networkAdvice(url: URL, cause: unknown): string {
+  if (isCertificateError(cause))
+    return "Its certificate is not trusted. If it comes from a private certificate authority, provide that authority's certificate.";
+  const proxy = proxyVariableFor(url);
+  if (proxy !== undefined)
+    return `Check the endpoint and the proxy in ${proxy}. If this server needs no proxy, add it to NO_PROXY.`;
+  return errorCodeOf(cause) === "EPROTO"
+    ? "No HTTPS connection could be established. Check the port, and whether the endpoint should begin with http://."
+    : "Check the endpoint and the network connection.";
 }

@@ -6,6 +6,7 @@ import { mebibyte } from "@holdfast/base";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ports } from "../testing/sample-backups.ts";
 import { S3Client } from "./s3-client.ts";
+import { networkError } from "./s3-responses.ts";
 import { S3Target } from "./s3-target.ts";
 
 type Reply = (response: ServerResponse) => unknown;
@@ -102,6 +103,13 @@ test("a server that stays busy or silent is reported as unavailable", async () =
   expect(busy.requests.length).toBeGreaterThan(10);
   const silent = await targetWith([() => undefined], { idleMsMax: 20 });
   await expect(silent.target.get("x")).rejects.toThrow(/cannot reach 127\.0\.0\.1:\d+.*ETIMEDOUT/);
+});
+
+test("a failed TLS handshake suggests that the server may not use HTTPS", () => {
+  const cause = Object.assign(new Error("wrong version number"), { code: "EPROTO" });
+  expect(networkError("s3://bucket", new URL("https://127.0.0.1:9000"), cause).message).toContain(
+    "should begin with http://",
+  );
 });
 
 test.each([

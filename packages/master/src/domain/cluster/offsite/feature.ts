@@ -116,7 +116,7 @@ function describeSettings({ location, endpoint, machine, keepDaily, keepWeekly, 
 }
 
 function asDetail(sentences: string): string {
-  return sentences.replace(/^[A-Z](?=[a-z]|\s)/, (letter) => letter.toLowerCase()).replace(/\.$/, "");
+  return sentences.replace(/^(?!Holdfast\b)[A-Z](?=[a-z]|\s)/, (letter) => letter.toLowerCase()).replace(/\.$/, "");
 }
 
 function timelineOfEnd(

@@ -8,7 +8,7 @@ import { checkOffsite, viewOffsite } from "../../../services/overview/offsite-pr
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import { sampleTarget } from "../../../testing/sample-offsite-events.ts";
 import { suspendAccess } from "../../accounts/suspension/suspend.ts";
-import { controllerRules, decideStep } from "../../features.ts";
+import { controllerRules, decideStep, rulesOfEvent } from "../../features.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { decideClaim, decideEndJob, decideRenew, findLeased, leaseMs } from "./decide-jobs.ts";
 import { findJob, listChunkHolds, listOpenJobs, readJobIds } from "./jobs.ts";
@@ -227,4 +227,13 @@ test("garbage is collected below, between and above the holds", () => {
   expect(rangesBetween([])).toEqual([range(1)]);
   expect(rangesBetween([range(1)])).toEqual([]);
   expect(rangesBetween([range(20, 30), range(5, 9), range(6, 7)])).toEqual([range(1, 4), range(10, 19), range(31)]);
+});
+
+test.for([
+  ["The disk is full.", "the disk is full"],
+  ["Holdfast cannot reach the server.", "Holdfast cannot reach the server"],
+] as const)("the timeline continues its sentence with the reason %s", ([reason, detail]) => {
+  const event = { kind: "offsiteJobInterrupted", jobId: "", reason } as const;
+  const { timeline } = rulesOfEvent(event);
+  expect(timeline !== "none" && timeline(event, new OffsiteWorld().tables)).toMatchObject({ detail });
 });
