@@ -4,7 +4,7 @@ import { signIn, testUser } from "@holdfast/tests-conformance";
 import type { Browser } from "playwright-core";
 import { addColleagues, capture, openSignedIn, type Cluster } from "./capture.ts";
 
-/** Captures the forms that invite a user, create a team folder and add a machine. */
+/** Captures the forms that invite a user, create a team folder, and add an off-site target or a machine. */
 export async function captureAdminTasks(browser: Browser, cluster: Cluster): Promise<void> {
   await addColleagues(await signIn(cluster.origin));
   const page = await openSignedIn(browser, cluster);
@@ -22,6 +22,12 @@ export async function captureAdminTasks(browser: Browser, cluster: Cluster): Pro
   await dialog.getByPlaceholder("E-mail address or group").fill(testUser.email);
   await dialog.locator("[name=name]").focus();
   await capture(page, "team-folder");
+
+  await page.goto("/admin/offsite");
+  await page.getByRole("button", { name: "Add a target" }).click();
+  await dialog.getByLabel("Directory", { exact: true }).fill("/mnt/usb/holdfast");
+  await dialog.getByLabel("Name", { exact: true }).fill("usb");
+  await capture(page, "add-offsite-target");
 
   await page.goto("/admin/add");
   await page.getByRole("button", { name: "Continue with this machine only" }).click();

@@ -35,7 +35,7 @@ export function PasswordDialog(): ReactNode {
     <Modal
       isPasswordQuestion
       title={t("Confirm your password")}
-      text={t("This action could give other people access to your files. Enter your password to continue.")}
+      text={t("To confirm that it is you, enter your password again.")}
       onClose={cancel}
       initialFocus={input}
       footer={<FormButtons formId="password-again" verb={t("Continue")} isDisabled={isPending} onCancel={cancel} />}

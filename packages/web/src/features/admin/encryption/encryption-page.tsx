@@ -2,7 +2,7 @@ import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import { useState, type ReactNode } from "react";
 import { formatCount, formatExactDate, formatItems } from "../../../lib/format.ts";
 import { HelpLink } from "../../../ui/help-link.tsx";
-import { isAboutEncryption, protectionOf } from "../model/encryption.ts";
+import { isAboutEncryption, protectionOf, unlockingText } from "../model/encryption.ts";
 import type { Tone } from "../model/headline.ts";
 import { stateOf, type Snapshot } from "../model/snapshot.ts";
 import { PageProblems } from "../overview/needs-attention.tsx";
@@ -109,7 +109,8 @@ function Row({ machine, onRefuse }: { readonly machine: Machine; readonly onRefu
         </span>
       </td>
       <td className={styles["unlocking"]}>
-        {encryption?.hasDiskKey === true && unlockingText(machine, view.overview.machines)}
+        {encryption?.hasDiskKey === true &&
+          unlockingText(machine, view.overview, (other) => stateOf(view, other) === "live")}
         {unlockedAtMs > 0 && <small className={pages["muted"]}>Last unlocked: {formatExactDate(unlockedAtMs)}</small>}
       </td>
       <td className={pages["number"]}>
@@ -128,12 +129,4 @@ function Row({ machine, onRefuse }: { readonly machine: Machine; readonly onRefu
       </td>
     </tr>
   );
-}
-
-function unlockingText(machine: Machine, machines: readonly Machine[]): string {
-  if (machine.condition?.encryption?.hasUnlockCommand === true) return "Its unlock command can unlock it.";
-  const hasHelper = machines.some((other) => other !== machine && other.masterIds.length > 0);
-  return hasHelper && machine.encryption?.hasUnlockSecret === true
-    ? "Another machine can unlock it."
-    : "It needs the backup key.";
 }

@@ -5,8 +5,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { useState, type ReactNode } from "react";
 import form from "../actions/form.module.css";
 import { FormDialog } from "../parts/form-dialog.tsx";
-import { resumeWarning } from "./target-dialog.tsx";
-import { placeText, retentionText } from "./target-words.ts";
+import { isBucket, placeText, retentionText } from "./target-words.ts";
 import { offsite, offsiteProblemOf } from "./use-offsite.ts";
 
 interface ConfirmProps {
@@ -16,7 +15,7 @@ interface ConfirmProps {
 
 /** Starts the verification of a sample or of all data. `storedBytes` is the size of the target, if it is known. */
 export function VerifyDialog({
-  settings: { name },
+  settings: { name, location },
   storedBytes,
   onClose,
 }: ConfirmProps & { readonly storedBytes: bigint | undefined }): ReactNode {
@@ -46,7 +45,13 @@ export function VerifyDialog({
       <fieldset className={form["group"]}>
         <legend>How much to read</legend>
         {choice(JobKind.VERIFY, "A sample.", "This also checks that nothing is missing.")}
-        {choice(JobKind.VERIFY_FULL, "All data.", `This downloads ${size}, for which an S3 provider may charge you.`)}
+        {choice(
+          JobKind.VERIFY_FULL,
+          "All data.",
+          isBucket(location)
+            ? `This downloads ${size}, for which your S3 provider may charge you.`
+            : `This reads ${size}.`,
+        )}
       </fieldset>
     </FormDialog>
   );
@@ -79,24 +84,6 @@ export function PruneDialog({
           verb: "Delete snapshot",
         };
   return <FormDialog {...words} isDangerous explain={offsiteProblemOf} save={save} onClose={onClose} />;
-}
-
-/** Resumes a target that a restore has suspended. */
-export function ResumeDialog({ settings, onClose }: ConfirmProps): ReactNode {
-  const save = async () => {
-    await offsite.changeTarget({ settings });
-    return `Backups to ${settings.name} were resumed`;
-  };
-  return (
-    <FormDialog
-      title={`Resume the backups to ${settings.name}?`}
-      text={`The backups to ${placeText(settings)} were suspended when the cluster was restored. ${resumeWarning}`}
-      verb="Resume"
-      explain={offsiteProblemOf}
-      save={save}
-      onClose={onClose}
-    />
-  );
 }
 
 /** Removes a target, and returns to the list of targets. */

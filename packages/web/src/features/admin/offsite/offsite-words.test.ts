@@ -5,7 +5,7 @@ import { JobSchema, TargetSchema } from "@holdfast/proto/offsite/v1/offsite";
 import { expect, test } from "vitest";
 import { outcomeOf, progressOf } from "./job-words.ts";
 import { credentialsOf, draftOf, settingsOf } from "./target-draft.ts";
-import { scheduleText, targetVerdict } from "./target-words.ts";
+import { scheduleText, snapshotListNote, targetVerdict } from "./target-words.ts";
 
 const contents = { snapshots: [{ snapshotId: "a", createdAtMs: 1n }] };
 
@@ -22,6 +22,13 @@ test.for<[string, MessageInitShape<typeof TargetSchema>, string]>([
   ["a damaged snapshot", { status: { contents, damagedSnapshotIds: ["a"] } }, "crit"],
 ])("a target with %s has the right tone", ([, target, tone]) => {
   expect(targetVerdict(create(TargetSchema, target), 2).tone).toBe(tone);
+});
+
+test("a restored cluster does not claim that its target has no snapshots", () => {
+  const target = create(TargetSchema, { isSuspended: true, status: { contents: {} } });
+  expect(targetVerdict(target, 2).text).not.toContain("snapshot");
+  expect(snapshotListNote(target.status, true)).toContain("may be missing");
+  expect(snapshotListNote(target.status, false)).toBe("This target has no snapshots yet.");
 });
 
 test("a job that succeeded has a warning if it left anything out", () => {

@@ -11,7 +11,7 @@ import { Shape } from "../parts/state-mark.tsx";
 import { BrowseDialog } from "./browse-dialog.tsx";
 import { PruneDialog } from "./confirm-dialogs.tsx";
 import styles from "./offsite.module.css";
-import { snapshotVerdict, type Verdict } from "./target-words.ts";
+import { snapshotListNote, snapshotVerdict, type Verdict } from "./target-words.ts";
 import { useStartJob } from "./use-offsite.ts";
 
 const rowsAtFirst = 10;
@@ -28,16 +28,19 @@ interface SnapshotsProps {
   readonly settings: TargetSettings;
   readonly status: TargetStatus | undefined;
   readonly isWritable: boolean;
+  /** Whether the stored list may date from before the cluster was restored. */
+  readonly isSuspended: boolean;
 }
 
 /** Lists a target's snapshots, and offers to restore files from them or to delete them. */
-export function Snapshots({ settings, status, isWritable }: SnapshotsProps): ReactNode {
+export function Snapshots({ settings, status, isWritable, isSuspended }: SnapshotsProps): ReactNode {
   const [showsAll, setShowsAll] = useState(false);
   const [dialog, show] = useState<ReactNode>();
   const onClose = () => show(undefined);
   const refresh = useStartJob(settings.name);
   const rows = rowsOf(status);
   const contents = status?.contents;
+  const note = snapshotListNote(status, isSuspended);
   const action = (verb: string, { label }: Row, content: ReactNode) => (
     <button
       type="button"
@@ -76,13 +79,8 @@ export function Snapshots({ settings, status, isWritable }: SnapshotsProps): Rea
         </Actions>
       }
     >
-      {rows.length === 0 ? (
-        <p className={pages["small"]}>
-          {contents === undefined ? "The snapshots have not been listed yet." : "This target has no snapshots yet."}
-        </p>
-      ) : (
-        <SnapshotTable rows={showsAll ? rows : rows.slice(0, rowsAtFirst)} actionsOf={actionsOf} />
-      )}
+      {note !== undefined && <p className={pages["small"]}>{note}</p>}
+      {rows.length > 0 && <SnapshotTable rows={showsAll ? rows : rows.slice(0, rowsAtFirst)} actionsOf={actionsOf} />}
       {rows.length > rowsAtFirst && (
         <button type="button" className={parts["textButton"]} onClick={() => setShowsAll(!showsAll)}>
           {showsAll ? "Show fewer snapshots" : `Show ${rows.length - rowsAtFirst} more`}

@@ -1,5 +1,5 @@
 import { minuteMs } from "@holdfast/base";
-import type { TargetSettings } from "@holdfast/proto/offsite/v1/model";
+import { JobKind, type TargetSettings } from "@holdfast/proto/offsite/v1/model";
 import type { Target } from "@holdfast/proto/offsite/v1/offsite";
 import { useNavigate } from "@tanstack/react-router";
 import { useState, type ChangeEvent, type ReactNode } from "react";
@@ -129,7 +129,7 @@ export function EditTargetDialog({ target, settings, onClose }: EditTargetDialog
   const fields = useDraft(settings);
   const { draft } = fields;
   const save = async () => {
-    await offsite.changeTarget({ settings: settingsOf(draft), ...withCredentials(draft) }, connectionTest);
+    await saveTarget(draft, target.isSuspended);
     return `${settings.name} was saved`;
   };
   const warning = target.isSuspended ? `\nSaving also resumes the backups. ${resumeWarning}` : "";
@@ -152,8 +152,54 @@ export function EditTargetDialog({ target, settings, onClose }: EditTargetDialog
   );
 }
 
+/** Resumes a target that a restore has suspended. If its machine is gone, the administrator chooses another one. */
+export function ResumeDialog({ settings, onClose }: Omit<EditTargetDialogProps, "target">): ReactNode {
+  const gateways = useGatewayNames();
+  const isMachineGone = settings.machine !== "" && !gateways.includes(settings.machine);
+  const { draft, bind } = useDraft(isMachineGone ? { ...settings, machine: gateways[0] ?? "" } : settings);
+  const save = async () => {
+    await saveTarget(draft, true);
+    return `Backups to ${settings.name} were resumed`;
+  };
+  return (
+    <FormDialog
+      title={`Resume the backups to ${settings.name}?`}
+      text={`The backups to ${placeText(settings)} were suspended when the cluster was restored. ${resumeWarning}`}
+      verb="Resume"
+      pendingVerb="Resuming…"
+      explain={offsiteProblemOf}
+      save={save}
+      onClose={onClose}
+    >
+      {isMachineGone && (
+        <SelectField
+          label={machineLabelOf(draft)}
+          choices={gateways.map((name) => [name, name] as const)}
+          hint={`The cluster no longer has a gateway on ${settings.machine}.`}
+          {...bind("machine")}
+        />
+      )}
+    </FormDialog>
+  );
+}
+
+/** Saves a target, which also resumes it. After a restore, its list of snapshots is out of date and is read again. */
+async function saveTarget(draft: Draft, isSuspended: boolean): Promise<void> {
+  await offsite.changeTarget({ settings: settingsOf(draft), ...withCredentials(draft) }, connectionTest);
+  if (isSuspended) await offsite.startJob({ targetName: draft.name, kind: JobKind.REFRESH });
+}
+
+function useGatewayNames(): readonly string[] {
+  const { machines } = useAdmin().overview;
+  return machines.filter(({ hasGateway, machineId }) => hasGateway && machineId !== 0).map(({ name }) => name);
+}
+
+function machineLabelOf({ kind }: Draft): string {
+  return kind === "directory" ? "Machine that has the directory" : "Machine that runs the backups";
+}
+
 /** What an administrator must check before resuming a suspended target. */
-export const resumeWarning =
+const resumeWarning =
   "Resume them only if you still trust this target, and the original cluster no longer writes to it.";
 
 function withCredentials(draft: Draft) {
@@ -162,13 +208,12 @@ function withCredentials(draft: Draft) {
 }
 
 function AccessFields({ draft, bind, isNew }: FieldsProps & { readonly isNew: boolean }): ReactNode {
-  const gateways = useAdmin().overview.machines.filter(({ hasGateway, machineId }) => hasGateway && machineId !== 0);
-  const names = new Set([draft.machine, ...gateways.map(({ name }) => name)].filter((name) => name !== ""));
+  const names = new Set([draft.machine, ...useGatewayNames()].filter((name) => name !== ""));
   const machines = [...names].map((name) => [name, name] as const);
   if (draft.kind === "directory")
     return (
       <SelectField
-        label="Machine that has the directory"
+        label={machineLabelOf(draft)}
         choices={isNew || draft.machine === "" ? [["", "The machine that serves this page"], ...machines] : machines}
         hint="Only machines with a gateway can run backups."
         {...bind("machine")}
@@ -187,7 +232,7 @@ function AccessFields({ draft, bind, isNew }: FieldsProps & { readonly isNew: bo
       />
       <Field label="Region" placeholder="Optional" {...verbatim} {...bind("region")} />
       <SelectField
-        label="Machine that runs the backups"
+        label={machineLabelOf(draft)}
         choices={[["", "Any machine with a gateway"], ...machines]}
         {...bind("machine")}
       />

@@ -13,12 +13,12 @@ import { PageProblems } from "../overview/needs-attention.tsx";
 import { Actions, AdminSheet, Section } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { notKnown, Properties } from "../parts/properties.tsx";
-import { PruneDialog, RemoveDialog, ResumeDialog, VerifyDialog } from "./confirm-dialogs.tsx";
+import { PruneDialog, RemoveDialog, VerifyDialog } from "./confirm-dialogs.tsx";
 import { jobsOfTarget, verificationText } from "./job-words.ts";
 import { EndedJobs, OpenJobs } from "./jobs.tsx";
 import styles from "./offsite.module.css";
 import { Snapshots } from "./snapshots.tsx";
-import { EditTargetDialog } from "./target-dialog.tsx";
+import { EditTargetDialog, ResumeDialog } from "./target-dialog.tsx";
 import { BackUpButton, TargetVerdict } from "./target-summary.tsx";
 import { placeText, retentionText, scheduleText } from "./target-words.ts";
 import { offsiteProblemOf, useOffsite } from "./use-offsite.ts";
@@ -77,7 +77,7 @@ function TargetView({ target, jobs }: { readonly target: Target; readonly jobs: 
       <OpenJobs jobs={jobs} />
       <PageProblems matches={({ kind, subject }) => kind.startsWith("offsite_") && subject === name} />
       <EndedJobs jobs={jobs} />
-      <Snapshots settings={settings} status={target.status} isWritable={isWritable} />
+      <Snapshots settings={settings} status={target.status} isWritable={isWritable} isSuspended={target.isSuspended} />
       <Details settings={settings} status={target.status} />
       {dialog}
     </>

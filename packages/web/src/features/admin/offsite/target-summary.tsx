@@ -2,9 +2,9 @@
 import { JobKind } from "@holdfast/proto/offsite/v1/model";
 import type { Job, Target } from "@holdfast/proto/offsite/v1/offsite";
 import type { ReactNode } from "react";
+import { formatDay, formatTimeOfDay } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
 import { Button } from "../../../ui/button.tsx";
-import { momentText } from "../model/state-words.ts";
 import pages from "../parts/pages.module.css";
 import { Shape } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
@@ -21,7 +21,7 @@ export function TargetVerdict({ target }: { readonly target: Target }): ReactNod
     <p className={pages["verdict"]} data-testid="verdict">
       <Shape tone={isStale ? "unknown" : tone} size={14} />
       {text}
-      {nextAtMs > nowMs() && ` Next backup: ${momentText(nextAtMs, nowMs())}.`}
+      {nextAtMs > nowMs() && ` Next backup: ${formatDay(nextAtMs)}, ${formatTimeOfDay(nextAtMs)}.`}
     </p>
   );
 }

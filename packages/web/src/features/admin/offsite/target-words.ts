@@ -69,6 +69,15 @@ export function snapshotVerdict(
   return missingChunkCount > 0n ? { tone: "warn", text: "incomplete" } : { tone: "ok", text: "complete" };
 }
 
+/** Explains why the list of snapshots is empty or incomplete. A restored cluster knows only the list in its snapshot. */
+export function snapshotListNote(status: TargetStatus | undefined, isSuspended: boolean): string | undefined {
+  if (isSuspended)
+    return "The cluster was restored, so the newest snapshots may be missing here. To see them, select Refresh the list.";
+  if (status?.contents === undefined) return "The snapshots have not been listed yet.";
+  const { snapshots, unreadableSnapshotIds } = status.contents;
+  return snapshots.length + unreadableSnapshotIds.length === 0 ? "This target has no snapshots yet." : undefined;
+}
+
 /** Says whether a target protects the cluster's files. The tone is "ok" only if it has a recent, complete snapshot. */
 export function targetVerdict({ status, isReadOnly, isSuspended, isOverdue }: Target, nowMs: number): Verdict {
   if (isReadOnly)
@@ -79,10 +88,10 @@ export function targetVerdict({ status, isReadOnly, isSuspended, isOverdue }: Ta
   const newest = status?.contents?.snapshots.find(({ isForeign }) => !isForeign);
   const last =
     newest === undefined
-      ? "This cluster has no snapshot here yet."
+      ? "This cluster has not created a snapshot here yet."
       : `Last backup: ${momentText(Number(newest.createdAtMs), nowMs)}.`;
   const warn = (lead: string): Verdict => ({ tone: "warn", text: `${lead} ${last}` });
-  if (isSuspended) return warn("Backups have been suspended since the cluster was restored.");
+  if (isSuspended) return { tone: "warn", text: "Backups have been suspended since the cluster was restored." };
   if ((status?.failure ?? "") !== "") return warn("The last attempt failed.");
   if (isOverdue) return warn("The backup is overdue.");
   if (newest === undefined) return { tone: "unknown", text: last };
