@@ -6,8 +6,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { expect, it, onTestFinished } from "vitest";
 import { ordinaryLargeFiles, panorama, type LargeFile } from "../../../packages/previews/src/testing/large-files.ts";
+import { CommandLine } from "./command-line.ts";
 import { type EdgeClient, signIn, signInAsNewUser } from "./edge-client.ts";
-import { smallestCluster, startLocalCluster } from "./local-cluster.ts";
+import { smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 import { canLimitMemory, createMemoryGroup } from "./memory-group.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -144,5 +145,45 @@ it.skipIf(!canLimitMemory)(
       expect(await group.killCount()).toBe(0);
       expect(await cluster.stop()).toBe(0);
     }
+  },
+);
+
+/** Backs up the cluster to a folder, verifies the backup, and restores the administrator's large file from it. */
+async function runOffsiteJobs({ origin, token }: EdgeClient, folder: string): Promise<void> {
+  const run = async (line: string): Promise<string> => {
+    const environment = { HOLDFAST_SERVER: origin, HOLDFAST_TOKEN: token };
+    const { code, stdout, stderr } = await new CommandLine(folder).run(["admin", ...line.split(" ")], { environment });
+    expect(code, `${line}: ${stderr}`).toBe(0);
+    return String(stdout);
+  };
+  await run(`offsite add usb ${folder}/backup --every off`);
+  await run("offsite run usb");
+  await run("offsite verify usb --full");
+  await run(`offsite restore usb ${testUser.email} /large.bin`);
+  // A job whose process is killed is repeated, so its command still succeeds.
+  expect(await run("events --kind failure")).not.toContain("was interrupted");
+}
+
+it.skipIf(!canLimitMemory)(
+  "with 512 MiB, off-site jobs finish during transfers, sign-ins and previews, and the kernel kills nothing",
+  { timeout: timeoutMs },
+  async () => {
+    const [large, huge] = [randomBytes(125_000_000), await panorama()];
+    const folder = await mkdtemp(path.join(tmpdir(), "holdfast-memory-"));
+    onTestFinished(() => rm(folder, { recursive: true, force: true }));
+    await using group = await createMemoryGroup(512 * mebibyte);
+    const cluster = await startLocalCluster({ wrapper: group.wrapper });
+    await using cleanup = new AsyncDisposableStack();
+    cleanup.defer(() => cluster.destroy());
+
+    const admin = await signIn(cluster.origin);
+    await store(admin, "large.bin", large);
+    const users = await Promise.all(Array.from({ length: 4 }, () => signInAsNewUser(admin)));
+    const tasks = users.flatMap((user) => [() => uploadAndDownload(user, large), () => signInAgain(user)]);
+    // This worker takes all the memory that it can get. The random suffix keeps its failure from being cached.
+    const previewHuge = async () =>
+      preview(admin, await store(admin, "panorama.jpg", Buffer.concat([huge, randomBytes(8)])), "thumbnail");
+    await underLoad([...tasks, previewHuge], runOffsiteJobs(admin, folder));
+    expect(await group.killCount()).toBe(0);
   },
 );
