@@ -139,7 +139,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const emails = new NotificationEmails({ ...deps, ...signIn, gatewayName, pageUrl, signal: stopping.signal });
   feed.listen((message) => emails.onChange(message));
   feed.start();
-  const offsite = new Offsite({ ...deps, feed, encryptor, signal: stopping.signal });
+  const offsite = new Offsite({ ...deps, feed, encryptor, s3Keys: signIn.s3Keys, signal: stopping.signal });
   const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
   const secrets = [
     signIn.linkSecrets,

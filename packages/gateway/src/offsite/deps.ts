@@ -1,6 +1,7 @@
 import type { Logger } from "@holdfast/observability";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { Encryptor } from "../auth/encryptor.ts";
+import type { S3Keys } from "../auth/s3-keys.ts";
 import type { Masters } from "../fs/ports.ts";
 import type { OffsiteWorker } from "./job-order.ts";
 
@@ -8,6 +9,7 @@ import type { OffsiteWorker } from "./job-order.ts";
 export interface OffsiteDeps {
   readonly masters: Masters;
   readonly encryptor: Encryptor;
+  readonly s3Keys: Pick<S3Keys, "find">;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;

@@ -43,6 +43,7 @@ async function start() {
   return {
     ...simulated,
     api,
+    caller,
     files,
     trimmedIds,
     target: offsite.targetAt(location),
@@ -200,6 +201,17 @@ test("a gateway that stops hands its job back, and the next gateway uploads only
   cluster.restartRunner();
   expect((await untilEnded(jobId)).result?.snapshot?.uploadedBytes).toBeLessThan(600_000);
   expect(await readNewest()).toEqual(files);
+});
+
+test("a bucket of the cluster itself is refused as a target", async () => {
+  const { api, gateway, caller, scope, settle } = await start();
+  const request = { name: "backups", isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
+  const credentials = await settle(gateway.s3Keys.create(caller, request, scope()));
+  const refusal = "This S3 key belongs to this cluster";
+  await expect(settle(api().addTarget({ settings: { name: "own", location }, credentials }))).rejects.toThrow(refusal);
+  await expect(settle(api().changeTarget({ settings: { name: "cloud", location }, credentials }))).rejects.toThrow(
+    refusal,
+  );
 });
 
 // This test needs a minute of simulated time. The tests above also cover resuming a job.

@@ -16,6 +16,7 @@ import {
   type TargetSettings,
 } from "@holdfast/proto/offsite/v1/model";
 import type { AddTargetRequest, ChangeTargetRequest, Target } from "@holdfast/proto/offsite/v1/offsite";
+import type { RequestScope } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import type { Requester } from "../fs/requester.ts";
 import type { OffsiteDeps } from "./deps.ts";
@@ -112,6 +113,15 @@ export class Targets {
     return target;
   }
 
+  /** Refuses this cluster's own buckets. Each backup would contain the previous ones, and be lost with the cluster. */
+  async #requireOtherCluster(credentials: S3Credentials | undefined, scope: RequestScope): Promise<void> {
+    if (credentials === undefined) return;
+    if ((await this.#deps.s3Keys.find(credentials.accessKeyId, undefined, scope)) !== undefined)
+      throw invalid(
+        "This S3 key belongs to this cluster, so the backup would be lost together with your files. Use a bucket on another cluster or at a provider.",
+      );
+  }
+
   /** Has the candidate's machine test it, and waits until the masters have stored it. */
   async #connect(
     requester: Requester,
@@ -119,6 +129,7 @@ export class Targets {
   ): Promise<void> {
     const { masters, encryptor, random, clock, timers } = this.#deps;
     const { scope } = requester;
+    await this.#requireOtherCluster(secrets.credentials, scope);
     const jobId = newRequestId(random);
     const hasBackupKey = backupKey !== "";
     if (hasBackupKey) await masters.offsite.handOverKey(create(HandOverKeyRequestSchema, { jobId, backupKey }), scope);
