@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { type EdgeClient, percentile, signIn, spread, waitFor } from "@holdfast/tests-conformance";
 import type { Measurement } from "../measurement.ts";
 import { cpuMsOf, cpuMsOfEach } from "../process-tree.ts";
+import { printReport } from "../report.ts";
 import { defaultAccount, launch, localMachine, runCommandLine, thisBuild } from "../versus/holdfast.ts";
 import { makeScratchFolder, requireRoom } from "../versus/store.ts";
 import { changeFiles, listFiles, requireSameFiles, sizeOfNewFiles, writeInput } from "./input.ts";
@@ -39,8 +40,10 @@ interface Contestant {
   readonly name: string;
   create(repository: string): Promise<unknown>;
   backUp(repository: string): Promise<Cost>;
-  /** Restores into a new folder. With `isChecked`, it afterwards compares the restored files with the input. */
-  restore(repository: string, folder: string, isChecked: boolean): Promise<Cost>;
+  /** Restores into a new folder. */
+  restore(repository: string, folder: string): Promise<Cost>;
+  /** Throws unless the files that were restored into a folder match the input. */
+  check(folder: string): Promise<void>;
 }
 
 type Figures = Record<"backup" | "restore" | "update", Cost> & { readonly updateBytes: number };
@@ -52,7 +55,7 @@ const run = promisify(execFile);
 /** Measures the first backup, a full restore, a backup after 100 changed files, and users' latency during a backup. */
 export async function measureOffsite(options: OffsiteOptions): Promise<readonly Measurement[]> {
   const resticVersion = (await run("restic", ["version"])).stdout.split(" ", 2).join(" ");
-  await requireRoom(options.scale * 20e9);
+  await requireRoom(options.scale * (15e9 + options.runCount * 6e9));
   await using cleanup = new AsyncDisposableStack();
   const folder = await makeScratchFolder(cleanup);
   const input = path.join(folder, "input");
@@ -63,22 +66,32 @@ export async function measureOffsite(options: OffsiteOptions): Promise<readonly 
   const holdfast = async (...words: readonly string[]) =>
     runCommandLine(thisBuild, await signIn(httpOrigin), place, words);
   const scene: Scene = { ...options, folder, input, pid, admin: await signIn(httpOrigin), holdfast };
-  await holdfast("put", "-r", `${input}/.`, "/input");
-  await untilIdle(pid);
+  const { seconds } = await costOf(() => holdfast("put", "-r", `${input}/.`, "/input"));
+  console.log(`The cluster was filled in ${seconds.toFixed(0)} s.`);
   await copyFile(path.join(place.folder, "data/backup.key"), path.join(folder, "backup.key"));
 
   const contestants = [holdfastIn(scene), resticIn(scene, resticVersion)];
   const figures = new Map<Contestant, Figures[]>(contestants.map((each) => [each, []]));
-  let changedBytes = 0;
+  let measurements: readonly Measurement[] = [];
   for (let number = 0; number < options.runCount; number++) {
     const result = await measureRun(scene, number % 2 === 0 ? contestants : contestants.toReversed(), number);
     for (const [contestant, each] of result.figures) figures.get(contestant)?.push(each);
-    changedBytes = result.changedBytes;
+    const limitBytes = result.changedBytes + 2 * (await measureMetadataBackup(scene, number));
+    const limit = `${result.changedBytes} bytes changed; the goal for Holdfast is at most ${megabytesOf(limitBytes).toFixed(1)} MB`;
+    measurements = describeFigures(figures, limit);
+    printReport(measurements);
   }
-  await holdfast("admin", "backup", path.join(folder, "metadata.age"), "--key-file", path.join(folder, "backup.key"));
-  const metadataBytes = (await stat(path.join(folder, "metadata.age"))).size;
-  const limit = `${changedBytes} bytes changed; the goal for Holdfast is at most ${megabytesOf(changedBytes + 2 * metadataBytes).toFixed(1)} MB`;
-  return [...describeFigures(figures, limit), ...(await measureLatency(scene))];
+  // This comes last, because the users' uploads would add to Holdfast's backups but not to restic's.
+  const latency = await measureLatency(scene);
+  printReport(latency);
+  return [...measurements, ...latency];
+}
+
+/** Returns the size of a metadata backup in bytes. */
+async function measureMetadataBackup({ folder, holdfast }: Scene, number: number): Promise<number> {
+  const file = path.join(folder, `metadata-${number}.age`);
+  await holdfast("admin", "backup", file, "--key-file", path.join(folder, "backup.key"));
+  return (await stat(file)).size;
 }
 
 async function measureRun(scene: Scene, contestants: readonly Contestant[], number: number) {
@@ -97,11 +110,13 @@ async function measureRun(scene: Scene, contestants: readonly Contestant[], numb
   };
   for (const contestant of contestants) await contestant.create(repositoryOf(contestant));
   const backups = await inTurn("first backup", (contestant, repository) => contestant.backUp(repository));
-  const restores = await inTurn("restore", async (contestant, repository) => {
-    const cost = await contestant.restore(repository, path.join(folder, "restored"), number === 0);
-    await rm(path.join(folder, "restored"), { recursive: true });
-    return cost;
-  });
+  // The restored files are kept until the end, because ext4 can be much slower at creating files after many deletions.
+  const restoredOf = (repository: string): string => `${repository}-restored`;
+  const restores = await inTurn("restore", (contestant, repository) =>
+    contestant.restore(repository, restoredOf(repository)),
+  );
+  if (number === scene.runCount - 1)
+    for (const contestant of contestants) await contestant.check(restoredOf(repositoryOf(contestant)));
   const changedBytes = changeFiles(input, path.join(folder, "changed"), scale);
   await holdfast("put", "-r", `${folder}/changed/.`, "/input");
   const known = contestants.map((contestant) => listFiles(repositoryOf(contestant)));
@@ -137,7 +152,7 @@ function holdfastIn({ folder, input, pid, holdfast }: Scene): Contestant {
         () => [pid],
       ),
     // The time runs from the start of the process until the cluster serves requests and all chunks are synced to disk.
-    async restore(repository, restored, isChecked) {
+    async restore(repository, restored) {
       await using cleanup = new AsyncDisposableStack();
       const place = { folder: restored, cleanup };
       const settings = {
@@ -151,17 +166,15 @@ function holdfastIn({ folder, input, pid, holdfast }: Scene): Contestant {
         servers.push(server);
         await server.until("the end of the restore", (output) => output.includes("The restore is complete"));
       };
-      const cost = await costOf(work, () => servers.map((server) => server.pid));
-      if (!isChecked) return cost;
+      return await costOf(work, () => servers.map((server) => server.pid));
+    },
+    async check(restored) {
+      await using cleanup = new AsyncDisposableStack();
+      const place = { folder: restored, cleanup };
+      const { httpOrigin } = await launch(thisBuild, localMachine, shape, place);
       const copy = path.join(restored, "copy");
-      await runCommandLine(thisBuild, await signIn(servers[0]?.httpOrigin ?? ""), place, [
-        "get",
-        "-r",
-        "/input/.",
-        copy,
-      ]);
+      await runCommandLine(thisBuild, await signIn(httpOrigin), place, ["get", "-r", "/input/.", copy]);
       requireSameFiles(input, copy);
-      return cost;
     },
   };
 }
@@ -175,11 +188,9 @@ function resticIn({ folder, input }: Scene, name: string): Contestant {
     create: (repository) => restic(repository, "init"),
     backUp: (repository) => costOf(() => restic(repository, "backup", ".")),
     // restic does not sync the restored files, and the time for that is not added.
-    async restore(repository, restored, isChecked) {
-      const cost = await costOf(() => restic(repository, "--no-cache", "restore", "latest", "--target", restored));
-      if (isChecked) requireSameFiles(input, restored);
-      return cost;
-    },
+    restore: (repository, restored) =>
+      costOf(() => restic(repository, "--no-cache", "restore", "latest", "--target", restored)),
+    check: async (restored) => requireSameFiles(input, restored),
   };
 }
 
@@ -220,6 +231,8 @@ function describeFigures(figures: ReadonlyMap<Contestant, readonly Figures[]>, l
 async function measureLatency({ folder, pid, admin, holdfast }: Scene): Promise<readonly Measurement[]> {
   await holdfast("admin", "offsite", "add", "latency", path.join(folder, "latency"), "--every", "off");
   await untilIdle(pid);
+  // Writing back the restored files would otherwise slow down the requests that serve as the baseline.
+  await run("sync");
   // The first requests are slow until the code has been compiled.
   await timeRequests(admin, delay(3000));
   const before = await timeRequests(admin, delay(8000));
