@@ -151,7 +151,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
   --report FILE       "versus" also writes its report to this file, and updates it after each run
   --chart FILE        "versus" writes its comparison with the peers as an SVG
   --scale N           "versus" and "tracing" multiply times and sizes by this, such as 0.1 to try it out (1);
-                      "noisy-neighbour" multiplies only its times; "offsite", which needs restic and 20 GB, multiplies its input
+                      "noisy-neighbour" multiplies only its times; "offsite", which needs restic and 21 GB or more, multiplies its input
   --cold              "offsite" empties the page cache before each measurement, which needs root
   --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
                       ${attackNames.join(", ")}
