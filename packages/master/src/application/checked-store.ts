@@ -146,24 +146,34 @@ export class CheckedStore implements KeyValueStore {
   ): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const load = async (): Promise<void> => {
-      let rowCount = 0;
-      for await (const [key, value] of this.#rows(view, {}, undefined)) {
+      const found = new TableDigest();
+      let stored: Uint8Array | undefined;
+      for await (const [key, value] of view.range({})) {
         if (this.#isClosed) return;
-        rowCount += 1;
-        if (rowCount === awaitedRowsMax) {
+        if (isDigestKey(key)) {
+          stored = value;
+          continue;
+        }
+        const checksum = checksumOfRow(key, value);
+        found.change(key, undefined, checksum);
+        if (found.rowCount === awaitedRowsMax) {
           // The store counts as open from here on, so later damage must be reported through the callback.
           this.#onDamage = onDamage;
           resolve();
         }
         const written = this.#writtenWhileLoading;
         const isOutdated = written !== undefined && written.size > 0 && written.has(keyText(key));
-        if (!isOutdated && !isDigestKey(key)) this.#checksums.set(key, checksumOfRow(key, value));
+        if (!isOutdated) this.#checksums.set(key, checksum);
       }
+      requireDigest(found, stored);
       this.#writtenWhileLoading = undefined;
     };
     // A failure that occurs after the store has opened is still noticed, because either `onDamage` has been called or
     // the next read fails in the same way.
     this.#loading = load()
+      .catch((error: unknown) => {
+        throw this.#translate(error);
+      })
       .finally(() => view.close())
       .then(resolve, reject);
     return promise;
@@ -217,8 +227,9 @@ export class CheckedStore implements KeyValueStore {
         const [key, value] = row;
         if (isDigestKey(key)) stored = value;
         else {
-          this.#verify(key, value, former);
-          if (isWhole) found.change(key, undefined, checksumOfRow(key, value));
+          const checksum = isWhole ? checksumOfRow(key, value) : undefined;
+          this.#verify(key, value, former, checksum);
+          if (isWhole) found.change(key, undefined, checksum);
         }
         yield row;
       }
@@ -228,11 +239,11 @@ export class CheckedStore implements KeyValueStore {
     }
   }
 
-  #verify(key: Uint8Array, value: Uint8Array | undefined, former: Set<number> | undefined): void {
+  #verify(key: Uint8Array, value: Uint8Array | undefined, former: Set<number> | undefined, computed?: number): void {
     if (this.#writtenWhileLoading !== undefined) return;
     const expected = this.#checksums.get(key);
     if (value === undefined && expected === undefined) return;
-    const checksum = checksumOfRow(key, value);
+    const checksum = computed ?? checksumOfRow(key, value);
     if (checksum === expected || former?.has(checksum) === true) return;
     const table = (key[0] ?? 0).toString(16).padStart(2, "0");
     const what = value === undefined ? "is missing" : "is damaged";

@@ -188,8 +188,12 @@ export class RecoveryTree {
    * deleted before the listing was made.
    */
   isAbsent(entryId: number): boolean {
-    if (!this.#isSameLog || this.damagedCount > 0) return false;
-    return entryId <= this.#completeThroughEntryId && !this.#recordedIds.has(entryId);
+    return this.listsAllEntries() && entryId <= this.#completeThroughEntryId && !this.#recordedIds.has(entryId);
+  }
+
+  /** Whether the records contain an intact full listing, without which no entry counts as absent. */
+  listsAllEntries(): boolean {
+    return this.#isSameLog && this.damagedCount === 0 && this.#completeThroughEntryId > 0;
   }
 
   /**

@@ -95,7 +95,8 @@ export async function recoverFiles(
     machines: listMachines(rows?.tables ?? tables),
   };
   const absentIds: number[] = [];
-  for await (const [[entryId]] of tableRange(store, entryTable)) if (tree.isAbsent(entryId)) absentIds.push(entryId);
+  if (tree.listsAllEntries())
+    for await (const [[entryId]] of tableRange(store, entryTable)) if (tree.isAbsent(entryId)) absentIds.push(entryId);
 
   const { open, applyAll } = stepRunner(state, nowMs);
   // The replay allocates new ids before it applies their events, so the id counters must be raised above the id floor

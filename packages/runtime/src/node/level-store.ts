@@ -167,6 +167,7 @@ class LevelStore implements KeyValueStore {
     await earlier;
     this.#mustBeOpen();
     const iterator = this.#level.iterator({
+      highWaterMarkBytes: pageBytesMax,
       ...(range.start === undefined ? {} : { gte: asBuffer(range.start) }),
       ...(range.end === undefined ? {} : { lt: asBuffer(range.end) }),
       ...(range.isReversed === true ? { reverse: true } : {}),
@@ -260,6 +261,8 @@ async function approximateBytes(level: Level<Buffer, Buffer>): Promise<number> {
 
 /** The maximum number of entries that are read from LevelDB in one call. */
 const pageEntriesMax = 256;
+/** A page also ends after this many bytes. With the default of 16 KiB, it would hold only a few inline files. */
+const pageBytesMax = 256 * 1024;
 
 function asPlain(value: Buffer | undefined): Uint8Array | undefined {
   return value === undefined ? undefined : plainBytes(value);
