@@ -47,6 +47,17 @@ export function plainBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
+/** Smaller arrays are cheap to collect, and may share their memory with other arrays in Node's buffer pool. */
+const freedBytesMin = 128 * 1024;
+
+/**
+ * Frees the memory of a large array immediately, which also empties all other views of that memory. If a transfer left
+ * its arrays to the garbage collector, they would trigger a full collection several times a second.
+ */
+export function freeBytes(bytes: Uint8Array): void {
+  if (bytes.length >= freedBytesMin) (bytes.buffer as ArrayBuffer).transfer(0);
+}
+
 /** Concatenates like `concatBytes`, but returns a single part without copying it. */
 export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
   const [first] = parts;

@@ -32,7 +32,7 @@ export { bucketCount, decodeBucketDigests, encodeBucketDigests } from "./bucket-
 export { ByteReader } from "./byte-reader.ts";
 export { ByteWriter } from "./byte-writer.ts";
 export { mebibyte } from "./byte-units.ts";
-export { compareBytes, concatBytes, equalBytes, fromHex, joinBytes, plainBytes, toHex } from "./bytes.ts";
+export { compareBytes, concatBytes, equalBytes, freeBytes, fromHex, joinBytes, plainBytes, toHex } from "./bytes.ts";
 export {
   accountClient,
   anonymousClient,

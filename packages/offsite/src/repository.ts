@@ -55,7 +55,8 @@ export interface Repository {
   /**
    * Reads chunks in the order in which the target stores them, about 32 MiB ahead of the caller. Every element of
    * `chunks` gets one result. A missing or damaged chunk does not end the stream, but an unreachable target does. The
-   * list is held in memory, so pass millions of chunks in batches.
+   * list is held in memory, so pass millions of chunks in batches. Each result has its own memory, which the caller
+   * may free.
    */
   readChunks<Chunk extends ChunkIdentity>(chunks: Iterable<Chunk>): AsyncGenerator<ChunkResult<Chunk>>;
   /** Reads and verifies one chunk. Throws `dataLoss` if it is missing or damaged. */

@@ -57,7 +57,7 @@ export interface Target {
   put(name: string, parts: readonly Uint8Array[], options?: TransferOptions): Promise<void>;
   /**
    * Reads a file or a range of it. The result is shorter than the range if the file ends earlier, and undefined if the
-   * file does not exist. Throws `dataLoss` if the medium cannot read these bytes.
+   * file does not exist. The caller may free its memory. Throws `dataLoss` if the medium cannot read these bytes.
    */
   get(name: string, options?: TransferOptions & { readonly range?: ByteRange }): Promise<Uint8Array | undefined>;
   /** Lists all files below a top-level folder such as "objects", in any order. */

@@ -1,4 +1,4 @@
-import { HoldfastError, mebibyte, must } from "@holdfast/base";
+import { freeBytes, HoldfastError, mebibyte, must } from "@holdfast/base";
 import type { ChunkCopy, StoredObject } from "../chunk-index/chunk-index.ts";
 import { objectName } from "../format/names.ts";
 import { decryptChunk } from "../format/object.ts";
@@ -37,6 +37,7 @@ export async function* readCopies(
       const content = typeof bytes === "string" ? bytes : decryptChunk(fileKey, inventory.index.chunkIdOf(copy), bytes);
       yield { copy, content: content ?? "damaged" };
     }
+    for (const bytes of stored) if (typeof bytes !== "string") freeBytes(bytes);
   }
 }
 
@@ -101,9 +102,11 @@ export async function* readChunks<Chunk extends ChunkIdentity>(
     const copies = Array.from(byEntry.values(), ({ copy }) => copy);
     for await (const { copy, content } of readCopies(context, copies)) {
       inventory.isStale ||= content === "missing";
-      for (const request of byEntry.get(copy.entry)?.requests ?? []) {
-        if (typeof content !== "string") yield { chunk: request.chunk, bytes: content };
-        else requests.push({ ...request, failures: [{ copy, reason: content }, ...request.failures] });
+      const answered = byEntry.get(copy.entry)?.requests ?? [];
+      for (const request of answered) {
+        if (typeof content === "string")
+          requests.push({ ...request, failures: [{ copy, reason: content }, ...request.failures] });
+        else yield { chunk: request.chunk, bytes: request === answered.at(-1) ? content : content.slice() };
       }
     }
   }

@@ -1,5 +1,14 @@
 import { randomBytes } from "node:crypto";
-import { concatBytes, encodeUtf8, equalBytes, HoldfastError, mebibyte, minuteMs, must } from "@holdfast/base";
+import {
+  concatBytes,
+  encodeUtf8,
+  equalBytes,
+  freeBytes,
+  HoldfastError,
+  mebibyte,
+  minuteMs,
+  must,
+} from "@holdfast/base";
 import { expect, inject, test } from "vitest";
 import { MemoryTarget } from "../testing/memory-target.ts";
 import {
@@ -35,6 +44,18 @@ test("a second run uploads only the new chunks, the metadata and 16 bytes for ea
   expect(target.storedBytes - before).toBeLessThan(3000 + second.metadataBytes * 0.6 + 303 * 16 + 1000);
   expect(await restoreAll(target)).toEqual([first.id, second.id]);
   expect(namesIn(target, "runs")).toEqual([]);
+});
+
+test("a caller can free each chunk that it has read, even if another chunk has the same content", async () => {
+  const { repository } = await createInMemory();
+  const chunks = [...randomChunks(1, 200_000), chunkOf(new Uint8Array(200_000))];
+  await backUp(repository, chunks);
+  const matches: boolean[] = [];
+  for await (const { chunk, bytes = new Uint8Array() } of repository.readChunks([...chunks, ...chunks])) {
+    matches.push(equalBytes(bytes, chunk.bytes));
+    freeBytes(bytes);
+  }
+  expect(matches).toEqual([true, true, true, true]);
 });
 
 test("compressible chunks are compressed, and metadata of several parts is returned in order", async () => {

@@ -2,6 +2,7 @@ import { crc32 } from "node:zlib";
 import {
   backOffMs,
   errorMessageOf,
+  freeBytes,
   handledElsewhere,
   HoldfastError,
   isHoldfastError,
@@ -91,10 +92,10 @@ export class ChunkCopier {
         for await (const { chunk, bytes, error } of (await openRepository()).readChunks(batch)) {
           if (bytes === undefined) note(error.message);
           else {
-            writingBytes += bytes.length;
+            writingBytes += chunk.lengthBytes;
             // A failed write stays in the set, so that the next wait throws its error.
             const write: Promise<void> = this.#store(chunk, bytes).then((failure) => {
-              writingBytes -= bytes.length;
+              writingBytes -= chunk.lengthBytes;
               writes.delete(write);
               note(failure);
             });
@@ -136,7 +137,7 @@ export class ChunkCopier {
       try {
         const nodeIds = await this.#send(chunk, bytes, failedNodeIds);
         this.trouble = "";
-        this.copiedBytes += bytes.length;
+        this.copiedBytes += chunk.lengthBytes;
         const { chunkId, generation, lengthBytes } = chunk;
         this.#unconfirmed.push({ chunkId: Number(chunkId), generation, lengthBytes, nodeIds });
         this.#unconfirmedBytes += lengthBytes;
@@ -177,6 +178,8 @@ export class ChunkCopier {
       { places, writeCopiesMin: 1, isFannedOut: isWorthFanningOut(pieces, chunkSizeBytes) },
       { requestId: toHex(random.bytes(16)), signal },
     );
+    // After a failure, a disk or a connection may still be reading the bytes.
+    if (confirmedNodeIds.length === places.length && failedNodeIds.size === 0) freeBytes(bytes);
     if (confirmedNodeIds.length > 0) return confirmedNodeIds;
     // The nodes after a failed node in the chain are reported as failed too, so only the first is at fault.
     const nodeId = places.find((place) => failures.has(place.nodeId))?.nodeId ?? 0;

@@ -21,6 +21,11 @@ class Scene {
   confirmedAtEnd: readonly number[] | undefined;
   snapshotIds = ["snapshot"];
   stepCount = 0;
+  chunkIds = chunkIds;
+  /** The contents that the backup has provided. */
+  readonly provided: Uint8Array[] = [];
+  /** Only the first of these nodes answers. */
+  nodeIds = [1];
   /** Runs before and after each call to the leader, the node or the backup, and may throw. */
   onStep = (): void => undefined;
 
@@ -56,11 +61,11 @@ class Scene {
       return { progress: create(ClusterRestoreProgressSchema, { snapshotId: "snapshot", isEnded }) };
     },
     listMissingChunks: () => ({
-      chunks: chunkIds
+      chunks: this.chunkIds
         .filter((id) => !this.confirmed.has(id))
         .map((id) => create(MissingChunkSchema, { chunkId: BigInt(id), generation: 1, lengthBytes: id })),
     }),
-    placeMissingChunk: () => ({ places: [{ nodeId: 1, address: "node:1" }] }),
+    placeMissingChunk: () => ({ places: this.nodeIds.map((nodeId) => ({ nodeId, address: "node:1" })) }),
     confirmRestoredChunks: ({ chunks }: ConfirmRestoredChunksRequest) =>
       chunks.forEach(({ chunkId }) => this.confirmed.add(Number(chunkId))),
     endRestore: () => void (this.confirmedAtEnd ??= [...this.confirmed].sort((a, b) => a - b)),
@@ -75,9 +80,9 @@ class Scene {
     for (const chunk of chunks) {
       const id = chunk.lengthBytes;
       const error = new HoldfastError("dataLoss", "The object is damaged.");
-      yield await this.#step(() =>
-        this.damaged.has(id) ? { chunk, error } : { chunk, bytes: new Uint8Array(id).fill(id) },
-      );
+      const bytes = new Uint8Array(id).fill(id);
+      this.provided.push(bytes);
+      yield await this.#step(() => (this.damaged.has(id) ? { chunk, error } : { chunk, bytes }));
     }
   }
 
@@ -104,6 +109,19 @@ test("a restore completes whichever call to the leader, the node or the backup f
     expect(Object.fromEntries(scene.stored)).toEqual({ 1: [1], 2: [2, 2], 3: [3, 3, 3] });
   }
 });
+
+test.each([
+  { nodeIds: [1], leftBytes: 0 },
+  { nodeIds: [1, 2], leftBytes: 200_000 },
+])(
+  "a large chunk's memory is freed only if all of the nodes $nodeIds have stored it",
+  async ({ nodeIds, leftBytes }) => {
+    const scene = Object.assign(new Scene(), { nodeIds, chunkIds: [200_000] });
+    await scene.run();
+    expect(scene.stored.get(200_000)).toHaveLength(200_000);
+    expect(scene.provided.map(({ length }) => length)).toEqual([leftBytes]);
+  },
+);
 
 test("a damaged chunk is reported, and all other chunks are restored", async () => {
   const scene = new Scene();
