@@ -120,7 +120,7 @@ function* checkUnlocking(machine: Machine, machines: readonly Machine[]): Genera
     subject,
     title: `No other machine can unlock ${subject}`,
     cause: `${hasHelper ? "The masters do not have its unlock secret" : "No other machine has a master"}, so it stays locked after a reboot.`,
-    action: `After a reboot, run this command on ${subject}, and enter the backup key:`,
+    action: `${hasHelper ? "If the machine was stolen, remove it from the cluster. Otherwise, after" : "After"} a reboot, run this command on ${subject}, and enter the backup key:`,
     command: "holdfast unlock",
     helpPage,
   };

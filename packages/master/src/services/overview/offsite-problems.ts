@@ -145,7 +145,8 @@ function* checkLocation(
   view: OffsiteView,
 ): Generator<Finding> {
   const { contents, pruning } = status;
-  if (contents?.isOnDataDisk === true)
+  // After a restore, the stored status describes the disks of the lost machines.
+  if (contents?.isOnDataDisk === true && !isSuspended)
     yield {
       kind: "offsite_same_disk",
       severity: "warning",

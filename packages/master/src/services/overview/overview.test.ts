@@ -232,12 +232,13 @@ it("reports a cluster that is on one disk, and the space that its replicas use",
       masters: [{ role: "leader", fileSystemId: "a" }],
       nodes: fileSystemIds.map((fileSystemId) => ({ disks: [{ fileSystemId }] })),
     });
-    return findProblems({ ...view, status, machines: view.machines.slice(0, 1) });
+    const offsite = { targets: [], runningNames: [], recipient: "", nowMs: 0 };
+    return findProblems({ ...view, status, offsite, machines: view.machines.slice(0, 1) });
   };
   expect(withNodesOn("a", "a", "a", "a")).toMatchObject([
     { kind: "one_disk", severity: "notice", cause: expect.stringContaining("3 times their size") },
   ]);
-  expect(withNodesOn("a", "b")).toEqual([]);
+  expect(withNodesOn("a", "b")).toMatchObject([{ kind: "offsite_none" }]);
 });
 
 it("suggests fsck when chunks are missing, and asks to bring back only nodes that are offline", () => {

@@ -17,15 +17,18 @@ import { checkRestore } from "./restore-problems.ts";
  * docs/administration/monitor-the-cluster.md lists their kinds.
  */
 export function findProblems(view: OverviewInput, suspension?: Suspension): Problem[] {
+  const singleDisk = [...checkSingleDisk(view)];
+  // The notice about a single disk already recommends an off-site backup.
+  const offsite = checkOffsite(view.offsite).filter(({ kind }) => kind !== "offsite_none" || singleDisk.length === 0);
   return [
     ...checkPendingReports(view),
     ...checkRestore(view),
     ...checkReplicas(view),
     ...checkRollback(view),
-    ...checkSingleDisk(view),
+    ...singleDisk,
     ...checkBackupsEnabled(view),
     ...checkLostBackupKey(view),
-    ...checkOffsite(view.offsite),
+    ...offsite,
     ...checkMachines(view),
     ...checkEncryption(view),
     ...checkSuspension(view, suspension),
