@@ -19,7 +19,9 @@ import { checkRestore } from "./restore-problems.ts";
 export function findProblems(view: OverviewInput, suspension?: Suspension): Problem[] {
   const singleDisk = [...checkSingleDisk(view)];
   // The notice about a single disk already recommends an off-site backup.
-  const offsite = checkOffsite(view.offsite).filter(({ kind }) => kind !== "offsite_none" || singleDisk.length === 0);
+  const offsite = [...checkOffsite(view.offsite)].filter(
+    ({ kind }) => kind !== "offsite_none" || singleDisk.length === 0,
+  );
   return [
     ...checkPendingReports(view),
     ...checkRestore(view),
