@@ -99,7 +99,7 @@ async function confirmAll({ security }: EdgeClient): Promise<void> {
 }
 
 /**
- * Runs `work` while a user creates, replaces and permanently deletes files, one at a time. Returns each state that these
+ * Runs `work` while a user creates, replaces, trashes and purges files, one at a time. Returns each state that these
  * files have had since `work` began. A snapshot must contain exactly one of these states.
  */
 async function withLoad(client: EdgeClient, work: () => Promise<unknown>) {
@@ -115,8 +115,9 @@ async function withLoad(client: EdgeClient, work: () => Promise<unknown>) {
       states.push({ ...Object.assign(state, { [name]: hash("sha256", bytes) }) });
       if (step % 5 !== 0) continue;
       await client.drive.trashEntry({ entryId, requestId: randomBytes(16).toString("hex") });
-      await client.drive.purgeEntry({ entryId, requestId: randomBytes(16).toString("hex") });
       Reflect.deleteProperty(state, name);
+      states.push({ ...state, [`${name} (${entryId} in the trash)`]: "" });
+      await client.drive.purgeEntry({ entryId, requestId: randomBytes(16).toString("hex") });
       states.push({ ...state });
     }
   })();
@@ -127,6 +128,6 @@ async function withLoad(client: EdgeClient, work: () => Promise<unknown>) {
 }
 
 function loadIn(inventory: Inventory): Record<string, string> {
-  const files = Object.entries(contentsOf(inventory)).filter(([name]) => name.startsWith(loadPrefix));
-  return Object.fromEntries(files.map(([name, sha256]) => [name.slice(loadPrefix.length), sha256]));
+  const files = Object.entries(inventory).filter(([name]) => name.startsWith(loadPrefix));
+  return Object.fromEntries(files.map(([name, { sha256 = "" }]) => [name.slice(loadPrefix.length), sha256]));
 }

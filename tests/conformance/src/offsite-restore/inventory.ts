@@ -22,8 +22,9 @@ export async function takeInventory(people: People, credentials: Credentials): P
     await addFolder(inventory, client, client.rootId, client.email);
     const { entries } = await client.drive.listTrash({});
     const { shares } = await client.share.listSharedWithMe({});
+    for (const { entryId, name, sha256 } of entries)
+      inventory[`${client.email}/${name} (${entryId} in the trash)`] = { trashedSha256: sha256 };
     inventory[`other items of ${client.email}`] = {
-      trash: entries.map(({ entryId, name, sha256 }) => ({ entryId, name, sha256 })),
       received: shares.map(({ entry }) => [entry?.entryId, entry?.name, entry?.role]),
     };
   }
