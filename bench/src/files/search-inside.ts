@@ -95,7 +95,7 @@ async function measureIndex(origin: string, emails: readonly string[], documentC
   const filledSeconds = Math.round((performance.now() - startedAtMs) / 1000);
   const metrics = await (await fetch(`${origin}/metrics`)).text();
   const sizeMegabytes = Math.round(Number(/^holdfast_search_index_bytes\S* (\S+)/m.exec(metrics)?.[1]) / 1e6);
-  const [guest, ...others] = people;
+  const [collaborator, ...others] = people;
   const measurements: Measurement[] = [
     {
       what: `search inside: first indexing of ${documentCount} documents`,
@@ -108,8 +108,10 @@ async function measureIndex(origin: string, emails: readonly string[], documentC
     await measureSearches(others, "a rare word", (count) => wordOf(20_000 + count)),
     await measureSearches(others, "two words", (count) => `${wordOf(1 + (count % 10))} ${wordOf(20 + count)}`),
     await measureSearches(others, "a phrase", (count) => `"${wordOf(1 + (count % 10))} ${wordOf(1 + (count % 7))}"`),
-    await measureSearches(guest === undefined ? [] : [guest], "any word, with shares of nine people", (count) =>
-      wordOf(1 + count ** 2),
+    await measureSearches(
+      collaborator === undefined ? [] : [collaborator],
+      "any word, with shares of nine people",
+      (count) => wordOf(1 + count ** 2),
     ),
     whileFilling,
     await measureNewDocuments(people, "with a complete index"),

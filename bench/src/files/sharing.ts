@@ -20,8 +20,8 @@ type Trial = (timed: (request: () => Promise<unknown>) => Promise<void>, round: 
 export async function measureSharing(cluster: LocalCluster, shareCount: number): Promise<readonly Measurement[]> {
   const entryCount = shareCount * entriesPerShare;
   const owner = await signIn(cluster.origin);
-  const [guest, other] = [await signInAsNewUser(owner), await signInAsNewUser(owner)];
-  const [guestId, otherId] = [await userIdOf(guest), await userIdOf(other)];
+  const [collaborator, other] = [await signInAsNewUser(owner), await signInAsNewUser(owner)];
+  const [guestId, otherId] = [await userIdOf(collaborator), await userIdOf(other)];
   const { large, small, crowded, projects } = await fill(owner, shareCount);
   const share = (entryId: bigint, granteeId: bigint) =>
     owner.share.setShares({ entryId, granteeIds: [granteeId], role: Role.EDITOR });
@@ -55,24 +55,25 @@ export async function measureSharing(cluster: LocalCluster, shareCount: number):
   const projectPath = (round: number) => `/${projectName(round % projects.length)}`;
   const own = "the owner's";
   const measurements = [
-    await compare(`a page of a folder with ${entryCount} entries`, listing(guest, large, entryCount), [
+    await compare(`a page of a folder with ${entryCount} entries`, listing(collaborator, large, entryCount), [
       own,
       listing(owner, large, entryCount),
     ]),
-    await compare(`listing a folder that is shared with ${shareCount} people`, listing(guest, crowded), [
+    await compare(`listing a folder that is shared with ${shareCount} people`, listing(collaborator, crowded), [
       own,
       listing(owner, crowded),
     ]),
     await compare(
       `a path below "Shared with me" with ${shareCount} shares`,
-      stat(guest, (round) => `/Shared with me${projectPath(round)}`),
+      stat(collaborator, (round) => `/Shared with me${projectPath(round)}`),
       [own, stat(owner, projectPath)],
     ),
-    await compare(`a page of "Shared with me" with ${shareCount} shares`, listing(guest, BigInt(sharedWithMeId)), [
-      "a folder's",
-      listing(owner, large),
-    ]),
-    await compare(`the root with ${shareCount} shares`, listing(guest, guest.rootId), [
+    await compare(
+      `a page of "Shared with me" with ${shareCount} shares`,
+      listing(collaborator, BigInt(sharedWithMeId)),
+      ["a folder's", listing(owner, large)],
+    ),
+    await compare(`the root with ${shareCount} shares`, listing(collaborator, collaborator.rootId), [
       "one without",
       listing(other, other.rootId),
     ]),

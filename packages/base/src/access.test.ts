@@ -58,3 +58,16 @@ it.each([
     );
   expect(cells.join(" ")).toBe(expected);
 });
+
+it("ranks a commenter between a viewer and an editor, although its number is the highest", () => {
+  const actions = ["read", "comment", "readHistory", "add", "edit", "change", "share", "purge"] as const;
+  const allowedWith = (...held: number[]) => {
+    const shares = held.map((role) => ({ entryId: folderId, role }));
+    const target = { entryId: 4, ancestorIds: [folderId, rootId], ownerId, isInTrash: false, shares };
+    return actions.filter((action) => judgeAccess(asAccount(8), action, target) === "allowed");
+  };
+  expect(allowedWith(roles.viewer)).toEqual(["read"]);
+  expect(allowedWith(roles.commenter, roles.viewer)).toEqual(["read", "comment"]);
+  expect(allowedWith(roles.commenter, roles.editor)).toEqual(actions.slice(0, 6));
+  expect(allowedWith(6)).toEqual([]);
+});

@@ -39,9 +39,31 @@ export interface AccountPrincipal {
 }
 
 /**
- * The values of `holdfast.model.v1.Role`. Each role includes the permissions of the lower roles, and 0 means no role.
+ * The values of `holdfast.model.v1.Role`, from the lowest role to the highest. Each role includes the permissions of
+ * the lower roles, and 0 means no role. The numbers are stored and do not follow this order, so compare roles only with
+ * `includesRole`.
  */
-export const roles = { viewer: 1, editor: 2, manager: 3, owner: 4 } as const;
+export const roles = { viewer: 1, commenter: 5, editor: 2, manager: 3, owner: 4 } as const;
+
+const rankedRoles: readonly number[] = Object.values(roles);
+
+/**
+ * Whether `role` includes every permission of `other`. An unknown role, such as one from a later release, grants
+ * nothing, just like 0.
+ */
+export function includesRole(role: number, other: number): boolean {
+  return rankedRoles.indexOf(role) >= rankedRoles.indexOf(other);
+}
+
+/** Returns the role that grants more. */
+export function higherRole<R extends number>(one: R, other: R): R {
+  return includesRole(one, other) ? one : other;
+}
+
+/** Whether a share can grant the role. Nobody becomes an owner through a share. */
+export function isGrantableRole(role: number): boolean {
+  return role !== roles.owner && rankedRoles.includes(role);
+}
 
 /** Returns the name of a role, such as "viewer", or "unknown" for a role of a later release. */
 export function roleName(role: number | undefined): string {
@@ -56,6 +78,7 @@ export const sharedWithMeName = "Shared with me";
 
 /**
  * An operation on a file or folder that requires a permission:
+ * - `comment` reads or writes the comments on a file.
  * - `readHistory` lists or reads the older versions of a file.
  * - `add` puts something into a folder.
  * - `edit` stores or pins a version of a file.
@@ -63,10 +86,11 @@ export const sharedWithMeName = "Shared with me";
  * - `share` changes the shares and links of an entry.
  * - `purge` permanently deletes an entry or one of its versions.
  */
-export type Action = "read" | "readHistory" | "add" | "edit" | "change" | "share" | "purge";
+export type Action = "read" | "comment" | "readHistory" | "add" | "edit" | "change" | "share" | "purge";
 
 const roleNeeded: Readonly<Record<Action, number>> = {
   read: roles.viewer,
+  comment: roles.commenter,
   readHistory: roles.editor,
   add: roles.editor,
   edit: roles.editor,
@@ -122,19 +146,19 @@ function judgeAccount(account: AccountPrincipal, action: Action, target: AccessT
   const role = roleOf(userId, target);
   if (role === 0 || (folderId !== 0 && !isWithin(target, folderId))) return "absent";
   if (action === "purge" && appPasswordId !== undefined) return "denied";
-  if (action !== "change" && action !== "purge") return role >= roleNeeded[action] ? "allowed" : "denied";
+  if (action !== "change" && action !== "purge") return includesRole(role, roleNeeded[action]) ? "allowed" : "denied";
   // Changing or purging an entry modifies its parent folder, so shares on the entry itself do not count.
   const { entryId } = target;
   if (entryId === folderId) return "denied";
   const shares = target.shares?.filter((share) => share.entryId !== entryId);
-  return roleOf(userId, { ownerId: target.ownerId, shares }) >= roleNeeded[action] ? "allowed" : "denied";
+  return includesRole(roleOf(userId, { ownerId: target.ownerId, shares }), roleNeeded[action]) ? "allowed" : "denied";
 }
 
 /** Returns the strongest role that an account has on an entry, or 0 if it has none. */
 export function roleOf(
   userId: number,
   { ownerId, shares = [] }: Pick<AccessTarget, "ownerId" | "shares">,
-): 0 | 1 | 2 | 3 | 4 {
+): 0 | (typeof roles)[keyof typeof roles] {
   if (userId === ownerId) return roles.owner;
   return Object.values(roles).findLast((one) => shares.some(({ role }) => role === one)) ?? 0;
 }

@@ -7,6 +7,9 @@ export {
   roleName,
   roleOf,
   roles,
+  higherRole,
+  includesRole,
+  isGrantableRole,
   sharedWithMeId,
   sharedWithMeName,
 } from "./access.ts";

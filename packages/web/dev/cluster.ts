@@ -8,7 +8,7 @@ import {
 import { createSimulatedNodes } from "../../gateway/src/testing/simulated-nodes.ts";
 import { seed } from "./seed-cluster.ts";
 
-export { guest } from "./seed-cluster.ts";
+export { collaborator } from "./seed-cluster.ts";
 /** The administrator. */
 export const seedAccount = ada;
 

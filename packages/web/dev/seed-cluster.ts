@@ -4,7 +4,7 @@ import type { HttpGateway } from "../../gateway/src/testing/http-gateway.ts";
 import { apiOf, storeFile } from "../../gateway/src/testing/calls.ts";
 
 /** An account without administrator rights. */
-export const guest = { email: "guest@example.org", password: "correct horse" } as const;
+export const collaborator = { email: "collaborator@example.org", password: "correct horse" } as const;
 
 const folders = ["Contracts", "Design", "Holidays 2026", "Invoices", "Music", "Recipes"];
 const files: readonly (readonly [name: string, sizeBytes: number])[] = [
@@ -27,7 +27,7 @@ const files: readonly (readonly [name: string, sizeBytes: number])[] = [
 
 /** Fills a cluster with a second account and sample files and folders. */
 export async function seed({ caller, gateway, process, scope }: HttpGateway): Promise<void> {
-  const account = { ...guest, isAdmin: false, phone: "", channels: [], isForced: false };
+  const account = { ...collaborator, isAdmin: false, phone: "", channels: [], isForced: false };
   await apiOf(gateway, caller, scope()).createUser(account);
   const makeFolder = (name: string, parentId = 0n) =>
     gateway.files(caller, scope()).mkdir({ parent: { id: parentId }, name }, { keepExisting: true });

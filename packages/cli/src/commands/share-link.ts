@@ -1,4 +1,4 @@
-import { counted, formatBytes, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
+import { counted, formatBytes, HoldfastError, includesRole, isLoopbackUrl, must } from "@holdfast/base";
 import type { Link, LinkVisit } from "@holdfast/proto/model/v1/link";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
@@ -215,7 +215,7 @@ async function ownLinks(session: Session): Promise<readonly Link[]> {
 async function linksOfStoppedEntries(session: Session): Promise<readonly Link[]> {
   const all: Link[] = [];
   for (const { entry } of (await withRetries(() => session.shares.listSharedWithMe({}))).shares) {
-    if (entry?.role === undefined || entry.role < Role.MANAGER) continue;
+    if (entry?.role === undefined || !includesRole(entry.role, Role.MANAGER)) continue;
     // The result of `reviewAccess` does not contain URLs, so request the links of each entry separately.
     const review = await withRetries(() => session.links.reviewAccess({ entryId: entry.entryId }));
     for (const entryId of new Set(review.links.map((link) => link.entryId)))

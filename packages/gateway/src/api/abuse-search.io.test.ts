@@ -11,15 +11,15 @@ import type { Caller } from "../fs/caller.ts";
 import { scanMark, startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
 
 let edge: SearchingGateway;
-let guest: Caller;
+let collaborator: Caller;
 let sharedId: bigint;
 let privateId: bigint;
 
 beforeAll(async () => {
   edge = await startSearchingGateway();
-  guest = await edge.addPerson("guest@example.org");
+  collaborator = await edge.addPerson("collaborator@example.org");
   [sharedId, privateId] = [await edge.mkdir("Shared"), await edge.mkdir("Private")];
-  await edge.api().setShares({ entryId: sharedId, granteeNames: [guest.email], role: Role.VIEWER });
+  await edge.api().setShares({ entryId: sharedId, granteeNames: [collaborator.email], role: Role.VIEWER });
   // With BM25 ranking, the order of these files would reveal which word is more common in the owner's other files.
   await edge.write("one.txt", "merger merger merger layoffs", sharedId);
   await edge.write("two.txt", "merger layoffs layoffs layoffs", sharedId);
@@ -35,9 +35,9 @@ async function answersFor(caller: Caller): Promise<string[]> {
   return answers;
 }
 
-test("private files do not affect the search results of a guest, a stranger or a folder-limited app password", async () => {
+test("private files do not affect the search results of a collaborator, a stranger or a folder-limited app password", async () => {
   const program = { ...edge.caller, rootEntryId: sharedId, access: { ...edge.caller.access, folderId: sharedId } };
-  const askers = [guest, program, await edge.addPerson("stranger@example.org")];
+  const askers = [collaborator, program, await edge.addPerson("stranger@example.org")];
   const all = () => Promise.all(askers.map(answersFor));
   const before = await all();
   expect(before.map(([first]) => first?.match(/\w+\.txt/g))).toEqual([
@@ -60,13 +60,13 @@ test("private files do not affect the search results of a guest, a stranger or a
 test("a file disappears from search results as soon as it leaves a share or the share is revoked", async () => {
   const entryId = await edge.write("moved.txt", "ferret", sharedId);
   const stays = await edge.write("alone.txt", "ferret", privateId);
-  await edge.api().setShares({ entryId: stays, granteeNames: [guest.email], role: Role.VIEWER });
-  expect(await edge.names("ferret", guest)).toEqual(["alone.txt", "moved.txt"]);
+  await edge.api().setShares({ entryId: stays, granteeNames: [collaborator.email], role: Role.VIEWER });
+  expect(await edge.names("ferret", collaborator)).toEqual(["alone.txt", "moved.txt"]);
   await edge.api().moveEntry({ entryId, targetParentId: privateId });
-  expect(await edge.names("ferret", guest)).toEqual(["alone.txt"]);
-  const { cursor } = await edge.search({ text: "merger", limit: 1 }, guest);
-  await edge.api().removeShare({ entryId: sharedId, granteeName: guest.email });
-  const nothing = await edge.api(guest).search({ text: "nowhere" });
+  expect(await edge.names("ferret", collaborator)).toEqual(["alone.txt"]);
+  const { cursor } = await edge.search({ text: "merger", limit: 1 }, collaborator);
+  await edge.api().removeShare({ entryId: sharedId, granteeName: collaborator.email });
+  const nothing = await edge.api(collaborator).search({ text: "nowhere" });
   for (const page of [{}, { cursor }])
-    expect(await edge.api(guest).search({ text: "merger", ...page })).toEqual(nothing);
+    expect(await edge.api(collaborator).search({ text: "merger", ...page })).toEqual(nothing);
 });

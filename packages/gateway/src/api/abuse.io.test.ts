@@ -30,8 +30,8 @@ interface Intruder {
   readonly hasFolder?: boolean;
   /** For a link visitor, the path below which all requests are sent, such as "/s/TOKEN". */
   readonly linkPath?: string;
-  /** The kinds of events that a guest may cause in the victim's shared folder. */
-  readonly guestEvents?: readonly string[];
+  /** The kinds of events that a collaborator may cause in the victim's shared folder. */
+  readonly collaboratorEvents?: readonly string[];
 }
 
 let edge: HttpGateway;
@@ -123,10 +123,12 @@ async function attack(intruder: Intruder, chosen = targets): Promise<readonly st
   const secrets = intruder.secrets ?? victim.secrets;
   const successes: string[] = [];
   let requestCount = 0;
-  // To save time, guests skip the methods that shares do not affect. Earlier tests have shown that both gateways refuse
-  // other users' calls to those methods.
-  const isGuest = intruder.guestEvents !== undefined;
-  const attacked = chosen.filter(({ permission }) => !isGuest || !/^(nobody|confirmed|administrator)/.test(permission));
+  // To save time, collaborators skip the methods that shares do not affect. Earlier tests have shown that both gateways
+  // refuse other users' calls to those methods.
+  const isCollaborator = intruder.collaboratorEvents !== undefined;
+  const attacked = chosen.filter(
+    ({ permission }) => !isCollaborator || !/^(nobody|confirmed|administrator)/.test(permission),
+  );
   for (const { name, permission, requests } of attacked) {
     const credential = await intruder.credential();
     // If only the credential decides the outcome, one request is enough.
@@ -139,7 +141,7 @@ async function attack(intruder: Intruder, chosen = targets): Promise<readonly st
     batches.splice(0);
     const answers = await Promise.all(
       (isKnown ? requests : requests.slice(-1)).flatMap((send, position, { length }) =>
-        (isGuest ? origins.slice(1) : originsFor(position, length)).map((origin) =>
+        (isCollaborator ? origins.slice(1) : originsFor(position, length)).map((origin) =>
           send({ origin: origin + linkPath, credential, ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}` }),
         ),
       ),
@@ -152,7 +154,7 @@ async function attack(intruder: Intruder, chosen = targets): Promise<readonly st
     // Anybody can make a gateway count sign-in attempts, or send a password reset link to the owner.
     const changes = batches.filter(({ actor }) => actor !== "sign-in");
     for (const event of changes.flatMap(({ events }) => events))
-      if (touches(event, intruder) && !isOfGuest(event, intruder))
+      if (touches(event, intruder) && !isOfCollaborator(event, intruder))
         successes.push(`${name} led to ${JSON.stringify(event)}`);
   }
   console.log(`${intruder.name}: ${requestCount} requests, ${successes.length} successes`);
@@ -185,12 +187,12 @@ function touches(event: object, { hasFolder = false }: Pick<Intruder, "hasFolder
 }
 
 /** Whether the attacker's share allows an event. A share never allows changes in the victim's root folder or trash. */
-function isOfGuest(event: object, { guestEvents = [] }: Intruder): boolean {
+function isOfCollaborator(event: object, { collaboratorEvents = [] }: Intruder): boolean {
   const outsideIds = victim.entryIds.slice(-2).map(Number);
   const isOutside = Object.entries(event).some(
     ([name, id]) => /(entry|parent)Id$/i.test(name) && outsideIds.includes(id),
   );
-  return "kind" in event && guestEvents.includes(String(event.kind)) && !isOutside;
+  return "kind" in event && collaboratorEvents.includes(String(event.kind)) && !isOutside;
 }
 
 const asNobody = (name: string, credential: string | undefined): Intruder => ({
@@ -290,7 +292,7 @@ test("other users can neither see nor break a lock, and editors cannot bypass it
     ...other,
     name: "an editor",
     secrets: [],
-    guestEvents: ["starChanged", "fileOpened", "shareHidden"],
+    collaboratorEvents: ["starChanged", "fileOpened", "shareHidden"],
   };
   const writing = targets.filter(({ permission, isAboutThings }) => isAboutThings && permission === "write");
   expect(await attack(editor, writing)).toEqual([]);
@@ -299,12 +301,12 @@ test("other users can neither see nor break a lock, and editors cannot bypass it
 });
 
 test(
-  "guests cannot exceed their role, and lose all access when their share is removed",
+  "collaborators cannot exceed their role, and lose all access when their share is removed",
   { timeout: 360_000 },
   async () => {
     const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
     const entryId = must(victim.entryIds[0], "the victim has a folder");
-    const guest = { credential: async () => signIn(mallory), isSomebody: true };
+    const collaborator = { credential: async () => signIn(mallory), isSomebody: true };
     const secrets = [...victim.secrets.slice(2), "canary in the trash", "canary by link"];
     const ofViewers = ["starChanged", "fileOpened", "shareHidden"];
     const ofEditors = ["folderCreated", "fileCreated", "versionCommitted", "versionResaved", "uploadStarted"];
@@ -312,17 +314,17 @@ test(
       ["a viewer", Role.VIEWER, ofViewers],
       ["an editor", Role.EDITOR, [...ofViewers, ...ofEditors, "entryMoved", "entryTrashed", "entryRestored"]],
     ] as const;
-    for (const [name, role, guestEvents] of roles) {
+    for (const [name, role, collaboratorEvents] of roles) {
       await api().setShares({ entryId, granteeNames: [mallory.email], role });
-      expect.soft(await attack({ ...guest, name, secrets, guestEvents })).toEqual([]);
+      expect.soft(await attack({ ...collaborator, name, secrets, collaboratorEvents })).toEqual([]);
     }
     await api().removeShare({ entryId, granteeName: mallory.email });
-    // The guests have made copies with the earlier names and content, so only new content counts as secret.
+    // The collaborators have made copies with the earlier names and content, so only new content counts as secret.
     const later = "written after the share";
     await edge.put(later, Buffer.from(later), { parent: String(entryId) });
-    expect(await attack({ ...guest, name: "a former editor", secrets: [...secrets, later], guestEvents: [] })).toEqual(
-      [],
-    );
+    expect(
+      await attack({ ...collaborator, name: "a former editor", secrets: [...secrets, later], collaboratorEvents: [] }),
+    ).toEqual([]);
   },
 );
 

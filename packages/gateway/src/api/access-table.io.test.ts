@@ -6,11 +6,12 @@
  *         subfolder/
  *           file
  *         trashed      a file that the owner has moved to the trash
- *         deleted      a file that the guest has moved to the trash while they were an editor
+ *         deleted      a file that the collaborator has moved to the trash while they were an editor
  *       alone          a file that is shared on its own
  *       beside         a file that is not shared
  *
- * A cell has a letter for each action that is allowed; `testing/access-table/ways.ts` and `dav-ways.ts` have their requests.
+ * A cell has a letter for each action that is allowed; `testing/access-table/ways.ts` and `dav-ways.ts` have their
+ * requests.
  *
  *     r  read: details, listing, bytes, thumbnails, zip      a  add to a folder
  *     v  versions, activity, locks, search, live changes     e  edit a file: replace it, restore or pin a version
@@ -57,25 +58,28 @@ const table = `
   upload link of the folder      | a        -         -          -          -        -          -       -
 `;
 
-const guestId = ({ guest }: Scene) => guest.caller.userId;
-const asGuest = (role: Role) => async (scene: Scene) => (await scene.share(guestId(scene), role), scene.session());
+const guestId = ({ collaborator }: Scene) => collaborator.caller.userId;
+const asCollaborator = (role: Role) => async (scene: Scene) => (
+  await scene.share(guestId(scene), role),
+  scene.session()
+);
 const asMember = (role: Role) => async (scene: Scene) => {
   await scene.api().setShares({ entryId: scene.rootId, granteeIds: [guestId(scene)], role });
   return scene.session();
 };
 const asAdministrator = async (scene: Scene) => scene.session(await scene.edge.signIn());
 const withApp = (role: Role, limits: (scene: Scene) => Parameters<Scene["appPassword"]>[1]) => async (scene: Scene) => {
-  await asGuest(role)(scene);
-  return scene.appPassword(scene.guest, limits(scene));
+  await asCollaborator(role)(scene);
+  return scene.appPassword(scene.collaborator, limits(scene));
 };
 const forFolder = (scene: Scene) => ({ folderId: scene.place("folder").entryId });
 
 /** For each row of the table, the function that grants its caller access. */
 const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> = {
   owner: async (scene) => scene.session(scene.owner),
-  manager: asGuest(Role.MANAGER),
-  editor: asGuest(Role.EDITOR),
-  viewer: asGuest(Role.VIEWER),
+  manager: asCollaborator(Role.MANAGER),
+  editor: asCollaborator(Role.EDITOR),
+  viewer: asCollaborator(Role.VIEWER),
   "editor through a group": async (scene) => (await scene.share(await scene.group(), Role.EDITOR), scene.session()),
   "former editor": async (scene) => scene.session(),
   async "former member of a group"(scene) {

@@ -20,8 +20,8 @@ function servedServices(): readonly DescService[] {
 
 describe("every Connect method", () => {
   test("declares a permission and refuses callers who lack it", async () => {
-    const guest = { email: "guest@example.org", password: "correct horse" };
-    const account = { ...guest, isAdmin: false, phone: "", channels: [], isForced: false };
+    const collaborator = { email: "collaborator@example.org", password: "correct horse" };
+    const account = { ...collaborator, isAdmin: false, phone: "", channels: [], isForced: false };
     await apiOf(edge.gateway, edge.caller, edge.scope()).createUser(account);
     const person = { isApp: false, isReadOnly: false, mayDeletePermanently: true, folderId: 0n };
     const app = { ...person, isApp: true, mayDeletePermanently: false };
@@ -29,7 +29,7 @@ describe("every Connect method", () => {
     const callers: readonly { credential: string | undefined; permitted: Permitted | undefined }[] = [
       { credential: undefined, permitted: undefined },
       {
-        credential: (await edge.signIn(guest)).token,
+        credential: (await edge.signIn(collaborator)).token,
         permitted: { isAdmin: false, confirmedAtMs: Date.now(), access: person },
       },
       { credential: await makeAppPassword(edge, {}), permitted: { isAdmin: false, confirmedAtMs: 0, access: app } },

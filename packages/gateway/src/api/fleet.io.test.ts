@@ -7,7 +7,7 @@ import { decodeJoinToken, errorKinds } from "@holdfast/base";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
-const guest = { email: "guest@example.org", password: "correct horse" };
+const collaborator = { email: "collaborator@example.org", password: "correct horse" };
 let edge: HttpGateway;
 let admin: Client<typeof AdminService>;
 let fleet: Client<typeof FleetQueryService>;
@@ -110,8 +110,8 @@ describe("queries about nodes", () => {
   });
 
   test("users who are not administrators are denied, and a session is required", async () => {
-    await admin.createUser(guest);
-    const { token } = await edge.signIn(guest);
+    await admin.createUser(collaborator);
+    const { token } = await edge.signIn(collaborator);
     for (const [authorization, kind] of [
       [`Bearer ${token}`, "denied"],
       ["Bearer x", "unauthenticated"],

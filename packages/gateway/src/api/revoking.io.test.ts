@@ -1,4 +1,4 @@
-/** Revokes access at one gateway while the guest has transfers and watches in progress at another. */
+/** Revokes access at one gateway while the collaborator has transfers and watches in progress at another. */
 import { randomBytes } from "node:crypto";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -11,7 +11,7 @@ const revocationMs = 1000;
 /** This size spans several chunks, and exceeds the amount that a zip download reads ahead. */
 const sizeBytes = 300_000;
 
-/** The guest's gateway. */
+/** The collaborator's gateway. */
 let edge: HttpGateway;
 let otherOrigin: string;
 /** While a file's promise in this map is pending, the nodes send only the beginning of that file. */
@@ -77,7 +77,7 @@ test.concurrent.each(Object.entries(cases))("all transfers stop within a second 
   const scene = await Scene.create(edge);
   const [{ entryId: folderId }, file] = [scene.place("folder"), scene.place("file")];
   const { versionId } = await scene.save(file, sizeBytes);
-  const access = await grant(scene, folderId, scene.guest.caller.userId);
+  const access = await grant(scene, folderId, scene.collaborator.caller.userId);
   const [reader, uploader] = [new Asker(access.reader), new Asker(access.uploader ?? access.reader)];
 
   const thumbnailPath = `/api/v1/files/${file.entryId}/thumbnail?version=${versionId}`;
@@ -121,7 +121,7 @@ test.concurrent.each(Object.entries(cases))("all transfers stop within a second 
     .move({ id: madeId }, { name: "canarylater" })
     .catch(() => undefined);
   expect((await uploader.call("CreateFolder", folder)).text).not.toContain("canarylater");
-  const last = (await scene.files(scene.guest).mkdir({ parent: { id: 0n }, name: newName() })).name;
+  const last = (await scene.files(scene.collaborator).mkdir({ parent: { id: 0n }, name: newName() })).name;
   let told = "";
   for await (const message of watch ?? []) if ((told += message).includes(last)) break;
   expect(told).not.toContain("canarylater");

@@ -13,7 +13,7 @@ import type { Encryptor } from "./encryptor.ts";
 import type { SignInPace } from "./sign-in-pace.ts";
 import type { SessionChannel, SessionLifetime } from "./session-lifetime.ts";
 
-/** The collaborators that sign-in and session handling share. */
+/** The dependencies that sign-in and session handling share. */
 export interface SessionsDeps {
   readonly masters: Masters;
   readonly hasher: PasswordHasher;

@@ -111,20 +111,20 @@ describe("a listing", () => {
 });
 
 describe('the folder "Shared with me"', () => {
-  let guest: Caller;
+  let collaborator: Caller;
 
   beforeEach(async () => {
     await simulated.settle(api().createUser(bobs));
-    ({ caller: guest } = await simulated.signIn(bobs));
+    ({ caller: collaborator } = await simulated.signIn(bobs));
     await write("/in/sub/deep/e");
   });
 
   test("appears in the root folder's listing, whose ETag changes with the shared items but not with items beside them", async () => {
-    let before = (await stat("/", guest)).tag;
+    let before = (await stat("/", collaborator)).tag;
     const changes = async (change: () => Promise<unknown>) => {
       await change();
-      const [tag, [page]] = [before, await pagesOf("/", {}, guest)];
-      before = (await stat("/", guest)).tag;
+      const [tag, [page]] = [before, await pagesOf("/", {}, collaborator)];
+      before = (await stat("/", collaborator)).tag;
       expect(page?.folder.tag).toBe(before);
       return [tag !== before, ...(page?.entries.map(({ entryId }) => Number(entryId)) ?? [])];
     };
@@ -134,14 +134,14 @@ describe('the folder "Shared with me"', () => {
     expect(await changes(() => write("/in/sub/deep/f"))).toEqual([true, sharedWithMeId]);
     expect(await changes(() => touch("/in/sub/deep/f"))).toEqual([true, sharedWithMeId]);
     expect(await changes(() => write("/in/beside"))).toEqual([false, sharedWithMeId]);
-    const deep = await stat("/Shared with me/sub/deep", guest);
+    const deep = await stat("/Shared with me/sub/deep", collaborator);
     expect(await changes(() => share("/in/sub", Role.EDITOR))).toEqual([true, sharedWithMeId]);
-    const { tag } = await stat("/Shared with me/sub/deep", guest);
+    const { tag } = await stat("/Shared with me/sub/deep", collaborator);
     expect(tag).not.toBe(deep.tag);
-    expect((await pagesOf("/Shared with me/sub", {}, guest))[0]?.entries).toMatchObject([{ tag }]);
-    const [inner] = await pagesOf("/Shared with me/sub/deep", {}, guest);
-    expect(inner?.entries).toEqual((await run((files) => files.listPage({ id: deep.entryId }), guest)).entries);
-    await run((files) => files.remove({ id: deep.entryId }, { ifEtag: tag }), guest);
+    expect((await pagesOf("/Shared with me/sub", {}, collaborator))[0]?.entries).toMatchObject([{ tag }]);
+    const [inner] = await pagesOf("/Shared with me/sub/deep", {}, collaborator);
+    expect(inner?.entries).toEqual((await run((files) => files.listPage({ id: deep.entryId }), collaborator)).entries);
+    await run((files) => files.remove({ id: deep.entryId }, { ifEtag: tag }), collaborator);
     await changes(async () => undefined);
     expect(await changes(() => simulated.settle(api().removeShare({ entryId, granteeName: bobs.email })))).toEqual([
       true,
@@ -182,7 +182,8 @@ describe('the folder "Shared with me"', () => {
       for (const page of await run((files) => collect(files.list({ id: entry.entryId })), who))
         for (const child of page.entries) if (child.name !== "tried") await check(who, child, page.folder);
     };
-    for (const who of [owner, guest, limited(owner), limited(guest)]) await check(who, await stat("/", who));
+    for (const who of [owner, collaborator, limited(owner), limited(collaborator)])
+      await check(who, await stat("/", who));
     expect(count).toBeGreaterThan(25);
     const readOnly = { ...owner, access: { ...owner.access, isReadOnly: true } };
     const { entry, ancestors } = await run((files) => files.stat({ path: "/in/sub" }));

@@ -9,10 +9,10 @@ import { Requester } from "./requester.ts";
 
 const bobs = { email: "bob@example.org", password: "another long password" };
 let simulated: SimulatedGateway;
-/** The guest's gateway, which is not the one that the owner uses. */
+/** The collaborator's gateway, which is not the one that the owner uses. */
 let other: ConnectedGateway;
 let owner: Caller;
-let guest: Caller;
+let collaborator: Caller;
 let secretId: bigint;
 let tripsId: bigint;
 
@@ -30,17 +30,17 @@ beforeEach(async () => {
   other = simulated.addGateway();
   ({ caller: owner } = await simulated.signIn());
   await settle(api().createUser(bobs));
-  ({ caller: guest } = await simulated.signIn(bobs));
+  ({ caller: collaborator } = await simulated.signIn(bobs));
   secretId = await mkdir(0n, "Secret");
   tripsId = await mkdir(secretId, "Trips");
 });
 
-/** Opens the guest's watch. The returned function waits 300 ms and returns the changes since its last call. */
+/** Opens the collaborator's watch. The returned function waits 300 ms and returns the changes since its last call. */
 function watch(fromIndex = 0n): () => Promise<string[]> {
   const told: string[] = [];
   const place = (id: bigint) => (id === BigInt(sharedWithMeId) ? "shared" : id === tripsId ? "Trips" : String(id));
   void (async () => {
-    for await (const { isReset, changes } of files(guest).watch(fromIndex)) {
+    for await (const { isReset, changes } of files(collaborator).watch(fromIndex)) {
       if (isReset) told.push("reset");
       for (const { change } of changes)
         if (change.case !== "entry") told.push(String(change.case));
@@ -58,7 +58,7 @@ function watch(fromIndex = 0n): () => Promise<string[]> {
   };
 }
 
-test("a guest is notified of changes in a shared folder within 300 ms, and of no changes outside it", async () => {
+test("a collaborator is notified of changes in a shared folder within 300 ms, and of no changes outside it", async () => {
   const told = watch();
   await told();
   await share(tripsId);
@@ -78,7 +78,7 @@ test("a guest is notified of changes in a shared folder within 300 ms, and of no
 });
 
 test("a resumed watch does not report changes from before the item was shared", async () => {
-  const { index } = await settle(files(guest).stat({ path: "/" }));
+  const { index } = await settle(files(collaborator).stat({ path: "/" }));
   await share(await mkdir(0n, "Other"));
   await settle(api().createUser({ ...bobs, email: "cy@example.org" }));
   await settle(api().setShares({ entryId: tripsId, granteeNames: ["cy@example.org"], role: Role.VIEWER }));
@@ -100,7 +100,7 @@ async function readAcrossRevocation(content: AsyncIterable<Uint8Array>): Promise
 test("a running download ends within a second of the revocation", async () => {
   await write("film", 300_000);
   await share(tripsId);
-  const file = await settle(files(guest).open({ path: "/Shared with me/Trips/film" }));
+  const file = await settle(files(collaborator).open({ path: "/Shared with me/Trips/film" }));
   const content = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, simulated.scope());
   expect(await readAcrossRevocation(content)).toBe("notFound");
 });
@@ -108,7 +108,7 @@ test("a running download ends within a second of the revocation", async () => {
 test("a small download that the nodes have delayed also ends after the revocation", async () => {
   await write("note", 10_000);
   await share(tripsId);
-  const file = await settle(files(guest).open({ path: "/Shared with me/Trips/note" }));
+  const file = await settle(files(collaborator).open({ path: "/Shared with me/Trips/note" }));
   await revoke();
   await simulated.world.runFor(1000);
   const read = file.readAtOnce({ offsetBytes: 0, lengthBytes: file.sizeBytes }, simulated.scope());
@@ -120,9 +120,9 @@ test("a zip whose files were read ahead also ends after the revocation, and cann
   await share(tripsId);
   const { archives } = other.gateway;
   const { archiveId, sizeBytes } = await settle(
-    archives.make(guest, { entryIds: [tripsId], name: "" }, simulated.scope()),
+    archives.make(collaborator, { entryIds: [tripsId], name: "" }, simulated.scope()),
   );
-  const open = () => settle(archives.open(guest, archiveId, simulated.scope()));
+  const open = () => settle(archives.open(collaborator, archiveId, simulated.scope()));
   const content = (await open()).read({ offsetBytes: 0, lengthBytes: sizeBytes }, simulated.scope());
   expect(await readAcrossRevocation(content)).toBe("notFound");
   await expect(open()).rejects.toMatchObject({ kind: "notFound" });
@@ -132,10 +132,10 @@ test("an editor who becomes a viewer loses a replaced version, in a running down
   const { entryId, versionId } = await write("film", 300_000);
   await share(tripsId);
   const { archives } = other.gateway;
-  const { archiveId } = await settle(archives.make(guest, { entryIds: [tripsId], name: "" }, simulated.scope()));
-  const openZip = () => settle(archives.open(guest, archiveId, simulated.scope()));
+  const { archiveId } = await settle(archives.make(collaborator, { entryIds: [tripsId], name: "" }, simulated.scope()));
+  const openZip = () => settle(archives.open(collaborator, archiveId, simulated.scope()));
   const begin = async (wantedId: bigint) => {
-    const file = await settle(files(guest).open({ id: entryId }, wantedId));
+    const file = await settle(files(collaborator).open({ id: entryId }, wantedId));
     const pieces = file
       .read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, simulated.scope())
       [Symbol.asyncIterator]();
@@ -178,7 +178,7 @@ test.each([
   const transfer = async () => {
     const by = (caller: Caller) => new Requester(simulated.masters, caller, simulated.scope());
     await settle(by(owner).execute("offerTransfer", { entryId: tripsId, receiverName: bobs.email, keptRole }));
-    await settle(by(guest).execute("acceptTransfer", { entryId: tripsId }));
+    await settle(by(collaborator).execute("acceptTransfer", { entryId: tripsId }));
   };
   expect(await readOwnAcross(transfer)).toBe(expected);
 });
@@ -201,7 +201,7 @@ test("a search finds shared items, with paths that begin at the share", async ()
   const loneId = await mkdir(secretId, "plan alone");
   await share(tripsId);
   await share(loneId);
-  const { entries } = await settle(api(guest).search({ text: "plan", order: { by: 1 } }));
+  const { entries } = await settle(api(collaborator).search({ text: "plan", order: { by: 1 } }));
   expect(entries.map(({ entry, folderPath }) => `${folderPath}/${entry?.name}`)).toEqual([
     "/Shared with me/plan alone",
     "/Shared with me/Trips/plan inside",

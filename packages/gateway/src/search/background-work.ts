@@ -6,7 +6,7 @@ import type { FileSystemDeps } from "../fs/deps.ts";
 import type { Pace } from "./pace.ts";
 import type { SearchIndex } from "./search-index.ts";
 
-/** The collaborators that the indexer's jobs share. */
+/** The dependencies that the indexer's jobs share. */
 export interface IndexerDeps extends FileSystemDeps {
   readonly index: SearchIndex;
   readonly thumbnails: Thumbnails;

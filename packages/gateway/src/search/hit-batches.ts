@@ -6,7 +6,7 @@ type AskIndex = (ownerId: number, after: Rank, limit: number) => Promise<readonl
 
 /**
  * The size of the first batch of hits, and the factor by which later batches grow. One batch usually fills a page of
- * results, but a guest may be allowed to see only a few of the hits.
+ * results, but a collaborator may be allowed to see only a few of the hits.
  */
 const batch = { firstHits: 250, growth: 2 };
 

@@ -195,11 +195,11 @@ test("every route requires an app password, and a read-only app password changes
 });
 
 test("only ownCloud's client sees a placeholder for a removed share, and is told to ignore its path", async () => {
-  const [owner, guest] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
+  const [owner, collaborator] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
   await owner.store("/Plans (v1.2)/file", "a");
-  await owner.share("/Plans (v1.2)", guest);
+  await owner.share("/Plans (v1.2)", collaborator);
   const { entryId } = (await owner.files.stat({ path: "/Plans (v1.2)" })).entry;
-  await owner.api.removeShare({ entryId, granteeId: guest.caller.userId });
+  await owner.api.removeShare({ entryId, granteeId: collaborator.caller.userId });
   const seenBy = async (account: SyncAccount, agent: string) => {
     const headers = { "User-Agent": agent, Depth: "1" };
     const answer = await account.send("GET", "/ocs/v1.php/cloud/capabilities?format=json", { headers });
@@ -208,11 +208,11 @@ test("only ownCloud's client sees a placeholder for a removed share, and is told
     return [paths.slice(1), ocs.data.capabilities.dav["invalidFilenameRegex"]];
   };
   const owncloud = "mirall/2.11.0 (ownCloud)";
-  expect(await seenBy(guest, owncloud)).toEqual([
+  expect(await seenBy(collaborator, owncloud)).toEqual([
     [`${shared}/Plans (v1.2)/`],
     String.raw`^Shared with me/(Plans \(v1\.2\))$`,
   ]);
-  expect(await guest.status("PROPFIND", `${guest.root}${shared}/Plans (v1.2)`)).toBe(404);
-  expect(await seenBy(guest, "mirall/3.7.3 (Nextcloud)")).toEqual([[], undefined]);
+  expect(await collaborator.status("PROPFIND", `${collaborator.root}${shared}/Plans (v1.2)`)).toBe(404);
+  expect(await seenBy(collaborator, "mirall/3.7.3 (Nextcloud)")).toEqual([[], undefined]);
   expect(await seenBy(owner, owncloud)).toEqual([[], undefined]);
 });

@@ -2,7 +2,7 @@
  * Converts between the apps' share settings and Holdfast's roles and link settings. If Holdfast cannot express a
  * setting, the request is refused, so that nobody gets more access than the user intended.
  */
-import { dayMs, HoldfastError, roles } from "@holdfast/base";
+import { dayMs, HoldfastError, includesRole, roles } from "@holdfast/base";
 import type { Link } from "@holdfast/proto/model/v1/link";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { isTrue } from "./parameters.ts";
@@ -23,8 +23,8 @@ export const hiddenPassword = "(unchanged password)";
 
 /** Returns the permission bits with which the apps represent a role. */
 export function permissionsOfRole(role: number, isFolder: boolean): number {
-  const edit = role >= roles.editor ? editBitsOf(isFolder) : 0;
-  return bits.read | edit | (role >= roles.manager ? bits.share : 0);
+  const edit = includesRole(role, roles.editor) ? editBitsOf(isFolder) : 0;
+  return bits.read | edit | (includesRole(role, roles.manager) ? bits.share : 0);
 }
 
 function editBitsOf(isFolder: boolean): number {

@@ -1,5 +1,5 @@
 /** Serves shares and public links in the format of the apps. Source: Nextcloud's developer manual, "OCS Share API". */
-import { HoldfastError, phrase, roles, sharedWithMeName, shareNumberOf } from "@holdfast/base";
+import { HoldfastError, includesRole, phrase, roles, sharedWithMeName, shareNumberOf } from "@holdfast/base";
 import { Sharing } from "../auth/sharing.ts";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import type { Gateway } from "../gateway.ts";
@@ -54,7 +54,7 @@ export async function listShares(request: ShareRequest): Promise<OcsValue> {
   let entryCount = 0;
   for await (const found of entries) {
     const { entryId, isShared, hasLink, role = roles.owner } = found.entry;
-    if (role < roles.manager || !(isShared === true || hasLink === true)) continue;
+    if (!includesRole(role, roles.manager) || !(isShared === true || hasLink === true)) continue;
     entryCount += 1;
     if (entryCount > listedEntriesMax)
       throw new HoldfastError("tooLarge", phrase("There are too many shares to list."));

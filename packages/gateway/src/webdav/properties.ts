@@ -62,7 +62,7 @@ const standard: readonly LiveProperty<Resource>[] = [
     name: "d:quota-available-bytes",
     async prepare({ usage, caller }) {
       const free = String((await usage()).freeBytes);
-      // Report the free space only for the caller's own folders, so that guests do not learn the owner's quota.
+      // Report the free space only for the caller's own folders, so that collaborators do not learn the owner's quota.
       return ({ entry }) => (isFolder(entry) && entry.ownerId === caller.userId ? free : undefined);
     },
   },

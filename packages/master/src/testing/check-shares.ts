@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { trashedByGuestSet } from "../domain/files/tree/entries.ts";
+import { trashedByCollaboratorSet } from "../domain/files/tree/entries.ts";
 import type { EntryRecord } from "../domain/files/tree/entry-record.ts";
 import { familyOf } from "../domain/files/tree/share-names.ts";
 import {
@@ -40,5 +40,5 @@ export function checkShares(
   );
   expect(named).toHaveLength(shared.length);
   for (const [entryId, { guestId }] of alive)
-    if (guestId !== undefined) expect(idsIn(tables, trashedByGuestSet(guestId))).toContain(entryId);
+    if (guestId !== undefined) expect(idsIn(tables, trashedByCollaboratorSet(guestId))).toContain(entryId);
 }

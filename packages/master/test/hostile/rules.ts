@@ -2,7 +2,7 @@
  * The invariants that must hold after every command, whoever sent it. Each function yields the violations that it
  * finds.
  */
-import { asAccount, roles, type Principal } from "@holdfast/base";
+import { asAccount, includesRole, roles, type Principal } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import { folderDepthMax, inheritedDepthMax } from "../../src/domain/files/changes/depth.ts";
 import { readLink, stateOf } from "../../src/domain/files/changes/link-access.ts";
@@ -82,13 +82,13 @@ export function* checkAccess({ sender, command, before, after }: Step): Generato
     const former = before.byId.get(entry.entryId);
     if (former === undefined) continue;
     const senderRole = roleOn(former, sender.userId);
-    if (entry.ownerId !== former.ownerId && senderRole < roles.owner)
+    if (entry.ownerId !== former.ownerId && !includesRole(senderRole, roles.owner))
       yield `entry ${entry.entryId} was taken from its owner`;
     // Editors can restore the items that they deleted, and can move any item that they could also copy.
     if (former.isInTrash) continue;
     const neededRole = command.kind === "moveEntry" ? roles.editor : roles.manager;
     for (const userId of userIds)
-      if (roleOn(entry, userId) > roleOn(former, userId) && senderRole < neededRole)
+      if (!includesRole(roleOn(former, userId), roleOn(entry, userId)) && !includesRole(senderRole, neededRole))
         yield `account ${userId} gained access to entry ${entry.entryId}`;
   }
 }
@@ -98,7 +98,7 @@ export function* checkExposure({ world, after }: Step): Generator<string> {
   for (let linkId = 1; linkId <= readCounter(world.tables, "id:user"); linkId++) {
     const link = readLink(world.tables, linkId);
     if (link === undefined || stateOf(world.tables, link, world.atMs) !== LinkState.ACTIVE) continue;
-    if (roleOn(after.byId.get(link.entryId), link.userId) < roles.editor)
+    if (!includesRole(roleOn(after.byId.get(link.entryId), link.userId), roles.editor))
       yield `link ${linkId} works although account ${link.userId} has lost access`;
   }
   for (const entry of after.all) {
@@ -120,7 +120,7 @@ export function* checkData(step: Step): Generator<string> {
         yield `version ${version.versionId} of entry ${former.entryId} was destroyed`;
     const isChanged =
       entry?.versions.at(-1)?.versionId !== former.versions.at(-1)?.versionId || entry?.isInTrash !== former.isInTrash;
-    const isEditor = roleOn(former, sender.userId) >= roles.editor || sender.isAdministrator === true;
+    const isEditor = includesRole(roleOn(former, sender.userId), roles.editor) || sender.isAdministrator === true;
     if (isChanged && !former.isInTrash && !isEditor) yield `entry ${former.entryId} was changed without permission`;
   }
 }

@@ -4,8 +4,8 @@ import { compareWithModel } from "./random-commands.ts";
 test("random commands from three users and link visitors give the same results as a simple model", () => {
   const counts = compareWithModel({ numRuns: inject("isSoak") ? 1000 : 50 });
   // If every command were refused, the domain and the model would agree trivially.
-  const ofGuests = ["create", "write", "move", "copy", "trash", "restore", "share", "unshare", "unhide"];
-  const wanted = [...ofGuests.map((kind) => `${kind} by guest: done`), "create by visitor: done"];
+  const ofCollaborators = ["create", "write", "move", "copy", "trash", "restore", "share", "unshare", "unhide"];
+  const wanted = [...ofCollaborators.map((kind) => `${kind} by collaborator: done`), "create by visitor: done"];
   expect(wanted.filter((label) => !counts.has(label))).toEqual([]);
 });
 

@@ -47,7 +47,7 @@ const opening: readonly SharingInput[] = [
 
 /**
  * Compares the domain with the model. If the results differ, throws an error that contains the shortest failing run.
- * Otherwise, returns a count for each combination of command kind and result, under keys such as "move by guest:
+ * Otherwise, returns a count for each combination of command kind and result, under keys such as "move by collaborator:
  * denied".
  */
 export function compareWithModel(
@@ -107,7 +107,7 @@ class Comparison {
     for (const { key, content } of state) this.#isFolderByKey.set(key, content === undefined);
     if (input.kind === "link" && answer === "done") this.#links.push(input.made);
     const { owner = input.by } = before.find(({ key }) => "key" in input && key === input.key) ?? {};
-    const who = isPerson(input.by) ? (owner === input.by ? "owner" : "guest") : "visitor";
+    const who = isPerson(input.by) ? (owner === input.by ? "owner" : "collaborator") : "visitor";
     const label = `${input.kind} by ${who}: ${answer}`;
     this.#counts.set(label, (this.#counts.get(label) ?? 0) + 1);
   }

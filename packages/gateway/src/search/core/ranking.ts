@@ -1,7 +1,7 @@
 /**
  * Turns texts into index tokens, and ranks the hits of a query. A file's score depends only on its own text and the
  * query. FTS5's `bm25()` also considers the owner's other files, so the order of hits would leak information about them
- * to a guest (ADR 69).
+ * to a collaborator (ADR 69).
  *
  * Besides its words, a text gets a token such as `§3budget` for each word that it repeats. The digit is the word's
  * weight: the logarithm of its count, corrected for the text's length as in BM25. A score is the sum of these digits.

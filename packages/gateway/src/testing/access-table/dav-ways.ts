@@ -130,8 +130,8 @@ async function listVersions(attempt: Attempt): Promise<RawAnswer> {
 }
 
 /**
- * Restores an entry, and then deletes it again as the same caller, because guests see only their own deletions in the
- * trash.
+ * Restores an entry, and then deletes it again as the same caller, because collaborators see only their own deletions
+ * in the trash.
  */
 async function restore(attempt: Attempt): Promise<RawAnswer> {
   const [trash, { name, entryId }] = [await collectionOf(attempt, "trashbin"), attempt];

@@ -62,16 +62,20 @@ export class Scene {
   /** The user who owns the entries, or manages their team folder. */
   readonly owner: Person;
   /** A user who was briefly an editor, and deleted a file during that time. */
-  readonly guest: Person;
+  readonly collaborator: Person;
   readonly bystander: Person;
   /** The owner's root folder, or the team folder. */
   readonly rootId: bigint;
   readonly #places = new Map<PlaceName, Place>();
 
-  private constructor(edge: HttpGateway, [owner, guest, bystander]: readonly [Person, Person, Person], rootId: bigint) {
+  private constructor(
+    edge: HttpGateway,
+    [owner, collaborator, bystander]: readonly [Person, Person, Person],
+    rootId: bigint,
+  ) {
     this.edge = edge;
     this.owner = owner;
-    this.guest = guest;
+    this.collaborator = collaborator;
     this.bystander = bystander;
     this.rootId = rootId;
   }
@@ -87,7 +91,7 @@ export class Scene {
   }
 
   async #fill(): Promise<void> {
-    const { guest, bystander } = this;
+    const { collaborator, bystander } = this;
     const aboveId = await this.#add("above", "folder", this.rootId);
     const folderId = await this.#add("folder", "folder", aboveId);
     await this.#add("file", "file", await this.#add("subfolder", "folder", folderId));
@@ -96,13 +100,13 @@ export class Scene {
     await this.api().trashEntry({ entryId: await this.#add("trashed", "trashed", folderId) });
     const deletedId = await this.#add("deleted", "trashed", folderId);
     // A former editor may still have these entries in their own lists, which must not reveal them.
-    await this.share(guest.caller.userId, Role.EDITOR);
+    await this.share(collaborator.caller.userId, Role.EDITOR);
     for (const { entryId } of [this.place("file"), this.place("alone"), this.place("deleted")]) {
-      await this.api(guest).setStar({ entryId, isStarred: true });
-      await this.api(guest).recordOpening({ entryId });
+      await this.api(collaborator).setStar({ entryId, isStarred: true });
+      await this.api(collaborator).recordOpening({ entryId });
     }
-    await this.api(guest).trashEntry({ entryId: deletedId });
-    await this.unshare(guest.caller.userId);
+    await this.api(collaborator).trashEntry({ entryId: deletedId });
+    await this.unshare(collaborator.caller.userId);
     await this.share(bystander.caller.userId, Role.VIEWER);
     await this.api().setShares({ entryId: aboveId, granteeIds: [bystander.caller.userId], role: Role.VIEWER });
   }
@@ -147,18 +151,18 @@ export class Scene {
       await this.api().removeShare({ entryId, granteeId });
   }
 
-  /** Creates a group with the guest as its member. */
+  /** Creates a group with the collaborator as its member. */
   async group(): Promise<bigint> {
     const { groupId } = await teamAdminOf(this.edge).createGroup({ name: newName() });
-    await teamAdminOf(this.edge).changeGroupMembers({ groupId, addedIds: [this.guest.caller.userId] });
+    await teamAdminOf(this.edge).changeGroupMembers({ groupId, addedIds: [this.collaborator.caller.userId] });
     return groupId;
   }
 
   async leave(groupId: bigint): Promise<void> {
-    await teamAdminOf(this.edge).changeGroupMembers({ groupId, removedIds: [this.guest.caller.userId] });
+    await teamAdminOf(this.edge).changeGroupMembers({ groupId, removedIds: [this.collaborator.caller.userId] });
   }
 
-  session({ caller, token } = this.guest): Entrance {
+  session({ caller, token } = this.collaborator): Entrance {
     return { origin: this.edge.origin, credential: token, topId: caller.rootEntryId };
   }
 

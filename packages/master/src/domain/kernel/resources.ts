@@ -15,7 +15,9 @@ const needsAccount = refuse("denied", phrase("You must be signed in to an accoun
 export const ownAccount: Resource<AccountPrincipal> = (_tables, principal) =>
   principal.kind === "account" ? ok(principal) : needsAccount;
 
-/** The lowest writer id of a link visitor. App passwords and guests have lower writer ids (see `withWriterIn`). */
+/**
+ * The lowest writer id of a link visitor. App passwords and collaborators have lower writer ids (see `withWriterIn`).
+ */
 export const firstVisitorWriterId = 2 ** 50;
 
 /**

@@ -67,7 +67,7 @@ export const orderedFamily = {
   granteesOfEntry: 16,
   entriesOfGrantee: 17,
   sharedOfOwner: 18,
-  trashedByGuest: 19,
+  trashedByCollaborator: 19,
   groups: 21,
   groupMembers: 22,
   orphanedShares: 23,

@@ -1,5 +1,5 @@
 import { Menu } from "@base-ui/react/menu";
-import { roles } from "@holdfast/base";
+import { includesRole, roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { Check, ChevronDown } from "lucide-react";
 import type { ReactNode } from "react";
@@ -43,13 +43,15 @@ export function RoleMenu({ label, role, roleMin = noRole, onChange, items = [] }
                   key={choice.role}
                   className={`${overlay["item"]} ${styles["roleItem"]}`}
                   value={choice.role}
-                  disabled={choice.role < roleMin}
+                  disabled={!includesRole(choice.role, roleMin)}
                   closeOnClick
                 >
                   <span className={styles["words"]}>
                     {choice.label}
                     <small>
-                      {choice.role < roleMin ? t("A parent folder already grants a higher role") : choice.hint}
+                      {includesRole(choice.role, roleMin)
+                        ? choice.hint
+                        : t("A parent folder already grants a higher role")}
                     </small>
                   </span>
                   {choice.role === role && <Check size={16} aria-hidden />}

@@ -1,5 +1,5 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { granteesAtOnceMax, isHoldfastError, must, roleName, roles } from "@holdfast/base";
+import { granteesAtOnceMax, includesRole, isHoldfastError, must, roleName, roles } from "@holdfast/base";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import { X } from "lucide-react";
 import { useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
@@ -38,7 +38,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
   const access = isGone ? undefined : data;
   const input = useRef<HTMLInputElement>(null);
   const popup = useRef<HTMLDivElement>(null);
-  const mayShare = !isGone && (access?.role ?? entry?.role ?? roles.owner) >= roles.manager;
+  const mayShare = !isGone && includesRole(access?.role ?? entry?.role ?? roles.owner, roles.manager);
   const { change, outcome, showOutcome, formerManager } = useShareChange(entryId);
   return (
     <Dialog.Root open onOpenChange={(isOpen) => !isOpen && closeDialog()}>

@@ -56,7 +56,7 @@ it("lists who did what to a file, both for the file and for the folders above it
   ]);
 });
 
-it("ADR 46 rule 11: a guest learns nothing about other folders, or from before the share", () => {
+it("ADR 46 rule 11: a collaborator learns nothing about other folders, or from before the share", () => {
   const { world, ann, bob, secret, plans, other, share, move, lines } = setUp();
   const granteeIds = [world.user("eve@example.org").userId];
   world.must({ kind: "setShares", userId: ann, entryId: plans, granteeIds, granteeNames: [], role: roles.viewer });
@@ -121,7 +121,7 @@ it("a thousand files in many folders take one line and one row, and each file st
   expect(lines(ann, fileIds[995] ?? 0)).toEqual(["You added “f3”"]);
 });
 
-it("a busy guest displaces only their own activity", () => {
+it("a busy collaborator displaces only their own activity", () => {
   const { world, ann, bob, plans, as, share, lines } = setUp();
   share(plans);
   const entryId = as(bob).file(bob, plans, "0");

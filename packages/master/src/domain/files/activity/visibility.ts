@@ -1,5 +1,5 @@
 /** Determines which activity concerns an entry, and which details of that activity a reader may see. */
-import { roleOf, roles, type AccountPrincipal } from "@holdfast/base";
+import { includesRole, roleOf, roles, type AccountPrincipal } from "@holdfast/base";
 import type { ActivityKind } from "../../kernel/activity.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -26,7 +26,7 @@ type KnownFolders = Pick<SeenItem, "folder" | "source">;
 
 /**
  * Filters the activity in one owner's files for a reader. The reader sees an action in a folder only if they can
- * currently read that folder. A guest must also have held a share of the folder when the action took place.
+ * currently read that folder. A collaborator must also have held a share of the folder when the action took place.
  */
 export class ActivityFilter {
   readonly #tables: TableReader;
@@ -69,7 +69,7 @@ export class ActivityFilter {
     if (!this.#concernsSubject(kind, item, known)) return undefined;
     const entry = this.#find(item.entryId);
     const nearest = entry ?? known.folder;
-    const isManaged = nearest !== undefined && roleOf(this.#readerId, nearest) >= roles.manager;
+    const isManaged = nearest !== undefined && includesRole(roleOf(this.#readerId, nearest), roles.manager);
     if (kind.visibleTo === "managers" && !isManaged) return undefined;
     if (kind.visibleTo === "owner" && roleOf(this.#readerId, subject) !== roles.owner) return undefined;
     this.#isAdditionListed ||= isAddition;
@@ -100,7 +100,7 @@ export class ActivityFilter {
   #concernsSubject(kind: ActivityKind, item: ActivityItem, { folder, source }: KnownFolders): boolean {
     const { entryId, sharedIds } = item;
     const ownShareIds = sharedIds.filter((id) => id === entryId);
-    // Guests cannot see the folder that contains a shared entry, so they are not told when the entry is moved.
+    // Collaborators cannot see the folder that contains a shared entry, so they are not told when the entry is moved.
     const knewEntry = kind.isMove !== true && this.#hadAccess(kind, item, ownShareIds);
     if (entryId === this.#subject.entryId && (knewEntry || folder !== undefined || source !== undefined)) return true;
     if (this.#isWithinSubject(folder) || this.#isWithinSubject(source)) return true;

@@ -3,7 +3,7 @@
  * called carried shares and links, and the editor is called their sponsor. An editor is not allowed to create shares or
  * links in that folder, so a carried share or link lasts only as long as its sponsor can still edit the entry (ADR 82).
  */
-import { roles } from "@holdfast/base";
+import { includesRole, roles } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
@@ -54,7 +54,8 @@ export function isSponsor(tables: TableReader, userId: number, found: LocatedEnt
   const isCarried = (entryId: number, granteeId: number) =>
     tables.get(carriedAccessTable, [entryId])?.granteeIds.includes(granteeId) === true;
   const letsEdit = (entryId: number, granteeId: number) =>
-    (tables.get(shareTable, [entryId, granteeId])?.role ?? 0) >= roles.editor && !isCarried(entryId, granteeId);
+    includesRole(tables.get(shareTable, [entryId, granteeId])?.role ?? 0, roles.editor) &&
+    !isCarried(entryId, granteeId);
   return found.sharedIds.some((entryId) => grantees.some(({ granteeId }) => letsEdit(entryId, granteeId)));
 }
 

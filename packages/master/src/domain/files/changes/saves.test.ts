@@ -77,7 +77,7 @@ describe("a save keeps the file's id, shares and versions, and leaves nothing be
       expect(activity().filter((line) => !line.endsWith(" x"))).toEqual([]);
   });
 
-  it("when a guest saves, and when the content is unchanged", () => {
+  it("when a collaborator saves, and when the content is unchanged", () => {
     play("mkdir /team; put /team/x old");
     share("/team", roles.editor);
     const before = drive.stat("/team/x");

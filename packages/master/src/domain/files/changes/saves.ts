@@ -162,8 +162,8 @@ function outOfBackup(
  * Returns the event that deletes the version that a save replaces, if that version is not worth keeping. A version is
  * not worth keeping if the file is transient, or if it is an empty placeholder that the same writer has just created.
  *
- * The caller must already have adapted `step` to the file's owner with `withWriterIn`. Otherwise a guest would be
- * treated like the owner, and could permanently delete a version that someone else wrote.
+ * The caller must already have adapted `step` to the file's owner with `withWriterIn`. Otherwise a collaborator would
+ * be treated like the owner, and could permanently delete a version that someone else wrote.
  */
 export function dropReplaced(tables: TableReader, entry: EntryRecord, step: Step): readonly DomainEvent[] {
   if ((entry.sizeBytes > 0 && entry.isTransient !== true) || !isSaving(step)) return [];

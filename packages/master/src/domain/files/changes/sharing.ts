@@ -1,6 +1,8 @@
 /** The decisions that create, change, hide and remove shares. */
 import {
   granteesAtOnceMax,
+  includesRole,
+  isGrantableRole,
   normaliseGranteeName,
   ok,
   phrase,
@@ -120,7 +122,7 @@ function checkShareRequest(
   const granteeCount = granteeIds.length + granteeNames.length;
   if (granteeCount === 0 || granteeCount > granteesAtOnceMax)
     return invalid(phrase("Choose between 1 and {limit} people or groups.", { limit: granteesAtOnceMax }));
-  if (role < roles.viewer || role > roles.manager) return invalid("The role must be viewer, editor or manager");
+  if (!isGrantableRole(role)) return invalid("The role must be viewer, commenter, editor or manager");
   const unshareable = checkShareable(tables, found);
   if (unshareable !== undefined) return unshareable;
   // A restricted app password may not appoint a manager for a team folder, because managers can empty the folder's
@@ -191,7 +193,7 @@ export function decideShareWithOthers(
 ): DecideResult {
   const decision = decideSetShares(tables, command, sharing);
   const isOwnGain = (event: DomainEvent) =>
-    event.kind === "shareSet" && event.granteeId === event.userId && event.role >= event.formerRole;
+    event.kind === "shareSet" && event.granteeId === event.userId && includesRole(event.role, event.formerRole);
   if (!decision.ok || !decision.value.events.some(isOwnGain)) return decision;
   return refuse("denied", phrase("You can't share with yourself. Ask the owner or another manager."));
 }
@@ -203,7 +205,7 @@ export function isLowering(
 ): boolean {
   return [...granteeIds, ...granteeNames].slice(0, granteesAtOnceMax).every((idOrName) => {
     const grantee = findGrantee(tables, idOrName);
-    return grantee.ok && (tables.get(shareTable, [entryId, grantee.value])?.role ?? 0) >= role;
+    return grantee.ok && includesRole(tables.get(shareTable, [entryId, grantee.value])?.role ?? 0, role);
   });
 }
 

@@ -63,8 +63,8 @@ export function isRecent({ createdAtMs }: VersionRecord, atMs: number): boolean 
 
 /**
  * Returns whether a writer may delete a version permanently as a side effect of a save. Pass the writer that
- * `withWriterIn` returns. Guests and restricted app passwords may delete only versions that they wrote within the last
- * hour.
+ * `withWriterIn` returns. Collaborators and restricted app passwords may delete only versions that they wrote within
+ * the last hour.
  */
 export function mayDrop(
   version: VersionRecord,

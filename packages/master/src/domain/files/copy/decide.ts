@@ -166,8 +166,8 @@ function failureOf({ kind }: Refusal): CopyFailure {
 
 /**
  * Decides what happens if an entry is about to be moved or deleted while it is part of the source of a running copy.
- * Without this check, the copy would silently skip the entry. If a guest started the copy, the copy is stopped, so that
- * a viewer can never block the owner. If the owner started the copy, the move or deletion is refused instead.
+ * Without this check, the copy would silently skip the entry. If a collaborator started the copy, the copy is stopped,
+ * so that a viewer can never block the owner. If the owner started the copy, the move or deletion is refused instead.
  */
 export function decideLeaving(tables: TableReader, entryId: number): Result<readonly EventOf<"copyEnded">[], Refusal> {
   const affected = runningCopies(tables).filter(

@@ -20,7 +20,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { trashCount } from "../changes/purge.ts";
 import { findFor, type View } from "../tree/access.ts";
-import { childrenSet, entryKind, entryTable, trashedByGuestSet, trashSet } from "../tree/entries.ts";
+import { childrenSet, entryKind, entryTable, trashedByCollaboratorSet, trashSet } from "../tree/entries.ts";
 import { readWireEntry } from "../tree/entry-message.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
@@ -54,11 +54,12 @@ export function* listTrash(
     throw absent("trashedFolder");
   const set = folder === undefined ? trashSet(ownerId) : childrenSet(folder.entryId);
   const keyCount = folder?.entry.childCount ?? trashCount(tables, ownerId);
-  const guestIds = folder === undefined && ownerId === account.userId ? yield* trashedAsGuest(tables, account) : [];
-  const totalCount = keyCount + guestIds.length;
+  const collaboratorIds =
+    folder === undefined && ownerId === account.userId ? yield* trashedAsCollaborator(tables, account) : [];
+  const totalCount = keyCount + collaboratorIds.length;
   const place = folder && entryWithAncestors(tables, { found: folder, view });
   const folders = place === undefined ? [] : [...place.ancestors, place.entry];
-  const page = yield* readOrdered(tables, request, { set, keyCount, guestIds });
+  const page = yield* readOrdered(tables, request, { set, keyCount, collaboratorIds });
   const retention = readTrashRetention(tables, nowMs);
   const answer = create(ListTrashResponseSchema, { cursor: page.cursor, folders, totalCount, index });
   answer.retentionDays = retention.days;
@@ -99,9 +100,9 @@ function originOf(tables: TableReader, view: View, entry: EntryRecord): Pick<Tra
 }
 
 /** Returns the entries that an account has moved to other owners' trashes and may still restore. */
-function* trashedAsGuest(tables: TableReader, account: AccountPrincipal): Slices<readonly number[]> {
+function* trashedAsCollaborator(tables: TableReader, account: AccountPrincipal): Slices<readonly number[]> {
   const entryIds: number[] = [];
-  for (const [position, entryId] of idsIn(tables, trashedByGuestSet(account.userId)).entries()) {
+  for (const [position, entryId] of idsIn(tables, trashedByCollaboratorSet(account.userId)).entries()) {
     if (position > 0 && position % (sliceRows / 10) === 0) yield;
     const found = findFor(tables, account, "change", entryId);
     if (found !== undefined && found.ownerId !== account.userId) entryIds.push(entryId);
@@ -110,32 +111,32 @@ function* trashedAsGuest(tables: TableReader, account: AccountPrincipal): Slices
 }
 
 /**
- * The entries to list. They are the first `keyCount` keys of `set`, followed by `guestIds`, which the account has moved
- * to other owners' trashes. Any later keys in `set` are left over from emptying the trash.
+ * The entries to list. They are the first `keyCount` keys of `set`, followed by `collaboratorIds`, which the account
+ * has moved to other owners' trashes. Any later keys in `set` are left over from emptying the trash.
  */
 interface Listed {
   readonly set: OrderedSet;
   readonly keyCount: number;
-  readonly guestIds: readonly number[];
+  readonly collaboratorIds: readonly number[];
 }
 
 const newestFirst = create(ListOrderSchema, { by: SortKey.DATE, isDescending: true });
 
 function* readOrdered(tables: TableReader, request: ListTrashRequest, listed: Listed): ReturnType<typeof readPage> {
-  const { order = listed.guestIds.length > 0 ? newestFirst : undefined, cursor } = request;
+  const { order = listed.collaboratorIds.length > 0 ? newestFirst : undefined, cursor } = request;
   const limit = pageLimit(request.limit, pageLimits);
   if (order === undefined) return yield* readPage(tables, listed.set, { cursor, offset: 0 }, limit);
   const sorted = yield* sortedPage(allRows(tables, listed), { order, cursor, limit });
   return { cursor: sorted.cursor, entries: sorted.entryIds.flatMap((id) => readWireEntry(tables, id) ?? []) };
 }
 
-function* allRows(tables: TableReader, { set, keyCount, guestIds }: Listed): Generator<SortedRow | undefined> {
+function* allRows(tables: TableReader, { set, keyCount, collaboratorIds }: Listed): Generator<SortedRow | undefined> {
   for (let offset = 0; offset < keyCount; offset += sliceRows) {
     if (offset > 0) yield;
     for (const key of orderedPage(tables, set, { offset, limit: Math.min(sliceRows, keyCount - offset) }))
       yield sortedRow(tables, idAtEnd(key));
   }
-  for (const [position, entryId] of guestIds.entries()) {
+  for (const [position, entryId] of collaboratorIds.entries()) {
     if (position > 0 && position % sliceRows === 0) yield;
     yield sortedRow(tables, entryId);
   }

@@ -1,5 +1,13 @@
 /** Sync apps identify shares and links by a number. This file finds the share or link that a number stands for. */
-import { HoldfastError, roleOf, roles, shareNumberOf, toHex, type AccountPrincipal } from "@holdfast/base";
+import {
+  HoldfastError,
+  includesRole,
+  roleOf,
+  roles,
+  shareNumberOf,
+  toHex,
+  type AccountPrincipal,
+} from "@holdfast/base";
 import { FindShareResponseSchema, type FindShareResponse } from "@holdfast/proto/master/v1/links";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
@@ -33,7 +41,7 @@ export function* findShare(
 ): Slices<FindShareResponse> {
   const { userId } = account;
   const received = (yield* allReceived(tables, holderOf(tables, userId))).map(({ found }) => found);
-  const managed = received.filter((found) => roleOf(userId, found) >= roles.manager);
+  const managed = received.filter((found) => includesRole(roleOf(userId, found), roles.manager));
   const ownerIds = [...new Set([userId, ...managed.map(({ ownerId }) => ownerId)])];
   const entryIds = ownerIds.flatMap((id) => [...ownersOf(tables, id)]).flatMap((id) => idsIn(tables, sharedBySet(id)));
   const matches = [];

@@ -260,7 +260,7 @@ describe("a locked folder", () => {
     expect(world.ask(visitor("viewer"), "getEntry", { entryId: BigInt(docsId) }).entry?.locks).toEqual([]);
   });
 
-  test("hides its name and id from guests of a subfolder, who still see the lock and can refresh or release it", () => {
+  test("hides its name and id from collaborators of a subfolder, who still see the lock and can refresh or release it", () => {
     const token = lock(ann, aboveId, { isDeep: true });
     lock(bob, bob, { isDeep: true });
     expect([tokensOn(fileId, bob), tokensOn(fileId), tokensOn(spareId)]).toEqual([[token], [token], []]);

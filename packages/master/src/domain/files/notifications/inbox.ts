@@ -1,5 +1,5 @@
 /** Reads a person's notifications, and puts them into words. */
-import { asAccount, must, phrase, roleOf, type Phrase } from "@holdfast/base";
+import { asAccount, includesRole, must, phrase, roleOf, type Phrase } from "@holdfast/base";
 import { quoted } from "../../kernel/activity.ts";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
@@ -41,8 +41,8 @@ export function newestNumberOf(tables: TableReader, kinds: NotificationKinds, re
 }
 
 /**
- * Returns a person's notifications with a sequence number above `afterNumber`, newest first. Notifications about entries
- * that the person can no longer access are skipped.
+ * Returns a person's notifications with a sequence number above `afterNumber`, newest first. Notifications about
+ * entries that the person can no longer access are skipped.
  */
 export function notificationsFor(
   tables: TableReader,
@@ -124,12 +124,15 @@ function toMessage(tables: TableReader, worded: Worded, readerId: number): Plain
   };
 }
 
-/** Describes a notification's entry as the reader sees it. Returns undefined if they no longer have the required role. */
+/**
+ * Describes a notification's entry as the reader sees it. Returns undefined if they no longer have the required role.
+ */
 function readableTarget(tables: TableReader, { kind, readerId, entryId }: Received): NoticeTarget | undefined {
   const view = viewOf(tables, asAccount(readerId));
   const found = view.find(entryId);
   const { entry, folderPath } = entryWithFolderPath(tables, view, entryId) ?? {};
-  if (entry === undefined || found === undefined || roleOf(readerId, found) < (kind.roleMin ?? 0)) return undefined;
+  if (entry === undefined || found === undefined || !includesRole(roleOf(readerId, found), kind.roleMin ?? 0))
+    return undefined;
   const folderId = entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId);
   // Team folders are the only root folders that notifications refer to.
   const isTeamFolder = found.entry.parentId === 0;

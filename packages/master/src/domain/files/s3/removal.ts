@@ -62,7 +62,8 @@ function rowOf(tables: TableReader, folderId: number): EntryRecord {
 /**
  * Returns the events that remove an entry. S3 permanently deletes only entries that were stored through S3, and moves
  * everything else to the trash. A folder also goes to the trash if a trashed item came from it, because restoring that
- * item needs the folder. Even a guest may permanently delete an empty folder that S3 created, because nothing is lost.
+ * item needs the folder. Even a collaborator may permanently delete an empty folder that S3 created, because nothing is
+ * lost.
  */
 export function removalEvents(
   tables: TableReader,

@@ -1,4 +1,4 @@
-import { ok, roleName, roles } from "@holdfast/base";
+import { includesRole, ok, roleName, roles } from "@holdfast/base";
 import {
   aboutFiles,
   batchCostMax,
@@ -70,7 +70,7 @@ export const sharesFeature = [
     activity: [shareActivity],
     notifications: [shareNotification],
     addsMetadata: true,
-    changesAccess: ({ role, formerRole }) => role === roles.manager || role < formerRole,
+    changesAccess: ({ role, formerRole }) => role === roles.manager || !includesRole(role, formerRole),
   }),
   defineEvent("shareRemoved", {
     ...aboutFiles,

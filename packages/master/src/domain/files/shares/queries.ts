@@ -1,5 +1,5 @@
 /** The queries that list shares, and that suggest people and groups to share with. */
-import { roleOf, roles, type AccountPrincipal } from "@holdfast/base";
+import { includesRole, roleOf, roles, type AccountPrincipal } from "@holdfast/base";
 import {
   FindGranteesResponseSchema,
   ListHeldSharesResponseSchema,
@@ -48,7 +48,7 @@ export function* listShares(
   for (const sharedId of found.sharedIds) {
     const source = view.find(sharedId);
     const origin = { ...shareOrigin(tables, view, source), isInherited: sharedId !== found.entryId };
-    const isManaged = source !== undefined && roleOf(account.userId, source) >= roles.manager;
+    const isManaged = source !== undefined && includesRole(roleOf(account.userId, source), roles.manager);
     for (const share of sharesOn(tables, sharedId)) {
       const isSharerGone = isManaged && needsReview(tables, account.userId, source, share.grantee?.id);
       if (shares.push({ ...share, ...origin, isSharerGone }) % sliceRows === 0) yield;

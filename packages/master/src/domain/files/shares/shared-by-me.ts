@@ -1,6 +1,6 @@
 /** The query behind "Shared by me". */
 import { create } from "@bufbuild/protobuf";
-import { compareBytes, roleOf, roles, type AccountPrincipal } from "@holdfast/base";
+import { compareBytes, includesRole, roleOf, roles, type AccountPrincipal } from "@holdfast/base";
 import {
   ListSharedByMeResponseSchema,
   SharedEntrySchema,
@@ -69,7 +69,7 @@ export function* listSharedByMe(
 function* linkedInOthersFolders(tables: TableReader, account: AccountPrincipal): Slices<ReadonlySet<number>> {
   const { userId } = account;
   const received = (yield* allReceived(tables, holderOf(tables, userId))).map(({ found }) => found);
-  const editable = received.filter((found) => roleOf(userId, found) >= roles.editor);
+  const editable = received.filter((found) => includesRole(roleOf(userId, found), roles.editor));
   const ownerIds = new Set(editable.map(({ ownerId }) => ownerId));
   const entryIds = new Set<number>();
   let rowCount = 0;

@@ -338,7 +338,7 @@ test("rule 12: an editor's saves never delete another user's version", () => {
   expect(save(bob, innerId, "other.txt", 1)).toBe("notFound");
 });
 
-test("a guest's file counts towards the owner's quota, and refusals do not reveal that quota to the guest", () => {
+test("a collaborator's file counts towards the owner's quota, and refusals do not reveal that quota to the collaborator", () => {
   share(tripsId, bob, editor);
   world.tables.set(usersTable, [ann], { ...must(world.tables.get(usersTable, [ann]), "Ann"), quotaBytes: 2 });
   expect(save(bob, tripsId, "fits", 1)).toMatchObject({ name: "fits" });

@@ -2,7 +2,16 @@
  * A transfer remains a pending offer until the receiver accepts it, so the receiver's quota is never used without
  * consent.
  */
-import { asAccount, dayMs, must, ok, phrase, roles, type AccountPrincipal, type Result } from "@holdfast/base";
+import {
+  asAccount,
+  dayMs,
+  isGrantableRole,
+  must,
+  ok,
+  phrase,
+  type AccountPrincipal,
+  type Result,
+} from "@holdfast/base";
 import { ListTransferOffersResponseSchema, type ListTransferOffersResponse } from "@holdfast/proto/master/v1/teams";
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -126,8 +135,8 @@ export function decideOfferTransfer(
   const { userId } = context.account;
   const { entryId, entry, ownerId } = found;
   if (entry.parentId === 0) return invalid(phrase("You can't transfer all of “My files”. Choose a folder instead."));
-  if (keptRole < 0 || keptRole > roles.manager)
-    return invalid("The role that you keep must be viewer, editor or manager");
+  if (keptRole !== 0 && !isGrantableRole(keptRole))
+    return invalid("The role that you keep must be viewer, commenter, editor or manager");
   const receiver = findReceiver(tables, userId, receiverName);
   if (!receiver.ok) return receiver;
   const receiverId = receiver.value;

@@ -227,25 +227,27 @@ function judge(
     );
   const located = locate(tables, entryId);
   if (located === undefined) return notFound("item");
-  const isGuest = principal.kind === "account" && principal.userId !== located.ownerId;
-  const found = isGuest
+  const isCollaborator = principal.kind === "account" && principal.userId !== located.ownerId;
+  const found = isCollaborator
     ? { ...located, shares: sharesReaching(tables, holderOf(tables, principal.userId), located) }
     : located;
   const verdict = judgeAccess(principal, action, found);
   if (verdict === "absent") return notFound("item");
   if (verdict === "allowed") return ok(found);
   const { name } = located.entry;
-  const message = isGuest
-    ? explainToGuest(action, name)
+  const message = isCollaborator
+    ? explainToCollaborator(action, name)
     : phrase('You are not allowed to do this with "{name}".', { name });
   return refuse("denied", message);
 }
 
-/** Tells a guest which role an action requires. */
-function explainToGuest(action: Action, name: string): Phrase {
+/** Tells a collaborator which role an action requires. */
+function explainToCollaborator(action: Action, name: string): Phrase {
   switch (action) {
     case "read":
       return phrase('You are not allowed to open "{name}".', { name });
+    case "comment":
+      return phrase('Only commenters and editors can see or add comments on "{name}".', { name });
     case "readHistory":
       return phrase('Only editors can see the version history of "{name}".', { name });
     case "add":

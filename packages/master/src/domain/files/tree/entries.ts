@@ -74,9 +74,9 @@ export function trashSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.trash, group: ownerId };
 }
 
-/** The entries that a guest has moved to other owners' trashes; keys by `idKey`. */
-export function trashedByGuestSet(userId: number): OrderedSet {
-  return { family: orderedFamily.trashedByGuest, group: userId };
+/** The entries that a collaborator has moved to other owners' trashes; keys by `idKey`. */
+export function trashedByCollaboratorSet(userId: number): OrderedSet {
+  return { family: orderedFamily.trashedByCollaborator, group: userId };
 }
 
 /** Returns whether an entry has shares or links of its own. Shares and links on ancestor folders do not count. */

@@ -124,7 +124,7 @@ export interface EntryRecord extends ObjectFields {
   readonly linkCount?: number | undefined;
   /** Set if the entry has a row in `lockTable`. */
   readonly hasLocks?: boolean | undefined;
-  /** The guest who moved the entry to the trash. Undefined if the owner did. */
+  /** The collaborator who moved the entry to the trash. Undefined if the owner did. */
   readonly guestId?: number | undefined;
   /**
    * Set on a folder that was sent through an upload-only link. `visitorId` identifies the sender, and `sentName` is the

@@ -9,7 +9,7 @@ import { forgetDefaultRetention, versioningTable } from "./bucket-versioning.ts"
 import { bucketSettingsTable, keyIndexingTable } from "./buckets.ts";
 import { attach, countTrashedChild, detach, holdsAnything } from "./children.ts";
 import { propertiesTable } from "./dead-properties.ts";
-import { emptiedTable, entryKind, entryTable, trashedByGuestSet, trashSet } from "./entries.ts";
+import { emptiedTable, entryKind, entryTable, trashedByCollaboratorSet, trashSet } from "./entries.ts";
 import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
 import { restoreMarkFor, touchFolders } from "./etags.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "./eviction-index.ts";
@@ -155,7 +155,7 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
     hiddenKey: undefined,
   };
   tables.set(entryTable, [event.entryId], trashed);
-  if (event.guestId !== undefined) orderedInsert(tables, trashedByGuestSet(event.guestId), idKey(event.entryId));
+  if (event.guestId !== undefined) orderedInsert(tables, trashedByCollaboratorSet(event.guestId), idKey(event.entryId));
   orderedInsert(tables, trashSet(entry.ownerId), newestFirstKey(trashed.trashedAtMs, event.entryId));
 }
 

@@ -1,5 +1,5 @@
 /** Finds the shares that a person holds. `judgeAccess` decides which actions these shares allow. */
-import { asAccount, judgeAccess, roles, type HeldShare } from "@holdfast/base";
+import { asAccount, higherRole, includesRole, judgeAccess, roles, type HeldShare } from "@holdfast/base";
 import { membershipsOf } from "../../kernel/groups.ts";
 import { hasSuspension, isSuspended } from "../../kernel/suspension.ts";
 import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
@@ -69,7 +69,7 @@ export function shareOf(
     const share = tables.get(shareTable, [entryId, granteeId]);
     if (share === undefined || (!includesSuspended && isShareSuspended(tables, entryId, share))) continue;
     const atMs = Math.max(share.atMs, sinceMs);
-    const role = Math.max(share.role, held?.role ?? 0);
+    const role = higherRole(share.role, held?.role ?? 0);
     held = held === undefined || atMs < held.atMs ? { ...share, atMs, role } : { ...held, role };
   }
   return held;
@@ -77,8 +77,8 @@ export function shareOf(
 
 /**
  * Returns the shares that give a person access to another owner's entry, nearest first. Shares do not apply in the
- * trash, with two exceptions. The managers of a team folder keep their access, and the guest who trashed the entry
- * keeps access for as long as that guest may restore it.
+ * trash, with two exceptions. The managers of a team folder keep their access, and the collaborator who trashed the
+ * entry keeps access for as long as that collaborator may restore it.
  */
 export function sharesReaching(tables: TableReader, holder: Holder, located: LocatedEntry): readonly HeldShare[] {
   if (!located.isInTrash) return sharesAmong(tables, holder, located);
@@ -90,7 +90,7 @@ export function sharesReaching(tables: TableReader, holder: Holder, located: Loc
   if (trashed?.guestId !== holder.userId) return [];
   const folder = locate(tables, originalLocation(tables, trashed).folderId);
   if (folder?.ownerId !== located.ownerId) return [];
-  return sharesAmong(tables, holder, folder).filter(({ role }) => role >= roles.editor);
+  return sharesAmong(tables, holder, folder).filter(({ role }) => includesRole(role, roles.editor));
 }
 
 function sharesAmong(

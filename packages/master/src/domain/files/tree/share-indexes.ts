@@ -4,7 +4,7 @@ import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { orderedCount, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { entryKind, entryTable, hasSharesOrLinks, trashedByGuestSet } from "./entries.ts";
+import { entryKind, entryTable, hasSharesOrLinks, trashedByCollaboratorSet } from "./entries.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { touchFolders } from "./etags.ts";
 import { goneLinkedEntriesSet } from "./links.ts";
@@ -63,9 +63,9 @@ export function reindexName(
     });
 }
 
-/** Updates `trashedByGuestSet` after an entry was restored from the trash or deleted permanently. */
+/** Updates `trashedByCollaboratorSet` after an entry was restored from the trash or deleted permanently. */
 export function unindexTrashed(tables: Tables, entryId: number, { guestId }: EntryRecord): void {
-  if (guestId !== undefined) orderedRemove(tables, trashedByGuestSet(guestId), idKey(entryId));
+  if (guestId !== undefined) orderedRemove(tables, trashedByCollaboratorSet(guestId), idKey(entryId));
 }
 
 /** Removes a permanently deleted entry from the indexes, and queues its shares and links for removal. */

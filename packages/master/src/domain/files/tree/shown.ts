@@ -76,9 +76,9 @@ function present(tables: TableReader, { found, view, top, belowIds }: Presented,
 }
 
 /**
- * Sets a guest's role in a message. Sync clients reread permissions only when a folder's ETag changes, so the ETag
- * includes the role. The ETag also reflects the guest's groups, because a group can give the guest a different role in
- * a subfolder.
+ * Sets a collaborator's role in a message. Sync clients reread permissions only when a folder's ETag changes, so the
+ * ETag includes the role. The ETag also reflects the collaborator's groups, because a group can give the collaborator a
+ * different role in a subfolder.
  */
 function showRole(message: Entry, role: ReturnType<typeof roleOf>, holder: () => Holder): void {
   message.role = role;

@@ -96,8 +96,11 @@ function isLastOf(periodMs: number, version: DatedVersion, next: DatedVersion): 
  */
 export type Writer = Pick<AccountPrincipal, "folderId" | "appPasswordId" | "mayLockObjects">;
 
-/** The writer ids of guests start at this value. They cannot collide with app password ids, which have only 48 bits. */
-const firstGuestWriterId = 2 ** 49;
+/**
+ * The writer ids of collaborators start at this value. They cannot collide with app password ids, which have only 48
+ * bits.
+ */
+const firstCollaboratorWriterId = 2 ** 49;
 
 /**
  * Adapts a context for writing to the files of `ownerId`. Only owners may delete permanently, so any other writer is
@@ -106,5 +109,5 @@ const firstGuestWriterId = 2 ** 49;
 export function withWriterIn<C extends { readonly writer: AccountPrincipal }>(ownerId: number, context: C): C {
   const { writer } = context;
   if (writer.userId === ownerId || writer.appPasswordId !== undefined) return context;
-  return { ...context, writer: { ...writer, appPasswordId: firstGuestWriterId + writer.userId } };
+  return { ...context, writer: { ...writer, appPasswordId: firstCollaboratorWriterId + writer.userId } };
 }

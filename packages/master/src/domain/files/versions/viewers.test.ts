@@ -22,27 +22,29 @@ test.each([
   const [old, current, hidden] = [save("file", 1), save("file", 2), save("hidden", 3)];
   world.must({ kind: "deleteObjects", userId, bucket, objects: [{ key: "hidden" }] });
   world.must({ kind: "setShares", userId, entryId: folderId, granteeIds: [bob.userId], granteeNames: [], role });
-  const guest = asAccount(bob.userId, folderId);
+  const collaborator = asAccount(bob.userId, folderId);
   const hasHistory = role === roles.editor;
   const object = (key: string, { versionId }: typeof old) => ({ bucket, key, versionId: String(versionId) });
 
   const pastRequests = [
-    () => world.ask(guest, "getFileLayout", old),
-    () => world.ask(guest, "getFileLayout", hidden),
-    () => world.ask(guest, "getTree", { versionIds: [current.versionId, old.versionId], isCheck: true }),
-    () => world.ask(guest, "getObject", object("file", old)),
-    () => world.ask(guest, "getObject", object("hidden", hidden)),
-    () => world.ask(guest, "getObject", { bucket, key: "hidden" }),
+    () => world.ask(collaborator, "getFileLayout", old),
+    () => world.ask(collaborator, "getFileLayout", hidden),
+    () => world.ask(collaborator, "getTree", { versionIds: [current.versionId, old.versionId], isCheck: true }),
+    () => world.ask(collaborator, "getObject", object("file", old)),
+    () => world.ask(collaborator, "getObject", object("hidden", hidden)),
+    () => world.ask(collaborator, "getObject", { bucket, key: "hidden" }),
   ];
   for (const request of pastRequests)
     if (hasHistory) expect(request).not.toThrow();
     else expect(request).toThrow(expect.objectContaining({ kind: "notFound" }));
-  expect(world.ask(guest, "listVersions", old).versions).toHaveLength(hasHistory ? 2 : 1);
-  expect(world.ask(guest, "listObjectVersions", { bucket, limit: 9 }).versions).toHaveLength(hasHistory ? 4 : 1);
+  expect(world.ask(collaborator, "listVersions", old).versions).toHaveLength(hasHistory ? 2 : 1);
+  expect(world.ask(collaborator, "listObjectVersions", { bucket, limit: 9 }).versions).toHaveLength(hasHistory ? 4 : 1);
   const below = { bucket, limit: 9, after: "file", afterVersionId: String(current.versionId) };
-  expect(world.ask(guest, "listObjectVersions", below).versions).toHaveLength(hasHistory ? 3 : 0);
+  expect(world.ask(collaborator, "listObjectVersions", below).versions).toHaveLength(hasHistory ? 3 : 0);
 
-  expect(world.ask(guest, "getFileLayout", current).inlineContent).toEqual(Uint8Array.of(2));
-  expect(world.ask(guest, "getObject", object("file", current)).sizeBytes).toBe(1n);
-  expect(world.ask(guest, "getFileLayout", { ...old, isContinuing: true }).inlineContent).toEqual(Uint8Array.of(1));
+  expect(world.ask(collaborator, "getFileLayout", current).inlineContent).toEqual(Uint8Array.of(2));
+  expect(world.ask(collaborator, "getObject", object("file", current)).sizeBytes).toBe(1n);
+  expect(world.ask(collaborator, "getFileLayout", { ...old, isContinuing: true }).inlineContent).toEqual(
+    Uint8Array.of(1),
+  );
 });

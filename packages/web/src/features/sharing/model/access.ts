@@ -1,3 +1,4 @@
+import { includesRole, higherRole } from "@holdfast/base";
 import type { Share } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile, type Role } from "@holdfast/proto/model/v1/model";
 import { locale, t } from "../../../lib/i18n.ts";
@@ -27,10 +28,10 @@ export function accessOf(shares: readonly Share[]): Access[] {
     const { grantee, isInherited } = share;
     if (grantee === undefined) continue;
     const known = all.get(grantee.id) ?? { grantee, role: noRole, ownRole: noRole, inherited: undefined };
-    const isStronger = known.inherited === undefined || share.role > known.inherited.role;
+    const isStronger = known.inherited === undefined || !includesRole(known.inherited.role, share.role);
     all.set(grantee.id, {
       grantee,
-      role: share.role > known.role ? share.role : known.role,
+      role: higherRole(known.role, share.role),
       ownRole: isInherited ? known.ownRole : share.role,
       inherited: isInherited && isStronger ? share : known.inherited,
     });
@@ -45,7 +46,7 @@ export function explainAccess({ ownRole, inherited }: Access): string {
   // The server omits the name of a parent folder that the user cannot see.
   const folder = inherited.entryName;
   const inheritedRole = inherited.role;
-  if (ownRole > inheritedRole) {
+  if (!includesRole(inheritedRole, ownRole)) {
     const role = formatRole(inheritedRole);
     return folder === ""
       ? t("Granted on this item. This overrides the role “{role}” from a parent folder.", { role })
