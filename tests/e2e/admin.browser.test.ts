@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, t
 import { axeFindings } from "./src/accessibility.ts";
 import { launchBrowser, mustSkipBrowser, untilFocused, type Visitor } from "./src/browser.ts";
 import { chooseAction } from "./src/choose-action.ts";
-import { guest as guestAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { collaborator as collaboratorAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { answerOverview, madeUpOverview } from "./src/made-up-overview.ts";
 
 const newNode = { name: "", joinSecret: "" };
@@ -249,11 +249,11 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
   });
 
   test("users who are not administrators cannot see the Admin pages", async () => {
-    const guest = await shown.enter({ account: guestAccount });
-    await expect.poll(() => guest.page.getByRole("link", { name: "Admin" }).count()).toBe(0);
-    await guest.page.goto("/admin");
-    await guest.page.getByText("Only administrators can see this page").waitFor();
-    await expect.poll(() => guest.page.getByRole("button", { name: "Add a node" }).count()).toBe(0);
+    const collaborator = await shown.enter({ account: collaboratorAccount });
+    await expect.poll(() => collaborator.page.getByRole("link", { name: "Admin" }).count()).toBe(0);
+    await collaborator.page.goto("/admin");
+    await collaborator.page.getByText("Only administrators can see this page").waitFor();
+    await expect.poll(() => collaborator.page.getByRole("button", { name: "Add a node" }).count()).toBe(0);
   });
 
   // `npm test` runs axe on this page in page.browser.test.ts, and on a dialog and a task in replace-node.browser.test.ts.

@@ -3,7 +3,7 @@ import { signIn as signInToEdge } from "@holdfast/tests-conformance";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { openThumbnailsForTest } from "../../packages/previews/src/testing/thumbnails-for-test.ts";
-import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
+import { collaborator, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn, type Visitor } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
@@ -25,7 +25,7 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     thumbnails = await openThumbnailsForTest();
     cluster = await startPageCluster({ thumbnails });
     browser = await launchBrowser({ localNames: [host] });
-    const edge = await signInToEdge(cluster.origin, guest);
+    const edge = await signInToEdge(cluster.origin, collaborator);
     const { entry } = await edge.drive.createFolder({ requestId: randomBytes(16).toString("hex"), name: "Papers" });
     parentId = entry?.entryId ?? 0n;
     const files = {
@@ -41,7 +41,7 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     for (const [name, bytes] of Object.entries(files))
       expect((await edge.put(name, bytes, { parentId })).status).toBe(201);
     visitor = await openVisitor(browser, { url: cluster.origin.replace("127.0.0.1", host) });
-    await signIn(visitor.page, guest);
+    await signIn(visitor.page, collaborator);
   });
   beforeEach(() => goWithin(visitor.page, `/f/${parentId}`));
   afterAll(async () => {

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { goWithin, launchBrowser, mustSkipBrowser, rowOf, signIn, untilFocused, type Visitor } from "./src/browser.ts";
-import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
   let shown: ClusterPage;
@@ -357,7 +357,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     expect(gone).toMatch(/^This item doesn’t exist, or you don’t have access to it\./);
     const path = `/?preview=${(await shown.find("/server.ts"))?.entryId}`;
     await visitor.leave();
-    visitor = await shown.enter({ account: guest, path });
+    visitor = await shown.enter({ account: collaborator, path });
     await expect.poll(() => visitor.page.getByRole("dialog").getByRole("alert").innerText()).toBe(gone);
   });
 });

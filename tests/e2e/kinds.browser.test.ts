@@ -8,7 +8,7 @@ import {
   openThumbnailsForTest,
   type ThumbnailsForTest,
 } from "../../packages/previews/src/testing/thumbnails-for-test.ts";
-import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
+import { collaborator, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, signInByCookie } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
@@ -52,9 +52,9 @@ describe.skipIf(mustSkipBrowser("kinds"))("previews of each file type", () => {
     thumbnails = await openThumbnailsForTest();
     cluster = await startPageCluster({ thumbnails });
     browser = await launchBrowser();
-    client = await signIn(cluster.origin, guest);
+    client = await signIn(cluster.origin, collaborator);
     const visitor = await openVisitor(browser, { url: cluster.origin });
-    await signInByCookie(visitor, guest);
+    await signInByCookie(visitor, collaborator);
     ({ page } = visitor);
     await page.goto("/");
     await page.getByRole("grid").waitFor();

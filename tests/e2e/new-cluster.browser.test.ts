@@ -1,6 +1,6 @@
 import { signIn as signInClient } from "@holdfast/tests-conformance";
 import { expect, onTestFinished, test } from "vitest";
-import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
+import { collaborator, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
@@ -17,9 +17,9 @@ test.skipIf(mustSkipBrowser("a new cluster"))(
 
     /** Uploads a text file, opens it in the viewer, and returns its entry id and version id. */
     async function storeAndView(text: string): Promise<readonly string[]> {
-      const stored = await (await signInClient(origin, guest)).put("note.txt", Buffer.from(text));
+      const stored = await (await signInClient(origin, collaborator)).put("note.txt", Buffer.from(text));
       const { entryId, versionId } = (await stored.json()) as { entryId: string; versionId: string };
-      await signIn(page, guest);
+      await signIn(page, collaborator);
       await rowOf(page, "note.txt").dblclick();
       await expect.poll(() => page.getByText(/^Written in the/).textContent()).toContain(text);
       return [entryId, versionId];

@@ -9,7 +9,12 @@ import { readTranslations } from "../../packages/i18n/src/node/catalogues.ts";
 import { axeFindings, axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, signIn, untilFocused } from "./src/browser.ts";
 import { distFolder } from "./src/built-page.ts";
-import { guest as guestAccount, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import {
+  collaborator as collaboratorAccount,
+  seedAccount,
+  startClusterPage,
+  type ClusterPage,
+} from "./src/cluster-page.ts";
 
 /** Maximum size of the compressed JavaScript for the first view, and of the styles. */
 const driveScriptMaxBytes = 180_000;
@@ -38,7 +43,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
   });
 
   test("the language that a user chooses also applies when they sign in with another browser", async () => {
-    const first = await shown.enter({ account: guestAccount, path: "/profile" });
+    const first = await shown.enter({ account: collaboratorAccount, path: "/profile" });
     const choose = async (language: string, shownLanguage: string) => {
       const form = first.page.locator("form:has(select)");
       await form.getByRole("combobox").selectOption(language);
@@ -47,7 +52,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     };
     await choose("de", "de");
     const second = await shown.visit();
-    await signIn(second.page, guestAccount);
+    await signIn(second.page, collaboratorAccount);
     await second.page.locator("html[lang=de]").waitFor();
     await choose("", "en");
     await Promise.all([first.leave(), second.leave()]);
@@ -82,7 +87,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
   });
 
   test("an unknown URL shows an error page, and the profile name appears in the account menu", async () => {
-    const { page, leave } = await shown.enter({ account: guestAccount, path: "/no/such/page" });
+    const { page, leave } = await shown.enter({ account: collaboratorAccount, path: "/no/such/page" });
     await page.getByRole("heading", { name: "Page not found" }).waitFor();
     const account = page.getByRole("button", { name: /^Account/ });
     await account.click();
@@ -145,12 +150,12 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
 
   test("a new share creates a notification, which leads to the folder and its live activity", async () => {
     const { cluster } = shown;
-    const { page, problems, leave } = await shown.enter({ account: guestAccount, path: "/" });
+    const { page, problems, leave } = await shown.enter({ account: collaboratorAccount, path: "/" });
     const bell = (name: string) => page.getByRole("button", { name, exact: true });
     await bell("Notifications").waitFor();
     const entryId = await shown.makeFolder("Minutes", (await shown.find("/Invoices"))?.entryId);
     const asOwner = () => new Requester(cluster.masters, cluster.caller, cluster.scope());
-    await asOwner().execute("setShares", { entryId, granteeNames: [guestAccount.email], role: Role.VIEWER });
+    await asOwner().execute("setShares", { entryId, granteeNames: [collaboratorAccount.email], role: Role.VIEWER });
     await bell("Notifications, 1 unread").click();
     await page.getByRole("link", { name: "shared “Minutes” with you" }).click();
     await bell("Notifications").waitFor();

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { signIn as signInToEdge } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
+import { collaborator, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import {
   goWithin,
@@ -45,7 +45,7 @@ describe.skipIf(mustSkipBrowser("preview"))("the file viewer", () => {
     await ensureBuiltPage();
     cluster = await startPageCluster();
     browser = await launchBrowser({ isWhole: true });
-    const edge = await signInToEdge(cluster.origin, guest);
+    const edge = await signInToEdge(cluster.origin, collaborator);
     const requestId = randomBytes(16).toString("hex");
     const { entry } = await edge.drive.createFolder({ requestId, name: "To look at" });
     folderId = entry?.entryId ?? 0n;
@@ -68,7 +68,7 @@ describe.skipIf(mustSkipBrowser("preview"))("the file viewer", () => {
   });
   beforeEach(async () => {
     visitor = await openVisitor(browser, { url: cluster.origin });
-    await signInByCookie(visitor, guest);
+    await signInByCookie(visitor, collaborator);
     await visitor.page.goto(`/f/${folderId}`);
     await rowOf(visitor.page, "readme.md").waitFor();
   });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { dropFiles, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.ts";
-import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { makeLink } from "./src/links.ts";
 
 describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
@@ -17,22 +17,22 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
     await store("first");
     const visitors = [
       await shown.enter({ path: `/f/${parent}` }),
-      await shown.enter({ account: guest, path: "/shared" }),
+      await shown.enter({ account: collaborator, path: "/shared" }),
     ] as const;
     const [{ page: owner }, { page }] = visitors;
     const dialog = owner.getByRole("dialog", { name: "Share “2026”" });
     const choose = async (role: "menuitem" | "menuitemradio", name: string) => {
-      await dialog.getByRole("button", { name: `${guest.email}: can` }).click();
+      await dialog.getByRole("button", { name: `${collaborator.email}: can` }).click();
       await owner.getByRole(role, { name }).click();
     };
 
     await owner.getByRole("button", { name: "Share", exact: true }).click();
     await untilFocused(dialog.getByRole("combobox"));
-    await owner.keyboard.insertText("gue");
-    await dialog.getByRole("option", { name: guest.email }).waitFor();
+    await owner.keyboard.insertText("col");
+    await dialog.getByRole("option", { name: collaborator.email }).waitFor();
     await owner.keyboard.press("Enter");
     await owner.keyboard.press("Enter");
-    await dialog.getByText(`Shared with ${guest.email}.`).waitFor();
+    await dialog.getByText(`Shared with ${collaborator.email}.`).waitFor();
     expect(await axeFindings(owner, "[role=dialog]")).toEqual([]);
 
     await rowOf(page, "2026").getByText(`${seedAccount.email} · You can view`).click();
@@ -46,12 +46,12 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
     await expect.poll(() => crumbs.allInnerTexts()).toEqual(["Shared with me"]);
     const offered = () => page.getByRole("toolbar").innerText();
     await expect.poll(offered).toMatch(/Download\s+Star$/);
-    await dropFiles(page, [{ name: "plan.txt", text: "the guest's" }]);
+    await dropFiles(page, [{ name: "plan.txt", text: "the collaborator's" }]);
     await page.getByText("You can’t add items to 2026").waitFor();
 
     await choose("menuitemradio", "Can edit");
     await expect.poll(offered).toMatch(/Move to trash$/);
-    await dropFiles(page, [{ name: "plan.txt", text: "the guest's" }]);
+    await dropFiles(page, [{ name: "plan.txt", text: "the collaborator's" }]);
     await page.getByRole("button", { name: "Replace" }).click();
     await store("the owner's");
     await page.getByRole("button", { name: "Upload 1 file" }).click();
@@ -78,7 +78,7 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
     await selected.waitFor({ state: "detached" });
     await untilFocused(dialog.getByRole("button", { name: "Undo" }));
     const review = dialog.getByRole("region", { name: "Access to review" });
-    await review.getByText(`${guest.email} could see the URLs of these links`).waitFor();
+    await review.getByText(`${collaborator.email} could see the URLs of these links`).waitFor();
     await owner.keyboard.press("Enter");
     await rowOf(page, "Drafts").waitFor();
     await review.getByText("Stopped links in this folder").waitFor();

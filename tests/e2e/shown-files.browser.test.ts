@@ -3,7 +3,7 @@ import path from "node:path";
 import { type EdgeClient, signIn } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
+import { collaborator, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { launchBrowser, mustSkipBrowser, openVisitor, signInByCookie } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 
@@ -29,9 +29,9 @@ describe.skipIf(mustSkipBrowser("shown files"))("a file opened by its URL", () =
     await ensureBuiltPage();
     cluster = await startPageCluster();
     browser = await launchBrowser({ isWhole: true });
-    client = await signIn(cluster.origin, guest);
+    client = await signIn(cluster.origin, collaborator);
     const visitor = await openVisitor(browser, { url: cluster.origin });
-    await signInByCookie(visitor, guest);
+    await signInByCookie(visitor, collaborator);
     ({ page } = visitor);
   });
   afterAll(async () => {

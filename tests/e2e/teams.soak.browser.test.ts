@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
-import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 /** The web app's counterpart of `packages/cli/src/commands/team.io.test.ts`. The tests run in order. */
 describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", () => {
@@ -14,7 +14,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
   beforeAll(async () => {
     shown = await startClusterPage();
     admin = (await shown.enter({ path: "/admin/groups" })).page;
-    member = (await shown.enter({ account: guest, path: "/shared" })).page;
+    member = (await shown.enter({ account: collaborator, path: "/shared" })).page;
   });
   afterAll(async () => shown.stop());
 
@@ -35,7 +35,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await fill("Name", "Board");
     await submit("Create group");
     await choose("Board", "Members");
-    for (const { email } of [seedAccount, guest]) await admin.getByRole("checkbox", { name: email }).check();
+    for (const { email } of [seedAccount, collaborator]) await admin.getByRole("checkbox", { name: email }).check();
     await submit("Save");
     await goWithin(admin, "/admin/teams");
     await press(admin, "New team folder");
@@ -60,7 +60,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await goWithin(admin, `/f/${await idOf("/Recipes")}`);
     await press(admin, "Share");
     await press(admin, "Transfer ownership…");
-    await admin.getByRole("combobox", { name: /^New owner/ }).fill(guest.email);
+    await admin.getByRole("combobox", { name: /^New owner/ }).fill(collaborator.email);
     await submit("Transfer");
     await press(member, "Offers (1)");
     await member.getByRole("button", { name: "Accept Recipes" }).waitFor();
@@ -71,10 +71,10 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
 
   test("an administrator sees an account's shares, and removes them when disabling the account", async () => {
     await goWithin(admin, "/admin/people");
-    await choose(guest.email, "Groups");
+    await choose(collaborator.email, "Groups");
     await admin.getByRole("checkbox", { name: "Board" }).uncheck();
     await submit("Save");
-    await choose(guest.email, "Disable");
+    await choose(collaborator.email, "Disable");
     await admin.getByText(`This user shares 1 item with ${seedAccount.email}`).waitFor();
     await admin.getByRole("radio", { name: "Revoke all shares and links" }).check();
     await submit("Disable");

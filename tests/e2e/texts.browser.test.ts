@@ -7,7 +7,7 @@ import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, untilFocused, type Visitor } from "./src/browser.ts";
-import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { makeLink } from "./src/links.ts";
 
 const russian = "Привет, это список покупок на неделю.";
@@ -161,7 +161,7 @@ describe.skipIf(mustSkipBrowser("texts"))("viewing and editing text files", () =
     await site.endOtherSessions();
     await untilFocused(field);
     await page.keyboard.press("Control+s");
-    await signInAgain(guest);
+    await signInAgain(collaborator);
     await expect.poll(() => page.evaluate(() => JSON.stringify(sessionStorage))).not.toContain("secret");
     await expect.poll(() => field.count()).toBe(0);
     expect(visitor.problems).toEqual([]);
@@ -172,7 +172,7 @@ describe.skipIf(mustSkipBrowser("texts"))("viewing and editing text files", () =
     const lines = "a line\n".repeat(20_000);
     const entryId = BigInt(await put("shared.txt", lines));
     const share = (role: (typeof roles)[keyof typeof roles]) =>
-      edge.share.setShares({ requestId: randomUUID(), entryId, granteeNames: [guest.email], role });
+      edge.share.setShares({ requestId: randomUUID(), entryId, granteeNames: [collaborator.email], role });
     await share(roles.viewer);
     await page.goto(`/shared?preview=${entryId}`);
     await page.getByLabel("Encoding").waitFor();

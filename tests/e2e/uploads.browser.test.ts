@@ -17,7 +17,7 @@ import {
   signIn,
   type Visitor,
 } from "./src/browser.ts";
-import { guest, limitUploads, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { collaborator, limitUploads, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 
 const sha256 = (bytes: Uint8Array | undefined) =>
@@ -328,8 +328,8 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads in the web app", () => {
     passCount = Infinity;
     await cardsOf(page).getByText("The upload of Manual stopped at 3 of 7 files").waitFor();
     const ownCookies = await context.cookies();
-    await signIn(page, guest);
-    await dropFiles(page, [{ name: "of the guest.txt", text: "g" }]);
+    await signIn(page, collaborator);
+    await dropFiles(page, [{ name: "of the collaborator.txt", text: "g" }]);
     await page.getByText("1 file uploaded").waitFor();
     await expect.poll(() => cardsOf(page).count()).toBe(0);
 

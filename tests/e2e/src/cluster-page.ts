@@ -9,7 +9,7 @@ import { seedAccount, startPageCluster } from "../../../packages/web/dev/cluster
 import { launchBrowser, openVisitor, signInByCookie, type Visitor } from "./browser.ts";
 import { ensureBuiltPage } from "./built-page.ts";
 
-export { guest, seedAccount } from "../../../packages/web/dev/cluster.ts";
+export { collaborator, seedAccount } from "../../../packages/web/dev/cluster.ts";
 
 /** The free space that a new node needs in order to join. */
 const startBytes = 65_536;
