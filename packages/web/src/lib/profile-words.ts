@@ -14,12 +14,13 @@ export function nameFor(profile: Pick<Profile, "name" | "email"> | undefined, ow
 
 const roleWords = new Map<number | undefined, string>([
   [roles.viewer, t("can view")],
+  [roles.commenter, t("can comment")],
   [roles.editor, t("can edit")],
   [roles.manager, t("can manage")],
   [roles.owner, t("can manage")],
 ]);
 
-/** Returns "can view", "can edit" or "can manage". The owner role occurs only in the shares of team folders. */
+/** Describes a role, such as "can view" or "can edit". The owner role occurs only in the shares of team folders. */
 export function formatRole(role: number | undefined): string {
   return roleWords.get(role) ?? t("unknown role");
 }

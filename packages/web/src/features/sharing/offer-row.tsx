@@ -53,7 +53,7 @@ export function OfferRow({
         {keptRole !== noRole && (
           <small>
             {t(
-              "{role, select, viewer {{name} will still be able to view it.} editor {{name} will still be able to edit it.} other {{name} will still be able to manage it.}}",
+              "{role, select, viewer {{name} will still be able to view it.} commenter {{name} will still be able to comment on it.} editor {{name} will still be able to edit it.} other {{name} will still be able to manage it.}}",
               { name: parties.sender, role: roleName(keptRole) },
             )}
           </small>

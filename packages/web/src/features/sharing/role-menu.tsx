@@ -11,6 +11,7 @@ import styles from "./share-dialog.module.css";
 
 const choices = [
   { role: roles.viewer, label: t("Can view"), hint: t("Open, download and copy the current version") },
+  { role: roles.commenter, label: t("Can comment"), hint: t("Also read and write comments") },
   { role: roles.editor, label: t("Can edit"), hint: t("Also add, change and delete files, and see version history") },
   { role: roles.manager, label: t("Can manage"), hint: t("Also share with other people") },
 ];

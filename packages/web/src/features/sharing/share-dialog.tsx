@@ -208,7 +208,7 @@ function useShareChange(entryId: number) {
           ? { text: t("This item is no longer shared directly with {name}.", { name }), removed: access }
           : {
               text: t(
-                "{role, select, viewer {{name} can now view.} editor {{name} can now edit.} other {{name} can now manage.}}",
+                "{role, select, viewer {{name} can now view.} commenter {{name} can now comment.} editor {{name} can now edit.} other {{name} can now manage.}}",
                 { name, role: roleName(role) },
               ),
             },

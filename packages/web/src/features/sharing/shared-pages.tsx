@@ -75,9 +75,12 @@ export function SharedWithMePage(): ReactNode {
 
 function receivedRow({ entry, owner }: ReceivedShare) {
   const from = owner?.kind === ProfileKind.TEAM ? t("Team folder") : nameOf(owner);
-  const role = t("{role, select, viewer {You can view} editor {You can edit} other {You can manage}}", {
-    role: roleName(entry?.role),
-  });
+  const role = t(
+    "{role, select, viewer {You can view} commenter {You can comment} editor {You can edit} other {You can manage}}",
+    {
+      role: roleName(entry?.role),
+    },
+  );
   return { entry, note: `${from} · ${role}`, place: t("Shared with me") };
 }
 

@@ -23,6 +23,7 @@ const namedMax = 5;
 const keptRoles = [
   { role: roles.manager, label: t("Can manage") },
   { role: roles.editor, label: t("Can edit") },
+  { role: roles.commenter, label: t("Can comment") },
   { role: roles.viewer, label: t("Can view") },
   { role: noRole, label: t("No access") },
 ] as const;

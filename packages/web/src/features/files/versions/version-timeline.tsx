@@ -1,4 +1,4 @@
-import { roles, safeInteger, sumOf, unreadableReason } from "@holdfast/base";
+import { safeInteger, sumOf, unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
 import { ChevronDown, Download, Ellipsis, Eye, Lock, PencilLine, Pin, PinOff, RotateCcw, Trash2 } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
@@ -16,7 +16,7 @@ import { useNow } from "../../../ui/use-now.ts";
 import panelStyles from "../details/details-panel.module.css";
 import { save } from "../download.ts";
 import type { DriveEntry } from "../model/entry.ts";
-import { may } from "../permissions.ts";
+import { may, useMay } from "../permissions.ts";
 import { useSelection } from "../selection-store.ts";
 import {
   asOfVersion,
@@ -36,6 +36,7 @@ const pageVersions = 20;
 /** The version history in the details panel, newest first. Clicking a version opens it in the viewer. */
 export function VersionTimeline({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { versions, error } = useVersions(entry);
+  const mayReadHistory = useMay("readHistory", entry.id);
   const [shownCount, setShownCount] = useState(pageVersions);
   const section = useRef<HTMLElement>(null);
   const isWanted = useSelection((state) => state.areVersionsWanted) && versions !== undefined;
@@ -66,8 +67,8 @@ export function VersionTimeline({ entry }: { readonly entry: DriveEntry }): Reac
           {t("Show more ({count, number} left)", { count: hiddenCount })}
         </Button>
       )}
-      {entry.role === roles.viewer && <p>{t("Only editors can see older versions.")}</p>}
-      {versions !== undefined && entry.role !== roles.viewer && <OlderVersionsSummary versions={versions} />}
+      {!mayReadHistory && <p>{t("Only editors can see older versions.")}</p>}
+      {versions !== undefined && mayReadHistory && <OlderVersionsSummary versions={versions} />}
     </section>
   );
 }
