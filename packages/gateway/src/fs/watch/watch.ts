@@ -113,6 +113,7 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
     case "account":
     case "placement":
     case "offsiteJobs":
+    case "comments":
     case undefined:
       return false;
   }

@@ -120,6 +120,7 @@ function toMessage(tables: TableReader, worded: Worded, readerId: number): Plain
     actor: profileOf(tables, actorId),
     ...sentenceFields(tables, worded, { readerId, english: sentence }),
     isUnread: number > recipientOf(tables, readerId).readThroughNumber,
+    threadId: 0,
     ...place,
   };
 }

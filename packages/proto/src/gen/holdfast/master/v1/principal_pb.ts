@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/principal.proto.
  */
 export const file_holdfast_master_v1_principal: GenFile = /*@__PURE__*/
-  fileDesc("CiJob2xkZmFzdC9tYXN0ZXIvdjEvcHJpbmNpcGFsLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEifwoJUHJpbmNpcGFsEjcKB2FjY291bnQYASABKAsyJC5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjb3VudFByaW5jaXBhbEgAEjEKBGxpbmsYAiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlua1ByaW5jaXBhbEgAQgYKBGtpbmQisgEKEEFjY291bnRQcmluY2lwYWwSDwoHdXNlcl9pZBgBIAEoBBIRCglmb2xkZXJfaWQYAiABKAQSHAoPYXBwX3Bhc3N3b3JkX2lkGAMgASgESACIAQESFAoLbG9ja190b2tlbnMYiAQgAygJEh0KEG1heV9sb2NrX29iamVjdHMYeCABKAhIAYgBAUISChBfYXBwX3Bhc3N3b3JkX2lkQhMKEV9tYXlfbG9ja19vYmplY3RzIp4BCg1MaW5rUHJpbmNpcGFsEhAKCGVudHJ5X2lkGAEgASgEEhYKDmlzX3VwbG9hZF9vbmx5GAIgASgIEg8KB2xpbmtfaWQYAyABKAQSEgoKdmlzaXRvcl9pZBgEIAEoBBIZChFwYXNzd29yZF9yZXZpc2lvbhgFIAEoDRITCgtzZW5kZXJfbmFtZRgGIAEoCRIOCgZjbGllbnQYbiABKAliBnByb3RvMw");
+  fileDesc("CiJob2xkZmFzdC9tYXN0ZXIvdjEvcHJpbmNpcGFsLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEifwoJUHJpbmNpcGFsEjcKB2FjY291bnQYASABKAsyJC5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjb3VudFByaW5jaXBhbEgAEjEKBGxpbmsYAiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlua1ByaW5jaXBhbEgAQgYKBGtpbmQisgEKEEFjY291bnRQcmluY2lwYWwSDwoHdXNlcl9pZBgBIAEoBBIRCglmb2xkZXJfaWQYAiABKAQSHAoPYXBwX3Bhc3N3b3JkX2lkGAMgASgESACIAQESFAoLbG9ja190b2tlbnMYiAQgAygJEh0KEG1heV9sb2NrX29iamVjdHMYeCABKAhIAYgBAUISChBfYXBwX3Bhc3N3b3JkX2lkQhMKEV9tYXlfbG9ja19vYmplY3RzIrgBCg1MaW5rUHJpbmNpcGFsEhAKCGVudHJ5X2lkGAEgASgEEhYKDmlzX3VwbG9hZF9vbmx5GAIgASgIEg8KB2xpbmtfaWQYAyABKAQSEgoKdmlzaXRvcl9pZBgEIAEoBBIZChFwYXNzd29yZF9yZXZpc2lvbhgFIAEoDRITCgtzZW5kZXJfbmFtZRgGIAEoCRIOCgZjbGllbnQYbiABKAkSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCGIGcHJvdG8z");
 
 /**
  * The sender of a request. The gateway has authenticated the sender, and the masters decide what the sender may do.
@@ -153,6 +153,13 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
    * @generated from field: string client = 110;
    */
   client: string;
+
+  /**
+   * Whether the link allows comments. The masters refuse the request if this is true and the link does not.
+   *
+   * @generated from field: bool allows_comments = 1700;
+   */
+  allowsComments: boolean;
 };
 
 /**

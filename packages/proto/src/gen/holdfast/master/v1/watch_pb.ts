@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/watch.proto.
  */
 export const file_holdfast_master_v1_watch: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIvwECgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEj8KDG9mZnNpdGVfam9icxjADCABKAsyJi5ob2xkZmFzdC5tYXN0ZXIudjEuT2Zmc2l0ZUpvYnNDaGFuZ2VkSABCCAoGY2hhbmdlIjQKE1BlcnNvbmFsTGlzdENoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBBIMCgRsaXN0GAIgASgJIhIKEFBsYWNlbWVudENoYW5nZWQiFAoST2Zmc2l0ZUpvYnNDaGFuZ2VkIoABCgxFbnRyeUNoYW5nZWQSJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRIYChBzb3VyY2VfcGFyZW50X2lkGAIgASgEEhIKCnNoYXJlZF9pZHMYAyADKAQSGQoRc291cmNlX3NoYXJlZF9pZHMYBCADKAQiXQoJRW50cnlHb25lEhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIQCghvd25lcl9pZBgDIAEoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCIdCglUcmFzaEdvbmUSEAoIb3duZXJfaWQYASABKAQiNAoLTm9kZUNoYW5nZWQSJQoEbm9kZRgBIAEoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLk5vZGUiIwoLU2Vzc2lvbkdvbmUSFAoMdG9rZW5fc2hhMjU2GAEgASgMIiEKDkFjY291bnRDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQiIgoNVXBsb2FkQ2hhbmdlZBIRCgl1cGxvYWRfaWQYASABKAkiIwoNQWNjZXNzQ2hhbmdlZBISCgpncmFudGVlX2lkGAEgASgEMl4KDFdhdGNoU2VydmljZRJOCgVXYXRjaBIgLmhvbGRmYXN0Lm1hc3Rlci52MS5XYXRjaFJlcXVlc3QaIS5ob2xkZmFzdC5tYXN0ZXIudjEuV2F0Y2hSZXNwb25zZTABYgZwcm90bzM", [file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIrYFCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEj8KDG9mZnNpdGVfam9icxjADCABKAsyJi5ob2xkZmFzdC5tYXN0ZXIudjEuT2Zmc2l0ZUpvYnNDaGFuZ2VkSAASOAoIY29tbWVudHMYpA0gASgLMiMuaG9sZGZhc3QubWFzdGVyLnYxLkNvbW1lbnRzQ2hhbmdlZEgAQggKBmNoYW5nZSI0ChNQZXJzb25hbExpc3RDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDAoEbGlzdBgCIAEoCSKIAQoPQ29tbWVudHNDaGFuZ2VkEhAKCGVudHJ5X2lkGAEgASgEEhkKEW9wZW5fdGhyZWFkX2NvdW50GAIgASgNEhAKCG93bmVyX2lkGAMgASgEEhEKCXBhcmVudF9pZBgEIAEoBBISCgpzaGFyZWRfaWRzGAUgAygEEg8KB2xpbmtfaWQYBiABKAQiEgoQUGxhY2VtZW50Q2hhbmdlZCIUChJPZmZzaXRlSm9ic0NoYW5nZWQigAEKDEVudHJ5Q2hhbmdlZBInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhgKEHNvdXJjZV9wYXJlbnRfaWQYAiABKAQSEgoKc2hhcmVkX2lkcxgDIAMoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCJdCglFbnRyeUdvbmUSEAoIZW50cnlfaWQYASABKAQSEQoJcGFyZW50X2lkGAIgASgEEhAKCG93bmVyX2lkGAMgASgEEhkKEXNvdXJjZV9zaGFyZWRfaWRzGAQgAygEIh0KCVRyYXNoR29uZRIQCghvd25lcl9pZBgBIAEoBCI0CgtOb2RlQ2hhbmdlZBIlCgRub2RlGAEgASgLMhcuaG9sZGZhc3QubW9kZWwudjEuTm9kZSIjCgtTZXNzaW9uR29uZRIUCgx0b2tlbl9zaGEyNTYYASABKAwiIQoOQWNjb3VudENoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBCIiCg1VcGxvYWRDaGFuZ2VkEhEKCXVwbG9hZF9pZBgBIAEoCSIjCg1BY2Nlc3NDaGFuZ2VkEhIKCmdyYW50ZWVfaWQYASABKAQyXgoMV2F0Y2hTZXJ2aWNlEk4KBVdhdGNoEiAuaG9sZGZhc3QubWFzdGVyLnYxLldhdGNoUmVxdWVzdBohLmhvbGRmYXN0Lm1hc3Rlci52MS5XYXRjaFJlc3BvbnNlMAFiBnByb3RvMw", [file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.master.v1.WatchRequest
@@ -151,6 +151,12 @@ export type Change = Message<"holdfast.master.v1.Change"> & {
      */
     value: OffsiteJobsChanged;
     case: "offsiteJobs";
+  } | {
+    /**
+     * @generated from field: holdfast.master.v1.CommentsChanged comments = 1700;
+     */
+    value: CommentsChanged;
+    case: "comments";
   } | { case: undefined; value?: undefined };
 };
 
@@ -190,6 +196,59 @@ export const PersonalListChangedSchema: GenMessage<PersonalListChanged> = /*@__P
   messageDesc(file_holdfast_master_v1_watch, 3);
 
 /**
+ * The comments of a file have changed. Only people who may see the comments receive this change, and no EntryChanged
+ * accompanies it.
+ *
+ * @generated from message holdfast.master.v1.CommentsChanged
+ */
+export type CommentsChanged = Message<"holdfast.master.v1.CommentsChanged"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+
+  /**
+   * The new value of Entry.open_thread_count.
+   *
+   * @generated from field: uint32 open_thread_count = 2;
+   */
+  openThreadCount: number;
+
+  /**
+   * Only gateways receive the remaining fields.
+   *
+   * @generated from field: uint64 owner_id = 3;
+   */
+  ownerId: bigint;
+
+  /**
+   * @generated from field: uint64 parent_id = 4;
+   */
+  parentId: bigint;
+
+  /**
+   * See EntryChanged.
+   *
+   * @generated from field: repeated uint64 shared_ids = 5;
+   */
+  sharedIds: bigint[];
+
+  /**
+   * The link whose visitors can see the changed thread; 0 = none.
+   *
+   * @generated from field: uint64 link_id = 6;
+   */
+  linkId: bigint;
+};
+
+/**
+ * Describes the message holdfast.master.v1.CommentsChanged.
+ * Use `create(CommentsChangedSchema)` to create a new message.
+ */
+export const CommentsChangedSchema: GenMessage<CommentsChanged> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_watch, 4);
+
+/**
  * New chunks will be placed on different nodes than before. For gateways only.
  *
  * @generated from message holdfast.master.v1.PlacementChanged
@@ -202,7 +261,7 @@ export type PlacementChanged = Message<"holdfast.master.v1.PlacementChanged"> & 
  * Use `create(PlacementChangedSchema)` to create a new message.
  */
 export const PlacementChangedSchema: GenMessage<PlacementChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 4);
+  messageDesc(file_holdfast_master_v1_watch, 5);
 
 /**
  * A job for an off-site target may be waiting for a machine, or has ended. For gateways only.
@@ -217,7 +276,7 @@ export type OffsiteJobsChanged = Message<"holdfast.master.v1.OffsiteJobsChanged"
  * Use `create(OffsiteJobsChangedSchema)` to create a new message.
  */
 export const OffsiteJobsChangedSchema: GenMessage<OffsiteJobsChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 5);
+  messageDesc(file_holdfast_master_v1_watch, 6);
 
 /**
  * An entry was created or changed.
@@ -256,7 +315,7 @@ export type EntryChanged = Message<"holdfast.master.v1.EntryChanged"> & {
  * Use `create(EntryChangedSchema)` to create a new message.
  */
 export const EntryChangedSchema: GenMessage<EntryChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 6);
+  messageDesc(file_holdfast_master_v1_watch, 7);
 
 /**
  * An entry was deleted or moved to the trash.
@@ -294,7 +353,7 @@ export type EntryGone = Message<"holdfast.master.v1.EntryGone"> & {
  * Use `create(EntryGoneSchema)` to create a new message.
  */
 export const EntryGoneSchema: GenMessage<EntryGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 7);
+  messageDesc(file_holdfast_master_v1_watch, 8);
 
 /**
  * A user's trash was emptied.
@@ -313,7 +372,7 @@ export type TrashGone = Message<"holdfast.master.v1.TrashGone"> & {
  * Use `create(TrashGoneSchema)` to create a new message.
  */
 export const TrashGoneSchema: GenMessage<TrashGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 8);
+  messageDesc(file_holdfast_master_v1_watch, 9);
 
 /**
  * A node was added or changed.
@@ -332,7 +391,7 @@ export type NodeChanged = Message<"holdfast.master.v1.NodeChanged"> & {
  * Use `create(NodeChangedSchema)` to create a new message.
  */
 export const NodeChangedSchema: GenMessage<NodeChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 9);
+  messageDesc(file_holdfast_master_v1_watch, 10);
 
 /**
  * A session was signed out or an app password was revoked. Gateways remove it from their caches.
@@ -353,7 +412,7 @@ export type SessionGone = Message<"holdfast.master.v1.SessionGone"> & {
  * Use `create(SessionGoneSchema)` to create a new message.
  */
 export const SessionGoneSchema: GenMessage<SessionGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 10);
+  messageDesc(file_holdfast_master_v1_watch, 11);
 
 /**
  * An account was created or disabled, or its permissions changed. Gateways remove its sessions and app passwords from
@@ -373,7 +432,7 @@ export type AccountChanged = Message<"holdfast.master.v1.AccountChanged"> & {
  * Use `create(AccountChangedSchema)` to create a new message.
  */
 export const AccountChangedSchema: GenMessage<AccountChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 11);
+  messageDesc(file_holdfast_master_v1_watch, 12);
 
 /**
  * No longer sent.
@@ -392,7 +451,7 @@ export type UploadChanged = Message<"holdfast.master.v1.UploadChanged"> & {
  * Use `create(UploadChangedSchema)` to create a new message.
  */
 export const UploadChangedSchema: GenMessage<UploadChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 12);
+  messageDesc(file_holdfast_master_v1_watch, 13);
 
 /**
  * The shares of a person or group have changed. Gateways reset the affected watches.
@@ -413,7 +472,7 @@ export type AccessChanged = Message<"holdfast.master.v1.AccessChanged"> & {
  * Use `create(AccessChangedSchema)` to create a new message.
  */
 export const AccessChangedSchema: GenMessage<AccessChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 13);
+  messageDesc(file_holdfast_master_v1_watch, 14);
 
 /**
  * Streams changes.
