@@ -126,3 +126,17 @@ export function lockedPdf(password: string): Buffer {
     `/ID [<00> <00>] /Encrypt << /Filter /Standard /V 5 /R 5 /Length 256 /P -4 ${keys} ${filters} >>`,
   );
 }
+
+/** A PDF with the given lines of text on each page. The text may contain \\256, which stands for the ligature "fi". */
+export function textPdf(pages: readonly (readonly string[])[]): Buffer {
+  const font = "<< /Type /Font /Subtype /Type1 /BaseFont /Helvetica >>";
+  const kids = pages.map((_, index) => `${3 + 2 * index} 0 R`).join(" ");
+  return pdfOf([
+    catalog,
+    `<< /Type /Pages /Kids [${kids}] /Count ${pages.length} /MediaBox [0 0 600 800] /Resources << /Font << /F ${font} >> >> >>`,
+    ...pages.flatMap((lines, index) => [
+      `<< /Type /Page /Parent 2 0 R /Contents ${4 + 2 * index} 0 R >>`,
+      streamOf(`BT /F 14 Tf 18 TL 40 760 Td ${lines.map((line) => `(${line}) '`).join(" ")} ET`),
+    ]),
+  ]);
+}

@@ -5,6 +5,7 @@ import type { Failure } from "../../lib/failure.ts";
 import type { EntryOrder } from "./model/entry-order.ts";
 import type { DriveEntry } from "./model/entry.ts";
 import type { Rows } from "./model/rows.ts";
+import type { Sought } from "./preview/documents/messages.ts";
 
 /**
  * The data that `FileList` shows. Use `useFolderSource` to create the source for a folder, and `useListing` for other
@@ -75,6 +76,8 @@ export interface RowInfo {
   readonly drawNote?: () => ReactNode;
   /** The entry's location for the details panel. The default is `note`. */
   readonly place?: string;
+  /** The text that matched a search. The viewer opens a document at this text. */
+  readonly sought?: Sought | undefined;
   /** Replaces the modification time for display and sorting. */
   readonly atMs?: number;
   /** Replaces the entry's size for display and sorting. */

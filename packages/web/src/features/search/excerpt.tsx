@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { formatFolderPath } from "../../lib/format.ts";
 import type { RowInfo } from "../files/row-source.ts";
 import styles from "./search-page.module.css";
+import { soughtIn } from "./sought-text.ts";
 
 /** Builds the line below a search result's name. It shows the folder, and an excerpt if the file's content matches. */
 export function infoOf({ folderPath, excerpt }: FoundEntry): RowInfo {
@@ -18,5 +19,5 @@ export function infoOf({ folderPath, excerpt }: FoundEntry): RowInfo {
       </span>
     </span>
   );
-  return { note: `${place}\n${excerpt.map(({ text }) => text).join("")}`, place, drawNote };
+  return { note: `${place}\n${excerpt.map(({ text }) => text).join("")}`, place, drawNote, sought: soughtIn(excerpt) };
 }

@@ -16,6 +16,7 @@ import { revealEntry, useSelection } from "../selection-store.ts";
 import { focusTarget } from "../grid/use-list-focus.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { AudioView } from "./audio-view.tsx";
+import type { Sought } from "./documents/messages.ts";
 import { useNeighbours, useSuccessor } from "./neighbours.ts";
 import { NotShown } from "./not-shown.tsx";
 import { PictureView } from "./picture-view.tsx";
@@ -113,7 +114,9 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
           </header>
           <div className={styles["middle"]}>
             <div className={styles["stage"]}>
-              <Suspense fallback={null}>{entry !== undefined && <Content key={openId} entry={entry} />}</Suspense>
+              <Suspense fallback={null}>
+                {entry !== undefined && <Content key={openId} entry={entry} sought={source.infoOf?.(openId)?.sought} />}
+              </Suspense>
               {failure !== undefined && <ListFailure failure={failure} onRetry={retry} />}
               <SideButton side="previous" id={neighbours.previousId} onOpen={onOpen} />
               <SideButton side="next" id={neighbours.nextId} onOpen={onOpen} />
@@ -135,8 +138,14 @@ function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {
   return <p className={styles["info"]}>{info.join(" · ")}</p>;
 }
 
+interface ContentProps {
+  readonly entry: DriveEntry;
+  /** The text at which a document opens. */
+  readonly sought?: Sought | undefined;
+}
+
 /** Shows a file's content in the viewer for its file type. */
-export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
+export function Content({ entry, sought }: ContentProps): ReactNode {
   const viewer = viewerOf(entry);
   const isText = viewer === "text" || viewer === "markdown" || viewer === "table";
   if (entry.sizeBytes === 0 && !isText) return <NotShown entry={entry} reason={t("This file is empty.")} />;
@@ -153,7 +162,7 @@ export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
       return <AudioView entry={entry} />;
     case "pdf":
     case "document":
-      return <DocumentView key={entry.versionId} entry={entry} />;
+      return <DocumentView key={entry.versionId} entry={entry} sought={sought} />;
     case "zip":
       return <ZipView entry={entry} />;
     case "text":

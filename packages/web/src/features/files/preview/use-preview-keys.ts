@@ -18,6 +18,8 @@ export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onC
   const commandOf = (event: KeyboardEvent): (() => unknown) | undefined => {
     const pressed = shortcutOf(event);
     const player = document.querySelector<HTMLMediaElement>("[role=dialog] :is(video, audio)");
+    // In the find bar, Escape closes only the bar.
+    if (isWithin(event, "[role=dialog] [role=search]")) return undefined;
     if (pressed === "Escape") return document.fullscreenElement === null ? onClose : toggleFullScreen;
     if (isWithin(event, fields)) return undefined;
     if (pressed === "ArrowLeft" || pressed === "ArrowRight") {

@@ -1,7 +1,7 @@
 /**
  * The controls that are shown over a document. They are outside the frame, so that a document cannot tamper with them.
  */
-import { ChevronDown, ChevronUp, Minus, Plus, TextAlignStart, X } from "lucide-react";
+import { ChevronDown, ChevronUp, Minus, Plus, Search, TextAlignStart, X } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formText, submitHandler } from "../../../../lib/form-text.ts";
 import { t } from "../../../../lib/i18n.ts";
@@ -15,11 +15,12 @@ interface ControlsProps {
   readonly position: Position;
   readonly format: Format;
   readonly send: (message: PageMessage) => void;
+  readonly onFind: () => void;
   readonly onText: (() => void) | undefined;
 }
 
-/** The toolbar with the page number and the zoom. */
-export function Controls({ position, format, send, onText }: ControlsProps): ReactNode {
+/** The toolbar with the page number, the zoom and the search button. */
+export function Controls({ position, format, send, onFind, onText }: ControlsProps): ReactNode {
   const { page, pageCount, scale } = position;
   const [typed, setTyped] = useState<string>();
   const labels =
@@ -68,6 +69,9 @@ export function Controls({ position, format, send, onText }: ControlsProps): Rea
       </button>
       <IconButton label={t("Zoom in")} shortcut="+" onClick={() => send({ kind: "zoom", step: "in" })}>
         <Plus size={18} />
+      </IconButton>
+      <IconButton label={t("Find in document")} shortcut="Ctrl+F" onClick={onFind}>
+        <Search size={18} />
       </IconButton>
       {onText !== undefined && (
         <IconButton label={t("Show text only")} onClick={onText}>

@@ -13,7 +13,7 @@ import { drawnFormatOf, hasOnlyText } from "../viewer.ts";
 import { Opening } from "./document-controls.tsx";
 import { DocumentText } from "./document-text.tsx";
 import { FramedDocument } from "./framed-document.tsx";
-import type { Problem } from "./messages.ts";
+import type { Problem, Sought } from "./messages.ts";
 import { useReading } from "./use-reading.ts";
 
 const reasons: Readonly<Record<Problem, string>> = {
@@ -24,8 +24,13 @@ const reasons: Readonly<Record<Problem, string>> = {
   tookTooLong: t("The preview took too long to load. Download the file and open it in another app."),
 };
 
+interface Props {
+  readonly entry: DriveEntry;
+  readonly sought: Sought | undefined;
+}
+
 /** Shows a PDF, an Office file, an e-book or an e-mail. */
-export function DocumentView({ entry }: { readonly entry: DriveEntry }): ReactNode {
+export function DocumentView({ entry, sought }: Props): ReactNode {
   const [problem, setProblem] = useState<Problem>();
   const [isTextWanted, setTextWanted] = useState(false);
   const format = drawnFormatOf(entry.name);
@@ -36,12 +41,14 @@ export function DocumentView({ entry }: { readonly entry: DriveEntry }): ReactNo
     const source = { url: contentUrl(entry, true), sizeBytes: entry.sizeBytes };
     // A PDF needs no text view, because screen readers can already read its rendered pages.
     const text = format === "pdf" ? {} : { onText };
-    return <FramedDocument entry={entry} format={format} source={source} onProblem={setProblem} {...text} />;
+    return (
+      <FramedDocument entry={entry} format={format} source={source} sought={sought} onProblem={setProblem} {...text} />
+    );
   }
   if (problem === "locked" || problem === "damaged") return <NotShown entry={entry} reason={reasons[problem]} />;
   // Converting the file with LibreOffice would not be any faster.
   if (problem === "tooLarge" || problem === "tookTooLong") return <OnlyText entry={entry} problem={problem} />;
-  return <ConvertedPages entry={entry} problem={problem ?? "unknown"} onText={onText} />;
+  return <ConvertedPages entry={entry} sought={sought} problem={problem ?? "unknown"} onText={onText} />;
 }
 
 interface FallbackProps {
@@ -50,13 +57,25 @@ interface FallbackProps {
   readonly problem: Problem;
 }
 
-function ConvertedPages({ entry, problem, onText }: FallbackProps & { readonly onText: () => void }): ReactNode {
+function ConvertedPages({
+  entry,
+  sought,
+  problem,
+  onText,
+}: FallbackProps & Props & { readonly onText: () => void }): ReactNode {
   const { data, isPending } = useReading(entry, "pages");
   const [hasFailed, setFailed] = useState(false);
   if (isPending) return <Opening entry={entry} onText={onText} />;
   if (data?.value === undefined || hasFailed) return <OnlyText entry={entry} problem={problem} />;
   return (
-    <FramedDocument entry={entry} format="pdf" source={data.value} onProblem={() => setFailed(true)} onText={onText} />
+    <FramedDocument
+      entry={entry}
+      format="pdf"
+      source={data.value}
+      sought={sought}
+      onProblem={() => setFailed(true)}
+      onText={onText}
+    />
   );
 }
 

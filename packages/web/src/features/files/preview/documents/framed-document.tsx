@@ -8,14 +8,26 @@ import { ListFailure } from "../../list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { Controls, LinkQuestion, Opening, PasswordForm } from "./document-controls.tsx";
 import styles from "./documents.module.css";
+import { FindBar } from "./find-bar.tsx";
 import { connectFrame, frameUrl, type DocumentSource, type FrameEvent } from "./frame-connection.ts";
-import { zoomKeys, type Format, type PageMessage, type Position, type Problem } from "./messages.ts";
+import {
+  isFindKey,
+  zoomKeys,
+  type Format,
+  type Found,
+  type PageMessage,
+  type Position,
+  type Problem,
+  type Sought,
+} from "./messages.ts";
 
 interface Props {
   readonly entry: DriveEntry;
   readonly format: Format;
   /** The file to render. Later changes to this prop are ignored. */
   readonly source: DocumentSource;
+  /** The text at which the document opens. Later changes to this prop are ignored. */
+  readonly sought: Sought | undefined;
   readonly onProblem: (problem: Problem) => void;
   /** Switches to the text view. If this is omitted, there is no button for that view. */
   readonly onText?: () => void;
@@ -37,12 +49,15 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
   const [password, setPassword] = useState({ isAsked: false, tryCount: 0 });
   const [link, setLink] = useState<string>();
   const [isIncomplete, setIncomplete] = useState(false);
+  const find = useFind(frame, props.sought);
   const send = useFrame(frame, props, (event) => {
     switch (event.kind) {
       case "progress":
         return setFraction(event.fraction < 1 ? event.fraction : undefined);
       case "shown":
         return setPosition(event);
+      case "found":
+        return find.onFound(event);
       case "needsPassword":
         return setPassword((known) => ({ ...known, isAsked: true }));
       case "incomplete":
@@ -59,7 +74,7 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
         return props.onFailure(explainFailure(event.thrown));
     }
   });
-  useDocumentKeys(send);
+  useDocumentKeys(send, find.open);
   const tryPassword = (typed: string) => {
     focusViewer(frame.current);
     setPassword(({ tryCount }) => ({ isAsked: false, tryCount: tryCount + 1 }));
@@ -69,8 +84,9 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
   return (
     <div className={styles["view"]} data-format={format} aria-busy={!isOpen && !password.isAsked}>
       {isOpen && isIncomplete && <p className={styles["note"]}>{t("Parts of this file could not be displayed.")}</p>}
+      {isOpen && find.bar !== undefined && <FindBar {...find.bar} pageCount={position.pageCount} send={send} />}
       <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
-      {isOpen && <Controls position={position} format={format} send={send} onText={onText} />}
+      {isOpen && <Controls position={position} format={format} send={send} onFind={find.open} onText={onText} />}
       {!isOpen && !password.isAsked && <Opening entry={entry} fraction={fraction} onText={onText} />}
       {!isOpen && password.isAsked && (
         <PasswordForm entry={entry} wasWrong={password.tryCount > 0} onSubmit={tryPassword} />
@@ -78,6 +94,20 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
       {link !== undefined && <LinkQuestion url={link} onClose={() => setLink(undefined)} />}
     </div>
   );
+}
+
+/** Holds the state of the find bar. The bar is open from the start if the document was opened from a search result. */
+function useFind(frame: RefObject<HTMLIFrameElement | null>, first: Sought | undefined) {
+  const [opened, setOpened] = useState(first && { first: first as Sought | undefined, focusCount: 0 });
+  const [found, onFound] = useState<Found>();
+  const open = () => setOpened((known) => ({ first: known?.first, focusCount: (known?.focusCount ?? 0) + 1 }));
+  const onClose = () => {
+    // The page of a public link has no dialog that could take the focus.
+    if (focusViewer(frame.current) === undefined) frame.current?.focus();
+    setOpened(undefined);
+    onFound(undefined);
+  };
+  return { open, onFound, bar: opened && { ...opened, found, onClose } };
 }
 
 /** Connects to the frame while it is mounted. Returns a function that sends messages to the frame. */
@@ -100,12 +130,16 @@ function useFrame(
   return (message) => send.current?.(message);
 }
 
-/** Forwards the scroll and zoom keys to the frame while the focus is outside it. */
-function useDocumentKeys(send: (message: PageMessage) => void): void {
+/** Handles Ctrl+F, and forwards the scroll and zoom keys to the frame while the focus is outside it. */
+function useDocumentKeys(send: (message: PageMessage) => void, onFind: () => void): void {
   useCapturedKeys((event) => {
     const { key, ctrlKey, metaKey, altKey } = event;
     const { menu, dialog } = useOverlays.getState();
     const isCovered = menu !== undefined || (dialog !== undefined && dialog.kind !== "version");
+    if (!isCovered && isFindKey(event)) {
+      event.preventDefault();
+      return onFind();
+    }
     if (isCovered || ctrlKey || metaKey || altKey || isWithin(event, `${fields}, aside`)) return;
     const step = zoomKeys[key];
     if (step !== undefined) send({ kind: "zoom", step });
@@ -118,7 +152,7 @@ function useDocumentKeys(send: (message: PageMessage) => void): void {
 /** Replays a key press from the frame in the web app, but only if the frame has the focus. */
 function pressInPage(frame: HTMLIFrameElement | null, key: string): void {
   if (document.activeElement !== frame) return;
-  focusViewer(frame)?.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+  (focusViewer(frame) ?? frame)?.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
 }
 
 function focusViewer(frame: HTMLIFrameElement | null): HTMLElement | undefined {

@@ -22,4 +22,5 @@ test.each([
   ...["javascript:void 0", "data:text/html,a", "/trash", "https://"].map((url) => ({ kind: "link", url })),
   { kind: "shown", page: {}, pageCount: 1, scale: 1 },
   { kind: "failed", problem: "toString" },
+  { kind: "found", matchNumber: {}, matchCount: 1, textlessPageCount: 0, isDone: true },
 ])("the web app ignores %j", (message) => expect(isFrameMessage(message)).toBe(false));

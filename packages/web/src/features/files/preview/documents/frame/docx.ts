@@ -1,6 +1,6 @@
 /** The frame's script for Word files. */
 import { DocxScrollViewer } from "@silurus/ooxml/docx";
-import { pageLayout, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
+import { pageLayout, finderOf, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
 import { onStart } from "./page-connection.ts";
 
 /**
@@ -38,5 +38,10 @@ onStart(async (page, container) => {
     page.send({ kind: "shown", page: topVisiblePage + 1, pageCount, scale: viewer.getScale() });
   };
   report();
-  return { scroller: scrollerIn(container), zoom: zoomOf(viewer, fit), goTo: (to) => viewer.scrollToPage(to - 1) };
+  return {
+    scroller: scrollerIn(container),
+    finder: finderOf(viewer, page),
+    zoom: zoomOf(viewer, fit),
+    goTo: (to) => viewer.scrollToPage(to - 1),
+  };
 }, officeProblemOf);

@@ -7,7 +7,7 @@ import { math } from "@silurus/ooxml/math";
 import { threeD } from "@silurus/ooxml/three-d";
 import { tiff } from "@silurus/ooxml/tiff";
 import type { Format, Problem, ZoomStep } from "../messages.ts";
-import { scriptUrl, type Page } from "./page-connection.ts";
+import { scriptUrl, type Finder, type Page } from "./page-connection.ts";
 import { withoutTrailingBytes } from "./zip-end.ts";
 
 type LoadOptions = Awaited<ReturnType<typeof loadOptions>> & { readonly password?: string };
@@ -78,6 +78,35 @@ function codeOf(thrown: unknown): string {
 /** Returns the function that zooms one of the library's viewers. */
 export function zoomOf(viewer: { zoomIn(): void; zoomOut(): void }, fit: () => void): (step: ZoomStep) => void {
   return (step) => (step === "fit" ? fit() : step === "in" ? viewer.zoomIn() : viewer.zoomOut());
+}
+
+interface Searchable {
+  findText(text: string): Promise<readonly unknown[]>;
+  findNext(): Promise<{ readonly matchIndex: number } | null>;
+  findPrev(): Promise<{ readonly matchIndex: number } | null>;
+  clearFind(): void;
+}
+
+/** Returns a finder that uses the search of one of the library's viewers. That search ignores case, but not accents. */
+export function finderOf(viewer: Searchable, page: Page): Finder {
+  let latest = { matchCount: 0 };
+  const report = (matchNumber: number, isDone: boolean) =>
+    page.send({ kind: "found", matchNumber, matchCount: latest.matchCount, isDone, textlessPageCount: 0 });
+  const step = async (direction: 1 | -1) => {
+    const search = latest;
+    const match = await (direction > 0 ? viewer.findNext() : viewer.findPrev());
+    if (search === latest) report(match === null ? 0 : match.matchIndex + 1, true);
+  };
+  return {
+    step: (direction) => void (latest.matchCount > 0 && step(direction)),
+    find: async ({ text }) => {
+      const search = (latest = { matchCount: 0 });
+      if (text.trim() === "") return viewer.clearFind();
+      report(0, false);
+      search.matchCount = (await viewer.findText(text)).length;
+      if (search === latest) await step(1);
+    },
+  };
 }
 
 /** Returns the scrolling element of one of the library's viewers. */

@@ -2,11 +2,13 @@
 import { must } from "@holdfast/base";
 import tokens from "../../../../../ui/tokens.css?raw";
 import {
+  isFindKey,
   passedKeys,
   zoomKeys,
   type FrameMessage,
   type PageMessage,
   type Problem,
+  type Sought,
   type Start,
   type ZoomStep,
 } from "../messages.ts";
@@ -27,9 +29,17 @@ export interface Page {
   askPassword(): Promise<string>;
 }
 
+/** Searches a rendered document, highlights the matches, and reports them to the web app in "found" messages. */
+export interface Finder {
+  find(sought: Sought): Promise<void>;
+  /** Selects the next or the previous match. */
+  step(direction: 1 | -1): void;
+}
+
 /** A rendered document. */
 export interface Drawn {
   readonly scroller: HTMLElement;
+  readonly finder: Finder;
   zoom(step: ZoomStep): void;
   goTo?(page: number): void;
 }
@@ -44,7 +54,9 @@ export function onStart(
   addEventListener("start", (event) => {
     const { data, ports } = event as MessageEvent<Start>;
     let drawn: Drawn | undefined;
-    const page = connect(must(ports[0], "the page sends a port"), data, () => drawn);
+    let onDrawn: ((result: Drawn) => void) | undefined;
+    const ready = new Promise<Drawn>((resolve) => (onDrawn = resolve));
+    const page = connect(must(ports[0], "the page sends a port"), data, ready);
     addStyles(tokens + styles);
     passLinks(page);
     addEventListener("keydown", (pressed) => onKey(pressed, page, drawn));
@@ -52,6 +64,7 @@ export function onStart(
       (result) => {
         drawn = result;
         drawn.scroller.tabIndex = 0;
+        onDrawn?.(drawn);
       },
       (thrown: unknown) => {
         // oxlint-disable-next-line no-console -- The library's error is not reported anywhere else.
@@ -72,7 +85,7 @@ export async function scriptUrl(page: Page, name: string): Promise<string> {
   return URL.createObjectURL(new Blob([await page.asset(name)], { type: "text/javascript" }));
 }
 
-function connect(port: MessagePort, { sizeBytes, cellTemplate }: Start, drawn: () => Drawn | undefined): Page {
+function connect(port: MessagePort, { sizeBytes, cellTemplate }: Start, drawn: Promise<Drawn>): Page {
   const waiting = new Map<number, (bytes: ArrayBuffer) => void>();
   let lastId = 0;
   let onPassword: ((password: string) => void) | undefined;
@@ -93,11 +106,15 @@ function connect(port: MessagePort, { sizeBytes, cellTemplate }: Start, drawn: (
       case "theme":
         return document.documentElement.setAttribute("data-theme", data.theme);
       case "zoom":
-        return drawn()?.zoom(data.step);
+        return void drawn.then((ready) => ready.zoom(data.step));
       case "goTo":
-        return drawn()?.goTo?.(data.page);
+        return void drawn.then((ready) => ready.goTo?.(data.page));
       case "scroll":
-        return scroll(drawn()?.scroller, data.key);
+        return void drawn.then(({ scroller }) => scroll(scroller, data.key));
+      case "find":
+        return void drawn.then(({ finder }) => finder.find(data));
+      case "findNext":
+        return void drawn.then(({ finder }) => finder.step(data.direction));
     }
   });
   port.start();
@@ -116,8 +133,7 @@ function connect(port: MessagePort, { sizeBytes, cellTemplate }: Start, drawn: (
 }
 
 /** Scrolls the document for a key that was pressed while the focus was outside the frame. */
-function scroll(scroller: HTMLElement | undefined, key: string): void {
-  if (scroller === undefined) return;
+function scroll(scroller: HTMLElement, key: string): void {
   const screenPx = scroller.clientHeight - linePx;
   const distancesPx: Record<string, number> = {
     ArrowDown: linePx,
@@ -131,6 +147,10 @@ function scroll(scroller: HTMLElement | undefined, key: string): void {
 }
 
 function onKey(event: KeyboardEvent, page: Page, drawn: Drawn | undefined): void {
+  if (isFindKey(event)) {
+    event.preventDefault();
+    return page.send({ kind: "key", key: "Find" });
+  }
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
   const step = zoomKeys[event.key];
   if (step !== undefined) return drawn?.zoom(step);

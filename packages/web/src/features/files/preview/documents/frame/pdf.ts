@@ -14,6 +14,7 @@ import viewerStyles from "pdfjs-dist/legacy/web/pdf_viewer.css?raw";
 import { EventBus, PDFLinkService, PDFViewer } from "pdfjs-dist/legacy/web/pdf_viewer.mjs";
 import type { ZoomStep } from "../messages.ts";
 import { addStyles, onStart, scriptUrl, type Page } from "./page-connection.ts";
+import { PdfFinder } from "./pdf-finder.ts";
 
 const rangeBytes = 256 * 1024;
 /**
@@ -37,10 +38,12 @@ onStart(
     container.append(Object.assign(document.createElement("div"), { className: "pdfViewer" }));
     const eventBus = new EventBus();
     const linkService = new PDFLinkService({ eventBus, ignoreDestinationZoom: true });
+    const finder = new PdfFinder({ page, pdf, eventBus, linkService });
     const viewer = new PDFViewer({
       container,
       eventBus,
       linkService,
+      findController: finder,
       // Forms are shown but cannot be filled in, because there is no way to save them.
       annotationMode: AnnotationMode.ENABLE,
       imageResourcesPath: noteIcon,
@@ -64,7 +67,7 @@ onStart(
     zoomByWheel(viewer);
     viewer.setDocument(pdf);
     await viewer.firstPagePromise;
-    return { scroller: container, zoom, goTo: (to) => linkService.goToPage(to) };
+    return { scroller: container, finder, zoom, goTo: (to) => linkService.goToPage(to) };
   },
   (thrown) => {
     if (!(thrown instanceof Error)) return "unknown";

@@ -1,6 +1,6 @@
 /** The frame's script for PowerPoint files. */
 import { PptxScrollViewer } from "@silurus/ooxml/pptx";
-import { pageLayout, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
+import { pageLayout, finderOf, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
 import { onStart } from "./page-connection.ts";
 
 onStart(async (page, container) => {
@@ -28,5 +28,10 @@ onStart(async (page, container) => {
     page.send({ kind: "shown", page: topVisibleSlide + 1, pageCount: slideCount, scale: viewer.getScale() });
   };
   report();
-  return { scroller: scrollerIn(container), zoom: zoomOf(viewer, fit), goTo: (to) => viewer.scrollToSlide(to - 1) };
+  return {
+    scroller: scrollerIn(container),
+    finder: finderOf(viewer, page),
+    zoom: zoomOf(viewer, fit),
+    goTo: (to) => viewer.scrollToSlide(to - 1),
+  };
 }, officeProblemOf);

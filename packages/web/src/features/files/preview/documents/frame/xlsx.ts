@@ -1,6 +1,6 @@
 /** The frame's script for Excel files. The library has its own tabs for sheets. */
 import { XlsxViewer, type XlsxSelectionContext } from "@silurus/ooxml/xlsx";
-import { loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
+import { finderOf, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
 import { onStart } from "./page-connection.ts";
 
 const spokenCellsMax = 20;
@@ -26,7 +26,11 @@ onStart(async (page, container) => {
     return loading;
   });
   report(viewer.getScale());
-  return { scroller: scrollerIn(container), zoom: zoomOf(viewer, () => viewer.setScale(1)) };
+  return {
+    scroller: scrollerIn(container),
+    finder: finderOf(viewer, page),
+    zoom: zoomOf(viewer, () => viewer.setScale(1)),
+  };
 }, officeProblemOf);
 
 /**
