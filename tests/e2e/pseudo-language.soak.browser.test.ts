@@ -110,7 +110,7 @@ describe.skipIf(mustSkipBrowser("pseudo-language"))(
       await visitor.leave();
     });
 
-    const listPages = ["/", "/recent", "/starred", "/shared", "/shared-by-me", "/trash", "/search?q=design"];
+    const listPages = ["/", "/recent", "/starred", "/teams", "/shared", "/shared-by-me", "/trash", "/search?q=design"];
     test.for([...listPages, "/storage", "/profile", "/security", "/connect", "/nowhere"])("%s", async (path) => {
       await page.goto(path);
       await page.getByRole("main").waitFor();

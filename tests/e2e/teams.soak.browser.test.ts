@@ -14,7 +14,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
   beforeAll(async () => {
     shown = await startClusterPage();
     admin = (await shown.enter({ path: "/admin/groups" })).page;
-    member = (await shown.enter({ account: collaborator, path: "/shared" })).page;
+    member = (await shown.enter({ account: collaborator, path: "/" })).page;
   });
   afterAll(async () => shown.stop());
 
@@ -42,11 +42,26 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await fill("Name", "Studio");
     await fill("Manager", "Board");
     await submit("Create team folder");
+    await member.getByRole("treeitem", { name: "Studio" }).waitFor();
+    expect(await axeFindings(member)).toEqual([]);
+    await member.getByRole("list", { name: "Team folders" }).getByRole("link", { name: "Studio" }).click();
+    const crumbs = member.getByRole("navigation", { name: "Breadcrumb" });
+    await expect.poll(() => crumbs.getByRole("listitem").allInnerTexts()).toEqual(["Team folders", "Studio"]);
+    await crumbs.getByRole("link", { name: "Team folders" }).click();
     await rowOf(member, "Studio").waitFor();
 
-    const id = await shown.makeFolder("Drafts", await idOf("/Shared with me/Studio"));
+    await shown.makeFolder("Drafts");
+    await goWithin(admin, "/");
+    await rowOf(admin, "Drafts")
+      .getByRole("link")
+      .dragTo(admin.getByRole("treeitem", { name: "Studio" }));
+    await admin.getByRole("button", { name: "Move", exact: true }).click();
+    await expect.poll(() => shown.names("/Team folders/Studio")).toEqual(["Drafts"]);
+    const id = await idOf("/Team folders/Studio/Drafts");
     await shown.cluster.gateway.files(shown.cluster.caller, shown.cluster.scope()).remove({ id });
     await member.setViewportSize({ width: 390, height: 700 });
+    await goWithin(member, "/");
+    await member.getByRole("list", { name: "Team folders" }).waitFor();
     await goWithin(member, "/trash");
     await press(member, "Trash of My files");
     await member.getByRole("menuitem", { name: "Studio" }).click();
@@ -78,6 +93,6 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await admin.getByText(`This user shares 1 item with ${seedAccount.email}`).waitFor();
     await admin.getByRole("radio", { name: "Revoke all shares and links" }).check();
     await submit("Disable");
-    expect(await shown.names("/Shared with me")).toEqual(["Studio"]);
+    expect([await shown.names("/Shared with me"), await shown.names("/Team folders")]).toEqual([[], ["Studio"]]);
   });
 });

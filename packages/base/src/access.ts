@@ -34,6 +34,8 @@ export interface AccountPrincipal {
   readonly appPasswordId?: number | undefined;
   /** Set for an S3 key with the Object Lock permission. */
   readonly mayLockObjects?: boolean | undefined;
+  /** Whether the client is shown team folders in "Team folders" rather than in "Shared with me" (ADR 104). */
+  readonly seesTeamFolders?: boolean | undefined;
   /** The WebDAV lock tokens that the client sent. */
   readonly lockTokens?: readonly string[];
 }
@@ -75,6 +77,17 @@ export const sharedWithMeId = 2 ** 52;
 
 /** The name under which the "Shared with me" folder appears in every root folder. */
 export const sharedWithMeName = "Shared with me";
+
+/** The id of the virtual folder "Team folders", which lists the team folders of which an account is a member. */
+export const teamFoldersId = sharedWithMeId + 1;
+
+/** The name under which the "Team folders" folder appears in a root folder. */
+export const teamFoldersName = "Team folders";
+
+/** Whether an id belongs to "Shared with me" or "Team folders", which are computed instead of stored. */
+export function isVirtualFolder(entryId: number | bigint | undefined): boolean {
+  return entryId !== undefined && entryId >= sharedWithMeId && entryId <= teamFoldersId;
+}
 
 /**
  * An operation on a file or folder that requires a permission:

@@ -12,6 +12,9 @@ export {
   isGrantableRole,
   sharedWithMeId,
   sharedWithMeName,
+  isVirtualFolder,
+  teamFoldersId,
+  teamFoldersName,
 } from "./access.ts";
 export type { AccessTarget, AccountPrincipal, Action, HeldShare, LinkPrincipal, Principal } from "./access.ts";
 export {

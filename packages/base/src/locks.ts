@@ -1,4 +1,4 @@
-import { sharedWithMeId } from "./access.ts";
+import { isVirtualFolder } from "./access.ts";
 
 /** The maximum size of the owner description that a client stores in a lock. */
 export const lockOwnerBytesMax = 1024;
@@ -18,8 +18,8 @@ export function coveringLocks<L extends { readonly isDeep: boolean }>(
   ancestors: readonly LockedEntry<L>[],
 ): L[] {
   const locks = [...entry.locks];
-  // Locks on the root folder do not cover "Shared with me", although its path is below the root.
-  for (let at = ancestors.length - 1; at >= 0 && ancestors[at]?.entryId !== BigInt(sharedWithMeId); at--)
+  // Locks on the root folder do not cover the virtual folders, although their paths are below the root.
+  for (let at = ancestors.length - 1; at >= 0 && !isVirtualFolder(ancestors[at]?.entryId); at--)
     for (const lock of ancestors[at]?.locks ?? []) if (lock.isDeep) locks.push(lock);
   return locks;
 }

@@ -4,6 +4,7 @@ const pagePaths = [
   "/f/$folderId",
   "/recent",
   "/starred",
+  "/teams",
   "/shared",
   "/shared-by-me",
   "/trash",

@@ -1,4 +1,12 @@
-import { HoldfastError, ignoringKinds, normaliseName, sharedWithMeId, sharedWithMeName } from "@holdfast/base";
+import {
+  HoldfastError,
+  ignoringKinds,
+  must,
+  normaliseName,
+  sharedWithMeId,
+  sharedWithMeName,
+  teamFoldersId,
+} from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { UsageError } from "./exit-code.ts";
 import type { Session } from "./session.ts";
@@ -25,19 +33,33 @@ export const remoteEntry: Value<string> = { name: "PATH", parse: remotePath, sou
 export const remoteFolderPath: Value<string> = { ...remoteEntry, source: "remoteFolder" };
 
 /**
- * The folder that lists the items shared with the user. The server does not include it in the root folder's listing.
+ * Returns those of "Shared with me" and "Team folders" that are not empty. The server does not include these virtual
+ * folders in the root folder's listing.
  */
-export const sharedWithMePath = `/${sharedWithMeName}`;
-
-/** Whether an id belongs to the "Shared with me" folder. */
-export function isSharedWithMe(entryId: bigint): boolean {
-  return entryId === BigInt(sharedWithMeId);
+export async function filledVirtualFolders(session: Session): Promise<readonly Entry[]> {
+  const [shared, teams] = await Promise.all([findEntry(session, `/${sharedWithMeName}`), findTeamFolders(session)]);
+  // The user's own folder named "Shared with me" takes the place of the virtual one.
+  const folders = [shared?.entryId === BigInt(sharedWithMeId) ? shared : undefined, teams];
+  return folders.filter((entry): entry is Entry => entry !== undefined && entry.childCount > 0);
 }
 
-/** Returns the "Shared with me" folder as a list of one entry, or an empty list if nothing is shared with the user. */
-export async function filledSharedWithMe(session: Session): Promise<readonly Entry[]> {
-  const entry = await findEntry(session, sharedWithMePath);
-  return entry !== undefined && isSharedWithMe(entry.entryId) && entry.childCount > 0 ? [entry] : [];
+/** Looks "Team folders" up by id, because its name is numbered if the user has a folder with that name. */
+async function findTeamFolders(session: Session): Promise<Entry | undefined> {
+  const request = { entryId: BigInt(teamFoldersId) };
+  return (await withRetries(() => session.drive.getEntry(request)).catch(ignoringKinds("notFound")))?.entry;
+}
+
+/** Lists the team folders and shares that the user has received, including hidden ones, with their paths. */
+export async function receivedShares(session: Session) {
+  const [{ shares }, teams] = await Promise.all([
+    withRetries(() => session.shares.listSharedWithMe({})),
+    findTeamFolders(session),
+  ]);
+  return shares.map((share) => {
+    const entry = must(share.entry, "a share has its entry");
+    const folder = entry.parentId === teams?.entryId ? teams.name : sharedWithMeName;
+    return { ...share, entry, path: `/${folder}/${entry.name}` };
+  });
 }
 
 /** Splits a path into its parent folder and its last name. The path must not be the root folder. */

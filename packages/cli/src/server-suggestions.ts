@@ -1,4 +1,4 @@
-import { childrenOf, filledSharedWithMe, isFolder, markFolder, remotePath } from "./remote-path.ts";
+import { childrenOf, filledVirtualFolders, isFolder, markFolder, remotePath } from "./remote-path.ts";
 import { openSession, type Session } from "./session.ts";
 import type { ValueSource } from "./values.ts";
 
@@ -79,7 +79,7 @@ async function remotePaths({ session, typed, signal }: Question): Promise<readon
   const { entry } = await session.drive.getEntry({ path: remotePath(`/${folder}`) }, { signal });
   if (entry === undefined) return [];
   const isRoot = entry.parentId === 0n;
-  const children = isRoot ? [...(await filledSharedWithMe(session))] : [];
+  const children = isRoot ? [...(await filledVirtualFolders(session))] : [];
   for await (const child of childrenOf(session, entry.entryId, signal)) children.push(child);
   return children.map((child) => markFolder(child, folder + child.name));
 }

@@ -6,7 +6,7 @@ import { formatTable, formatTime, isoTime } from "../output.ts";
 import {
   childrenOf,
   entryAt,
-  filledSharedWithMe,
+  filledVirtualFolders,
   folderAt,
   isFolder,
   joinPath,
@@ -54,7 +54,7 @@ interface Row {
 async function rowsAt(session: Session, path: string, isRecursive: boolean): Promise<readonly Row[]> {
   const [top, shared] = await Promise.all([
     entryAt(session, path),
-    path === "/" && !isRecursive ? filledSharedWithMe(session) : [],
+    path === "/" && !isRecursive ? filledVirtualFolders(session) : [],
   ]);
   const rows: Row[] = shared.map((entry) => ({ path: entry.name, entry }));
   if (!isFolder(top)) rows.push({ path: splitPath(path).name, entry: top });

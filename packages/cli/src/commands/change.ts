@@ -1,17 +1,7 @@
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, must, isVirtualFolder, sharedWithMeName, teamFoldersName } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import {
-  entryAt,
-  findEntry,
-  folderAt,
-  isFolder,
-  isSharedWithMe,
-  remoteFolderPath,
-  remotePath,
-  sharedWithMePath,
-  splitPath,
-} from "../remote-path.ts";
+import { entryAt, findEntry, folderAt, isFolder, remoteFolderPath, remotePath, splitPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 import { remoteText } from "../values.ts";
@@ -23,9 +13,10 @@ import { withOwnCommands } from "../output.ts";
 export async function makeFolder(session: Session, path: string, withParents: boolean): Promise<bigint> {
   if (path === "/") return (await entryAt(session, "/")).entryId;
   const { folder, name } = splitPath(path);
-  // Folders cannot be created directly in "Shared with me". Look the path up first, so that `mkdir -p` still succeeds
+  // Folders cannot be created directly in a virtual folder. Look the path up first, so that `mkdir -p` still succeeds
   // for a shared folder that is already there.
-  const received = [path, folder].includes(sharedWithMePath) ? await findEntry(session, path) : undefined;
+  const isVirtual = [sharedWithMeName, teamFoldersName].some((one) => [path, folder].includes(`/${one}`));
+  const received = isVirtual ? await findEntry(session, path) : undefined;
   if (received !== undefined) {
     if (withParents && isFolder(received)) return received.entryId;
     throw new HoldfastError("nameTaken", `${path} already exists.`);
@@ -64,7 +55,7 @@ export const mkdir = defineCommand({
 export const rm = defineCommand({
   name: "rm",
   summary: "move to the trash, or delete permanently",
-  details: 'Items directly inside "/Shared with me" are hidden instead of deleted.',
+  details: 'Items directly inside "/Shared with me" or "/Team folders" are hidden instead of deleted.',
   arguments: { path: { value: remoteText, isRepeated: true, help: "files or folders" } },
   options: {
     recursive: { short: "r", help: "delete folders and their contents" },
@@ -82,9 +73,9 @@ export const rm = defineCommand({
     for (const path of paths) {
       if (path === "/") throw new UsageError("The root folder cannot be deleted.");
       const entry = await entryAt(session, path);
-      const isReceived = isSharedWithMe(entry.parentId);
+      const isReceived = isVirtualFolder(entry.parentId);
       const onlyIfEmpty = isFolder(entry) && !recursive && !isReceived;
-      if (onlyIfEmpty && entry.childCount > 0 && !isSharedWithMe(entry.entryId)) {
+      if (onlyIfEmpty && entry.childCount > 0 && !isVirtualFolder(entry.entryId)) {
         throw new HoldfastError("notEmpty", `The folder ${path} is not empty. Use -r to delete it with its contents.`);
       }
       if (forever) await sendChange(session.drive.purgeEntry, { entryId: entry.entryId });

@@ -24,7 +24,7 @@ export const get = defineCommand({
   name: "get",
   summary: "download files or folders",
   details:
-    'Files of the same size and date are skipped, so an interrupted download can resume. "/" contains only your own files; team folders and other shares are in "/Shared with me".',
+    'Files of the same size and date are skipped, so an interrupted download can resume. "/" contains only your own files; other files are in "/Team folders" and "/Shared with me".',
   arguments: {
     remote: {
       value: remoteText,

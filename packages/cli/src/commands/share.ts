@@ -7,12 +7,13 @@ import {
   roleName,
   roles,
   sharedWithMeName,
+  teamFoldersName,
 } from "@holdfast/base";
-import type { ReceivedShare, Share, SharedEntry } from "@holdfast/proto/master/v1/shares";
+import type { Share, SharedEntry } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../command.ts";
 import { formatTable, type Output } from "../output.ts";
-import { entryAt, isFolder, joinPath, markFolder, remoteEntry, sharedWithMePath } from "../remote-path.ts";
+import { entryAt, isFolder, joinPath, markFolder, receivedShares, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { pagesOf, sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf } from "../values.ts";
@@ -118,7 +119,7 @@ function roleLabel(share: Share, isSuspended: SuspensionTest): string {
 }
 async function listAll(session: Session, output: Output): Promise<void> {
   const isSuspended = await readShareSuspensions(session);
-  const [given, received] = await Promise.all([sharedByMe(session), sharedWithMe(session)]);
+  const [given, received] = await Promise.all([sharedByMe(session), receivedShares(session)]);
   output.document({
     sharedByMe: given.map(({ entry, path, shares, linkCount }) => ({
       ...entryFields(entry, path),
@@ -177,28 +178,23 @@ async function sharedByMe(session: Session): Promise<readonly (SharedEntry & Loc
   return all;
 }
 
-/** Lists the shares that the user has received, including hidden shares. Every path is inside "Shared with me". */
-async function sharedWithMe(session: Session): Promise<readonly (ReceivedShare & Located)[]> {
-  const { shares } = await withRetries(() => session.shares.listSharedWithMe({}));
-  return shares.map((share) => {
-    const entry = must(share.entry, "a share has its entry");
-    return { ...share, entry, path: joinPath(sharedWithMePath, entry.name) };
-  });
-}
-
 function hidingCommand(verb: string, summary: string, isHidden: boolean): Command {
   const value = { ...remoteEntry, name: "NAME", source: isHidden ? "received" : "hidden" } as const;
   return defineCommand({
     name: `share ${verb}`,
     summary,
-    arguments: { name: { value, isRepeated: true, help: `names in "${sharedWithMeName}", or their paths` } },
+    arguments: {
+      name: { value, isRepeated: true, help: `names in "${sharedWithMeName}" or "${teamFoldersName}", or their paths` },
+    },
     examples: [`holdfast share ${verb} Trips`],
     async run({ name: typed }, { output, signal }) {
       const session = await openSession();
-      const received = await sharedWithMe(session);
+      const received = await receivedShares(session);
       // All names are looked up first, so that a typo changes nothing.
       const found = typed.map((word) => {
-        const share = received.find(({ path }) => path === word || path === sharedWithMePath + word);
+        const share =
+          received.find(({ path }) => path === word || path === `/${sharedWithMeName}${word}`) ??
+          received.find(({ entry }) => [`/${entry.name}`, `/${sharedWithMeName}/${entry.name}`].includes(word));
         if (share !== undefined) return share;
         throw new HoldfastError(
           "notFound",

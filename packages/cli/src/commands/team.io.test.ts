@@ -40,7 +40,11 @@ test("a group's members work in a team folder, and its manager can open its tras
   await run("ada", "group rename board Crew");
   await run("ada", `team create Design --manager ${bob} --quota 5GB`);
   await run("bob", "share add /Shared_with_me/Design Crew --role editor");
-  await run("cy", "mkdir /Shared_with_me/Design/Drafts");
+  await run("cy", "mkdir -p /Team_folders/Design /Team_folders/Design/Drafts");
+  expect(await json("cy", "ls /")).toMatchObject({ entries: [{ name: "Team folders" }] });
+  expect(await json("cy", "share ls")).toMatchObject({ sharedWithMe: [{ path: "/Team folders/Design" }] });
+  await expect(run("cy", "mkdir /Team_folders/Other")).rejects.toMatchObject({ kind: "denied" });
+  for (const line of ["rm -r /Team_folders/Design", "share unhide Design"]) await run("cy", line);
   await run("cy", "rm -r /Shared_with_me/Design/Drafts");
   expect(await json("cy", "team ls")).toMatchObject({ teamFolders: [{ role: "editor", quotaBytes: 5_000_000_000n }] });
   await expect(run("cy", "trash ls --team Design")).rejects.toMatchObject({ kind: "denied" });
@@ -65,7 +69,7 @@ test("a folder is offered, accepted, and found by its new owner's search", async
   await run("bob", "share accept Trips");
   expect(await json("bob", "search Ferries")).toMatchObject({ entries: [{ path: "/Trips/Ferries" }] });
   expect(await json("ada", "search Ferries")).toMatchObject({ entries: [] });
-  expect(await json("bob", "search Design")).toMatchObject({ entries: [{ path: "/Shared with me/Design" }] });
+  expect(await json("bob", "search Design")).toMatchObject({ entries: [{ path: "/Team folders/Design" }] });
 });
 
 test("before an account is disabled or removed, the administrator sees what it shares, and decides", async () => {

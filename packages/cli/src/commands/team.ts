@@ -17,7 +17,7 @@ const managerValue = anyText("WHO", "grantee");
 export const teamLs = defineCommand({
   name: "team ls",
   summary: "list your team folders with their usage and managers",
-  details: 'Team folders are in "/Shared with me". Managers add and remove members with "share add" and "share rm".',
+  details: 'Team folders are in "/Team folders". Managers add and remove members with "share add" and "share rm".',
   options: { all: { help: "list all team folders in the cluster (administrators only)" } },
   examples: ["holdfast team ls", "holdfast team ls --all"],
   async run({ all }, { output }) {

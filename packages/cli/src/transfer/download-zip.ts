@@ -1,10 +1,10 @@
 import path from "node:path";
-import { HoldfastError, type UnreadableReason } from "@holdfast/base";
+import { HoldfastError, type UnreadableReason, isVirtualFolder } from "@holdfast/base";
 import type { CommandContext } from "../command.ts";
 import { isLocalFolder } from "../local/local-folder.ts";
 import { stdoutUntilClosed } from "../output.ts";
 import { Progress } from "../progress.ts";
-import { childrenOf, entryAt, isSharedWithMe } from "../remote-path.ts";
+import { childrenOf, entryAt } from "../remote-path.ts";
 import type { Session } from "../session.ts";
 import { downloadFile, streamFile, type RemoteContent } from "./download-file.ts";
 import { readAll, sendBytes } from "./http-bytes.ts";
@@ -29,13 +29,12 @@ export async function downloadZip(
   const entryIds: string[] = [];
   for (const remote of remotes) {
     const { entryId } = await entryAt(session, remote);
-    // The server cannot zip the "Shared with me" folder itself, so request each entry in that folder instead.
-    if (isSharedWithMe(entryId))
+    // The server cannot zip a virtual folder itself, so request each entry in that folder instead.
+    if (isVirtualFolder(entryId))
       for await (const one of childrenOf(session, entryId)) entryIds.push(String(one.entryId));
     else entryIds.push(String(entryId));
   }
-  if (entryIds.length === 0)
-    throw new HoldfastError("notFound", "Nothing is shared with you, so no zip file was created.");
+  if (entryIds.length === 0) throw new HoldfastError("notFound", "The folder is empty, so no zip file was created.");
   const content = await withRetries(() => makeZip(session, entryIds, signal), signal);
   for (const leftOut of content.leftOut) {
     const { kind, message } = unreadableError(leftOut.reason);

@@ -1,11 +1,11 @@
 import { stat } from "node:fs/promises";
-import { keptModifiedAtMs, must } from "@holdfast/base";
+import { keptModifiedAtMs, must, isVirtualFolder } from "@holdfast/base";
 import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
 import { locally } from "../local/local-failure.ts";
 import { isUnchanged } from "../local/plan.ts";
 import type { Found, LocalFolder } from "../local/walk-local.ts";
 import type { FileProgress } from "../progress.ts";
-import { childrenOf, isSharedWithMe, joinPath } from "../remote-path.ts";
+import { childrenOf, joinPath } from "../remote-path.ts";
 import type { Session } from "../session.ts";
 import { createLimit, forEachConcurrently, type Limit } from "./concurrency.ts";
 import { newRequestId, withRetries } from "./retry.ts";
@@ -119,8 +119,8 @@ async function makeRemote(
 ): Promise<RemoteFolder | undefined> {
   // For "folder/." the files go directly into the target.
   if (above === undefined || name === "") return above;
-  // Folders cannot be created in "Shared with me", but files can be uploaded into the folders that it contains.
-  const received = isSharedWithMe(above.id) ? await above.childNamed(name) : undefined;
+  // Folders cannot be created in a virtual folder, but files can be uploaded into the folders that it contains.
+  const received = isVirtualFolder(above.id) ? await above.childNamed(name) : undefined;
   if (received?.kind === EntryKind.FOLDER)
     return remoteFolder({ session, signal }, received, joinPath(above.path, name));
   const request = {

@@ -75,7 +75,15 @@ export function callerOfApp(user: User, appPassword: AppPassword): Caller {
     email: user.email,
     isAdmin: false,
     rootEntryId: isLimitedToFolder(appPassword) ? folderId : user.rootEntryId,
-    access: { isApp: true, isReadOnly, mayDeletePermanently, bypassesTrash, mayLockObjects, folderId },
+    access: {
+      isApp: true,
+      isReadOnly,
+      mayDeletePermanently,
+      bypassesTrash,
+      mayLockObjects,
+      folderId,
+      listsTeamsAsShares: !appPassword.seesTeamFolders,
+    },
     appPasswordCreatedAtMs: Number(appPassword.createdAtMs),
     desktopSync: {
       isFirstSyncRecorded: appPassword.isFirstSyncRecorded,

@@ -142,7 +142,7 @@ export class Sharing {
     } while (cursor.length > 0);
   }
 
-  /** Returns the entries in "Shared with me". */
+  /** Returns the entries in "Shared with me" and "Team folders". */
   async sharedWithMe(): Promise<readonly ReceivedShare[]> {
     return (await this.#requester.query("listSharedWithMe", {})).shares.filter(({ isHidden }) => !isHidden);
   }

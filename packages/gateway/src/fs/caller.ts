@@ -13,6 +13,8 @@ export interface Access {
   readonly bypassesTrash?: boolean;
   /** True for an S3 key with the Object Lock permission. Defaults to false. */
   readonly mayLockObjects?: boolean;
+  /** True for an app password that is not shown "Team folders" (ADR 104). Defaults to false. */
+  readonly listsTeamsAsShares?: boolean;
   /** The only folder that the caller may use, or 0 if there is no such limit. */
   readonly folderId: bigint;
 }

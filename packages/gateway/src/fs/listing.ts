@@ -13,10 +13,10 @@ export interface ListOptions {
   readonly acceptsFile?: boolean;
   /**
    * If true, the root folder lists "Shared with me" even when that folder is empty, provided that something has been
-   * shared with the account before.
+   * shared with the account before. The same applies to "Team folders".
    */
   readonly keepsSharedFolder?: boolean;
-  /** Fills in `absentFolderNames` when "Shared with me" is listed. */
+  /** Fills in `absentFolderNames` when a virtual folder is listed. */
   readonly withAbsentFolders?: boolean;
   /** Allows `ancestors` to be empty, which saves most of the work for a folder deep in a tree. */
   readonly omitsAncestors?: boolean;

@@ -1,4 +1,4 @@
-import { asAccount, judgeAccess, sharedWithMeId, type Action } from "@holdfast/base";
+import { asAccount, isVirtualFolder, judgeAccess, type Action } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import type { Caller } from "./caller.ts";
 
@@ -10,14 +10,13 @@ export interface Permissions {
   readonly mayEdit: boolean;
   /** Whether the entry can be renamed or moved. */
   readonly mayMove: boolean;
-  /** Whether the entry can be deleted. Deleting an entry in "Shared with me" only hides it from the caller. */
+  /** Whether the entry can be deleted. Deleting an entry in a virtual folder only hides it from the caller. */
   readonly mayRemove: boolean;
   /** Whether the caller's role allows changing the entry's shares and links. */
   readonly mayShare: boolean;
 }
 
 const none: Permissions = { mayAdd: false, mayEdit: false, mayMove: false, mayRemove: false, mayShare: false };
-const sharedFolderId = BigInt(sharedWithMeId);
 
 /**
  * Predicts which actions the masters would allow a caller to perform on the entries of one folder. The prediction uses
@@ -29,7 +28,7 @@ export function permissionsIn(caller: Caller, parent: Entry | undefined): (entry
   // Within one folder, permissions depend only on an entry's kind and role, so they are cached by kind and role.
   const byRole = { folder: [] as Permissions[], file: [] as Permissions[] };
   return (entry) => {
-    if (entry.entryId === sharedFolderId) return none;
+    if (isVirtualFolder(entry.entryId)) return none;
     const known = entry.kind === EntryKind.FOLDER ? byRole.folder : byRole.file;
     return (known[entry.role ?? 0] ??= judge(caller, parent, entry));
   };
@@ -51,7 +50,7 @@ function judge({ userId, access }: Caller, parent: Entry | undefined, entry: Ent
     mayAdd: entry.kind === EntryKind.FOLDER && may("add"),
     mayEdit: may("edit"),
     mayMove,
-    mayRemove: mayMove || parent?.entryId === sharedFolderId,
+    mayRemove: mayMove || isVirtualFolder(parent?.entryId),
     mayShare: may("share") && (parent !== undefined || folderId !== 0),
   };
 }

@@ -125,6 +125,7 @@ function createPrincipal(caller: Caller, lockTokens: readonly string[] = []): Pr
     folderId: access.folderId,
     appPasswordId: restrictedId(caller),
     mayLockObjects: access.mayLockObjects,
+    seesTeamFolders: access.listsTeamsAsShares !== true,
     lockTokens: [...lockTokens],
   };
   return create(PrincipalSchema, { kind: { case: "account", value: account } });

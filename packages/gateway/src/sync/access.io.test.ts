@@ -53,8 +53,9 @@ const letters = {
   [`${shared}/manager/`]: "SRGCK",
   [`${shared}/manager/sub/`]: "SRGDNVCK",
   [`${shared}/manager/sub/file`]: "SRGDNVW",
-  [`${shared}/team/`]: "SRGCK",
-  [`${shared}/team/file`]: "SRGDNVW",
+  "/Team folders/": "G",
+  "/Team folders/team/": "SRGCK",
+  "/Team folders/team/file": "SRGDNVW",
 };
 
 test("an item's permission letters are the same in a listing and when it is requested alone", async () => {

@@ -17,7 +17,7 @@
  */
 import { hash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, sharedWithMeId, toHex } from "@holdfast/base";
+import { HoldfastError, isVirtualFolder, toHex } from "@holdfast/base";
 import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { GetAppPasswordRequestSchema, RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -104,9 +104,9 @@ async function beginProbes(request: DavRequest, names: readonly string[], entrie
   }));
 }
 
-/** Chooses the folders that an old journal is most likely to contain: "Shared with me", and then the oldest ones. */
+/** Chooses the folders that an old journal is most likely to contain: the virtual ones, and then the oldest ones. */
 function oldestFoldersOf(entries: readonly Entry[]): Entry[] {
-  const ageOf = ({ entryId }: Entry) => (entryId === BigInt(sharedWithMeId) ? 0 : Number(entryId));
+  const ageOf = ({ entryId }: Entry) => (isVirtualFolder(entryId) ? 0 : Number(entryId));
   return entries
     .filter(isFolder)
     .toSorted((left, right) => ageOf(left) - ageOf(right))

@@ -2,7 +2,7 @@
  * Defines the properties that Nextcloud and ownCloud add to WebDAV. If a property has no value, it is reported with
  * status 404 instead of as an empty element.
  */
-import { HoldfastError, phrase, sharedWithMeId } from "@holdfast/base";
+import { HoldfastError, phrase, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { clusterPartOf } from "../http/conditional.ts";
 import { contentTypeOf } from "../http/content-type.ts";
@@ -35,6 +35,7 @@ export function entryIdOf(text: string): bigint {
  */
 export function pageAddressOf(entry: Entry, address: string): string {
   const folderId = isFolder(entry) ? entry.entryId : entry.parentId;
+  if (folderId === BigInt(teamFoldersId)) return `${address}teams`;
   return folderId === BigInt(sharedWithMeId) ? `${address}shared` : `${address}f/${folderId}`;
 }
 

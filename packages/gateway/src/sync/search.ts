@@ -2,7 +2,7 @@
  * Serves SEARCH requests, and the REPORT request that lists favourites. A response must never be incomplete, because
  * apps delete their local copy of any item that is missing from it.
  */
-import { HoldfastError, ignoringKinds, phrase, sharedWithMeId } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, isVirtualFolder, phrase } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import { malformed, type XmlElement } from "../http/xml-parser.ts";
@@ -125,9 +125,8 @@ async function candidatesOf(
     return (await files.stars.list()).toSorted((one, other) =>
       Number(other.entry.modifiedAtMs - one.entry.modifiedAtMs),
     );
-  // The masters cannot limit a search to "Shared with me", because that folder is virtual. They search all files
-  // instead.
-  const belowFolderId = scopeId === BigInt(sharedWithMeId) ? 0n : scopeId;
+  // The masters cannot limit a search to a virtual folder. They search all files instead.
+  const belowFolderId = isVirtualFolder(scopeId) ? 0n : scopeId;
   return files.searchNewest({ ...narrowing, belowFolderId }, pageEntries);
 }
 

@@ -2,11 +2,12 @@
  * Serves the information that an app requests before it lists a folder: the server's status, its capabilities and the
  * user's account.
  */
-import { ignoringKinds, sharedWithMeName } from "@holdfast/base";
+import { ignoringKinds, sharedWithMeName, teamFoldersName } from "@holdfast/base";
 import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { checkPermission, type Permission } from "../auth/policy.ts";
 import { Sharing } from "../auth/sharing.ts";
 import type { Gateway } from "../gateway.ts";
+import type { Caller } from "../fs/caller.ts";
 import type { FileSystem } from "../fs/file-system.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { authenticateApp } from "../webdav/sign-in.ts";
@@ -47,24 +48,29 @@ export async function describeCapabilities(gateway: Gateway, exchange: Exchange)
     caller && may("writeAll") ? new Sharing(gateway, { caller, scope, address: info.webAppUrl }) : undefined;
   const linkPolicy = await sharing?.linkPolicy();
   const hasPlaceholders = caller !== undefined && may("readAll") && deletesUnsentFiles(exchange.request);
-  const ignoredPathPattern = hasPlaceholders ? await placeholderPattern(gateway.files(caller, scope)) : undefined;
+  const ignoredPathPattern = hasPlaceholders
+    ? await placeholderPattern(gateway.files(caller, scope), caller)
+    : undefined;
   const permissions = { hasTrash: may("readAll"), mayShare: may("writeAll"), mayPurge: may("purgeAll") };
   return capabilitiesOf({ ...permissions, linkPolicy, ignoredPathPattern });
 }
 
 /**
- * Returns a regular expression that matches the placeholders in "Shared with me", or undefined if there are none. A
- * placeholder stands for a folder that is no longer shared. The client does not sync matching paths, so the user can
+ * Returns a regular expression that matches the placeholders in the virtual folders, or undefined if there are none.
+ * A placeholder stands for a folder that is no longer shared. The client does not sync matching paths, so the user can
  * safely delete such a folder locally. Otherwise, the client would remember the deletion, and would repeat it on the
  * server if the folder were shared again.
  */
-async function placeholderPattern(files: FileSystem): Promise<string | undefined> {
-  const pages = files.list({ path: `/${sharedWithMeName}` }, { withAbsentFolders: true });
-  const names = new Set<string>();
-  for await (const { absentFolderNames } of pages) for (const name of absentFolderNames) names.add(name);
-  if (names.size === 0) return undefined;
-  const alternatives = [...names].map((name) => name.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
-  return `^${sharedWithMeName}/(${alternatives.join("|")})$`;
+async function placeholderPattern(files: FileSystem, { access }: Caller): Promise<string | undefined> {
+  const patterns: string[] = [];
+  for (const folder of access.listsTeamsAsShares === true ? [sharedWithMeName] : [sharedWithMeName, teamFoldersName]) {
+    const pages = files.list({ path: `/${folder}` }, { withAbsentFolders: true });
+    const names = new Set<string>();
+    for await (const { absentFolderNames } of pages) for (const name of absentFolderNames) names.add(name);
+    const alternatives = [...names].map((name) => name.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
+    if (names.size > 0) patterns.push(`^${folder}/(${alternatives.join("|")})$`);
+  }
+  return patterns.join("|") || undefined;
 }
 
 interface Abilities {

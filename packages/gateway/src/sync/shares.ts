@@ -1,5 +1,14 @@
 /** Serves shares and public links in the format of the apps. Source: Nextcloud's developer manual, "OCS Share API". */
-import { HoldfastError, includesRole, phrase, roles, sharedWithMeName, shareNumberOf } from "@holdfast/base";
+import {
+  HoldfastError,
+  includesRole,
+  phrase,
+  roles,
+  sharedWithMeName,
+  shareNumberOf,
+  teamFoldersId,
+  teamFoldersName,
+} from "@holdfast/base";
 import { Sharing } from "../auth/sharing.ts";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import type { Gateway } from "../gateway.ts";
@@ -74,7 +83,8 @@ async function* entriesAt({ files, parameters }: ShareRequest, path: string): As
 
 async function listReceived({ caller, sharing }: ShareRequest, path: string | undefined): Promise<OcsValue> {
   return (await sharing.sharedWithMe()).flatMap(({ entry, owner, sharedBy, sharedAtMs }) => {
-    const found = entry && { entry, folderPath: `/${sharedWithMeName}` };
+    const folderName = entry?.parentId === BigInt(teamFoldersId) ? teamFoldersName : sharedWithMeName;
+    const found = entry && { entry, folderPath: `/${folderName}` };
     if (found === undefined || (path !== undefined && path !== pathOf(found))) return [];
     const shareNumber = shareNumberOf(found.entry.entryId, caller.userId);
     return {

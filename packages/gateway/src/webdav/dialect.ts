@@ -45,9 +45,9 @@ export interface Dialect {
   preparePropfind?(request: DavRequest, names: readonly XmlName[]): Promise<ListingExtension | undefined>;
   /** Whether this client uploads only finished files, never the intermediate steps of a save. */
   sendsOnlyResults?(request: IncomingMessage): boolean;
-  /** Whether this client still sees "Shared with me" after the last share in it has been removed. */
+  /** Whether this client still sees a virtual folder after the last share in it has been removed. */
   keepsSharedFolder?(request: IncomingMessage): boolean;
-  /** Whether this client is shown a placeholder for each folder that has disappeared from "Shared with me". */
+  /** Whether this client is shown a placeholder for each folder that has disappeared from a virtual folder. */
   keepsAbsentShares?(request: IncomingMessage): boolean;
   /** Applies the dialect's headers to a PUT. The body has not been read yet. */
   prepareWrite?(request: DavRequest, write: Write): Write;

@@ -126,7 +126,7 @@ async function* walk(
 }
 
 /**
- * Returns a placeholder for a folder that has disappeared from "Shared with me". The placeholder appears only in
+ * Returns a placeholder for a folder that has disappeared from a virtual folder. The placeholder appears only in
  * listings, and every request for it gets 404.
  */
 function placeholderIn({ entryId: parentId, modifiedAtMs }: Entry, name: string): Entry {

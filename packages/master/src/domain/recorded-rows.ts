@@ -31,6 +31,7 @@ import { lostSharesTable } from "./files/tree/lost-shares.ts";
 import { newOwnerTable } from "./files/tree/new-owners.ts";
 import { formerMembershipsTable, shareHistoryBytesTable, shareHistoryTable } from "./files/tree/share-history.ts";
 import { shareTable } from "./files/tree/shares.ts";
+import { deletedTeamFolderTable } from "./files/tree/team-folders.ts";
 import { appPasswordTable, s3KeyTable } from "./kernel/app-passwords.ts";
 import type { EventOf } from "./kernel/events.ts";
 import type { EvolveContext } from "./kernel/evolve-context.ts";
@@ -69,6 +70,7 @@ const copiedTables = [
   shareHistoryTable,
   shareHistoryBytesTable,
   lostSharesTable,
+  deletedTeamFolderTable,
   carriedAccessTable,
   linkPolicyTable,
   retentionLimitTable,

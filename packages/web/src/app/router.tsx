@@ -13,7 +13,7 @@ import type { ReactNode } from "react";
 import { loadSession, useSession } from "../features/auth/session.ts";
 import { DrivePage } from "../features/files/drive-page.tsx";
 import type { ChosenFilters } from "../features/files/model/filters.ts";
-import { handledElsewhere, isHoldfastError, sharedWithMeId, type PagePath } from "@holdfast/base";
+import { handledElsewhere, isHoldfastError, sharedWithMeId, teamFoldersId, type PagePath } from "@holdfast/base";
 import { basePath } from "../lib/base-path.ts";
 import { StartFailure } from "./start-failure.tsx";
 import { isAdminPath, loadAdmin, Shell } from "./shell.tsx";
@@ -22,6 +22,7 @@ const loadShared = () => import("../features/sharing/shared-pages.tsx");
 const RecentPage = lazyRouteComponent(() => import("../features/files/recent-page.tsx"), "RecentPage");
 const StarredPage = lazyRouteComponent(() => import("../features/files/starred-page.tsx"), "StarredPage");
 const SharedWithMePage = lazyRouteComponent(loadShared, "SharedWithMePage");
+const MyTeamFoldersPage = lazyRouteComponent(loadShared, "MyTeamFoldersPage");
 const SharedByMePage = lazyRouteComponent(loadShared, "SharedByMePage");
 const StoragePage = lazyRouteComponent(() => import("../features/storage/storage-page.tsx"), "StoragePage");
 const ProfilePage = lazyRouteComponent(() => import("../features/security/profile-page.tsx"), "ProfilePage");
@@ -156,6 +157,7 @@ export const router = createRouter({
       page("/f/$folderId", FolderView),
       page("/recent", RecentPage),
       page("/starred", StarredPage),
+      page("/teams", MyTeamFoldersPage),
       page("/shared", SharedWithMePage),
       page("/shared-by-me", SharedByMePage),
       page("/trash", TrashPage),
@@ -217,6 +219,7 @@ function HomeView(): ReactNode {
 function FolderView(): ReactNode {
   const { folderId } = useParams({ from: "/inside/f/$folderId" });
   const rootId = useSession((state) => state.signedIn?.rootId);
+  if (folderId === String(teamFoldersId)) return <Navigate to="/teams" search replace />;
   if (folderId === String(sharedWithMeId)) return <Navigate to="/shared" search replace />;
   return rootId === undefined ? null : (
     <DrivePage folderId={/^\d+$/.test(folderId) ? Number(folderId) : 0} rootId={rootId} />

@@ -1,4 +1,4 @@
-import { dayMs, formatBytes, hourMs, minuteMs, sharedWithMeName } from "@holdfast/base";
+import { dayMs, formatBytes, hourMs, minuteMs, sharedWithMeName, teamFoldersName } from "@holdfast/base";
 import { locale, t } from "./i18n.ts";
 
 const numberFormat = new Intl.NumberFormat(locale);
@@ -134,5 +134,6 @@ function dayNumber(atMs: number): number {
 export function formatFolderPath(folderPath: string): string {
   if (folderPath === "/") return t("My files");
   const [top, ...below] = folderPath.slice(1).split("/");
-  return [top === sharedWithMeName ? t("Shared with me") : top, ...below].join(" › ");
+  const name = top === sharedWithMeName ? t("Shared with me") : top === teamFoldersName ? t("Team folders") : top;
+  return [name, ...below].join(" › ");
 }

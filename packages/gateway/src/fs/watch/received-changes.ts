@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { roleOf, sharedWithMeId } from "@holdfast/base";
+import { roleOf, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { HeldShare } from "@holdfast/proto/master/v1/shares";
 import { ChangeSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -77,8 +77,9 @@ export class ReceivedChanges {
   #entryIn(entry: Entry, held: readonly HeldShare[]): Entry {
     const shares = held.map(({ entryId, role }) => ({ entryId: Number(entryId), role }));
     const role = roleOf(Number(this.#userId), { ownerId: Number(entry.ownerId), shares });
-    const name = this.#shares.get(entry.entryId)?.shownName ?? "";
-    return name === "" ? { ...entry, role } : { ...entry, role, name, parentId: BigInt(sharedWithMeId) };
+    const { shownName: name = "", isInTeamFolders = false } = this.#shares.get(entry.entryId) ?? {};
+    const parentId = BigInt(isInTeamFolders ? teamFoldersId : sharedWithMeId);
+    return name === "" ? { ...entry, role } : { ...entry, role, name, parentId };
   }
 }
 

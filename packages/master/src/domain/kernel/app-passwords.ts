@@ -26,6 +26,8 @@ export interface AppPasswordRecord extends Credential {
   readonly idFloor?: number | undefined;
   /** A `holdfast.events.v1.FirstSyncState`. It is undefined until a desktop sync client has used the app password. */
   readonly firstSync?: number | undefined;
+  /** See `AccountPrincipal`. The value never changes, so that no folder moves in a connected client's view. */
+  readonly seesTeamFolders?: boolean | undefined;
 }
 
 /** All app passwords, including expired ones. The key is the SHA-256 of the password. S3 keys also have a row here. */
@@ -48,6 +50,7 @@ export const appPasswordTable = defineTable({
     accessEpoch: accessEpochField,
     idFloor: later(optionalUint),
     firstSync: later(optionalUint),
+    seesTeamFolders: later(optionalFlag),
   }),
 });
 

@@ -1,4 +1,4 @@
-import { sharedWithMeId } from "@holdfast/base";
+import { isVirtualFolder } from "@holdfast/base";
 import {
   ClipboardPaste,
   Copy,
@@ -97,7 +97,7 @@ export const entryActions: readonly EntryAction[] = [
     label: t("Show in folder"),
     icon: FolderSearch,
     appliesTo: (single, source) =>
-      single !== undefined && source.folderId === undefined && single.parentId !== sharedWithMeId,
+      single !== undefined && source.folderId === undefined && !isVirtualFolder(single.parentId),
     run: ([id], list) => {
       revealInNextFolder(id);
       list.openFolder(parentOf(id));
@@ -199,7 +199,7 @@ export const entryActions: readonly EntryAction[] = [
     shortcut: "Del",
     barWord: t("Hide"),
     startsGroup: true,
-    appliesTo: (_single, _source, ids) => ids.length > 0 && ids.every((id) => parentOf(id) === sharedWithMeId),
+    appliesTo: (_single, _source, ids) => ids.length > 0 && ids.every((id) => isVirtualFolder(parentOf(id))),
     run: async (ids) => (await import("./received-shares.ts")).setHidden(ids, true),
   },
   {

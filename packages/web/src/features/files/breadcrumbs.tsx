@@ -1,4 +1,4 @@
-import { sharedWithMeId } from "@holdfast/base";
+import { isVirtualFolder, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import { Link, useNavigate } from "@tanstack/react-router";
 import { ArrowLeft, ChevronDown, ChevronRight, Ellipsis, Folder } from "lucide-react";
 import { useMemo, type MouseEvent, type ReactNode } from "react";
@@ -8,7 +8,7 @@ import { openMenu } from "../../ui/overlay-store.ts";
 import { useIsNarrow } from "../../ui/use-media.ts";
 import styles from "./breadcrumbs.module.css";
 import { useDropTarget } from "./drag.ts";
-import { useDrive } from "./drive-store.ts";
+import { folderName, useDrive } from "./drive-store.ts";
 import { openFolderMenu } from "./folder-menu.ts";
 
 /** A path with more folders than this shows only the first folder and the last two. */
@@ -29,7 +29,7 @@ export function Breadcrumbs({ folderId, rootId }: { readonly folderId: number; r
   const names = useDrive(
     useShallow((state) => {
       const ids = [...(state.ancestors.get(folderId) ?? []), folderId];
-      return ids.slice(ids[1] === sharedWithMeId ? 1 : 0).map((id) => `${id}/${state.entries.get(id)?.name ?? ""}`);
+      return ids.slice(isVirtualFolder(ids[1]) ? 1 : 0).map((id) => `${id}/${state.entries.get(id)?.name ?? ""}`);
     }),
   );
   const crumbs = useMemo(() => names.map((text): Crumb => toCrumb(text, rootId)), [names, rootId]);
@@ -83,6 +83,7 @@ function CurrentCrumb({ crumb }: { readonly crumb: Crumb }): ReactNode {
 }
 
 function addressOf({ id }: Crumb, rootId: number) {
+  if (id === teamFoldersId) return { to: "/teams" } as const;
   if (id === sharedWithMeId) return { to: "/shared" } as const;
   return id === rootId ? ({ to: "/" } as const) : ({ to: "/f/$folderId", params: { folderId: String(id) } } as const);
 }
@@ -126,6 +127,6 @@ function toCrumb(text: string, rootId: number): Crumb {
   const slash = text.indexOf("/");
   const id = Number(text.slice(0, slash));
   const name = text.slice(slash + 1);
-  if (id === sharedWithMeId) return { id, name: t("Shared with me") };
+  if (isVirtualFolder(id)) return { id, name: folderName(id) };
   return { id, name: name || (id === rootId ? t("My files") : "…") };
 }

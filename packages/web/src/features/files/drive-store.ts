@@ -1,4 +1,4 @@
-import { sharedWithMeId } from "@holdfast/base";
+import { sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import { create } from "zustand";
 import { t } from "../../lib/i18n.ts";
 import { withNewerTotals, type DriveEntry } from "./model/entry.ts";
@@ -73,6 +73,7 @@ export function entriesOf(ids: readonly number[]): DriveEntry[] {
 /** Returns the display name of a folder. The root and folders that are not loaded are called "My files". */
 export function folderName(folderId: number): string {
   if (folderId === sharedWithMeId) return t("Shared with me");
+  if (folderId === teamFoldersId) return t("Team folders");
   return useDrive.getState().entries.get(folderId)?.name || t("My files");
 }
 /** Whether all the entries are starred. Returns false for an empty list. */

@@ -1,16 +1,15 @@
-import { sharedWithMeId } from "@holdfast/base";
-import { useNavigate } from "@tanstack/react-router";
-import { ChevronRight, HardDrive, Users } from "lucide-react";
+import { sharedWithMeId, teamFoldersId } from "@holdfast/base";
+import { useMatch, useNavigate } from "@tanstack/react-router";
+import { Building2, ChevronRight, HardDrive, Users } from "lucide-react";
 import { useEffect, useState, type KeyboardEvent, type ReactNode } from "react";
-import { useShallow } from "zustand/react/shallow";
 import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import { useDropTarget } from "./drag.ts";
 import { folderName, useDrive } from "./drive-store.ts";
 import styles from "./folder-tree.module.css";
-import { loadPage } from "./load-folder.ts";
 import { noParentId } from "./model/entry.ts";
 import { useMay } from "./permissions.ts";
+import { useChildFolders } from "./use-child-folders.ts";
 
 interface FolderTreeProps {
   readonly rootId: number;
@@ -30,11 +29,14 @@ const expandOnDragMs = 700;
 /** The folder tree. Folders load when they are expanded, update live, and are drop targets. */
 export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: FolderTreeProps): ReactNode {
   const ancestors = useDrive((state) => (currentId === undefined ? undefined : state.ancestors.get(currentId)));
-  const [expanded, setExpanded] = useState<ReadonlySet<number>>(new Set([rootId, sharedWithMeId]));
+  const [expanded, setExpanded] = useState<ReadonlySet<number>>(new Set([rootId, teamFoldersId, sharedWithMeId]));
   const isChooser = onChoose !== undefined;
   const sharedIds = useChildFolders(sharedWithMeId, isChooser) ?? [];
   const hasShared = isChooser && sharedIds.length > 0;
-  const isOutside = ancestors?.[1] === sharedWithMeId && !hasShared;
+  const hasTeams = (useChildFolders(teamFoldersId, true) ?? []).length > 0;
+  const isTeamsPage = useMatch({ from: "/inside/teams", shouldThrow: false }) !== undefined && hasTeams && !isChooser;
+  const isOutside =
+    (ancestors?.[1] === sharedWithMeId && !hasShared) || (ancestors?.[1] === teamFoldersId && !hasTeams);
   useEffect(() => {
     if (ancestors !== undefined && ancestors.length > 0) setExpanded((known) => new Set([...known, ...ancestors]));
   }, [ancestors]);
@@ -45,7 +47,7 @@ export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: Fo
       else next.delete(id);
       return next;
     });
-  const shownId = isOutside ? undefined : currentId;
+  const shownId = isTeamsPage ? teamFoldersId : isOutside ? undefined : currentId;
   const context: TreeContext = { rootId, currentId: shownId, expanded, setOpen, onChoose, disabledIds };
   return (
     <ul
@@ -55,6 +57,7 @@ export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: Fo
       onKeyDown={(event) => onTreeKey(event, context)}
     >
       <TreeNode id={rootId} parentId={noParentId} level={1} context={context} />
+      {hasTeams && <TreeNode id={teamFoldersId} parentId={noParentId} level={1} context={context} />}
       {hasShared && <TreeNode id={sharedWithMeId} parentId={noParentId} level={1} context={context} />}
     </ul>
   );
@@ -89,22 +92,28 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
   );
   const isRoot = id === context.rootId;
   const isTop = level === 1;
-  const TopIcon = isRoot ? HardDrive : Users;
+  const TopIcon = isRoot ? HardDrive : id === teamFoldersId ? Building2 : Users;
   const isCurrent = id === context.currentId;
   const isDisabled = context.disabledIds.includes(id);
+  // A view-only folder can be opened, but it cannot be chosen as a destination.
+  const isUnavailable = isDisabled || (!mayAdd && context.onChoose !== undefined);
   const choose = () => {
-    if (isDisabled || !mayAdd) return;
+    if (isUnavailable) return;
     if (context.onChoose !== undefined) context.onChoose(id);
+    else if (id === teamFoldersId) void navigate({ to: "/teams" });
     else void (isRoot ? navigate({ to: "/" }) : navigate({ to: "/f/$folderId", params: { folderId: String(id) } }));
   };
   const isExpandable = childIds === undefined || childIds.length > 0;
+  const twisty = (
+    <Twisty isShown={isExpandable} isOpen={isExpanded} onToggle={() => context.setOpen(id, !isExpanded)} />
+  );
   return (
     <li role="none">
       <div
         role="treeitem"
         aria-level={level}
         aria-selected={isCurrent}
-        aria-disabled={isDisabled || !mayAdd}
+        aria-disabled={isUnavailable}
         {...(isExpandable ? { "aria-expanded": isExpanded } : {})}
         data-id={id}
         data-parent={parentId}
@@ -120,20 +129,9 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
         {...attributes}
       >
         {isTop && <TopIcon size={20} strokeWidth={1.5} aria-hidden />}
-        {!isTop && (
-          <span
-            className={`${styles["twisty"]} ${isExpanded ? styles["open"] : ""}`}
-            style={{ visibility: isExpandable ? "visible" : "hidden" }}
-            aria-hidden
-            onClick={(event) => {
-              event.stopPropagation();
-              context.setOpen(id, !isExpanded);
-            }}
-          >
-            <ChevronRight size={14} />
-          </span>
-        )}
+        {!isTop && twisty}
         <span className={styles["name"]}>{name}</span>
+        {isTop && twisty}
       </div>
       {isExpanded && childIds !== undefined && childIds.length > 0 && (
         <ul role="group">
@@ -152,24 +150,27 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
   );
 }
 
-/**
- * Returns the ids of a folder's subfolders, or undefined while they are unknown. Only the folder's first page of rows
- * is loaded, because that page contains all subfolders unless there are very many.
- */
-function useChildFolders(id: number, isExpanded: boolean): readonly number[] | undefined {
-  const page = useDrive((state) => state.folders.get(id)?.pages.get(0));
-  const hasNone = useDrive((state) => state.entries.get(id)?.below?.folderCount === 0);
-  const isMissing = isExpanded && page?.isStale !== false;
-  useEffect(() => {
-    if (isMissing) void loadPage(id, 0);
-  }, [id, isMissing]);
-  const childIds = useDrive(
-    useShallow((state) => page?.ids.filter((childId) => state.entries.get(childId)?.kind === "folder")),
+interface TwistyProps {
+  readonly isShown: boolean;
+  readonly isOpen: boolean;
+  readonly onToggle: () => void;
+}
+
+/** The arrow that expands or collapses a folder. Keyboard users press the arrow keys instead. */
+function Twisty({ isShown, isOpen, onToggle }: TwistyProps): ReactNode {
+  return (
+    <span
+      className={`${styles["twisty"]} ${isOpen ? styles["open"] : ""}`}
+      style={{ visibility: isShown ? "visible" : "hidden" }}
+      aria-hidden
+      onClick={(event) => {
+        event.stopPropagation();
+        onToggle();
+      }}
+    >
+      <ChevronRight size={14} />
+    </span>
   );
-  // The rows of a collapsed folder are not reloaded when they become stale. In that case, the folder's totals show
-  // whether it has subfolders.
-  const isKnown = childIds !== undefined && (isExpanded || page?.isStale === false);
-  return isKnown ? childIds : hasNone ? [] : undefined;
 }
 
 function onTreeKey(event: KeyboardEvent<HTMLUListElement>, context: TreeContext): void {

@@ -1,4 +1,4 @@
-import { safeInteger, sharedWithMeId } from "@holdfast/base";
+import { isVirtualFolder, safeInteger } from "@holdfast/base";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
@@ -127,7 +127,7 @@ async function fetchPage(folderId: number, page: number): Promise<void> {
     });
   } catch (thrown) {
     const failure = explainFailure(thrown);
-    const isLost = failure.kind === "notFound" && useDrive.getState().ancestors.get(folderId)?.[1] === sharedWithMeId;
+    const isLost = failure.kind === "notFound" && isVirtualFolder(useDrive.getState().ancestors.get(folderId)?.[1]);
     useDrive.setState((state) => ({
       failures: new Map(state.failures).set(folderId, isLost ? accessLost : failure),
       failedPages: new Map(state.failedPages).set(folderId, [...new Set(failedPagesOf(folderId)).add(page)]),

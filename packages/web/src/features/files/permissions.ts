@@ -2,7 +2,7 @@
  * Decides which actions the web app offers, using the same rules as the masters. If information is missing, the action
  * is offered, and the masters make the final decision.
  */
-import { asAccount, judgeAccess, roles, sharedWithMeId, type Action } from "@holdfast/base";
+import { asAccount, isVirtualFolder, judgeAccess, roles, type Action } from "@holdfast/base";
 import { useDrive } from "./drive-store.ts";
 import { noParentId } from "./model/entry.ts";
 
@@ -12,8 +12,8 @@ export function may(action: Action, entryId: number): boolean {
   if (failures.get(entryId)?.kind === "notFound") return false;
   const { role, parentId = noParentId } = entries.get(entryId) ?? {};
   if (role === undefined) return true;
-  // "Shared with me" is always view-only, even before it is loaded.
-  const parentRole = parentId === sharedWithMeId ? roles.viewer : (entries.get(parentId)?.role ?? role);
+  // A virtual folder is always view-only, even before it is loaded.
+  const parentRole = isVirtualFolder(parentId) ? roles.viewer : (entries.get(parentId)?.role ?? role);
   const shares = [
     { entryId, role },
     { entryId: parentId, role: parentRole },

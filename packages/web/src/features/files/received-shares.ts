@@ -6,7 +6,7 @@ import { entriesOf, noteSharingChange } from "./drive-store.ts";
 import type { DriveEntry } from "./model/entry.ts";
 import type { Subject } from "./model/item-text.ts";
 
-/** Hides entries in "Shared with me" for this user, or shows them again, and offers to undo the change. */
+/** Hides entries in a virtual folder for this user, or shows them again, and offers to undo the change. */
 export function setHidden(ids: readonly number[], isHidden: boolean): Promise<void> {
   const setting = (wanted: boolean) => ({
     refused: (subject: Subject) =>
@@ -26,10 +26,7 @@ export function setHidden(ids: readonly number[], isHidden: boolean): Promise<vo
             "{count, plural, one {{name} is now hidden for you.} other {# items are now hidden for you.}} Nothing was deleted.",
             subject,
           )
-        : t(
-            "{count, plural, one {{name} is back in Shared with me} other {# items are back in Shared with me}}",
-            subject,
-          ),
+        : t("{count, plural, one {{name} is no longer hidden} other {# items are no longer hidden}}", subject),
     undo: (entries) => runBulkAction(entries, setting(!isHidden)),
   });
 }

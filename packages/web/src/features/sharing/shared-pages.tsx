@@ -1,4 +1,4 @@
-import { roleName } from "@holdfast/base";
+import { roleName, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { Eye } from "lucide-react";
@@ -10,6 +10,7 @@ import { shares } from "../../lib/share-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
 import { entryActions, openActions } from "../files/actions.ts";
+import { folderName } from "../files/drive-store.ts";
 import { ListingSheet, useListing, type ListingPage } from "../files/listing.tsx";
 import { serverOrder } from "../files/model/entry-order.ts";
 import { setHidden } from "../files/received-shares.ts";
@@ -28,14 +29,21 @@ const hiddenActions: readonly EntryAction[] = [
   },
 ];
 
-/**
- * `/shared`: the user's team folders and the items that other people share with them. A button switches to the items
- * that the user has hidden.
- */
+/** `/shared`: the items that other people share with the user. */
 export function SharedWithMePage(): ReactNode {
+  return <ReceivedPage folderId={sharedWithMeId} />;
+}
+
+/** `/teams`: the team folders of which the user is a member. */
+export function MyTeamFoldersPage(): ReactNode {
+  return <ReceivedPage folderId={teamFoldersId} />;
+}
+
+/** Lists a virtual folder. A button switches to the items that the user has hidden. */
+function ReceivedPage({ folderId }: { readonly folderId: number }): ReactNode {
   const [isHidden, showHidden] = useState(false);
   const [hiddenCount, setHiddenCount] = useState(0);
-  const title = isHidden ? t("Hidden items") : t("Shared with me");
+  const title = isHidden ? t("Hidden items") : folderName(folderId);
   const source = useListing({
     viewKey: "shared",
     label: title,
@@ -43,7 +51,11 @@ export function SharedWithMePage(): ReactNode {
     order: serverOrder,
     actions: isHidden ? hiddenActions : entryActions,
     load: async (_cursor: undefined, signal) => {
-      const all = (await shares.listSharedWithMe({}, { signal })).shares;
+      const received = (await shares.listSharedWithMe({}, { signal })).shares;
+      // The sidebar has no link to "Team folders" while all of them are hidden, so "Shared with me" offers them too.
+      const all = received.filter(
+        (share) => Number(share.entry?.parentId) === folderId || (share.isHidden && folderId === sharedWithMeId),
+      );
       setHiddenCount(all.filter((share) => share.isHidden).length);
       return { rows: all.filter((share) => share.isHidden === isHidden).map(receivedRow) };
     },
@@ -51,6 +63,11 @@ export function SharedWithMePage(): ReactNode {
       <EmptyNote
         title={t("No hidden items")}
         text={t("Items that you hide appear here. They are still shared with you.")}
+      />
+    ) : folderId === teamFoldersId ? (
+      <EmptyNote
+        title={hiddenCount > 0 ? t("All team folders are hidden") : t("You have no team folders")}
+        text={t("A team folder appears here when one of its managers adds you.")}
       />
     ) : (
       <EmptyNote
@@ -81,7 +98,7 @@ function receivedRow({ entry, owner }: ReceivedShare) {
       role: roleName(entry?.role),
     },
   );
-  return { entry, note: `${from} · ${role}`, place: t("Shared with me") };
+  return { entry, note: `${from} · ${role}`, place: folderName(Number(entry?.parentId)) };
 }
 
 /** `/shared-by-me`: the files and folders that the user has shared. */

@@ -1,4 +1,5 @@
 import { destination } from "../../files/tree/access.ts";
+import { isTeamFoldersNameFree } from "../../files/tree/team-folders.ts";
 import { appPasswordsSet, appPasswordTable, s3KeysSet, s3KeyTable } from "../../kernel/app-passwords.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -147,6 +148,7 @@ function addAppPassword(
     bypassesTrash: event.kind === "appPasswordCreated" ? event.bypassesTrash : undefined,
     accessEpoch: currentEpoch(tables),
     idFloor: lastRecoveryIdFloor(tables),
+    seesTeamFolders: isTeamFoldersNameFree(tables, userId) || undefined,
   });
   orderedInsert(tables, appPasswordsSet(userId), newestFirstKey(createdAtMs, tokenSha256));
 }

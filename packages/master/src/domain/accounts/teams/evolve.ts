@@ -3,8 +3,10 @@ import { entryTable } from "../../files/tree/entries.ts";
 import { entryKind } from "../../files/tree/entry-record.ts";
 import { entryOf, newRecord, stamp } from "../../files/tree/evolve-entries.ts";
 import { reindexName } from "../../files/tree/share-indexes.ts";
+import { deletedTeamFolderTable } from "../../files/tree/team-folders.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { noteId } from "../../kernel/state.ts";
 import { teamOf, teamsSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
@@ -61,6 +63,8 @@ export function evolveTeamFolderRemoved(
   const { teamId } = event;
   tables.delete(usersTable, [teamId]);
   orderedRemove(tables, teamsSet, idKey(teamId));
+  if (hasLevel(tables, featureLevels.isolation))
+    tables.set(deletedTeamFolderTable, [event.rootEntryId], { atMs: context.atMs });
   passFilesToHeir(tables, { ...event, userId: teamId }, context);
 }
 

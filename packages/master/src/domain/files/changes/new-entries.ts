@@ -5,6 +5,8 @@ import {
   ok,
   sharedWithMeId,
   sharedWithMeName,
+  teamFoldersId,
+  teamFoldersName,
   type Result,
 } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -47,8 +49,10 @@ export function decideCreateFolder(
   if (timeError !== undefined) return invalid(timeError);
   const { entryId: parentId, ownerId } = parent;
   const present = childNamed(tables, parentId, name);
-  if (present === undefined && isReserved(tables, parentId, name))
-    return keepExisting ? ok({ events: [], outcome: { entryId: sharedWithMeId, name } }) : nameTaken(name);
+  if (present === undefined && isReserved(tables, parentId, name)) {
+    const entryId = name === teamFoldersName ? teamFoldersId : sharedWithMeId;
+    return keepExisting ? ok({ events: [], outcome: { entryId, name } }) : nameTaken(name);
+  }
   if (present !== undefined) {
     if (!keepExisting || present.entry.kind !== entryKind.folder) return nameTaken(name);
     return ok({ events: [], outcome: { entryId: present.entryId, name } });
@@ -135,9 +139,10 @@ export function chooseName(
   return name === undefined ? nameTaken(wanted.name) : ok(name);
 }
 
-/** Returns whether a name is reserved for "Shared with me", which is the case in every person's root folder. */
+/** Returns whether a name is reserved for a virtual folder, which is the case in every person's root folder. */
 function isReserved(tables: TableReader, parentId: number, name: string): boolean {
-  if (name !== sharedWithMeName) return false;
+  if (name !== sharedWithMeName && (name !== teamFoldersName || !hasLevel(tables, featureLevels.isolation)))
+    return false;
   const owner = tables.get(usersTable, [tables.get(entryTable, [parentId])?.ownerId ?? 0]);
   return owner?.rootEntryId === parentId && owner.isTeam !== true;
 }

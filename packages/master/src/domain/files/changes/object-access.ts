@@ -5,12 +5,13 @@ import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { ownAccount } from "../../kernel/resources.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { aliveEntry, destination, type Destination } from "../tree/access.ts";
+import { aliveEntry, destination, topIdOf, type Destination } from "../tree/access.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
 import { childNamed } from "../tree/children.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
+import { teamFolderOfBucket } from "../tree/team-buckets.ts";
 
 /** The bucket and key of an object, and the Object Lock that the request wants to set on it. */
 interface ObjectName {
@@ -46,7 +47,10 @@ export const topFolder: Resource<TopFolder> = (tables, principal) => {
   return ok({ entryId: tables.get(usersTable, [userId])?.rootEntryId ?? 0, ownName: undefined });
 };
 
-/** Resolves a bucket on which the principal may perform an action. Errors: `notFound`, `denied`. */
+/**
+ * Resolves a bucket on which the principal may perform an action. The principal's own folders take precedence over team
+ * folders. Errors: `notFound`, `denied`.
+ */
 export function bucketNamed(action: Action, bucket: string): Resource<LocatedEntry> {
   return (tables, principal) => {
     const top = topFolder(tables, principal);
@@ -54,7 +58,8 @@ export function bucketNamed(action: Action, bucket: string): Resource<LocatedEnt
     const name = normaliseName(bucket);
     if (checkName(name) !== undefined) return noSuchBucket;
     const { entryId: topId, ownName } = top.value;
-    const entryId = name === ownName ? topId : childNamed(tables, topId, name)?.entryId;
+    const ownId = name === ownName ? topId : childNamed(tables, topId, name)?.entryId;
+    const entryId = ownId ?? (topIdOf(principal) === 0 ? teamFolderOfBucket(tables, name) : undefined);
     if (entryId === undefined) return noSuchBucket;
     const found = aliveEntry(action, entryId)(tables, principal);
     if (!found.ok) return found.error.kind === "notFound" ? noSuchBucket : found;

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ByteWriter, must, sharedWithMeName } from "@holdfast/base";
+import { ByteWriter, must, teamFoldersId } from "@holdfast/base";
 import {
   ListFolderResponseSchema,
   type ListFolderRequest,
@@ -17,6 +17,8 @@ import { childSortKey } from "../tree/collation.ts";
 import { propertiesOf, propertyBytes, type DeadProperty } from "../tree/dead-properties.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import { entryToWire, usualFileFields } from "../tree/entry-message.ts";
+import { holderOf } from "../tree/held-shares.ts";
+import { everHeldTeamFolderIds } from "../tree/share-names.ts";
 import { showChildren, shownEntry } from "../tree/shown.ts";
 import { getEntry, listFolder, sliceEntries, type Listed, type Place } from "./queries.ts";
 
@@ -75,7 +77,7 @@ export function* listingPage(
 ): Slices<ListFolderResponse> {
   const { found, view, index } = context;
   const limit = pageLimit(request.limit, pageLimits);
-  if ("kind" in found) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
+  if ("account" in found) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder && request.acceptsFile !== true) throw absent("folder");
   // A query that yields is restarted on a snapshot, which repeats all the work before its first yield. A large folder
@@ -85,16 +87,14 @@ export function* listingPage(
     request.omitsAncestors === true && entry.parentId !== 0
       ? { entry: shownEntry(tables, view, found), ancestors: [] }
       : yield* getEntry(tables, context);
-  const { entry: folder, ancestors, sharedFolder } = place;
+  const { entry: folder, ancestors, virtualFolders = [] } = place;
   const set = childrenSet(entryId);
   let offset = request.cursor.length === 0 ? 0 : orderedOffsetAfter(tables, set, request.cursor);
   const endOffset = Math.min(offset + limit, orderedCount(tables, set));
   const page = new PackedPage(tables, request, endOffset - offset);
   if (request.cursor.length === 0) {
     page.addPropertiesOf(folder);
-    const isListed = sharedFolder !== undefined && (sharedFolder.childCount > 0 || request.keepsSharedFolder === true);
-    // If the user has a real folder named "Shared with me", that folder is listed instead of the virtual one.
-    if (isListed && childNamed(tables, entryId, sharedWithMeName) === undefined) page.add(sharedFolder);
+    for (const virtual of virtualFolders) if (isListed(tables, request, virtual)) page.add(virtual);
   }
   const answer = { totalCount: entry.childCount, folder, ancestors, index };
   const inherited = { ownerId: Number(folder.ownerId), role: folder.role, markAbove: found.restoreMark };
@@ -121,7 +121,16 @@ export function* listingPage(
   return create(ListFolderResponseSchema, { ...answer, ...page.fields(), ...more });
 }
 
-/** Converts a page of "Shared with me" to the packed form of a listing. */
+/** Whether the listing of a root folder includes a virtual folder. */
+function isListed(tables: TableReader, { keepsSharedFolder = false }: ListFolderRequest, virtual: Entry): boolean {
+  // If the user has a real folder named "Shared with me", that folder is listed instead of the virtual one.
+  if (childNamed(tables, Number(virtual.parentId), virtual.name) !== undefined) return false;
+  if (virtual.childCount > 0) return true;
+  if (!keepsSharedFolder || Number(virtual.entryId) !== teamFoldersId) return keepsSharedFolder;
+  return everHeldTeamFolderIds(tables, holderOf(tables, Number(virtual.ownerId))).length > 0;
+}
+
+/** Converts a page of a virtual folder to the packed form of a listing. */
 function packed(tables: TableReader, request: ListFolderRequest, whole: ListFolderResponse): ListFolderResponse {
   const page = new PackedPage(tables, request, whole.entries.length);
   let { cursor } = whole;

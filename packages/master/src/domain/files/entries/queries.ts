@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { compareBytes, HoldfastError, type AccountPrincipal } from "@holdfast/base";
+import { compareBytes, HoldfastError, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import {
   ListFolderResponseSchema,
   type ListFolderRequest,
@@ -12,13 +12,21 @@ import { pageLimit } from "../../kernel/request.ts";
 import { orderedIds, orderedOffsetAfter, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { View } from "../tree/access.ts";
-import { childrenSet, entryKind } from "../tree/entries.ts";
+import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import { readWireEntry } from "../tree/entry-message.ts";
+import { clusterEtagSuffix } from "../tree/etags.ts";
 import { holderOf } from "../tree/held-shares.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { allReceived, inFolderOrder, sharedFolder } from "../tree/received-shares.ts";
+import {
+  allPlaced,
+  inFolderOrder,
+  virtualEntry,
+  type PlacedReceived,
+  type VirtualFolder,
+} from "../tree/received-shares.ts";
 import { absentFolderNames, hasEverReceived } from "../tree/share-names.ts";
 import { entryWithAncestors, receivedEntry, rootOf, showChildren } from "../tree/shown.ts";
+import { hasTeamFolders, isTeamFolder } from "../tree/team-folders.ts";
 
 const cursorBytesMax = 2048;
 
@@ -32,39 +40,40 @@ export const sliceEntries = 1000;
 
 /** The entry that `listedEntry` has resolved, and the view of the principal who made the request. */
 export interface Listed {
-  /** For the virtual folder "Shared with me", this is the account that the folder belongs to. */
-  readonly found: LocatedEntry | AccountPrincipal;
+  readonly found: LocatedEntry | VirtualFolder;
   readonly view: View;
 }
 
 /**
  * An entry and its ancestors. If the entry is the root folder of an account that has ever received a share,
- * `sharedFolder` holds the virtual folder "Shared with me".
+ * `virtualFolders` holds the account's virtual folders, even if they are empty.
  */
 export interface Place {
   readonly entry: Entry;
   readonly ancestors: Entry[];
-  readonly sharedFolder?: Entry;
+  readonly virtualFolders?: readonly Entry[];
 }
 
 /**
- * Returns an entry and its ancestors. The ETag of an account's root folder also covers "Shared with me", so that a sync
- * client that polls only the root learns of changes in shared folders.
+ * Returns an entry and its ancestors. The ETag of an account's root folder also covers its virtual folders, so that a
+ * sync client that polls only the root learns of changes in shared folders.
  */
 export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<Place> {
-  if ("kind" in found) {
-    const all = yield* allReceived(tables, holderOf(tables, found.userId));
-    return { entry: sharedFolder(tables, found.userId, all), ancestors: [rootOf(tables, found.userId)] };
+  if ("account" in found) {
+    const all = yield* allPlaced(tables, found.account);
+    return { entry: virtualEntry(tables, found, all), ancestors: [rootOf(tables, found.account.userId)] };
   }
   const place = entryWithAncestors(tables, { found, view });
   const { principal } = view;
   const isRoot = found.entry.parentId === 0 && !found.isInTrash;
   if (!isRoot || principal.kind !== "account" || principal.userId !== found.ownerId) return place;
-  const holder = holderOf(tables, principal.userId);
-  if (!hasEverReceived(tables, holder)) return place;
-  const shared = sharedFolder(tables, principal.userId, yield* allReceived(tables, holder));
-  if (shared.childCount > 0) place.entry.tag += `-${shared.tag}`;
-  return { ...place, sharedFolder: shared };
+  if (!hasEverReceived(tables, holderOf(tables, principal.userId))) return place;
+  const all = yield* allPlaced(tables, principal);
+  const folderIds = hasTeamFolders(tables, principal) ? [sharedWithMeId, teamFoldersId] : [sharedWithMeId];
+  const virtualFolders = folderIds.map((folderId) => virtualEntry(tables, { account: principal, folderId }, all));
+  for (const { entryId, childCount, tag } of virtualFolders)
+    if (childCount > 0) place.entry.tag += `-${Number(entryId) === teamFoldersId ? "t" : ""}${tag}`;
+  return { ...place, virtualFolders };
 }
 
 /** Returns a page of a folder, by offset or after a cursor. The cost does not depend on the size of the folder. */
@@ -74,8 +83,8 @@ export function* listFolder(
   { found, view, index }: QueryContext & Listed,
 ): Slices<ListFolderResponse> {
   const limit = pageLimit(request.limit, folderPageLimits);
-  if ("kind" in found)
-    return create(ListFolderResponseSchema, { ...(yield* listReceived(tables, found.userId, request, limit)), index });
+  if ("account" in found)
+    return create(ListFolderResponseSchema, { ...(yield* listReceived(tables, found, request, limit)), index });
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder) throw absent("folder");
   const { entry: folder, ancestors } = yield* getEntry(tables, { found, view });
@@ -84,26 +93,38 @@ export function* listFolder(
   return create(ListFolderResponseSchema, { ...page, totalCount: entry.childCount, folder, ancestors, index });
 }
 
-function* listReceived(tables: TableReader, userId: number, request: ListFolderRequest, limit: number) {
+function* listReceived(tables: TableReader, folder: VirtualFolder, request: ListFolderRequest, limit: number) {
   const { offset, cursor, withAbsentFolders = false } = request;
-  const holder = holderOf(tables, userId);
-  const all = yield* allReceived(tables, holder);
-  const listed = inFolderOrder(all).filter(({ isHidden }) => !isHidden);
-  // A shared entry inside another shared folder is not listed here. It is not reported as absent either, because
-  // clients can still reach it through the outer folder.
-  const reachableIds = all
-    .filter(({ found, isHidden }) => !found.isInTrash && !isHidden)
-    .map(({ found }) => found.entryId);
-  const wantsAbsent = withAbsentFolders && cursor.length === 0;
+  const { account, folderId } = folder;
+  const all = yield* allPlaced(tables, account);
+  const listed = inFolderOrder(all.filter((one) => one.folderId === folderId && !one.isHidden));
   const rest = cursor.length > 0 ? listed.filter(({ key }) => compareBytes(key, cursor) > 0) : listed.slice(offset);
   return {
-    entries: rest.slice(0, limit).map((received) => receivedEntry(tables, userId, received)),
+    entries: rest.slice(0, limit).map(({ received }) => receivedEntry(tables, account.userId, received)),
     cursor: (rest.length > limit ? rest[limit - 1]?.key : undefined) ?? new Uint8Array(0),
     totalCount: listed.length,
-    absentFolderNames: wantsAbsent ? yield* absentFolderNames(tables, holder, new Set(reachableIds)) : [],
-    folder: sharedFolder(tables, userId, all),
-    ancestors: [rootOf(tables, userId)],
+    absentFolderNames: withAbsentFolders && cursor.length === 0 ? yield* absentIn(tables, folder, all) : [],
+    folder: virtualEntry(tables, folder, all),
+    ancestors: [rootOf(tables, account.userId)],
   };
+}
+
+/** Returns the names of the folders that a client may still have in its copy of a virtual folder. */
+function absentIn(tables: TableReader, { account, folderId }: VirtualFolder, all: readonly PlacedReceived[]) {
+  const isOfTeam = (entryId: number) => isTeamFolder(tables.get(entryTable, [entryId]));
+  // A shared entry inside another shared folder is not listed. It is not reported as absent either, because clients
+  // can still reach it through the outer folder.
+  const reachableIds = new Set(
+    all
+      .filter(({ found, isHidden }) => !found.isInTrash && !isHidden)
+      .filter((one) => one.folderId === folderId || (one.name === undefined && folderId === sharedWithMeId))
+      .map(({ found }) => found.entryId),
+  );
+  // In an upgraded cluster, a client that gets a new app password may still have its team folders in "Shared with me".
+  const isUpgraded = clusterEtagSuffix(tables) === "";
+  const skipsTeams = folderId === sharedWithMeId && hasTeamFolders(tables, account) && !isUpgraded;
+  const isListed = (entryId: number) => reachableIds.has(entryId) || (skipsTeams && isOfTeam(entryId));
+  return absentFolderNames(tables, holderOf(tables, account.userId), folderId, isListed);
 }
 
 /** Returns a page of the entries in a set, by offset or after a cursor. */

@@ -6,23 +6,29 @@ import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { Slices } from "../../kernel/feature.ts";
-import { decided, refuse } from "../../kernel/refusals.ts";
-import { orderedRank } from "../../store/ordered-index.ts";
+import { decided, refuse, type Refused } from "../../kernel/refusals.ts";
+import { teamOf, teamsSet } from "../../kernel/users.ts";
+import { idsIn, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { TopFolder } from "../changes/object-access.ts";
 import { checkConsent, versioningIsInherited } from "../changes/object-lock.ts";
 import { decideNewFolder } from "../changes/store-object.ts";
-import type { Destination, View } from "../tree/access.ts";
+import { findFor, type Destination, type View } from "../tree/access.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
 import { bucketSettingsTable } from "../tree/buckets.ts";
 import { childNamed } from "../tree/children.ts";
 import { firstFileKey } from "../tree/collation.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
+import { hiddenFor, holderOf } from "../tree/held-shares.ts";
 import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
+import { everHeldTeamFolderIds } from "../tree/share-names.ts";
+import { teamBucketName, teamFolderOfBucket } from "../tree/team-buckets.ts";
+import { hasTeamFolders } from "../tree/team-folders.ts";
 
 const listedBucketsMax = 10_000;
 const sliceBuckets = 1000;
+const sliceTeams = 200;
 const settingsBytesMax = 128 * 1024;
 
 /**
@@ -45,7 +51,7 @@ export function decideCreateBucket(
       "InvalidBucketName",
     );
   if (present !== undefined) return refuse("nameTaken", "A file with this name already exists.", "BucketAlreadyExists");
-  const created = decideNewFolder(tables, target.folder, bucket, {});
+  const created = checkNoTeamBucket(tables, writer, bucket) ?? decideNewFolder(tables, target.folder, bucket, {});
   if (!created.ok || hasObjectLock !== true) return created;
   if (versioningIn(tables, top.entryId) !== undefined) return versioningIsInherited;
   const refusal = checkConsent({ folder: target.folder, writer }, "create a bucket with Object Lock", {
@@ -55,6 +61,19 @@ export function decideCreateBucket(
   const { events, outcome } = created.value;
   const entryId = must(outcome.entryId, "a folder has an id");
   return ok({ events: [...events, { kind: "versioningSet", entryId, hasObjectLock }], outcome });
+}
+
+/**
+ * Refuses to create a bucket that would hide a team folder. Former members are refused too, because rclone would
+ * otherwise create a private bucket and carry on as if it were still writing to the team folder.
+ */
+function checkNoTeamBucket(tables: TableReader, writer: AccountPrincipal, bucket: string): Refused | undefined {
+  const entryId = writer.folderId === 0 ? teamFolderOfBucket(tables, bucket) : undefined;
+  if (entryId === undefined) return undefined;
+  if (findFor(tables, writer, "read", entryId) !== undefined)
+    return refuse("nameTaken", "One of your team folders has this bucket name.", "BucketAlreadyOwnedByYou");
+  if (!everHeldTeamFolderIds(tables, holderOf(tables, writer.userId)).includes(entryId)) return undefined;
+  return refuse("denied", "This bucket is a team folder of which you are no longer a member. Ask one of its managers.");
 }
 
 function isBucketName(name: string): boolean {
@@ -102,5 +121,22 @@ export function* listBuckets(tables: TableReader, top: TopFolder, view: View): S
     if (entry.name === top.ownName) continue;
     if (buckets.push(bucketOf({ entryId, entry, ownerId: folder.ownerId })) % sliceBuckets === 0) yield;
   }
+  buckets.push(...(yield* teamBuckets(tables, top, view)));
   return buckets.sort((one, other) => (one.name < other.name ? -1 : 1));
+}
+
+/** Lists the buckets of the team folders that the principal has not hidden. */
+function* teamBuckets(tables: TableReader, top: TopFolder, view: View): Slices<readonly PlainOf<Bucket>[]> {
+  const { principal } = view;
+  if (principal.kind !== "account" || !hasTeamFolders(tables, principal)) return [];
+  const isHidden = hiddenFor(tables, principal.userId);
+  const buckets = [];
+  for (const [position, teamId] of idsIn(tables, teamsSet).entries()) {
+    if (position % sliceTeams === sliceTeams - 1) yield;
+    const found = view.find(teamOf(tables, teamId)?.rootEntryId ?? 0);
+    if (found === undefined || isHidden(found.entryId)) continue;
+    const name = teamBucketName(found.entryId, found.entry.name);
+    if (childNamed(tables, top.entryId, name) === undefined) buckets.push({ ...bucketOf(found), name });
+  }
+  return buckets;
 }

@@ -1,5 +1,5 @@
 /** The queries that list shares, and that suggest people and groups to share with. */
-import { includesRole, roleOf, roles, type AccountPrincipal } from "@holdfast/base";
+import { includesRole, roleOf, roles, teamFoldersId, type AccountPrincipal } from "@holdfast/base";
 import {
   FindGranteesResponseSchema,
   ListHeldSharesResponseSchema,
@@ -23,10 +23,10 @@ import { isSponsor } from "../changes/carried-shares.ts";
 import { granteeNameLengthMax } from "../changes/sharing.ts";
 import type { View } from "../tree/access.ts";
 import { fold } from "../tree/collation.ts";
-import { holderOf, needsReview, shareOf } from "../tree/held-shares.ts";
+import { holderOf, needsReview } from "../tree/held-shares.ts";
 import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { allReceived, inFolderOrder } from "../tree/received-shares.ts";
+import { allPlaced, inFolderOrder } from "../tree/received-shares.ts";
 import { granteesSet, shareTable } from "../tree/shares.ts";
 import { receivedEntry, shownEntry } from "../tree/shown.ts";
 
@@ -83,15 +83,13 @@ export function* sharesOn(tables: TableReader, entryId: number, limit = Infinity
   }
 }
 
-/** Lists the items in "Shared with me", including hidden items. */
+/** Lists the items in "Shared with me" and "Team folders", including hidden items. */
 export function* listSharedWithMe(tables: TableReader, { account }: Asker): Slices<ListSharedWithMeResponse> {
-  const holder = holderOf(tables, account.userId);
   const answer = messageOf(ListSharedWithMeResponseSchema, {});
-  for (const received of inFolderOrder(yield* allReceived(tables, holder))) {
-    const { found, isHidden } = received;
-    const share = shareOf(tables, holder, found.entryId);
-    const sharedBy = share && profileOf(tables, share.grantedById);
-    const rest = { owner: profileOf(tables, found.ownerId), sharedBy, sharedAtMs: share?.atMs, isHidden };
+  for (const { received } of inFolderOrder(yield* allPlaced(tables, account))) {
+    const { found, share, isHidden } = received;
+    const sharedBy = profileOf(tables, share.grantedById);
+    const rest = { owner: profileOf(tables, found.ownerId), sharedBy, sharedAtMs: share.atMs, isHidden };
     const entry = receivedEntry(tables, account.userId, received);
     if (answer.shares.push({ ...messageOf(ReceivedShareSchema, rest), entry }) % sliceRows === 0) yield;
   }
@@ -126,12 +124,13 @@ export function* listHeldShares(
   { account, index }: Pick<Asker, "account"> & { readonly index: bigint },
 ): Slices<ListHeldSharesResponse> {
   const holder = holderOf(tables, account.userId);
-  const shares = (yield* allReceived(tables, holder)).map(({ found, name }) => ({
+  const shares = (yield* allPlaced(tables, account)).map(({ found, share, folderId, name }) => ({
     entryId: found.entryId,
     role: roleOf(account.userId, found),
-    sinceMs: shareOf(tables, holder, found.entryId)?.atMs,
+    sinceMs: share.atMs,
     name: found.entry.name,
     shownName: name ?? "",
+    isInTeamFolders: folderId === teamFoldersId,
     ancestorIds: found.ancestorIds,
     ownerId: found.ownerId,
   }));

@@ -2,12 +2,15 @@ import {
   asAccount,
   checkName,
   checkPath,
+  isVirtualFolder,
   judgeAccess,
   normaliseName,
   ok,
   phrase,
   sharedWithMeId,
   sharedWithMeName,
+  teamFoldersId,
+  teamFoldersName,
   type AccountPrincipal,
   type Action,
   type Phrase,
@@ -27,7 +30,8 @@ import { childNamed } from "./children.ts";
 import { entryKind } from "./entry-record.ts";
 import { hiddenFor, holderOf, sharesReaching, topOf } from "./held-shares.ts";
 import { locate, locateFolder, type LocatedEntry } from "./locate.ts";
-import { receivedNamed } from "./received-shares.ts";
+import { receivedNamed, type VirtualFolder } from "./received-shares.ts";
+import { hasTeamFolders, teamFoldersNameOf } from "./team-folders.ts";
 
 /**
  * Refers to an entry by its id, by its path from the principal's top folder, or as the parent of another entry. A root
@@ -57,24 +61,21 @@ export function anyEntry(action: Action, ref: EntryRef): Resource<LocatedEntry> 
   };
 }
 
-/**
- * Resolves an entry for reading, like `anyEntry`. The folder "Shared with me" is not a stored entry, so a reference to
- * that folder resolves to the account instead.
- */
-export function listedEntry(ref: EntryRef): Resource<LocatedEntry | AccountPrincipal> {
+/** Resolves an entry for reading, like `anyEntry`, or one of the virtual folders, which are not stored entries. */
+export function listedEntry(ref: EntryRef): Resource<LocatedEntry | VirtualFolder> {
   return (tables, principal) => {
     const found = follow(tables, principal, ref);
     if (!found.ok) return found;
     const { entryId, missingNames } = found.value;
     if (missingNames.length > 0) return notFound("path");
-    const receiver = entryId === sharedWithMeId ? receiverOf(principal) : undefined;
-    return receiver !== undefined ? ok(receiver) : judge(tables, principal, "read", entryId);
+    const virtual = virtualFolder(tables, principal, entryId);
+    return virtual !== undefined ? ok(virtual) : judge(tables, principal, "read", entryId);
   };
 }
 
 /**
- * Resolves an entry that the principal wants to move to the trash. `isReceived` is set if the item is directly in the
- * account's "Shared with me" folder. The caller then hides the item instead of trashing it. Fails with the same errors
+ * Resolves an entry that the principal wants to move to the trash. `isReceived` is set if the item is directly in one
+ * of the account's virtual folders. The caller then hides the item instead of trashing it. Fails with the same errors
  * as `anyEntry`.
  */
 export function trashableEntry(ref: EntryRef): Resource<LocatedEntry & { readonly isReceived?: true }> {
@@ -220,10 +221,12 @@ function judge(
   action: Action,
   entryId: number,
 ): Result<LocatedEntry, Refusal> {
-  if (entryId === sharedWithMeId && receiverOf(principal) !== undefined)
+  if (virtualFolder(tables, principal, entryId) !== undefined)
     return refuse(
       "denied",
-      phrase('You cannot change, copy or add to "Shared with me" itself. Choose an item inside it.'),
+      entryId === teamFoldersId
+        ? phrase('You cannot change, copy or add to "Team folders" itself. Choose a team folder inside it.')
+        : phrase('You cannot change, copy or add to "Shared with me" itself. Choose an item inside it.'),
     );
   const located = locate(tables, entryId);
   if (located === undefined) return notFound("item");
@@ -291,18 +294,31 @@ function follow(
     .filter((name) => name !== "")
     .map(normaliseName);
   for (const [depth, name] of names.entries()) {
-    const childId = childIdOf(tables, principal, entryId, name);
-    const isSharedFolder = entryId === rootId && name === sharedWithMeName && receiverOf(principal) !== undefined;
-    if (childId === undefined && !isSharedFolder) return ok({ entryId, missingNames: names.slice(depth) });
-    entryId = childId ?? sharedWithMeId;
+    const childId: number | undefined =
+      childIdOf(tables, principal, entryId, name) ??
+      (entryId === rootId ? virtualFolderNamed(tables, principal, name) : undefined);
+    if (childId === undefined) return ok({ entryId, missingNames: names.slice(depth) });
+    entryId = childId;
   }
   return ok({ entryId, missingNames: [] });
 }
 
 function childIdOf(tables: TableReader, principal: Principal, folderId: number, name: string): number | undefined {
-  const receiver = folderId === sharedWithMeId ? receiverOf(principal) : undefined;
-  if (receiver !== undefined) return receivedNamed(tables, receiver.userId, name);
-  return childNamed(tables, folderId, name)?.entryId;
+  const virtual = virtualFolder(tables, principal, folderId);
+  return virtual === undefined ? childNamed(tables, folderId, name)?.entryId : receivedNamed(tables, virtual, name);
+}
+
+/** Returns the principal's virtual folder with this id, if it has one. */
+function virtualFolder(tables: TableReader, principal: Principal, folderId: number): VirtualFolder | undefined {
+  const account = isVirtualFolder(folderId) ? receiverOf(principal) : undefined;
+  if (account === undefined || (folderId === teamFoldersId && !hasTeamFolders(tables, account))) return undefined;
+  return { account, folderId };
+}
+
+function virtualFolderNamed(tables: TableReader, principal: Principal, name: string): number | undefined {
+  if (name === sharedWithMeName) return virtualFolder(tables, principal, sharedWithMeId)?.folderId;
+  const teams = name.startsWith(teamFoldersName) ? virtualFolder(tables, principal, teamFoldersId) : undefined;
+  return teams !== undefined && name === teamFoldersNameOf(tables, teams.account.userId) ? teamFoldersId : undefined;
 }
 
 /**

@@ -6,10 +6,10 @@ import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "./entries.ts";
-import { isTrashedItself } from "./entry-record.ts";
 import { locate, type LocatedEntry } from "./locate.ts";
 import { originalLocation } from "./lookup.ts";
 import { hiddenSharesTable, receivedSet, shareTable, type ShareRecord } from "./shares.ts";
+import { isTeamFolder } from "./team-folders.ts";
 
 /**
  * A person, together with every grantee through which the person can receive shares. The person comes first in the
@@ -33,9 +33,7 @@ export function holderOf(tables: TableReader, userId: number): Holder {
  */
 export function isShareSuspended(tables: TableReader, entryId: number, share: ShareRecord): boolean {
   if (!isSuspended(tables, share)) return false;
-  const entry = tables.get(entryTable, [entryId]);
-  const isTeamFolder = entry?.parentId === 0 && !isTrashedItself(entry);
-  return !(isTeamFolder && share.role === roles.manager);
+  return !(isTeamFolder(tables.get(entryTable, [entryId])) && share.role === roles.manager);
 }
 
 /**

@@ -29,6 +29,11 @@ export function mayBeLostName(tables: TableReader, claimedAtMs: number): boolean
   return periodsIn(tables).some(({ sinceMs, untilMs }) => sinceMs <= claimedAtMs && claimedAtMs <= untilMs);
 }
 
+/** Returns whether a restore may ever have lost shares. */
+export function mayHaveLostShares(tables: TableReader): boolean {
+  return periodsIn(tables).length > 0;
+}
+
 /**
  * Starts a period during which a new share could get the name of a share that the restore lost. The period lasts for
  * the same time that the name of a removed share stays reserved.

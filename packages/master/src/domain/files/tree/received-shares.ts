@@ -1,82 +1,131 @@
-/** The folder "Shared with me". It is not stored, but computed from a person's shares for each request. */
+/** The virtual folders "Shared with me" and "Team folders". They are computed from a person's shares for each request. */
 import { create } from "@bufbuild/protobuf";
-import { compareBytes, crc32OfSmall, encodeUtf8, roleOf, sharedWithMeId, sharedWithMeName } from "@holdfast/base";
+import {
+  compareBytes,
+  crc32OfSmall,
+  encodeUtf8,
+  roleOf,
+  sharedWithMeId,
+  sharedWithMeName,
+  teamFoldersId,
+  type AccountPrincipal,
+} from "@holdfast/base";
 import { EntryKind, EntrySchema, Role, type Entry } from "@holdfast/proto/model/v1/model";
 import type { Slices } from "../../kernel/feature.ts";
 import { usersTable } from "../../kernel/users.ts";
+import { decodingOnce } from "../../store/decoded-rows.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { childSortKey } from "./collation.ts";
+import { entryKind } from "./entry-record.ts";
 import { etagOf, folderEtagSuffix } from "./etags.ts";
 import { hiddenFor, holderOf, receivedIds, shareOf, sharesReaching, topOf, type Holder } from "./held-shares.ts";
 import { locate, type LocatedEntry } from "./locate.ts";
-import { nameFamilyOf } from "./share-history.ts";
-import { receivedNames } from "./share-names.ts";
-import { sumsOf } from "./sums.ts";
+import { namerOf, receivedNames } from "./share-names.ts";
+import type { ShareRecord } from "./shares.ts";
+import { noSums } from "./sums.ts";
+import { hasTeamFolders, teamFoldersNameOf } from "./team-folders.ts";
+import { folderSumsTable } from "./usage.ts";
 
 /** A query yields to other work after this many shares. */
 const sliceShares = 1500;
 
+/** One of an account's virtual folders. */
+export interface VirtualFolder {
+  readonly account: AccountPrincipal;
+  /** `sharedWithMeId` or `teamFoldersId`. */
+  readonly folderId: number;
+}
+
 /** An entry that another owner has shared with a person. */
-export interface Received {
+interface Received {
   /** The entry, together with the shares through which the person reaches it. */
   readonly found: LocatedEntry;
-  /**
-   * The entry's name in "Shared with me". It is undefined if the entry is inside another shared folder or is in the
-   * trash.
-   */
-  readonly name: string | undefined;
+  /** The result of `shareOf` for the entry. */
+  readonly share: ShareRecord;
+  /** The result of `topOf`, which is undefined if the entry is in the trash. */
+  readonly topId: number | undefined;
   readonly isHidden: boolean;
 }
 
-/** A shared entry that appears directly in "Shared with me". */
-export interface NamedReceived extends Received {
+/** A shared entry with its place in the person's files. */
+export interface PlacedReceived extends Received {
+  /** The virtual folder in which the entry's path begins. */
+  readonly folderId: number;
+  /** The entry's name in that folder. It is undefined if the entry is inside another shared folder or in the trash. */
+  readonly name: string | undefined;
+}
+
+/** A shared entry that appears directly in a virtual folder. */
+export interface NamedReceived extends PlacedReceived {
   readonly name: string;
 }
 
 /** Returns everything that is shared with a person, in no particular order. Suspended shares are skipped. */
 export function* allReceived(tables: TableReader, holder: Holder): Slices<readonly Received[]> {
   const isHidden = hiddenFor(tables, holder.userId);
-  const namesByFamily = new Map<string, ReadonlyMap<number, string>>();
-  const nameOf = ({ entryId, entry }: LocatedEntry): string => {
-    const family = nameFamilyOf(entry.name);
-    const names = namesByFamily.get(family) ?? receivedNames(tables, holder, entry.name);
-    namesByFamily.set(family, names);
-    return names.get(entryId) ?? entry.name;
-  };
   const all: Received[] = [];
   let count = 0;
   for (const entryId of receivedIds(tables, holder)) {
     if (++count % sliceShares === 0) yield;
     const located = locate(tables, entryId);
     if (located === undefined || located.ownerId === holder.userId) continue;
+    const share = shareOf(tables, holder, entryId);
+    if (share === undefined) continue;
     const shares = located.isInTrash ? [] : sharesReaching(tables, holder, located);
-    if (shareOf(tables, holder, entryId) === undefined) continue;
-    const name = topOf(shares, isHidden) === entryId ? nameOf(located) : undefined;
-    all.push({ found: { ...located, shares }, name, isHidden: isHidden(entryId) });
+    all.push({ found: { ...located, shares }, share, topId: topOf(shares, isHidden), isHidden: isHidden(entryId) });
   }
   return all;
 }
 
-/**
- * Returns the entries that have a name in "Shared with me", sorted like the children of a folder. Each entry comes with
- * its sort key.
- */
-export function inFolderOrder(all: readonly Received[]): readonly (NamedReceived & { readonly key: Uint8Array })[] {
+/** Like `allReceived`, but adds the virtual folder and the name of each entry. */
+export function* allPlaced(source: TableReader, account: AccountPrincipal): Slices<readonly PlacedReceived[]> {
+  const tables = decodingOnce(source);
+  const holder = holderOf(tables, account.userId);
+  const all = yield* allReceived(tables, holder);
+  const nameOf = yield* namerOf(tables, holder);
+  return all.map(({ found, share, topId, isHidden }) => {
+    const { entryId, entry } = found;
+    const folderId = virtualFolderOf(tables, account, found, topId);
+    const name = topId === entryId ? nameOf({ entryId, entry, share }, folderId) : undefined;
+    return { found, share, topId, isHidden, folderId, name };
+  });
+}
+
+/** Returns the id of the virtual folder that lists `topId`, which is the entry `found` or one of its ancestors. */
+export function virtualFolderOf(
+  tables: TableReader,
+  account: AccountPrincipal,
+  { entryId, ancestorIds }: LocatedEntry,
+  topId: number | undefined,
+): number {
+  const isTeamFolder = topId === (ancestorIds.at(-1) ?? entryId);
+  return isTeamFolder && hasTeamFolders(tables, account) ? teamFoldersId : sharedWithMeId;
+}
+
+/** Returns the entries that have a name, sorted like the children of a folder. Each entry comes with its sort key. */
+export function inFolderOrder(
+  all: readonly PlacedReceived[],
+): readonly { readonly received: NamedReceived; readonly key: Uint8Array }[] {
   return all
     .filter((one): one is NamedReceived => one.name !== undefined)
-    .map((one) => ({
-      ...one,
-      key: childSortKey({ kind: one.found.entry.kind, name: one.name, entryId: one.found.entryId }),
-    }))
+    .map((received) => {
+      const { found, name } = received;
+      return { received, key: childSortKey({ kind: found.entry.kind, name, entryId: found.entryId }) };
+    })
     .sort((one, other) => compareBytes(one.key, other.key));
 }
 
 /**
- * Looks up a name in a person's "Shared with me". It takes a few reads, regardless of how many shares the person has.
+ * Looks up a name in a virtual folder. It takes a few reads, regardless of how many shares the person has. A team folder
+ * is also found in "Shared with me" when it is not listed there, so that older paths keep working.
  */
-export function receivedNamed(tables: TableReader, userId: number, name: string): number | undefined {
+export function receivedNamed(
+  tables: TableReader,
+  { account: { userId }, folderId }: VirtualFolder,
+  name: string,
+): number | undefined {
   const holder = holderOf(tables, userId);
-  const [entryId] = [...receivedNames(tables, holder, name)].find(([, given]) => given === name) ?? [];
+  const [entryId] = [...receivedNames(tables, holder, name, folderId)].find(([, given]) => given === name) ?? [];
   const located = entryId === undefined ? undefined : locate(tables, entryId);
   if (located === undefined || located.isInTrash || located.ownerId === userId) return undefined;
   const isHidden = hiddenFor(tables, userId);
@@ -84,14 +133,20 @@ export function receivedNamed(tables: TableReader, userId: number, name: string)
   return isTop && !isHidden(located.entryId) ? entryId : undefined;
 }
 
-/** Returns the message for "Shared with me" without its totals and ETag, which are expensive to compute. */
-export function bareSharedFolder(tables: TableReader, userId: number): Entry {
+/** Returns the name of a virtual folder. */
+export function virtualFolderName(tables: TableReader, { account, folderId }: VirtualFolder): string {
+  return folderId === teamFoldersId ? teamFoldersNameOf(tables, account.userId) : sharedWithMeName;
+}
+
+/** Returns the message for a virtual folder without its totals and ETag, which are expensive to compute. */
+export function bareVirtualEntry(tables: TableReader, folder: VirtualFolder): Entry {
+  const { userId } = folder.account;
   const { rootEntryId = 0, createdAtMs = 0 } = tables.get(usersTable, [userId]) ?? {};
   const atMs = BigInt(createdAtMs);
   return create(EntrySchema, {
-    entryId: BigInt(sharedWithMeId),
+    entryId: BigInt(folder.folderId),
     parentId: BigInt(rootEntryId),
-    name: sharedWithMeName,
+    name: virtualFolderName(tables, folder),
     kind: EntryKind.FOLDER,
     ownerId: BigInt(userId),
     createdAtMs: atMs,
@@ -101,19 +156,25 @@ export function bareSharedFolder(tables: TableReader, userId: number): Entry {
   });
 }
 
-/** Returns the message for "Shared with me" with its totals and ETag. `all` is the result of `allReceived`. */
-export function sharedFolder(tables: TableReader, userId: number, all: readonly Received[]): Entry {
-  const listed = all.filter(({ name, isHidden }) => name !== undefined && !isHidden);
-  const sums = listed.map(({ found }) => sumsOf(tables, found.entryId, found.entry));
-  const total = (field: "bytes" | "fileCount" | "folderCount") =>
-    BigInt(sums.reduce((sum, one) => sum + one[field], 0));
+/** Returns the message for a virtual folder with its totals and ETag. `all` is the result of `allPlaced`. */
+export function virtualEntry(tables: TableReader, folder: VirtualFolder, all: readonly PlacedReceived[]): Entry {
+  const visible = all.filter((one) => one.folderId === folder.folderId && !one.found.isInTrash && !one.isHidden);
+  const listed = visible.filter(({ name }) => name !== undefined);
+  let [bytes, fileCount, folderCount] = [0, 0, 0];
+  for (const { entryId, entry } of listed.map(({ found }) => found)) {
+    const isFolder = entry.kind === entryKind.folder;
+    const below = isFolder ? (tables.get(folderSumsTable, [entryId]) ?? noSums) : undefined;
+    bytes += below?.bytes ?? entry.sizeBytes;
+    fileCount += below?.fileCount ?? 1;
+    folderCount += below === undefined ? 0 : below.folderCount + 1;
+  }
   return {
-    ...bareSharedFolder(tables, userId),
+    ...bareVirtualEntry(tables, folder),
     childCount: listed.length,
-    treeBytes: total("bytes"),
-    treeFileCount: total("fileCount"),
-    treeFolderCount: total("folderCount"),
-    tag: sharedEtag(tables, userId, all),
+    treeBytes: BigInt(bytes),
+    treeFileCount: BigInt(fileCount),
+    treeFolderCount: BigInt(folderCount),
+    tag: virtualEtag(decodingOnce(tables), folder.account.userId, visible),
   };
 }
 
@@ -124,11 +185,10 @@ export function groupsEtag({ grantees }: Holder): string {
 }
 
 /**
- * Returns the ETag of "Shared with me". It changes whenever a share is added or removed, or its name, role or ETag
+ * Returns the ETag of a virtual folder. It changes whenever a share is added or removed, or its name, role or ETag
  * changes.
  */
-function sharedEtag(tables: TableReader, userId: number, all: readonly Received[]): string {
-  const visible = all.filter(({ found, isHidden }) => !found.isInTrash && !isHidden);
+function virtualEtag(tables: TableReader, userId: number, visible: readonly PlacedReceived[]): string {
   const lines = visible.map(
     ({ found, name = "" }) =>
       `${name}/${roleOf(userId, found)}/${etagOf(tables, found.entryId, found.entry, found.restoreMark)}`,

@@ -119,6 +119,9 @@ export const formerMembershipsTable = defineTable({
  * unique.
  */
 export function nameFamilyOf(name: string): string {
+  // This shortcut gives the same result for ASCII, and is several times faster.
+  const [, plain] = /^([ -')-\-/-~]*)(?:[.(][ -~]*)?$/.exec(name) ?? [];
+  if (plain !== undefined) return plain.slice(0, 32).trimEnd().toUpperCase();
   const [beginning = ""] = nameCollisionKey(name).split(/[.(]/, 1);
   return Array.from(beginning).slice(0, 32).join("").trimEnd();
 }

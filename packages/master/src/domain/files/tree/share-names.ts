@@ -4,8 +4,11 @@
  * renamed. Sync clients upload by path, so without the reservation their pending files could end up in another entry
  * with the same name. If a later entry has the same name, a number is appended to its name. After a restore from a
  * backup, the entry's id is appended instead (see `lost-shares.ts`).
+ *
+ * The names in "Team folders" follow the same rules, but only team folders compete for them, and a later team folder
+ * always gets its id appended.
  */
-import { nameCollisionKey } from "@holdfast/base";
+import { nameCollisionKey, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { Slices } from "../../kernel/feature.ts";
 import { peopleOf } from "../../kernel/groups.ts";
 import { idsIn, orderedCount } from "../../store/ordered-index.ts";
@@ -14,7 +17,7 @@ import { entryTable } from "./entries.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
 import { holderOf, type Holder } from "./held-shares.ts";
 import { keepBothName, labelledName } from "./keep-both.ts";
-import { mayBeLostName } from "./lost-shares.ts";
+import { mayBeLostName, mayHaveLostShares } from "./lost-shares.ts";
 import {
   formerlyNamedSet,
   formerlyReceivedSet,
@@ -23,7 +26,8 @@ import {
   shareHistoryTable,
   type Period,
 } from "./share-history.ts";
-import { nameFamilyTable, receivedSet, shareTable, type NamedShare } from "./shares.ts";
+import { nameFamilyTable, receivedSet, shareTable, type NamedShare, type ShareRecord } from "./shares.ts";
+import { teamFolderUntilMs } from "./team-folders.ts";
 
 /**
  * If a name family has more entries than this, reading all of a person's share ids is cheaper than looking up each
@@ -32,6 +36,8 @@ import { nameFamilyTable, receivedSet, shareTable, type NamedShare } from "./sha
 const lookupsMax = 100;
 /** A query yields to other work after this many entries. */
 const sliceEntries = 50;
+/** A query that only collects names yields after this many entries. */
+const sliceClaims = 1500;
 
 /**
  * Maps each of a person's grantees to the periods in which its shares applied to the person. The grantees are the
@@ -54,10 +60,64 @@ export function familyOf(tables: TableReader, name: string): readonly NamedShare
   return tables.get(nameFamilyTable, [nameFamilyOf(name)])?.entries ?? [];
 }
 
-/** Returns the current names in a person's "Shared with me" that are in the same family as `name`, by entry id. */
-export function receivedNames(tables: TableReader, holder: Holder, name: string): ReadonlyMap<number, string> {
-  const present = namedClaims(tables, holder, name).filter(({ untilMs }) => untilMs === Infinity);
+/** Returns the current names in one of a person's virtual folders that are in the same family as `name`, by entry id. */
+export function receivedNames(
+  tables: TableReader,
+  holder: Holder,
+  name: string,
+  folderId: number,
+): ReadonlyMap<number, string> {
+  const present = namedClaims(tables, holder, name, folderId).filter(({ untilMs }) => untilMs === Infinity);
   return new Map(present.map(({ entryId, given }) => [entryId, given]));
+}
+
+/** A shared entry, and the result of `shareOf` for it. */
+interface HeldEntry {
+  readonly entryId: number;
+  readonly entry: EntryRecord;
+  readonly share: ShareRecord;
+}
+
+/**
+ * Returns a function that names an entry in one of a person's virtual folders. It gives the same names as
+ * `receivedNames`, but is much faster for a whole listing, because most names have never had a competitor.
+ */
+export function* namerOf(tables: TableReader, holder: Holder): Slices<(held: HeldEntry, folderId: number) => string> {
+  const soleIds = yield* soleClaimantIds(tables, granteePeriodsOf(tables, holder));
+  const isRestored = mayHaveLostShares(tables);
+  const namesByFamily = new Map<string, ReadonlyMap<number, string>>();
+  return ({ entryId, entry: { name }, share }, folderId) => {
+    const namedAtMs = () => familyOf(tables, name).find((one) => one.entryId === entryId)?.sinceMs ?? 0;
+    const mayBeLost = isRestored && mayBeLostName(tables, Math.max(share.atMs, namedAtMs()));
+    if (soleIds.has(entryId) && !mayBeLost)
+      return folderId === sharedWithMeId && share.aliasedName === name ? share.alias : name;
+    const key = `${folderId}/${nameFamilyOf(name)}`;
+    const names = namesByFamily.get(key) ?? receivedNames(tables, holder, name, folderId);
+    namesByFamily.set(key, names);
+    return names.get(entryId) ?? name;
+  };
+}
+
+/** Returns the entries that have made the only claim in the family of their current name. */
+function* soleClaimantIds(tables: TableReader, grantees: GranteePeriods): Slices<ReadonlySet<number>> {
+  const soleIds = new Set<number>();
+  const firstIds = new Map<string, number>();
+  const claim = (entryId: number, name: string, isSingle: boolean): void => {
+    const family = nameFamilyOf(name);
+    const firstId = firstIds.get(family);
+    if (firstId !== undefined) return void soleIds.delete(firstId);
+    firstIds.set(family, entryId);
+    if (isSingle) soleIds.add(entryId);
+  };
+  let count = 0;
+  for (const [granteeId, periods] of grantees)
+    for (const entryId of setsOfGrantee(granteeId).flatMap((set) => idsIn(tables, set))) {
+      if (++count % sliceClaims === 0) yield;
+      const entry = tables.get(entryTable, [entryId]);
+      if (entry !== undefined) claim(entryId, entry.name, periods.length === 1);
+      for (const { name } of tables.get(shareHistoryTable, [entryId])?.names ?? []) claim(entryId, name, false);
+    }
+  return soleIds;
 }
 
 /**
@@ -70,7 +130,7 @@ export function aliasFor(tables: TableReader, granteeId: number, entryId: number
   const taken = new Set<string>();
   // The group itself is included, because it reserves names even while it has no members.
   for (const id of new Set([granteeId, ...peopleOf(tables, granteeId)]))
-    for (const claim of namedClaims(tables, holderOf(tables, id), entry.name)) {
+    for (const claim of namedClaims(tables, holderOf(tables, id), entry.name, sharedWithMeId)) {
       if (claim.entryId !== entryId) taken.add(nameCollisionKey(claim.given));
       else if (id === granteeId && claim.name === entry.name) return claim.given === entry.name ? "" : claim.given;
     }
@@ -79,25 +139,26 @@ export function aliasFor(tables: TableReader, granteeId: number, entryId: number
 }
 
 /**
- * Returns the names under which a person has seen shared folders that are now missing from `listedIds`. A folder can be
+ * Returns the names in a virtual folder of the shared folders that are now missing from it. A folder can be
  * missing because it was unshared, hidden or moved to the trash.
  */
 export function* absentFolderNames(
   tables: TableReader,
   holder: Holder,
-  listedIds: ReadonlySet<number>,
+  folderId: number,
+  isListed: (entryId: number) => boolean,
 ): Slices<string[]> {
   const families = new Set<string>();
   const names = new Set<string>();
   for (const [position, entryId] of [...heldIds(tables, granteePeriodsOf(tables, holder))].entries()) {
     if (position % sliceEntries === sliceEntries - 1) yield;
-    if (listedIds.has(entryId)) continue;
+    if (isListed(entryId) || (folderId === teamFoldersId && teamFolderUntilMs(tables, entryId) === undefined)) continue;
     const formerNames = tables.get(shareHistoryTable, [entryId])?.names ?? [];
     for (const named of [...formerNames, tables.get(entryTable, [entryId])]) {
       if (named === undefined || families.has(nameFamilyOf(named.name))) continue;
       families.add(nameFamilyOf(named.name));
-      for (const claim of namedClaims(tables, holder, named.name))
-        if (claim.kind === entryKind.folder && !listedIds.has(claim.entryId)) names.add(claim.given);
+      for (const claim of namedClaims(tables, holder, named.name, folderId))
+        if (claim.kind === entryKind.folder && !isListed(claim.entryId)) names.add(claim.given);
     }
   }
   return [...names];
@@ -110,12 +171,20 @@ export function hasEverReceived(tables: TableReader, holder: Holder): boolean {
     .some((set) => orderedCount(tables, set) > 0);
 }
 
+/** Returns the ids of the team folders of which a person is a member, or was at any time that the history covers. */
+export function everHeldTeamFolderIds(tables: TableReader, holder: Holder): readonly number[] {
+  return [...heldIds(tables, granteePeriodsOf(tables, holder))].filter(
+    (entryId) => teamFolderUntilMs(tables, entryId) !== undefined,
+  );
+}
+
 /**
- * Assigns the "Shared with me" names for one name family. The names are assigned in the order in which the entries
+ * Assigns a virtual folder's names for one name family. The names are assigned in the order in which the entries
  * claimed them, so a new claim never changes an earlier entry's name.
  */
-function namedClaims(tables: TableReader, holder: Holder, name: string): readonly NamedClaim[] {
-  const claims = claimsIn(tables, granteePeriodsOf(tables, holder), name);
+function namedClaims(tables: TableReader, holder: Holder, name: string, folderId: number): readonly NamedClaim[] {
+  const all = claimsIn(tables, granteePeriodsOf(tables, holder), name);
+  const claims = folderId === teamFoldersId ? all.flatMap((claim) => asTeamFolder(tables, claim)) : all;
   claims.sort((one, other) => one.sinceMs - other.sinceMs || one.entryId - other.entryId);
   const entryIdsByName = new Map<string, number>();
   const givenBefore = new Map<string, string>();
@@ -123,16 +192,23 @@ function namedClaims(tables: TableReader, holder: Holder, name: string): readonl
     const { entryId } = claim;
     const key = `${entryId}/${claim.name}`;
     const isTaken = (one: string) => (entryIdsByName.get(nameCollisionKey(one)) ?? entryId) !== entryId;
-    const given = givenBefore.get(key) ?? newName(tables, claim, isTaken);
+    const given = givenBefore.get(key) ?? newName(tables, claim, folderId, isTaken);
     givenBefore.set(key, given);
     entryIdsByName.set(nameCollisionKey(given), entryId);
     return { ...claim, given };
   });
 }
 
-function newName(tables: TableReader, claim: Claim, isTaken: (name: string) => boolean): string {
+/** Shortens a claim to the time in which the entry was a team folder. Aliases apply only in "Shared with me". */
+function asTeamFolder(tables: TableReader, claim: Claim): Claim[] {
+  const untilMs = teamFolderUntilMs(tables, claim.entryId);
+  return untilMs === undefined ? [] : within({ ...claim, wanted: claim.name }, { sinceMs: 0, untilMs });
+}
+
+function newName(tables: TableReader, claim: Claim, folderId: number, isTaken: (name: string) => boolean): string {
   const { entryId, kind, wanted } = claim;
-  if (!mayBeLostName(tables, claim.sinceMs)) return isTaken(wanted) ? numbered(claim, isTaken) : wanted;
+  const needsId = mayBeLostName(tables, claim.sinceMs) || (folderId === teamFoldersId && isTaken(wanted));
+  if (!needsId) return isTaken(wanted) ? numbered(claim, isTaken) : wanted;
   const name = labelledName(claim.name, `id ${entryId.toString(36)}`, { isFolder: kind === entryKind.folder });
   return isTaken(name) ? numbered({ name, kind }, isTaken) : name;
 }

@@ -1,9 +1,9 @@
 /**
  * Converts entries to the messages that a principal is shown. Paths and ancestors start at the topmost entry that the
- * principal can access: an app password's folder, a link's entry, or a shared entry, which appears in "Shared with me".
+ * principal can access: an app password's folder, a link's entry, or a shared entry, which appears in a virtual folder.
  */
 import { create } from "@bufbuild/protobuf";
-import { must, roleOf, sharedWithMeId, sharedWithMeName, type Principal } from "@holdfast/base";
+import { must, roleOf, type Principal } from "@holdfast/base";
 import { FoundEntrySchema, type FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { absent } from "../../kernel/refusals.ts";
@@ -16,7 +16,14 @@ import { hiddenFor, holderOf, shareOf, topOf, type Holder } from "./held-shares.
 import type { LocatedEntry } from "./locate.ts";
 import { inheritedLockMessages } from "./locks.ts";
 import { formerPath, originalLocation } from "./lookup.ts";
-import { bareSharedFolder, groupsEtag, type NamedReceived } from "./received-shares.ts";
+import {
+  bareVirtualEntry,
+  groupsEtag,
+  virtualFolderName,
+  virtualFolderOf,
+  type NamedReceived,
+  type VirtualFolder,
+} from "./received-shares.ts";
 import { receivedNames } from "./share-names.ts";
 
 /** A requested entry together with the view of the principal who requested it. */
@@ -29,21 +36,24 @@ export interface SeenEntry {
 interface Top {
   /** The id of that entry, or 0 if the path starts at a root folder or at a trashed entry. */
   readonly entryId: number;
-  /** Set if the top entry appears in this person's "Shared with me". */
-  readonly receiverId?: number;
+  /** The virtual folder that lists the top entry, if any. */
+  readonly parent?: VirtualFolder;
 }
 
 const noIds: ReadonlySet<number> = new Set();
 
-function topFor(tables: TableReader, principal: Principal, { shares, isInTrash }: LocatedEntry): Top {
+function topFor(tables: TableReader, principal: Principal, found: LocatedEntry): Top {
+  const { shares, isInTrash } = found;
   const entryId = topIdOf(principal);
   if (entryId !== 0 || principal.kind !== "account" || shares === undefined || isInTrash) return { entryId };
-  return { entryId: topOf(shares, hiddenFor(tables, principal.userId)) ?? 0, receiverId: principal.userId };
+  const topId = topOf(shares, hiddenFor(tables, principal.userId));
+  const folderId = virtualFolderOf(tables, principal, found, topId);
+  return { entryId: topId ?? 0, parent: { account: principal, folderId } };
 }
 
-function nameOfTop(tables: TableReader, { entryId, receiverId }: Top, name: string): string {
-  if (receiverId === undefined) return name;
-  return receivedNames(tables, holderOf(tables, receiverId), name).get(entryId) ?? name;
+function nameOfTop(tables: TableReader, { entryId, parent }: Top, name: string): string {
+  if (parent === undefined) return name;
+  return receivedNames(tables, holderOf(tables, parent.account.userId), name, parent.folderId).get(entryId) ?? name;
 }
 
 /** The context for presenting `found` or one of its ancestors. */
@@ -68,7 +78,7 @@ function present(tables: TableReader, { found, view, top, belowIds }: Presented,
     );
   }
   if (entryId !== top.entryId) return message;
-  message.parentId = top.receiverId === undefined ? 0n : BigInt(sharedWithMeId);
+  message.parentId = BigInt(top.parent?.folderId ?? 0);
   message.name = nameOfTop(tables, top, message.name);
   const aboveIds = found.ancestorIds.slice(found.ancestorIds.indexOf(entryId) + 1);
   if (principal.kind !== "link") message.locks.push(...inheritedLockMessages(tables, entryId, aboveIds));
@@ -115,12 +125,12 @@ export function showChildren(tables: TableReader, { found, view }: SeenEntry, ch
   }
 }
 
-/** Returns the message of an entry as it appears in a person's "Shared with me". */
-export function receivedEntry(tables: TableReader, userId: number, { found, name }: NamedReceived): Entry {
+/** Returns the message of an entry as it appears in one of a person's virtual folders. */
+export function receivedEntry(tables: TableReader, userId: number, { found, folderId, name }: NamedReceived): Entry {
   const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
   message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
   showRole(message, roleOf(userId, found), () => holderOf(tables, userId));
-  return Object.assign(message, { parentId: BigInt(sharedWithMeId), name });
+  return Object.assign(message, { parentId: BigInt(folderId), name });
 }
 
 /**
@@ -139,8 +149,8 @@ export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entr
     presented.belowIds.add(entryId);
     return message;
   });
-  const { receiverId } = top;
-  if (receiverId !== undefined) above.push(bareSharedFolder(tables, receiverId), rootOf(tables, receiverId));
+  const { parent } = top;
+  if (parent !== undefined) above.push(bareVirtualEntry(tables, parent), rootOf(tables, parent.account.userId));
   return { entry: must(entry, "the entry itself comes first"), ancestors: above.reverse() };
 }
 
@@ -193,6 +203,7 @@ function namesDownTo(tables: TableReader, { principal }: View, found: LocatedEnt
   const ids = [found.entryId, ...found.ancestorIds];
   const nameOf = (entryId: number) => must(tables.get(entryTable, [entryId]), "a located entry has its folders").name;
   const names = ids.slice(0, top.entryId === 0 ? -1 : ids.indexOf(top.entryId)).map(nameOf);
-  if (top.receiverId !== undefined) names.push(nameOfTop(tables, top, nameOf(top.entryId)), sharedWithMeName);
+  if (top.parent !== undefined)
+    names.push(nameOfTop(tables, top, nameOf(top.entryId)), virtualFolderName(tables, top.parent));
   return names.reverse();
 }

@@ -1,4 +1,4 @@
-import { sharedWithMeId, sumOf } from "@holdfast/base";
+import { isVirtualFolder, sumOf } from "@holdfast/base";
 import { Download, X } from "lucide-react";
 import { type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
@@ -111,7 +111,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
       <Facts entry={entry} place={place} tags={tags} />
       {isFile && <Checksum entry={entry} />}
       {isFile && hasAccountDetails && <VersionTimeline entry={entry} />}
-      {hasAccountDetails && entry.id !== sharedWithMeId && <ActivityList entryId={entry.id} />}
+      {hasAccountDetails && !isVirtualFolder(entry.id) && <ActivityList entryId={entry.id} />}
     </div>
   );
 }

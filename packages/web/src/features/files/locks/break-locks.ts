@@ -1,4 +1,4 @@
-import { sharedWithMeId } from "@holdfast/base";
+import { isVirtualFolder } from "@holdfast/base";
 import type { Lock } from "@holdfast/proto/model/v1/model";
 import { formatList } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
@@ -18,7 +18,7 @@ export function locksOf(entryId: number): readonly Lock[] {
   const { entries } = useDrive.getState();
   const locks: Lock[] = [];
   // The depth is limited, because folders that were loaded at different times can form a cycle.
-  for (let id = entryId, depth = 0; id !== noParentId && id !== sharedWithMeId && depth < entries.size; depth++) {
+  for (let id = entryId, depth = 0; id !== noParentId && !isVirtualFolder(id) && depth < entries.size; depth++) {
     const entry = entries.get(id);
     locks.push(...(entry?.locks ?? []).filter(({ isDeep }) => isDeep || depth === 0));
     id = entry?.parentId ?? noParentId;

@@ -651,8 +651,8 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
 
   /**
    * Whether the request is for one page of a complete listing. If so, the entries are returned in `packed_entries`, and
-   * a page may have fewer entries than the limit. The listing of a root folder then also includes "Shared with me",
-   * unless "Shared with me" is empty.
+   * a page may have fewer entries than the limit. The listing of a root folder then also includes "Shared with me"
+   * and "Team folders", unless they are empty.
    *
    * @generated from field: optional bool is_listing = 500;
    */
@@ -683,14 +683,14 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
 
   /**
    * With is_listing: include "Shared with me" in a root folder even if nothing is currently shared. This only applies
-   * if the account has received a share in the past.
+   * if the account has received a share in the past. "Team folders" is kept in the same way.
    *
    * @generated from field: optional bool keeps_shared_folder = 135;
    */
   keepsSharedFolder?: boolean | undefined;
 
   /**
-   * When listing "Shared with me": include `absent_folder_names` in the response.
+   * When listing a virtual folder: include `absent_folder_names` in the response.
    *
    * @generated from field: optional bool with_absent_folders = 1100;
    */
@@ -778,8 +778,8 @@ export type ListFolderResponse = Message<"holdfast.master.v1.ListFolderResponse"
   properties: EntryProperties[];
 
   /**
-   * The names that are still reserved for folders that "Shared with me" no longer lists. A folder is not listed if its
-   * share was removed or hidden, or if it is in the trash. Set only on the first page of "Shared with me".
+   * The names that are still reserved for folders that a virtual folder no longer lists. A folder is not listed if its
+   * share was removed or hidden, or if it is in the trash. Set only on the first page of that folder.
    *
    * @generated from field: repeated string absent_folder_names = 1100;
    */

@@ -28,7 +28,7 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   entryId: bigint;
 
   /**
-   * 0 for a root folder. 2^52 is the folder "Shared with me".
+   * 0 for a root folder. 2^52 is the folder "Shared with me", and 2^52 + 1 is "Team folders".
    *
    * @generated from field: uint64 parent_id = 2;
    */

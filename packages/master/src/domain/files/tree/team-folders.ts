@@ -1,0 +1,57 @@
+/** Decides who is shown the virtual folder "Team folders", and which entries belong in it (ADR 104). */
+import { teamFoldersName, type AccountPrincipal } from "@holdfast/base";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { idPart } from "../../store/key-codec.ts";
+import { defineTable, type TableReader } from "../../store/tables.ts";
+import { record, uint } from "../../store/value-codec.ts";
+import { childNamed } from "./children.ts";
+import { entryTable } from "./entries.ts";
+import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
+import { keepBothName } from "./keep-both.ts";
+
+/**
+ * The leader time at which each team folder was deleted; key: the id of its root folder. The row keeps the folder's
+ * names in "Team folders" reserved for as long as its share history lasts.
+ */
+export const deletedTeamFolderTable = defineTable({
+  name: "deletedTeamFolder",
+  tag: 0xd9,
+  keyParts: [idPart],
+  value: record<{ readonly atMs: number }>({ atMs: uint }),
+});
+
+/** Whether an account has the folder "Team folders". Otherwise its team folders are listed in "Shared with me". */
+export function hasTeamFolders(tables: TableReader, { seesTeamFolders, folderId }: AccountPrincipal): boolean {
+  return seesTeamFolders === true && folderId === 0 && hasLevel(tables, featureLevels.isolation);
+}
+
+/** Whether a shared entry is a team folder. Team folders are the only root folders that can be shared. */
+export function isTeamFolder(entry: EntryRecord | undefined): boolean {
+  return entry?.parentId === 0 && !isTrashedItself(entry);
+}
+
+/**
+ * Returns the leader time until which a shared entry was a team folder. It is Infinity if the entry still is one, and
+ * undefined if it never was.
+ */
+export function teamFolderUntilMs(tables: TableReader, entryId: number): number | undefined {
+  if (isTeamFolder(tables.get(entryTable, [entryId]))) return Infinity;
+  return tables.get(deletedTeamFolderTable, [entryId])?.atMs;
+}
+
+/**
+ * Returns the name of "Team folders" in an account's root folder. The name is numbered if the account has its own item
+ * with that name, which is possible only if the item is older than feature level 10.
+ */
+export function teamFoldersNameOf(tables: TableReader, userId: number): string {
+  const rootId = tables.get(usersTable, [userId])?.rootEntryId ?? 0;
+  const isTaken = (name: string) => childNamed(tables, rootId, name) !== undefined;
+  if (!isTaken(teamFoldersName)) return teamFoldersName;
+  return keepBothName(teamFoldersName, { isFolder: true, isTaken }) ?? teamFoldersName;
+}
+
+/** Whether "Team folders" has its usual name in an account's root folder. If so, it keeps that name permanently. */
+export function isTeamFoldersNameFree(tables: TableReader, userId: number): boolean {
+  return hasLevel(tables, featureLevels.isolation) && teamFoldersNameOf(tables, userId) === teamFoldersName;
+}
