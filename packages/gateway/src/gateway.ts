@@ -10,6 +10,7 @@ import type { StoredMailServer } from "./admin/stored-mail-server.ts";
 import type { AccountLinks } from "./auth/account-links.ts";
 import type { AppPasswords } from "./auth/app-passwords.ts";
 import type { Authenticators } from "./auth/authenticators.ts";
+import type { GuestSignIn } from "./auth/guest-sign-in.ts";
 import type { LinkSecrets } from "./auth/link-secrets.ts";
 import type { LinkVisits } from "./auth/link-visits.ts";
 import type { LoginFlow } from "./auth/login-flow.ts";
@@ -65,6 +66,7 @@ export interface Gateway {
   readonly authenticators: Authenticators;
   readonly passkeys: Passkeys;
   readonly accountLinks: AccountLinks;
+  readonly guestSignIn: GuestSignIn;
   readonly linkSecrets: LinkSecrets;
   readonly linkVisits: LinkVisits;
   readonly messages: Messages;

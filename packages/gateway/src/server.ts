@@ -24,6 +24,7 @@ import {
   type FirstAccountsDeps,
   type SetupLink,
 } from "./auth/first-accounts.ts";
+import { GuestSignIn } from "./auth/guest-sign-in.ts";
 import { LinkSecrets } from "./auth/link-secrets.ts";
 import { LinkVisits } from "./auth/link-visits.ts";
 import { LoginFlow } from "./auth/login-flow.ts";
@@ -225,6 +226,7 @@ function createSignIn(
     passkeys: createPasskeys({ ...sessionsDeps, passkeyDomain }),
     authenticators: createAuthenticators(sessionsDeps),
     accountLinks: createAccountLinks({ ...sessionsDeps, logger, pageUrl, onUsed: () => outbox.refreshFile() }),
+    guestSignIn: new GuestSignIn({ ...sessionsDeps, logger }),
     linkSecrets: new LinkSecrets(sessionsDeps),
     linkVisits: new LinkVisits(sessionsDeps),
     singleSignOn:

@@ -20,7 +20,7 @@ const handedLinkLifetimeMs = dayMs;
 
 /** Handles `CreateUser`. */
 export async function createUser(request: CreateUserRequest, { gateway, caller, execute }: Call) {
-  const { password, isAdmin, phone, channels, isForced } = request;
+  const { password, isAdmin, phone, channels, isForced, convertsGuest } = request;
   requireEmail(request.email);
   requirePassword(password, { email: request.email, mayBeCommon: isForced });
   if (phone !== "" && !isPhoneNumber(phone))
@@ -42,7 +42,7 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
     );
   }
   const passwordHash = await gateway.passwordHasher.hash(password, accountClient(caller.userId));
-  const done = await execute("createUser", { email, passwordHash, isAdmin, phone, channels, isForced });
+  const done = await execute("createUser", { email, passwordHash, isAdmin, phone, channels, isForced, convertsGuest });
   return { userId: must(done.outcome, "a created account has an outcome").userId };
 }
 
@@ -51,7 +51,7 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
  * configured, in which case the message goes to the outbox.
  */
 export async function inviteUser(request: InviteUserRequest, { gateway, caller, execute, language }: Call) {
-  const { name, isAdmin, quotaBytes } = request;
+  const { name, isAdmin, quotaBytes, convertsGuest } = request;
   requireEmail(request.email);
   const email = normaliseEmail(request.email);
   const page = requirePageUrl(request.pageUrl);
@@ -59,7 +59,7 @@ export async function inviteUser(request: InviteUserRequest, { gateway, caller, 
   const token = newToken(gateway.random);
   const expiresAtMs = gateway.clock.wallMs() + invitationLifetimeMs;
   const secret = { tokenSha256: tokenSha256(token), lifetimeMs: BigInt(invitationLifetimeMs) };
-  const done = await execute("inviteUser", { email, name, isAdmin, quotaBytes, ...secret });
+  const done = await execute("inviteUser", { email, name, isAdmin, quotaBytes, convertsGuest, ...secret });
   const { userId } = must(done.outcome, "an invitation has an outcome");
   const link = `${page}/invite#${token}`;
   const message = invitationMessage({ name: name.trim(), invitedBy: caller.email, link }, language);

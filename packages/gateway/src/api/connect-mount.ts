@@ -21,6 +21,7 @@ import { languageOf } from "../http/language.ts";
 import { Call } from "./call.ts";
 import { toConnectError } from "./connect-errors.ts";
 import { methodByPath, permissionOfMethod, type ServedMethod } from "./connect-routes.ts";
+import { guestMethods } from "./guest-methods.ts";
 
 /** A call whose request has been read. */
 interface IncomingCall {
@@ -71,7 +72,8 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
   const { info, response } = exchange;
   const { token, ip, requestId } = info;
   const scope = { requestId, signal, span: exchange.scope.span };
-  const caller = await gateway.sessions.authorise({ token, ip, permission }, scope);
+  const isOpenToGuests = guestMethods.has(served.method);
+  const caller = await gateway.sessions.authorise({ token, ip, permission, isOpenToGuests }, scope);
   exchange.usage.chargeTo(clientOf(caller));
   info.onSignedIn(caller);
   const { gateways } = gateway.addresses();

@@ -8,6 +8,7 @@ import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { FolderRestoreService } from "@holdfast/proto/offsite/v1/folder_restore";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
+import { GuestAdminService, GuestService } from "@holdfast/proto/sharing/v1/guests";
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
@@ -29,6 +30,7 @@ import {
 import { deviceHandlers } from "./device-service.ts";
 import { driveHandlers } from "./drive-service.ts";
 import { folderRestoreHandlers } from "./folder-restore-service.ts";
+import { guestAdminHandlers, guestHandlers } from "./guest-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
 import { lockHandlers } from "./lock-service.ts";
 import { offsiteHandlers } from "./offsite-service.ts";
@@ -66,6 +68,8 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(DeviceService, deviceHandlers),
   ...methodsOf(DriveService, driveHandlers),
   ...methodsOf(ShareService, shareHandlers),
+  ...methodsOf(GuestService, guestHandlers),
+  ...methodsOf(GuestAdminService, guestAdminHandlers),
   ...methodsOf(LinkService, linkHandlers),
   ...methodsOf(LinkAdminService, linkAdminHandlers),
   ...methodsOf(ActivityService, activityHandlers),

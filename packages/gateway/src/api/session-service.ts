@@ -122,7 +122,7 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
 /**
  * Returns the response to a successful sign-in. The CLI gets its token in the response, and a browser gets a cookie.
  */
-async function signedIn(call: Call, started: StartedSession) {
+export async function signedIn(call: Call, started: StartedSession) {
   const account = accountOf(started.caller);
   if (started.channel === "cli") return { account, token: started.token };
   const languageCookies = await languageCookiesAtSignIn(call.gateway, started.caller, call);
@@ -135,6 +135,6 @@ function sessionInfoOf({ sessionId, session, isCurrent }: OwnSession) {
   return { sessionId, isCurrent, channel, client, startedAtMs, expiresAtMs, address, lastUsedAtMs, lastAddress };
 }
 
-function accountOf({ userId, email, name = "", isAdmin, rootEntryId }: Caller) {
-  return { userId, email, name, isAdmin, rootEntryId };
+function accountOf({ userId, email, name = "", isAdmin, isGuest, rootEntryId }: Caller) {
+  return { userId, email, name, isAdmin, isGuest, rootEntryId };
 }

@@ -32,7 +32,7 @@ const waitingMax = 200;
 
 /** A counter that an attempt is charged to. The masters receive only a hash of `value`. */
 export interface Attempt {
-  readonly kind: "account" | "device" | "address" | "message" | "authenticator" | "link";
+  readonly kind: "account" | "device" | "address" | "message" | "authenticator" | "link" | "guestCode";
   readonly value: string;
 }
 
@@ -99,6 +99,20 @@ export function withAuthenticatorAttempt(attempts: readonly Attempt[], passwordH
  */
 export function linkAttempts(email: string, ip: string | undefined): readonly Attempt[] {
   return [{ kind: "message", value: `link to ${emailKey(email)}` }, ...addressAttempts(ip)];
+}
+
+/**
+ * Returns the counters for requesting a guest's code and for entering it. Anybody can cause these attempts for any
+ * address, so they are separate from the counters that could delay the sign-in of a full account.
+ */
+export async function guestAttemptsOf(
+  deps: { readonly encryptor: Encryptor },
+  client: SigningInClient,
+  scope: RequestScope,
+): Promise<{ readonly sending: Attempt; readonly guessing: Attempt }> {
+  const { kind, value } = await ownerAttemptOf(deps, client, scope);
+  const own = `guest ${kind} ${value}`;
+  return { sending: { kind: "message", value: own }, guessing: { kind: "guestCode", value: own } };
 }
 
 /** Returns the counter of an IP address. Returns no counter if an untrusted proxy hides the address. */

@@ -23,6 +23,8 @@ export interface AccessRequest {
   /** A session's token or an app password. */
   readonly token: string | undefined;
   readonly permission: Exclude<Permission, "nobody">;
+  /** Whether guests may send this request. The default is false. */
+  readonly isOpenToGuests?: boolean;
   /** The client's address; undefined if a proxy hides it. */
   readonly ip: string | undefined;
 }
@@ -32,6 +34,8 @@ export async function authorise(deps: SessionsDeps, request: AccessRequest, scop
   const { token, permission, ip } = request;
   const checkCaller = (caller: Caller) => checkPermission(permission, caller, deps.clock.wallMs());
   let caller = await authenticate(deps, token, scope);
+  if (caller.isGuest === true && request.isOpenToGuests !== true)
+    throw new HoldfastError("denied", phrase("Guests can't do this. Nothing was changed."));
   if (checkCaller(caller)?.kind === "passwordNeeded") {
     // The user may have confirmed their password at another gateway, so the cached session may be outdated.
     deps.cache.forget(caller.tokenSha256);

@@ -65,7 +65,7 @@ export async function signIn(
   const hashingClient = isKnownBrowser && user !== undefined ? accountClient(user.userId) : anonymousClient(attempt.ip);
   const isCorrect = await deps.hasher.verify(
     attempt.password,
-    user?.passwordHash ?? deps.hasher.dummyHash,
+    user?.passwordHash || deps.hasher.dummyHash,
     hashingClient,
   );
   if (!isCorrect || user === undefined || user.isDisabled) throw signInRefusal(areAccountsSeeded);

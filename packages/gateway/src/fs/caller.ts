@@ -42,6 +42,8 @@ export interface Caller {
   /** The person's name, which can be empty. It is absent for an app password. */
   readonly name?: string;
   readonly isAdmin: boolean;
+  /** Whether the caller is a guest, who may only send the requests that are declared open to guests. */
+  readonly isGuest?: boolean | undefined;
   /** The user's root folder, or the folder to which access is limited. */
   readonly rootEntryId: bigint;
   readonly access: Access;

@@ -6,7 +6,8 @@ import type { User } from "@holdfast/proto/master/v1/users";
 import type { Message } from "./messages.ts";
 import { translateSentence } from "./translate-sentence.ts";
 
-type Wording = Pick<Message, "channel" | "subject" | "text">;
+/** A message without its recipient. */
+export type Wording = Pick<Message, "channel" | "subject" | "text">;
 
 const listedNotificationsMax = 20;
 
@@ -114,7 +115,8 @@ function asOneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]+/gu, " ");
 }
 
-function email(language: Language, subject: Phrase | string, paragraphs: readonly (Phrase | string)[]): Wording {
+/** Translates the subject and the paragraphs of an e-mail, and joins the paragraphs. */
+export function email(language: Language, subject: Phrase | string, paragraphs: readonly (Phrase | string)[]): Wording {
   const text = paragraphs.map((paragraph) => translatePhrase(paragraph, language)).join("\n\n");
   return { channel: "email", subject: translatePhrase(subject, language), text: `${text}\n` };
 }

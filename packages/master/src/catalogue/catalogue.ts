@@ -13,6 +13,7 @@ import { placeOfVersion, type VersionPlace } from "../domain/files/tree/version-
 import { sumsOf } from "../domain/files/tree/sums.ts";
 import type { SumsRecord } from "../domain/files/tree/usage.ts";
 import { modificationTime, modificationTimeOf, readVersion, versionsOf } from "../domain/files/tree/versions.ts";
+import { isGuestId } from "../domain/kernel/guests.ts";
 import { clusterTable } from "../domain/kernel/state.ts";
 import { accountByEmail, teamIdNamed, teamsSet, usersSet, usersTable } from "../domain/kernel/users.ts";
 import { idsIn, orderedIds, type OrderedSet } from "../domain/store/ordered-index.ts";
@@ -93,7 +94,7 @@ export class Catalogue implements AsyncDisposable {
 
   /** Returns the accounts in the order of their e-mail addresses, followed by the team folders. */
   owners(): readonly CatalogueOwner[] {
-    return [usersSet, teamsSet].flatMap((set) => idsIn(this.#tables, set)).map((ownerId) => this.#owner(ownerId));
+    return [usersSet, teamsSet].flatMap((set) => idsIn(this.#tables, set)).filter((ownerId) => !isGuestId(this.#tables, ownerId)).map((ownerId) => this.#owner(ownerId));
   }
 
   /** Finds an account by its e-mail address, or a team folder by its name. Errors: `notFound`. */

@@ -1,6 +1,8 @@
 import { assert, featureLevels, must, ok, refused, type Principal } from "@holdfast/base";
 import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
 import { groupsFeature } from "./accounts/groups/feature.ts";
+import { guestsFeature } from "./accounts/guests/feature.ts";
+import { checkGuestLimits } from "./accounts/guests/limits.ts";
 import { mailServerFeature } from "./accounts/mail-server/feature.ts";
 import { outboxFeature } from "./accounts/outbox/feature.ts";
 import { signInFeature } from "./accounts/sign-in/feature.ts";
@@ -65,6 +67,7 @@ import {
   type Since,
   type Slices,
 } from "./kernel/feature.ts";
+import { checkGuestLockout } from "./kernel/guests.ts";
 import { queryError, refusalFor, unchanged, type Refused } from "./kernel/refusals.ts";
 import { grant } from "./kernel/resources.ts";
 import { journalling, recordedRowsFeature } from "./recorded-rows.ts";
@@ -100,6 +103,7 @@ const features = [
   ...transfersFeature,
   ...folderRestoresFeature,
   ...usersFeature,
+  ...guestsFeature,
   ...groupsFeature,
   ...teamsFeature,
   ...signInFeature,
@@ -166,7 +170,7 @@ export function decide(
 ): DecideResult {
   const rules = rulesOfCommand(command);
   const byRules = (asked: DomainCommand): DecideResult => {
-    const granted = checkSince(tables, rules.since) ?? grant(tables, principal, rules.access(asked, tables));
+    const granted = checkSince(tables, rules.since) ?? checkGuestLockout(tables, principal) ?? grant(tables, principal, rules.access(asked, tables));
     return granted.ok ? rules.decide(tables, asked, { ...context, evolve, foldersInUse, ...granted.value }) : granted;
   };
   const decided =
@@ -178,12 +182,13 @@ export function decide(
 }
 
 /**
- * Applies the rules that span features to a decision. Object Lock and the metadata limit can only refuse it, so they run
- * first, on the command's own events. The other rules may add events, and `applyEventRules` runs last so that it also
- * checks the added events.
+ * Applies the rules that span features to a decision. The limits of guests, Object Lock and the metadata limit can only
+ * refuse it, so they run first, on the command's own events. The other rules may add events, and `applyEventRules` runs
+ * last so that it also checks the added events.
  */
 function judgeDecision(tables: TableReader, decision: Decision, principal: Principal, atMs: number): DecideResult {
   const refusal =
+    checkGuestLimits(tables, decision.events) ??
     checkObjectLock(tables, decision.events, { atMs, evolve }) ??
     judgeMetadata(tables, decision.events, { evolve, rulesOfEvent });
   if (refusal !== undefined) return refused(refusalFor(principal, refusal.error));
@@ -203,7 +208,7 @@ export function* answerQuery(
 ): Slices<object> {
   const rules = must(queryRules.get(method), "the query is declared");
   const refusal = principal.kind === "link" ? checkVisitorQuery(tables, method, { ...context, principal }) : undefined;
-  const granted = refusal ?? grant(tables, principal, rules.access(request));
+  const granted = refusal ?? checkGuestLockout(tables, principal) ?? grant(tables, principal, rules.access(request));
   if (!granted.ok) throw queryError(granted.error);
   const answer = rules.answer(tables, request, { ...context, ...granted.value });
   return Symbol.iterator in answer ? yield* answer : answer;

@@ -37,6 +37,7 @@ import type { EventOf } from "./kernel/events.ts";
 import type { EvolveContext } from "./kernel/evolve-context.ts";
 import { defineEvent, unannounced } from "./kernel/feature.ts";
 import { groupTable, membershipsTable } from "./kernel/groups.ts";
+import { guestPolicyTable } from "./kernel/guests.ts";
 import { clusterTable } from "./kernel/state.ts";
 import { suspensionTable } from "./kernel/suspension.ts";
 import { userByEmailTable, usersTable } from "./kernel/users.ts";
@@ -73,6 +74,7 @@ const copiedTables = [
   deletedTeamFolderTable,
   carriedAccessTable,
   linkPolicyTable,
+  guestPolicyTable,
   retentionLimitTable,
   mailServerTable,
   backupKeyTable,

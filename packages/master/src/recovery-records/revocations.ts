@@ -49,6 +49,7 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "removeUser",
   "setAuthenticator",
   "setCodeWays",
+  "setGuestPolicy",
   "setLinkPolicy",
   "setMailServer",
   "setPasswordByLink",

@@ -367,6 +367,8 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "replicasForgotten", chunkIds: [1, 2] },
   { kind: "clusterRestoreStarted", snapshotId: "0123abcd", snapshotAtMs: 1_798_689_600_000, replicationGoal: 3 },
   { kind: "clusterRestoreEnded", missingChunkCount: 1 },
+  { kind: "guestConverted", userId: 2 },
+  { kind: "guestPolicySet", isOff: true },
 ];
 
 /** Name of the file with the encoded event. */

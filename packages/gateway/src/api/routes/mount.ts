@@ -14,6 +14,8 @@ import { putFile, putPart } from "./upload-routes.ts";
 interface Route {
   readonly name: string;
   readonly requires: Permission;
+  /** Whether guests may use the route. The default is false. */
+  readonly isOpenToGuests?: boolean;
   readonly methods: readonly string[];
   readonly pattern: RegExp;
   /** `groups` are the capture groups of the pattern. */
@@ -23,23 +25,23 @@ interface Route {
 /** Returns the route that reads `/api/v1/files/<entryId>/<resource>`. */
 function fileRoute(name: string, resource: string, serve: Route["serve"]): Route {
   const pattern = new RegExp(`^/api/v1/files/([^/]+)/${resource}$`);
-  return { name, requires: "read", methods: ["GET", "HEAD"], pattern, serve };
+  return { name, requires: "read", isOpenToGuests: true, methods: ["GET", "HEAD"], pattern, serve };
 }
 
 /** All plain HTTP routes. */
 export const apiRoutes: readonly Route[] = [
-  { name: "PutFile", requires: "write", methods: ["PUT"], pattern: /^\/api\/v1\/files$/, serve: putFile },
+  { name: "PutFile", requires: "write", isOpenToGuests: true, methods: ["PUT"], pattern: /^\/api\/v1\/files$/, serve: putFile },
   {
     name: "PutPart",
-    requires: "write",
+    requires: "write", isOpenToGuests: true,
     methods: ["PUT"],
     pattern: /^\/api\/v1\/uploads\/([^/]+)\/parts\/([^/]+)$/,
     serve: putPart,
   },
-  { name: "PostArchive", requires: "read", methods: ["POST"], pattern: /^\/api\/v1\/archives$/, serve: postArchive },
+  { name: "PostArchive", requires: "read", isOpenToGuests: true, methods: ["POST"], pattern: /^\/api\/v1\/archives$/, serve: postArchive },
   {
     name: "GetArchive",
-    requires: "read",
+    requires: "read", isOpenToGuests: true,
     methods: ["GET", "HEAD"],
     pattern: /^\/api\/v1\/archives\/([0-9a-f]{32})(?:\/[^/]*)?$/,
     serve: getArchive,
@@ -47,7 +49,7 @@ export const apiRoutes: readonly Route[] = [
   fileRoute("GetContent", "content", getContent),
   {
     name: "GetContentByPath",
-    requires: "read",
+    requires: "read", isOpenToGuests: true,
     methods: ["GET", "HEAD"],
     pattern: /^\/api\/v1\/content$/,
     serve: getContentByPath,
@@ -80,7 +82,7 @@ export const apiRoutes: readonly Route[] = [
   },
   {
     name: "GetCapabilities",
-    requires: "read",
+    requires: "read", isOpenToGuests: true,
     methods: ["GET"],
     pattern: /^\/api\/v1\/capabilities$/,
     serve: getCapabilities,
@@ -120,7 +122,8 @@ export function createRoutesMount(gateway: Gateway): Mount {
       if (route === undefined || route.requires === "nobody" || !route.methods.includes(request.method ?? ""))
         return undefined;
       const { token, ip } = info;
-      const caller = await gateway.sessions.authorise({ token, ip, permission: route.requires }, scope);
+      const { requires: permission, isOpenToGuests = false } = route;
+      const caller = await gateway.sessions.authorise({ token, ip, permission, isOpenToGuests }, scope);
       info.onSignedIn(caller);
       return caller;
     },

@@ -13,7 +13,7 @@ export interface AdmissionRules {
   readonly adminGroup: string;
 }
 
-type Account = Pick<User, "userId" | "email" | "isAdmin" | "isDisabled">;
+type Account = Pick<User, "userId" | "email" | "isAdmin" | "isDisabled" | "isGuest">;
 
 /** A person whom the provider has authenticated, and the accounts that may belong to that person. */
 export interface Newcomer {
@@ -27,6 +27,7 @@ export interface Newcomer {
 /** The decision about a `Newcomer`. */
 export type Admission =
   | { readonly kind: "signIn"; readonly account: Account; readonly isConnected: boolean; readonly isAdmin: boolean }
+  /** If the address belongs to a guest, the guest becomes the new account. */
   | { readonly kind: "create"; readonly isAdmin: boolean }
   | { readonly kind: "refuse"; readonly reason: RefusalReason };
 
@@ -51,15 +52,16 @@ export function chooseGroups(
 export function admit(rules: AdmissionRules, { identity, connected, sameEmail }: Newcomer): Admission {
   const isInAdminGroup = identity.groups?.includes(rules.adminGroup) === true;
   const account = connected ?? sameEmail;
-  if (account === undefined) {
-    if (!rules.makesAccounts) return { kind: "refuse", reason: "no-account" };
-    if (identity.email === "") return { kind: "refuse", reason: "no-email" };
-    return { kind: "create", isAdmin: rules.adminGroup !== "" && isInAdminGroup };
-  }
+  const create = { kind: "create", isAdmin: rules.adminGroup !== "" && isInAdminGroup } as const;
+  // Any user can invite a guest, so being a guest must not admit a person whom the rules would otherwise refuse.
+  const needsAccount = account === undefined || account.isGuest === true;
+  if (needsAccount && !rules.makesAccounts) return { kind: "refuse", reason: "no-account" };
+  if (account === undefined) return identity.email === "" ? { kind: "refuse", reason: "no-email" } : create;
   if (account.isDisabled) return { kind: "refuse", reason: "disabled" };
   // Require a verified e-mail address. Otherwise, anybody could take over an account by entering the account's address
   // at the provider.
   if (connected === undefined && !identity.isEmailVerified) return { kind: "refuse", reason: "unverified-email" };
+  if (needsAccount) return create;
   return {
     kind: "signIn",
     account,

@@ -232,7 +232,7 @@ async function admitUser(
     // The new account gets a random password that nobody knows. Its owner can set a password later with a password
     // reset link.
     const passwordHash = await deps.hasher.hash(newToken(deps.random), systemClient);
-    const value = create(CreateUserSchema, { email, passwordHash, isAdmin });
+    const value = create(CreateUserSchema, { email, passwordHash, isAdmin, convertsGuest: sameEmail?.isGuest });
     const { outcome } = await execute(deps, { case: "createUser", value }, scope);
     const { userId } = must(outcome, "a created account has an outcome");
     await connect(deps, { userId, identity }, scope);

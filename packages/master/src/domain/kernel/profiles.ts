@@ -1,9 +1,11 @@
 /** Describes users, groups and team folders in a common format. All three take their ids from the same sequence. */
+import { phrase, type Phrase } from "@holdfast/base";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { orderedCount } from "../store/ordered-index.ts";
 import type { TableReader } from "../store/tables.ts";
 import { groupTable, membersSet } from "./groups.ts";
+import { isGuest } from "./guests.ts";
 import { usersTable } from "./users.ts";
 
 /** Returns the details of a user, group or team folder that all users may see, or undefined if it has been deleted. */
@@ -12,7 +14,7 @@ export function profileOf(tables: TableReader, id: number): PlainOf<Profile> | u
   if (user !== undefined) {
     const { name, email, isDisabled } = user;
     const kind = user.isTeam === true ? ProfileKind.TEAM : ProfileKind.PERSON;
-    return { id, kind, name, email, isDisabled, memberCount: 0 };
+    return { id, kind, name, email, isDisabled, memberCount: 0, ...(isGuest(user) && { isGuest: true }) };
   }
   const name = tables.get(groupTable, [id])?.name;
   if (name === undefined) return undefined;
@@ -24,4 +26,10 @@ export function profileOf(tables: TableReader, id: number): PlainOf<Profile> | u
 export function profileName(tables: TableReader, id: number): string {
   const profile = profileOf(tables, id);
   return profile === undefined ? "a deleted account or group" : profile.email || profile.name;
+}
+
+/** Returns the name by which a sentence refers to a person. Guests choose their own names, so they are labelled. */
+export function shownName(profile: PlainOf<Profile>): Phrase {
+  const name = profile.name || profile.email;
+  return profile.isGuest === true ? phrase("{name} (Guest)", { name }) : phrase("{name}", { name });
 }

@@ -48,6 +48,8 @@ export interface UserRecord extends Credential {
   readonly appointedId?: number | undefined;
   readonly appointedById?: number | undefined;
   readonly appointedAtMs?: number | undefined;
+  /** The user who invited this account. It is set if and only if the account is a guest (see `isGuest`). */
+  readonly invitedById?: number | undefined;
 }
 
 /** The owners of files, by user id. Use `personOf` to read an account and `teamOf` to read a team folder. */
@@ -74,6 +76,7 @@ export const usersTable = defineTable({
     appointedById: later(optionalUint),
     appointedAtMs: later(optionalUint),
     accessEpoch: accessEpochField,
+    invitedById: later(optionalUint),
   }),
 });
 

@@ -84,7 +84,7 @@ export function decideContinueSignIn(
   command: CommandOf<"continueSignIn">,
   context: DecideContext,
 ): DecideResult {
-  const { ticketSha256, tokenSha256, successfulAttempts, address } = command;
+  const { ticketSha256, tokenSha256, successfulAttempts, address, isGuest } = command;
   const problem = checkToken(tokenSha256) ?? checkToken(ticketSha256);
   if (problem !== undefined) return invalid(problem);
   const signIn = tables.get(signInTable, [ticketSha256]);
@@ -98,7 +98,7 @@ export function decideContinueSignIn(
   if (signIn === undefined || verdict.kind !== "right") return refusalOf(verdict);
   const { userId, channel, lifetimeMs, client } = signIn;
   const session = { kind: "startSession", tokenSha256, userId, channel, lifetimeMs, client } as const;
-  const started = decideStartSession(tables, { ...session, successfulAttempts, address }, context);
+  const started = decideStartSession(tables, { ...session, successfulAttempts, address, isGuest }, context);
   if (!started.ok) return started;
   const events: DomainEvent[] = [{ kind: "signInEnded", ticketSha256 }, ...started.value.events];
   if (authenticator !== undefined && proof.kind !== "enterCode")

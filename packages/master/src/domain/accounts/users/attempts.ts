@@ -1,4 +1,4 @@
-import { backOffMs, dayMs, hourMs, minuteMs, ok, type BackOff } from "@holdfast/base";
+import { backOffMs, concatBytes, dayMs, hourMs, minuteMs, ok, type BackOff } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -14,7 +14,7 @@ import {
   type OrderedSet,
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { oldestFirstKey, restOfTimeKey } from "../../store/time-key.ts";
+import { idKey, oldestFirstKey, restOfTimeKey } from "../../store/time-key.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
 /** The key under which attempts are counted, such as an account or an IP address. */
@@ -59,6 +59,10 @@ interface RateLimit {
 /** A limit on attempts. Its `code` is part of the stored keys, so the code must never change. */
 type Limit = { readonly code: number } & (BackOffLimit | RateLimit);
 
+/** The number of guest invitations that one user can send in a day. */
+export const dailyInvitationsMax = 50;
+const hashBytes = 32;
+
 const accountLimit: Limit = { code: 1, freeCount: 3, waits: { minMs: 1000, maxMs: minuteMs } };
 
 /**
@@ -77,7 +81,18 @@ const limits: Readonly<Record<string, Limit | undefined>> = {
   authenticator: { code: 5, freeCount: 5, waits: { minMs: 2000, maxMs: 4 * hourMs } },
   // Limits guesses at the password of a public link.
   link: { ...accountLimit, code: 6 },
+  // Limits guesses at a guest's sign-in code. The code is the only proof, so this limit spans all the codes of a day.
+  guestCode: { code: 7, countMax: 20, perMs: dayMs },
+  // Limit the guest invitations that one user sends, and those that one guest receives.
+  invitation: { code: 8, countMax: dailyInvitationsMax, perMs: dayMs },
+  invitationTo: { code: 9, countMax: 5, perMs: dayMs },
 };
+
+/** Returns the key under which the masters themselves count something for an account. */
+export function accountAttemptKey(kind: "invitation" | "invitationTo", userId: number): AttemptKey {
+  const id = idKey(userId);
+  return { kind, valueSha256: concatBytes([new Uint8Array(hashBytes - id.length), id]) };
+}
 
 /** A key's count of failed attempts is reset after this long without an attempt. */
 const forgottenAfterMs = dayMs;

@@ -1,12 +1,13 @@
-import { normaliseEmail, ok } from "@holdfast/base";
+import { normaliseEmail, ok, type Result } from "@holdfast/base";
 import { trashCount } from "../../files/changes/purge.ts";
 import { entryTable } from "../../files/tree/entries.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { isGuest } from "../../kernel/guests.ts";
 import { invalid, notFound, notInitialised, refuse, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
-import { accountsByEmail, personOf, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import { accountsByEmail, personOf, usersSet, usersTable, type Account, type UserRecord } from "../../kernel/users.ts";
 import { orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkEmail, checkPersonName } from "./checks.ts";
@@ -28,7 +29,10 @@ export function decideInviteUser(
   const problem = checkEmail(email) ?? checkPersonName(name) ?? checkLink(command);
   if (problem !== undefined) return invalid(problem);
   const [present, another] = accountsByEmail(tables, email);
-  if (present !== undefined && (another !== undefined || isInUse(tables, present.userId, present.user)))
+  const conversion = another === undefined ? convertGuest(tables, present, command) : undefined;
+  if (conversion?.ok === false) return conversion;
+  const isTaken = present !== undefined && (another !== undefined || isInUse(tables, present.userId, present.user));
+  if (isTaken && conversion === undefined)
     return refuse("nameTaken", "There is already an account with this e-mail address.");
   const userId = present?.userId ?? nextId(tables, "user");
   const { isAdmin, quotaBytes, tokenSha256, lifetimeMs } = command;
@@ -36,11 +40,31 @@ export function decideInviteUser(
   return ok({
     events: [
       ...(present === undefined ? [withoutPassword(tables, { userId, email, isAdmin })] : []),
+      ...(conversion?.value ?? []),
       { kind: "userChanged", userId, name, isAdmin, isDisabled: false, quotaBytes },
       { kind: "accountLinkIssued", userId, linkKind: "invitation", tokenSha256, expiresAtMs },
     ],
     outcome: { userId },
   });
+}
+
+/**
+ * Returns the events that turn a guest into a full account, or undefined if the account is not a guest. The guest's
+ * sessions end, because a code alone must not give access to a full account. Errors: `nameTaken`, unless the command
+ * asks for the conversion.
+ */
+export function convertGuest(
+  tables: TableReader,
+  account: Account | undefined,
+  { convertsGuest }: Pick<CommandOf<"inviteUser">, "convertsGuest">,
+): Result<readonly DomainEvent[], Refusal> | undefined {
+  if (account === undefined || !isGuest(account.user)) return undefined;
+  const { userId, user } = account;
+  if (convertsGuest === true) return ok([{ kind: "guestConverted", userId }, ...endSessions(tables, userId)]);
+  return refuse(
+    "nameTaken",
+    `${user.email} is a guest. To give them a full account that keeps their shares, convert the guest on the Guests page or with \`holdfast admin guest convert\`.`,
+  );
 }
 
 /**

@@ -2,6 +2,7 @@ import { dayMs, minuteMs, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { guestsLockedOut, isGuest, isLockedOutGuest } from "../../kernel/guests.ts";
 import {
   accountDisabled,
   decided,
@@ -52,6 +53,9 @@ export function decideStartSession(
     return invalid("The lifetime of a session must be between 1 ms and 400 days.");
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("account");
+  // A code alone signs in only guests, and guests sign in only with a code.
+  if (isGuest(user) !== (command.isGuest === true)) return notFound("account");
+  if (isLockedOutGuest(tables, userId)) return guestsLockedOut;
   if (user.isDisabled) return accountDisabled;
   if (isAccountSuspended(tables, userId))
     return refuse(
@@ -157,7 +161,7 @@ export function endSessions(
 
 /**
  * Returns the events that end a user's pending sign-ins. It scans the pending sign-ins of all accounts, but there are
- * few of them, because each one requires a correct password and expires after ten minutes.
+ * few of them, because each one requires a correct password or a guest's address, and expires after ten minutes.
  */
 function endSignIns(tables: TableReader, userId: number): readonly EventOf<"signInEnded">[] {
   return orderedPage(tables, signInExpirySet, { offset: 0, limit: Infinity })

@@ -9,7 +9,7 @@ import { accountsByEmail, personOf, usersSet, type Account } from "../../kernel/
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkContact, checkEmail, checkPasswordHash, checkPersonName, checkToken } from "./checks.ts";
-import { checkLastAdministrator } from "./decide-people.ts";
+import { checkLastAdministrator, convertGuest } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { endLinks } from "./links.ts";
 import { setupLinks } from "./state.ts";
@@ -57,7 +57,7 @@ export function decideCreateUser(
 
 /**
  * Decides a request to create an account whose e-mail address is already in use. Depending on the command's options,
- * the existing account is kept or overwritten, or the command is refused.
+ * the existing account is kept, overwritten or converted from a guest, or the command is refused.
  */
 function decidePresentUser(
   tables: TableReader,
@@ -66,11 +66,14 @@ function decidePresentUser(
 ): DecideResult {
   const outcome = { userId, entryId: user.rootEntryId };
   if (command.keepExisting) return ok({ events: [], outcome });
-  if (!command.isForced) return refuse("nameTaken", "There is already an account with this e-mail address.");
   const { passwordHash, isAdmin, phone, channels } = command;
+  const replaced = { kind: "userReplaced", userId, passwordHash, isAdmin, phone, channels } as const;
+  const conversion = convertGuest(tables, { userId, user }, command);
+  if (conversion !== undefined)
+    return conversion.ok ? ok({ events: [...conversion.value, replaced], outcome }) : conversion;
+  if (!command.isForced) return refuse("nameTaken", "There is already an account with this e-mail address.");
   const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin, isDisabled: false });
   if (lastAdminRefusal !== undefined) return lastAdminRefusal;
-  const replaced = { kind: "userReplaced", userId, passwordHash, isAdmin, phone, channels } as const;
   return ok({ events: [replaced, ...endLinks(tables, userId), ...endSessions(tables, userId)], outcome });
 }
 

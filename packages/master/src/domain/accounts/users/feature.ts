@@ -108,7 +108,10 @@ export const usersFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveUserCreated,
-    describe: (event) => `Account ${event.email} created${event.isAdmin ? " (administrator)" : ""}`,
+    describe: ({ email, isAdmin, invitedById }, tables) =>
+      invitedById === undefined
+        ? `Account ${email} created${isAdmin ? " (administrator)" : ""}`
+        : `Guest ${email} invited by ${userName(tables, invitedById)}`,
     changes: ({ userId }) => [{ kind: "account", userId }],
     journal: journalRoot,
     incident: ofAccount,

@@ -28,6 +28,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import { usedBytes } from "../../files/changes/quota.ts";
 import { limitsOf } from "../../files/tree/account-limits.ts";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { isGuest, isLockedOutGuest } from "../../kernel/guests.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
@@ -41,9 +42,8 @@ import {
   type UserRecord,
 } from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
-import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
+import { idsIn, orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
 import { isInUse } from "./decide-people.ts";
 import { sessionsOf } from "./decide-sessions.ts";
@@ -82,7 +82,7 @@ function wantedUserId(tables: TableReader, request: GetUserRequest, read: QueryC
   return accountByEmail(tables, email)?.userId;
 }
 
-/** Lists up to `listedUsersMax` accounts, ordered by e-mail address. */
+/** Lists up to `listedUsersMax` accounts, ordered by e-mail address. Guests are left out. */
 export function* listUsers(
   tables: TableReader,
   request: ListUsersRequest,
@@ -90,14 +90,14 @@ export function* listUsers(
 ): Slices<ListUsersResponse> {
   const users: User[] = [];
   const activities: UserActivity[] = [];
-  for (const key of orderedPage(tables, usersSet, { offset: 0, limit: listedUsersMax })) {
-    const userId = idAtEnd(key);
+  for (const [position, userId] of idsIn(tables, usersSet).entries()) {
+    if (position > 0 && position % sliceUsers === 0) yield;
     const user = tables.get(usersTable, [userId]);
-    if (user === undefined) continue;
+    if (user === undefined || isGuest(user)) continue;
     const listed = withAccountSettings(tables, userToWire(userId, user, { withHash: false }));
     users.push({ ...listed, isInvited: !isInUse(tables, userId, user) });
     if (request.withActivity) activities.push(activityOf(tables, userId, user, read.nowMs));
-    if (users.length % sliceUsers === 0) yield;
+    if (users.length === listedUsersMax) break;
   }
   const setup = tables.get(setupTable, []);
   const needsSetup = orderedCount(tables, usersSet) === 0 && setup !== undefined && setup.expiresAtMs > read.nowMs;
@@ -123,6 +123,7 @@ export function getSession(tables: TableReader, request: GetSessionRequest, read
   if (session === undefined || user === undefined || user.isDisabled || session.expiresAtMs <= read.nowMs) {
     throw absent("session");
   }
+  if (isLockedOutGuest(tables, session.userId)) throw absent("session");
   if (isSuspended(tables, session))
     throw new HoldfastError(
       "unauthenticated",
@@ -173,6 +174,7 @@ export function userToWire(userId: number, user: UserRecord, options: { readonly
     entriesMax: BigInt(user.entriesMax),
     uploadsMax: BigInt(user.uploadsMax),
     isInvited: user.passwordHash === "",
+    ...(isGuest(user) && { isGuest: true }),
   });
 }
 

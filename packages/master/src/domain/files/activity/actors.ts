@@ -4,7 +4,7 @@
  */
 import { encodePhrase, englishOf, phrase, type Phrase } from "@holdfast/base";
 import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
-import { profileOf } from "../../kernel/profiles.ts";
+import { profileOf, shownName } from "../../kernel/profiles.ts";
 import type { TableReader } from "../../store/tables.ts";
 
 /** The actor id of all link visitors. */
@@ -52,5 +52,5 @@ function subjectOf(tables: TableReader, { actorId, sender }: Actor): Phrase {
   const profile = profileOf(tables, actorId);
   return profile === undefined
     ? phrase("A deleted account")
-    : phrase("{name}", { name: profile.name || profile.email });
+    : shownName(profile);
 }

@@ -4,7 +4,7 @@ import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { quoted, type ActivityKind, type SentenceParts } from "../../kernel/activity.ts";
-import { profileOf } from "../../kernel/profiles.ts";
+import { profileOf, shownName } from "../../kernel/profiles.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "../tree/entries.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
@@ -134,5 +134,5 @@ function granteeName(tables: TableReader, granteeId: number): Phrase | string {
   const profile = profileOf(tables, granteeId);
   if (profile === undefined) return phrase("a deleted account or group");
   if (profile.kind === ProfileKind.GROUP) return phrase("the group {name}", { name: profile.name });
-  return profile.name || profile.email;
+  return shownName(profile);
 }

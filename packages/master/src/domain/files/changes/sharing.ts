@@ -16,6 +16,7 @@ import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { groupIdsByName } from "../../kernel/groups.ts";
+import { isLockedOutGuest } from "../../kernel/guests.ts";
 import { profileName, profileOf } from "../../kernel/profiles.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { hasSharesOrLinks } from "../tree/entries.ts";
@@ -101,6 +102,7 @@ export function decideSetShares(tables: TableReader, request: ShareRequest, shar
     const present = tables.get(shareTable, [entryId, granteeId]);
     if (changedIds.has(granteeId) || (present?.role === role && !needsConfirmation(tables, found, present))) continue;
     changedIds.add(granteeId);
+    if (present === undefined && isLockedOutGuest(tables, granteeId)) return guestsAreOff(profileName(tables, granteeId));
     const tooMany = present === undefined ? checkNewShare(tables, found, granteeId, ++shareCount) : undefined;
     if (tooMany !== undefined) return tooMany;
     const alias = present === undefined ? aliasFor(tables, granteeId, entryId, entry) : "";
@@ -109,6 +111,16 @@ export function decideSetShares(tables: TableReader, request: ShareRequest, shar
   }
   const unmanaged = role === roles.manager ? undefined : checkManagerLeft(tables, found, changedIds);
   return unmanaged ?? ok({ events: [...events, ...confirmingShares(tables, entryId, namedIds)], outcome: {} });
+}
+
+/** Refuses to share with a person outside the organisation while guest access is turned off. */
+export function guestsAreOff(email: string): Refused {
+  return refuse(
+    "precondition",
+    phrase("An administrator has turned off guest access. Send a public link to {email} instead.", {
+      email: email.slice(0, granteeNameLengthMax),
+    }),
+  );
 }
 
 type ShareRequest = Pick<CommandOf<"setShares">, "granteeIds" | "granteeNames" | "role">;

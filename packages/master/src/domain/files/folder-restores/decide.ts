@@ -2,6 +2,7 @@ import { distinctBytesFormat, must, ok, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import { isGuestId } from "../../kernel/guests.ts";
 import { decided, invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { accountByEmail, teamIdNamed, userName, usersTable } from "../../kernel/users.ts";
@@ -73,6 +74,8 @@ function checkDescription(
 function chooseReceiver(tables: TableReader, { sourceClusterId, sourceOwnerId, into }: Begin): Result<number, Refusal> {
   const namedId = into === "" ? undefined : (accountByEmail(tables, into)?.userId ?? teamIdNamed(tables, into));
   if (into !== "" && namedId === undefined) return notFound("newOwner");
+  if (namedId !== undefined && isGuestId(tables, namedId))
+    return refuse("denied", `${userName(tables, namedId)} is a guest, and guests can't own files.`);
   const isOwnSnapshot = sourceClusterId === tables.get(clusterTable, [])?.clusterId;
   if (isOwnSnapshot && tables.get(usersTable, [sourceOwnerId]) !== undefined) {
     if (namedId === undefined || namedId === sourceOwnerId) return ok(sourceOwnerId);

@@ -11,6 +11,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { batchCostMax, type Slices } from "../../kernel/feature.ts";
 import { groupTable, membersSet } from "../../kernel/groups.ts";
+import { areGuestsOff, isGuest } from "../../kernel/guests.ts";
 import type { NotificationKinds } from "../../kernel/notifications.ts";
 import { invalid, unchanged } from "../../kernel/refusals.ts";
 import { readCounter } from "../../kernel/state.ts";
@@ -94,7 +95,10 @@ export function evolveEmailsFellDue(tables: Tables, { userIds }: EventOf<"emails
  */
 function unsentFor(tables: TableReader, kinds: NotificationKinds, userId: number) {
   const { refusesEmails, readThroughNumber, emailedThroughNumber } = recipientOf(tables, userId);
-  if (refusesEmails || tables.get(usersTable, [userId])?.isDisabled !== false) return [];
+  const user = tables.get(usersTable, [userId]);
+  if (refusesEmails || user?.isDisabled !== false) return [];
+  // Notifications quote names that users choose. They must not reach an outside address whose owner never signed in.
+  if (isGuest(user) && (user.lastSignInAtMs === 0 || areGuestsOff(tables))) return [];
   return notificationsFor(tables, kinds, userId, Math.max(readThroughNumber, emailedThroughNumber));
 }
 

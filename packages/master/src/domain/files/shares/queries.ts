@@ -15,8 +15,9 @@ import {
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { groupsSet } from "../../kernel/groups.ts";
+import { isGuestId } from "../../kernel/guests.ts";
 import { profileOf } from "../../kernel/profiles.ts";
-import { accountByEmail, usersSet } from "../../kernel/users.ts";
+import { accountByEmail, personOf, usersSet } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isSponsor } from "../changes/carried-shares.ts";
@@ -39,17 +40,22 @@ interface Asker {
   readonly view: View;
 }
 
-/** Lists who has access to an entry, and through which share. Folders that the asker cannot read are not named. */
+/**
+ * Lists who has access to an entry, and through which share. Folders that the asker cannot read are not named. A guest
+ * sees only the owner and their own shares.
+ */
 export function* listShares(
   tables: TableReader,
   { account, view, found }: Asker & { readonly found: LocatedEntry },
 ): Slices<ListSharesResponse> {
   const shares: PlainOf<Share>[] = [];
+  const onlyId = isGuestId(tables, account.userId) ? account.userId : undefined;
   for (const sharedId of found.sharedIds) {
     const source = view.find(sharedId);
     const origin = { ...shareOrigin(tables, view, source), isInherited: sharedId !== found.entryId };
     const isManaged = source !== undefined && includesRole(roleOf(account.userId, source), roles.manager);
     for (const share of sharesOn(tables, sharedId)) {
+      if (onlyId !== undefined && share.grantee?.id !== onlyId) continue;
       const isSharerGone = isManaged && needsReview(tables, account.userId, source, share.grantee?.id);
       if (shares.push({ ...share, ...origin, isSharerGone }) % sliceRows === 0) yield;
     }
@@ -98,17 +104,20 @@ export function* listSharedWithMe(tables: TableReader, { account }: Asker): Slic
 
 /**
  * Suggests people and groups that match `text`. The text must match the start of the e-mail address or the start of any
- * word in the name. Case and accents are ignored.
+ * word in the name. Case and accents are ignored. A guest whom somebody else invited is suggested only for their whole
+ * address, and a guest who asks gets no suggestions.
  */
 export function* findGrantees(tables: TableReader, text: string, { account }: Asker): Slices<FindGranteesResponse> {
   const wanted = fold(text.trim().slice(0, granteeNameLengthMax));
   const namedId = accountByEmail(tables, text.trim().slice(0, granteeNameLengthMax))?.userId;
   const grantees = [];
-  const ids = wanted === "" ? [] : [...idsIn(tables, groupsSet), ...idsIn(tables, usersSet)];
+  const ids = wanted === "" || isGuestId(tables, account.userId) ? [] : [...idsIn(tables, groupsSet), ...idsIn(tables, usersSet)];
   for (const [position, id] of ids.entries()) {
     if (position > 0 && position % sliceRows === 0) yield;
     const profile = id === account.userId ? undefined : profileOf(tables, id);
     if (profile === undefined || profile.isDisabled) continue;
+    const isOthersGuest = profile.isGuest === true && personOf(tables, id)?.invitedById !== account.userId;
+    if (isOthersGuest && id !== namedId) continue;
     const isMatch = fold(profile.email).startsWith(wanted) || ` ${fold(profile.name)}`.includes(` ${wanted}`);
     if ((isMatch || id === namedId) && grantees.push(profile) === suggestionsMax) break;
   }

@@ -21,6 +21,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { Resource } from "../../kernel/feature.ts";
+import { isGuestId } from "../../kernel/guests.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { ownAccount, ownWriter, wholeAccount } from "../../kernel/resources.ts";
@@ -231,6 +232,11 @@ function judge(
   const located = locate(tables, entryId);
   if (located === undefined) return notFound("item");
   const isCollaborator = principal.kind === "account" && principal.userId !== located.ownerId;
+  // A guest's root folder exists only so that paths can lead to "Shared with me". It always stays empty.
+  if (!isCollaborator && action !== "read" && located.entry.parentId === 0 && isGuestId(tables, located.ownerId))
+    return principal.kind === "link"
+      ? notFound("item")
+      : refuse("denied", phrase("Guests have no storage of their own. Choose a folder that is shared with you."));
   const found = isCollaborator
     ? { ...located, shares: sharesReaching(tables, holderOf(tables, principal.userId), located) }
     : located;

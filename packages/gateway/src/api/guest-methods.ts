@@ -1,0 +1,56 @@
+import type { DescMethod, DescService } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
+import { LockService } from "@holdfast/proto/sharing/v1/locks";
+import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
+
+function methodsNamed<S extends DescService>(service: S, names: readonly (keyof S["method"] & string)[]): DescMethod[] {
+  return names.map((name) => must(service.method[name], "a service has each of its methods"));
+}
+
+/**
+ * The methods that guests may call. Every other method is closed to them, including any that is added later. Before you
+ * add a method, make sure that it names no people or groups other than those who work on the guest's items. The masters
+ * still check the guest's role on each item.
+ */
+export const guestMethods: ReadonlySet<DescMethod> = new Set([
+  ...methodsNamed(SessionService, [
+    "whoAmI",
+    "signOut",
+    "listSessions",
+    "revokeSession",
+    "changeName",
+    "getLanguage",
+    "setLanguage",
+  ]),
+  ...methodsNamed(DriveService, [
+    "getEntry",
+    "listFolder",
+    "getFileHashes",
+    "getFileSha256",
+    "search",
+    "watch",
+    "createFolder",
+    "moveEntry",
+    "getCopy",
+    "trashEntry",
+    "restoreEntry",
+    "listVersions",
+    "restoreVersion",
+    "keepVersion",
+    "setStar",
+    "listStarred",
+    "recordOpening",
+    "listRecent",
+    "putFiles",
+    "startUpload",
+    "getUpload",
+    "listUploads",
+    "commitUpload",
+    "abortUpload",
+  ]),
+  ...methodsNamed(ShareService, ["listShares", "listSharedWithMe", "setShareHidden"]),
+  ...methodsNamed(ActivityService, ["listNotifications", "markNotificationsRead", "setNotificationEmails"]),
+  ...methodsNamed(LockService, ["listLocks"]),
+]);
