@@ -50,7 +50,7 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
     "commitUpload",
     "abortUpload",
   ]),
-  ...methodsNamed(ShareService, ["listShares", "listSharedWithMe", "setShareHidden"]),
+  ...methodsNamed(ShareService, ["listShares", "listSharedWithMe", "setShareHidden", "previewMove"]),
   ...methodsNamed(ActivityService, ["listNotifications", "markNotificationsRead", "setNotificationEmails"]),
   ...methodsNamed(LockService, ["listLocks"]),
 ]);

@@ -1,6 +1,6 @@
 import type { UseNavigateResult } from "@tanstack/react-router";
 import { BookOpen, LogOut, MonitorSmartphone, ShieldCheck, UserRound } from "lucide-react";
-import { signOut } from "../features/auth/session.ts";
+import { isGuest, signOut } from "../features/auth/session.ts";
 import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive } from "../features/files/drive-store.ts";
 import { explainFailure, failureText } from "../lib/failure.ts";
@@ -12,21 +12,25 @@ import { openDocumentation } from "../ui/help-link.tsx";
 /** Opens the account menu. The top bar's own items (`menu.items`) are inserted before "Sign out". */
 export function openAccountMenu(menu: OpenMenu, navigate: UseNavigateResult<string>): void {
   const leave = async () => {
+    const to = isGuest() ? "/guest" : "/signin";
     await signOut();
     resetDrive();
     clearClipboard();
-    await navigate({ to: "/signin" });
+    await navigate({ to });
   };
   const onSignOut = () =>
     void leave().catch((thrown: unknown) =>
       showToast(t("You could not be signed out"), { detail: failureText(explainFailure(thrown)), isError: true }),
     );
+  const deviceItems = [
+    { label: t("Security"), icon: ShieldCheck, onSelect: () => void navigate({ to: "/security" }) },
+    { label: t("Connect a device"), icon: MonitorSmartphone, onSelect: () => void navigate({ to: "/connect" }) },
+  ];
   openMenu({
     ...menu,
     items: [
       { label: t("Profile"), icon: UserRound, startsGroup: true, onSelect: () => void navigate({ to: "/profile" }) },
-      { label: t("Security"), icon: ShieldCheck, onSelect: () => void navigate({ to: "/security" }) },
-      { label: t("Connect a device"), icon: MonitorSmartphone, onSelect: () => void navigate({ to: "/connect" }) },
+      ...(isGuest() ? [] : deviceItems),
       { label: t("Documentation"), icon: BookOpen, onSelect: openDocumentation },
       ...menu.items,
       { label: t("Sign out"), icon: LogOut, startsGroup: true, onSelect: onSignOut },

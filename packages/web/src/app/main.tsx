@@ -4,7 +4,7 @@ import { RouterProvider } from "@tanstack/react-router";
 import { handledElsewhere, must } from "@holdfast/base";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
-import { forgetSession, loadSession } from "../features/auth/session.ts";
+import { forgetSession, isGuest, loadSession } from "../features/auth/session.ts";
 import { clearClipboard } from "../features/files/clipboard.ts";
 import { resetDrive } from "../features/files/drive-store.ts";
 import { gatewayUrl } from "../lib/base-path.ts";
@@ -14,13 +14,14 @@ import { router } from "./router.tsx";
 import { isAdminPath, loadAdmin } from "./shell.tsx";
 
 onSignedOut(() => {
+  const to = isGuest() ? "/guest" : "/signin";
   forgetSession();
   resetDrive();
   clearClipboard();
   const { pathname, href } = router.state.location;
-  if (pathname === "/signin" || pathname === "/setup") return;
+  if (["/signin", "/guest", "/setup"].includes(pathname)) return;
   router
-    .navigate({ to: "/signin", search: { next: href, ended: true }, replace: true })
+    .navigate({ to, search: { next: href, ended: true }, replace: true })
     .catch(() => location.assign(gatewayUrl("signin")));
 });
 

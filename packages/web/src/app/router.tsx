@@ -10,7 +10,7 @@ import {
   type RouteComponent,
 } from "@tanstack/react-router";
 import type { ReactNode } from "react";
-import { loadSession, useSession } from "../features/auth/session.ts";
+import { appliesToAccount, isGuest, loadSession, useSession } from "../features/auth/session.ts";
 import { DrivePage } from "../features/files/drive-page.tsx";
 import type { ChosenFilters } from "../features/files/model/filters.ts";
 import { handledElsewhere, isHoldfastError, sharedWithMeId, teamFoldersId, type PagePath } from "@holdfast/base";
@@ -47,6 +47,7 @@ const EncryptionPage = lazyRouteComponent(
 );
 const AddMachinePage = lazyRouteComponent(() => import("../features/admin/add/add-machine-page.tsx"), "AddMachinePage");
 const PeoplePage = lazyRouteComponent(() => import("../features/admin/people/people-page.tsx"), "PeoplePage");
+const GuestsPage = lazyRouteComponent(() => import("../features/admin/people/guests-page.tsx"), "GuestsPage");
 const GroupsPage = lazyRouteComponent(() => import("../features/admin/teams/groups-page.tsx"), "GroupsPage");
 const TeamFoldersPage = lazyRouteComponent(
   () => import("../features/admin/teams/team-folders-page.tsx"),
@@ -55,6 +56,7 @@ const TeamFoldersPage = lazyRouteComponent(
 const LinksPage = lazyRouteComponent(() => import("../features/admin/links/links-page.tsx"), "LinksPage");
 const SetUpPage = lazyRouteComponent(() => import("../features/auth/set-up-page.tsx"), "SetUpPage");
 const ForgottenPage = lazyRouteComponent(() => import("../features/auth/forgotten-page.tsx"), "ForgottenPage");
+const GuestPage = lazyRouteComponent(() => import("../features/auth/guest-page.tsx"), "GuestPage");
 const ApprovePage = lazyRouteComponent(() => import("../features/devices/approve-page.tsx"), "ApprovePage");
 const TrashPage = lazyRouteComponent(() => import("../features/files/trash/trash-page.tsx"), "TrashPage");
 const AccountLinkPage = lazyRouteComponent(() => import("../features/auth/account-link-page.tsx"), "AccountLinkPage");
@@ -76,6 +78,7 @@ const inside = createRoute({
   beforeLoad: async ({ location }) => {
     try {
       const { isAdmin } = await loadSession();
+      if (!appliesToAccount(location.pathname)) throw redirect({ to: "/shared", search: location.search, replace: true });
       // If the code of the Admin pages cannot be loaded, the Admin route shows the error.
       if (isAdmin && isAdminPath(location.pathname)) (await loadAdmin().catch(handledElsewhere))?.prefetchCluster();
     } catch (thrown) {
@@ -129,6 +132,7 @@ const adminPages = admin.addChildren([
   adminPage("/settings", SettingsPage),
   adminPage("/add", AddMachinePage),
   adminPage("/people", PeoplePage),
+  adminPage("/guests", GuestsPage),
   adminPage("/groups", GroupsPage),
   adminPage("/teams", TeamFoldersPage),
   adminPage("/links", LinksPage),
@@ -172,6 +176,7 @@ export const router = createRouter({
       adminPages,
     ]),
     signIn,
+    standalonePage("/guest", GuestPage),
     standalonePage("/setup", SetUpPage),
     standalonePage("/invite", AccountLinkPage),
     standalonePage("/reset", AccountLinkPage),
@@ -220,7 +225,7 @@ function FolderView(): ReactNode {
   const { folderId } = useParams({ from: "/inside/f/$folderId" });
   const rootId = useSession((state) => state.signedIn?.rootId);
   if (folderId === String(teamFoldersId)) return <Navigate to="/teams" search replace />;
-  if (folderId === String(sharedWithMeId)) return <Navigate to="/shared" search replace />;
+  if (folderId === String(sharedWithMeId) || (isGuest() && folderId === String(rootId))) return <Navigate to="/shared" search replace />;
   return rootId === undefined ? null : (
     <DrivePage folderId={/^\d+$/.test(folderId) ? Number(folderId) : 0} rootId={rootId} />
   );

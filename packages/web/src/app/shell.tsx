@@ -2,7 +2,7 @@ import { sharedWithMeId } from "@holdfast/base";
 import { Link, Outlet, useNavigate, useParams, useRouterState } from "@tanstack/react-router";
 import { Activity, Clock, Plus, Share2, Star, Trash2, Users } from "lucide-react";
 import { lazy, Suspense, useEffect, useState, type MouseEvent, type ReactNode } from "react";
-import { useSession } from "../features/auth/session.ts";
+import { appliesToAccount, isGuest, useSession } from "../features/auth/session.ts";
 import { useDrive } from "../features/files/drive-store.ts";
 import { newItems } from "../features/files/folder-menu.ts";
 import { useMay } from "../features/files/permissions.ts";
@@ -129,12 +129,10 @@ function Sidebar({ rootId }: { readonly rootId: number }): ReactNode {
     <>
       <NewButton parentId={currentId ?? rootId} />
       <div className={styles["tree"]}>
-        <Suspense fallback={null}>
-          <FolderTree rootId={rootId} currentId={currentId} />
-        </Suspense>
+        <Suspense fallback={null}>{!isGuest() && <FolderTree rootId={rootId} currentId={currentId} />}</Suspense>
       </div>
       <div className={sidebar["places"]}>
-        {[...places, ...(isAdmin ? adminPlaces : [])].map(({ to, label, icon: Icon }) => (
+        {[...places, ...(isAdmin ? adminPlaces : [])].filter(({ to }) => appliesToAccount(to)).map(({ to, label, icon: Icon }) => (
           <Link
             key={to}
             to={to}
@@ -161,7 +159,7 @@ function NewButton({
   readonly isRound?: boolean;
 }): ReactNode {
   const mayAdd = useMay("add", parentId);
-  if (isRound && !mayAdd) return null;
+  if ((isRound || isGuest()) && !mayAdd) return null;
   const open = (event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
       label: t("New"),

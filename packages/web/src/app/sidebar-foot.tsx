@@ -1,12 +1,19 @@
 import { Link } from "@tanstack/react-router";
 import { MonitorSmartphone } from "lucide-react";
 import type { ReactNode } from "react";
+import { isGuest } from "../features/auth/session.ts";
 import { UsageNote } from "../features/storage/usage-note.tsx";
 import { t } from "../lib/i18n.ts";
 import sidebar from "../ui/sidebar.module.css";
 
 /** The bottom of the sidebar. It is loaded after the first view. */
 export function SidebarFoot(): ReactNode {
+  if (isGuest())
+    return (
+      <div className={sidebar["foot"]}>
+        <p className={sidebar["note"]}>{t("You are a guest. You can see only what has been shared with you.")}</p>
+      </div>
+    );
   return (
     <div className={sidebar["foot"]}>
       <Link to="/connect" className={sidebar["place"]}>

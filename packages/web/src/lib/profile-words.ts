@@ -2,13 +2,20 @@ import { roles } from "@holdfast/base";
 import type { Profile } from "@holdfast/proto/model/v1/model";
 import { t } from "./i18n.ts";
 
-/** Returns the display name of a user, a group or a team folder. A deleted account has no profile. */
-export function nameOf(profile: Pick<Profile, "name" | "email"> | undefined): string {
-  return profile === undefined ? t("Deleted account") : profile.name || profile.email;
+type Named = Pick<Profile, "name" | "email" | "isGuest">;
+
+/**
+ * Returns the display name of a user, a group or a team folder. A deleted account has no profile. Guests choose their
+ * own names, so a guest's name is always labelled.
+ */
+export function nameOf(profile: Named | undefined): string {
+  if (profile === undefined) return t("Deleted account");
+  const name = profile.name || profile.email;
+  return profile.isGuest === true ? t("{name} (Guest)", { name }) : name;
 }
 
 /** Like `nameOf`, but returns "you" for the user with the e-mail address `ownEmail`. */
-export function nameFor(profile: Pick<Profile, "name" | "email"> | undefined, ownEmail: string): string {
+export function nameFor(profile: Named | undefined, ownEmail: string): string {
   return profile?.email === ownEmail ? t("you") : nameOf(profile);
 }
 

@@ -9,6 +9,7 @@ import {
 } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
+import { GuestAdminService } from "@holdfast/proto/sharing/v1/guests";
 import { LinkAdminService } from "@holdfast/proto/sharing/v1/links";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { translated, transport } from "../../lib/rpc.ts";
@@ -19,6 +20,7 @@ export const overviewQueries = translated(createClient(OverviewService, transpor
 export const fleetQueries = translated(createClient(FleetQueryService, transport));
 export const fleetControl = translated(createClient(FleetControlService, transport));
 export const linkAdmin = translated(createClient(LinkAdminService, transport));
+export const guestAdmin = translated(createClient(GuestAdminService, transport));
 export const teamAdmin = translated(createClient(TeamAdminService, transport));
 export const fsck = translated(createClient(FsckService, transport));
 

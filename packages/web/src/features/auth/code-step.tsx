@@ -1,6 +1,6 @@
 import { isHoldfastError } from "@holdfast/base";
 import { ArrowLeft, Inbox, KeyRound, Mail, ShieldCheck, Smartphone, type LucideIcon } from "lucide-react";
-import { useRef, useState, type ChangeEvent, type ReactNode } from "react";
+import { useRef, useState, type ChangeEvent, type ReactNode, type RefObject } from "react";
 import type { CodeWay, SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { submitHandler } from "../../lib/form-text.ts";
@@ -63,38 +63,12 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
       if (sentTo !== "") restartCountdown((await sessions.sendCode({ ticket: step.ticket, way: kind })).nextCodeInMs);
       setFactorKind(kind);
     });
-  const onType = ({ target }: ChangeEvent<HTMLInputElement>) => {
-    if (isRecovery) return setCode(target.value);
-    const digits = codeDigits(target.value);
-    // Regrouping the digits would move the caret, so it is only done while the user types at the end.
-    const isAtEnd = target.selectionStart === target.value.length;
-    setCode(isAtEnd ? shownCode(digits) : target.value);
-    if (digits.length === codeLength && !isPending) enter(digits);
-  };
   const submit = submitHandler(() => isPending || enter(code));
 
   return (
     <AuthCard title={t("Enter the code")} lead={<Lead factor={step.ways.find(({ kind }) => kind === factorKind)} />}>
       <form className={styles["form"]} onSubmit={submit}>
-        <div className={styles["field"]}>
-          <label htmlFor="code">{isRecovery ? t("Recovery code") : t("Code")}</label>
-          <input
-            ref={field}
-            id="code"
-            className={isRecovery ? "" : styles["code"]}
-            type="text"
-            inputMode={isRecovery ? "text" : "numeric"}
-            autoComplete={isRecovery ? "off" : "one-time-code"}
-            autoCapitalize="none"
-            spellCheck={false}
-            value={code}
-            onChange={onType}
-            readOnly={isPending}
-            aria-invalid={failure !== undefined}
-            required
-            autoFocus
-          />
-        </div>
+        <CodeInput field={field} code={code} onChange={setCode} onComplete={enter} isPending={isPending} isInvalid={failure !== undefined} isRecovery={isRecovery} />
         {failure !== undefined && <AuthFailure failure={failure} />}
         {isRecovery && (
           <Button type="submit" look="primary" size="large" disabled={isPending}>
@@ -136,6 +110,52 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
   );
 }
 
+interface CodeInputProps {
+  readonly field: RefObject<HTMLInputElement | null>;
+  readonly code: string;
+  readonly onChange: (code: string) => void;
+  /** Called as soon as all six digits have been typed. */
+  readonly onComplete: (digits: string) => void;
+  readonly isPending: boolean;
+  readonly isInvalid: boolean;
+  /** Whether the field takes a recovery code instead of six digits. */
+  readonly isRecovery?: boolean;
+}
+
+/** The labelled field for a sign-in code. */
+export function CodeInput(props: CodeInputProps): ReactNode {
+  const { field, code, onChange, onComplete, isPending, isInvalid, isRecovery = false } = props;
+  const onType = ({ target }: ChangeEvent<HTMLInputElement>) => {
+    if (isRecovery) return onChange(target.value);
+    const digits = codeDigits(target.value);
+    // Regrouping the digits would move the caret, so it is only done while the user types at the end.
+    const isAtEnd = target.selectionStart === target.value.length;
+    onChange(isAtEnd ? shownCode(digits) : target.value);
+    if (digits.length === codeLength && !isPending) onComplete(digits);
+  };
+  return (
+    <div className={styles["field"]}>
+      <label htmlFor="code">{isRecovery ? t("Recovery code") : t("Code")}</label>
+      <input
+        ref={field}
+        id="code"
+        className={isRecovery ? "" : styles["code"]}
+        type="text"
+        inputMode={isRecovery ? "text" : "numeric"}
+        autoComplete={isRecovery ? "off" : "one-time-code"}
+        autoCapitalize="none"
+        spellCheck={false}
+        value={code}
+        onChange={onType}
+        readOnly={isPending}
+        aria-invalid={isInvalid}
+        required
+        autoFocus
+      />
+    </div>
+  );
+}
+
 function Lead({ factor }: { readonly factor: CodeWay | undefined }): ReactNode {
   if (factor?.kind === "authenticator")
     return t("Enter the six-digit code that your authenticator app shows for Holdfast.");
@@ -147,7 +167,8 @@ function Lead({ factor }: { readonly factor: CodeWay | undefined }): ReactNode {
   });
 }
 
-function FactorItem({ icon: Icon, children }: { readonly icon: LucideIcon; readonly children: ReactNode }): ReactNode {
+/** A row in the list of options below the code field. */
+export function FactorItem({ icon: Icon, children }: { readonly icon: LucideIcon; readonly children: ReactNode }): ReactNode {
   return (
     <li>
       <Icon size={18} style={{ flex: "none" }} aria-hidden />

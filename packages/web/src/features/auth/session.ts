@@ -9,6 +9,7 @@ export interface SignedIn {
   /** The display name, which can be empty. */
   readonly name: string;
   readonly isAdmin: boolean;
+  readonly isGuest: boolean;
   readonly rootId: number;
   readonly partSizeBytes: number;
   readonly version: string;
@@ -22,6 +23,16 @@ interface SessionState {
 
 /** The current session. `signedIn` is undefined if nobody is signed in or the session has not been loaded yet. */
 export const useSession = create<SessionState>(() => ({ signedIn: undefined, providerSignOutUrl: undefined }));
+
+/** Whether a guest is signed in. This changes only with a new sign-in, after which every page is rendered again. */
+export function isGuest(): boolean {
+  return useSession.getState().signedIn?.isGuest === true;
+}
+
+/** Whether the page at a path applies to the signed-in account. Guests have only a few pages. */
+export function appliesToAccount(path: string): boolean {
+  return !isGuest() || /^\/(f|open|shared|recent|starred|search|profile)(\/|$)/.test(path);
+}
 
 let loading: Promise<SignedIn> | undefined;
 
@@ -40,6 +51,7 @@ async function askWhoIsSignedIn(): Promise<SignedIn> {
     email: account?.email ?? "",
     name: account?.name ?? "",
     isAdmin: account?.isAdmin ?? false,
+    isGuest: account?.isGuest ?? false,
     rootId: safeInteger(account?.rootEntryId ?? 0n),
     partSizeBytes: partSizeBytes === 0 ? defaultPartSizeBytes : partSizeBytes,
     version,

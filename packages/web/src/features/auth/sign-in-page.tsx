@@ -110,6 +110,9 @@ export function SignInPage(): ReactNode {
         <Link to="/forgotten" className={styles["link"]}>
           {t("Forgot your password?")}
         </Link>
+        <Link to="/guest" search={{ next }} className={styles["link"]}>
+          {t("Invited as a guest? Sign in with a code")}
+        </Link>
       </form>
       {provider}
     </AuthCard>

@@ -26,6 +26,7 @@ import {
 import { t } from "../../lib/i18n.ts";
 import { chooseVersion } from "../../lib/upload-port.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
+import { isGuest } from "../auth/session.ts";
 import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
 import { downloadEntries } from "./download.ts";
 import { areStarred, entriesOf, folderName, useDrive } from "./drive-store.ts";
@@ -41,6 +42,8 @@ const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.pa
 
 const isOneEntry = (single: DriveEntry | undefined): boolean => single !== undefined;
 const isOneFile = (single: DriveEntry | undefined): boolean => single?.kind === "file";
+
+const mayCopy = (): boolean => !isGuest();
 
 const open = {
   label: t("Open"),
@@ -132,7 +135,7 @@ export const entryActions: readonly EntryAction[] = [
       openDialog({ kind: "move", ids, fromId: ids.every((id) => parentOf(id) === fromId) ? fromId : noParentId });
     },
   },
-  { label: t("Copy to…"), icon: FolderOutput, run: (ids) => openDialog({ kind: "copy", ids }) },
+  { label: t("Copy to…"), icon: FolderOutput, appliesTo: mayCopy, run: (ids) => openDialog({ kind: "copy", ids }) },
   {
     label: t("Star"),
     icon: Star,
@@ -160,13 +163,13 @@ export const entryActions: readonly EntryAction[] = [
     needs: "change",
     run: clipboardAction("cut"),
   },
-  { label: t("Copy"), icon: Copy, shortcut: "Ctrl+C", isListOnly: true, run: clipboardAction("copy") },
+  { label: t("Copy"), icon: Copy, shortcut: "Ctrl+C", isListOnly: true, appliesTo: mayCopy, run: clipboardAction("copy") },
   {
     label: t("Duplicate"),
     icon: CopyPlus,
     shortcut: "Ctrl+D",
     needs: "change",
-    appliesTo: (single, source) => single !== undefined || source.folderId !== undefined,
+    appliesTo: (single, source) => mayCopy() && (single !== undefined || source.folderId !== undefined),
     run: async (ids) => (await import("./copy-entries.ts")).copyEntries(ids, parentOf(ids[0])),
   },
   {

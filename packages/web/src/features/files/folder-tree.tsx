@@ -4,6 +4,7 @@ import { Building2, ChevronRight, HardDrive, Users } from "lucide-react";
 import { useEffect, useState, type KeyboardEvent, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
+import { isGuest } from "../auth/session.ts";
 import { useDropTarget } from "./drag.ts";
 import { folderName, useDrive } from "./drive-store.ts";
 import styles from "./folder-tree.module.css";
@@ -56,7 +57,7 @@ export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: Fo
       className={styles["tree"]}
       onKeyDown={(event) => onTreeKey(event, context)}
     >
-      <TreeNode id={rootId} parentId={noParentId} level={1} context={context} />
+      {!isGuest() && <TreeNode id={rootId} parentId={noParentId} level={1} context={context} />}
       {hasTeams && <TreeNode id={teamFoldersId} parentId={noParentId} level={1} context={context} />}
       {hasShared && <TreeNode id={sharedWithMeId} parentId={noParentId} level={1} context={context} />}
     </ul>

@@ -3,6 +3,7 @@
  * is offered, and the masters make the final decision.
  */
 import { asAccount, isVirtualFolder, judgeAccess, roles, type Action } from "@holdfast/base";
+import { isGuest } from "../auth/session.ts";
 import { useDrive } from "./drive-store.ts";
 import { noParentId } from "./model/entry.ts";
 
@@ -11,7 +12,8 @@ export function may(action: Action, entryId: number): boolean {
   const { entries, failures } = useDrive.getState();
   if (failures.get(entryId)?.kind === "notFound") return false;
   const { role, parentId = noParentId } = entries.get(entryId) ?? {};
-  if (role === undefined) return true;
+  // A guest owns nothing, so an entry without a role is either their empty root folder or not loaded yet.
+  if (role === undefined) return !isGuest();
   // A virtual folder is always view-only, even before it is loaded.
   const parentRole = isVirtualFolder(parentId) ? roles.viewer : (entries.get(parentId)?.role ?? role);
   const shares = [

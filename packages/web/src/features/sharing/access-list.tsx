@@ -116,6 +116,7 @@ function AccessMenu({ access, onChange }: AccessMenuProps): ReactNode {
       label={nameOf(grantee)}
       role={role}
       roleMin={inheritedRole}
+      isForGuest={grantee.isGuest}
       onChange={(chosen) => onChange(access, chosen)}
       items={[...(parentId === 0 ? [] : [openParent]), ...(ownRole === noRole ? [] : [removal])]}
     />

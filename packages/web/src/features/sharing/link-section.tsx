@@ -105,7 +105,8 @@ function titleOf({ isUploadOnly }: Link): string {
   return isUploadOnly ? t("Anyone with the link can upload files") : t("Anyone with the link can view and download");
 }
 
-function useLinks(entryId: number) {
+/** Loads the links of an entry, and the rules for new links. */
+export function useLinks(entryId: number) {
   return useQuery({
     queryKey: ["links", entryId],
     queryFn: ({ signal }) => links.listLinks({ entryId: BigInt(entryId) }, { signal }),
@@ -180,6 +181,7 @@ function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
           ref={toggle}
           type="button"
           role="switch"
+          data-link-switch
           className={styles["toggle"]}
           aria-checked={link !== undefined}
           aria-labelledby={titleId}

@@ -22,13 +22,15 @@ interface RoleMenuProps {
   readonly role: Role;
   /** The lowest role that the user can choose. */
   readonly roleMin?: Role;
+  /** Whether the role is for a guest, who cannot be a manager. */
+  readonly isForGuest?: boolean | undefined;
   readonly onChange: (role: Role) => void;
   /** Additional menu items, shown below the roles. */
   readonly items?: readonly { readonly label: string; readonly isDangerous?: boolean; readonly onSelect: () => void }[];
 }
 
 /** A button that shows a role and opens a menu for changing it. */
-export function RoleMenu({ label, role, roleMin = noRole, onChange, items = [] }: RoleMenuProps): ReactNode {
+export function RoleMenu({ label, role, roleMin = noRole, isForGuest = false, onChange, items = [] }: RoleMenuProps): ReactNode {
   return (
     <Menu.Root>
       <Menu.Trigger className={styles["roleButton"] ?? ""} aria-label={`${label}: ${formatRole(role)}`}>
@@ -39,7 +41,7 @@ export function RoleMenu({ label, role, roleMin = noRole, onChange, items = [] }
         <Menu.Positioner className={styles["roleMenu"] ?? ""} align="end" sideOffset={4} collisionPadding={8}>
           <Menu.Popup className={overlay["menu"] ?? ""}>
             <Menu.RadioGroup value={role} onValueChange={(chosen: Role) => chosen !== role && onChange(chosen)}>
-              {choices.map((choice) => (
+              {choices.filter((choice) => !isForGuest || choice.role !== roles.manager).map((choice) => (
                 <Menu.RadioItem
                   key={choice.role}
                   className={`${overlay["item"]} ${styles["roleItem"]}`}

@@ -1,32 +1,29 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { granteesAtOnceMax, includesRole, isHoldfastError, must, roleName, roles } from "@holdfast/base";
+import { includesRole, isHoldfastError, must, roleName, roles } from "@holdfast/base";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import { X } from "lucide-react";
-import { useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
+import { useRef, useState, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
 import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { shares } from "../../lib/share-client.ts";
-import { Button, IconButton } from "../../ui/button.tsx";
+import { IconButton } from "../../ui/button.tsx";
 import { closeDialog } from "../../ui/overlay-store.ts";
 import overlay from "../../ui/overlay.module.css";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
+import { isGuest } from "../auth/session.ts";
 import { entriesOf } from "../files/drive-store.ts";
 import { entryFromWire, formatEntrySize, type DriveEntry } from "../files/model/entry.ts";
 import { AccessList } from "./access-list.tsx";
 import { AccessReview } from "./access-review.tsx";
-import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
+import { AddForm, setShares } from "./add-form.tsx";
 import { CarriedLinks, LinkSection } from "./link-section.tsx";
 import { noRole, type Access } from "./model/access.ts";
-import { formatNames } from "./model/names.ts";
-import { RoleMenu } from "./role-menu.tsx";
 import styles from "./share-dialog.module.css";
 import { Ownership } from "./team-folders.tsx";
 import { reloadAccess, useAccess } from "./use-access.ts";
-
-const namesShownMax = 3;
 
 /** Shows who has access to a file or folder. The owner and managers can also change that access here. */
 export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNode {
@@ -52,7 +49,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
         >
           <Head entry={entry} mayShare={mayShare} />
           <div className={styles["body"]} aria-busy={data === undefined && error === null}>
-            {mayShare && <AddForm entryId={entryId} input={input} onShared={showOutcome} />}
+            {mayShare && <AddForm entryId={entryId} input={input} popup={popup} onShared={showOutcome} />}
             {outcome}
             {mayShare && <AccessReview entryId={entryId} formerManager={formerManager} />}
             {error !== null && (
@@ -72,7 +69,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
           </div>
           {mayShare && entry !== undefined && <LinkSection entry={entry} />}
           {!mayShare && access?.hasCarriedLinks === true && <CarriedLinks entryId={entryId} popup={popup} />}
-          {access !== undefined && <Ownership entryId={entryId} isInFolder={(entry?.parentId ?? 0) !== 0} />}
+          {access !== undefined && !isGuest() && <Ownership entryId={entryId} isInFolder={(entry?.parentId ?? 0) !== 0} />}
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>
@@ -117,72 +114,6 @@ function Head({ entry, mayShare }: { readonly entry: DriveEntry | undefined; rea
         <X size={18} />
       </IconButton>
     </div>
-  );
-}
-
-/**
- * Grants a role to people and groups, in batches. If the server does not know a grantee, that batch fails and the
- * remaining batches are not sent. Earlier batches stay in effect.
- */
-async function setShares(entryId: number, grantees: readonly Grantee[], role: Role): Promise<void> {
-  for (let first = 0; first < grantees.length; first += granteesAtOnceMax) {
-    const some = grantees.slice(first, first + granteesAtOnceMax);
-    await shares.setShares({
-      requestId: randomHex(),
-      entryId: BigInt(entryId),
-      granteeIds: some.flatMap((one) => (typeof one === "string" ? [] : one.id)),
-      granteeNames: some.filter((one) => typeof one === "string"),
-      role,
-    });
-  }
-}
-
-interface AddFormProps {
-  readonly entryId: number;
-  readonly input: RefObject<HTMLInputElement | null>;
-  readonly onShared: (message: string) => void;
-}
-
-function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
-  const [chosen, setChosen] = useState<Chosen>({ grantees: [], text: "" });
-  const [role, setRole] = useState<Role>(roles.viewer);
-  const { mutate, isPending, error, reset } = useMutation({
-    mutationFn: (grantees: readonly Grantee[]) => setShares(entryId, grantees, role),
-    onSuccess: (_answer, grantees) => {
-      setChosen((now) => ({ ...now, grantees: now.grantees.filter((one) => !grantees.includes(one)) }));
-      const names = grantees.map((one) => (typeof one === "string" ? one : nameOf(one)));
-      onShared(t("Shared with {names}.", { names: formatNames(names.slice(0, namesShownMax), names.length) }));
-    },
-    onSettled: () => void reloadAccess(),
-  });
-  const submit = (event: FormEvent) => {
-    event.preventDefault();
-    const all = withGrantees(chosen);
-    setChosen(all);
-    input.current?.focus();
-    if (all.grantees.length > 0 && !isPending) mutate(all.grantees);
-  };
-  const edit = (edited: Chosen) => {
-    setChosen(edited);
-    if (error !== null) reset();
-  };
-  // For `notFound`, show only the server's message about the unknown grantee, because the web app's standard advice is
-  // about missing files.
-  const problem = isHoldfastError(error, "notFound") ? error.message : problemOf(error);
-  return (
-    <form onSubmit={submit}>
-      <GranteeField chosen={chosen} onChange={edit} problem={problem} input={input}>
-        <div className={styles["giving"]}>
-          <RoleMenu label={t("Role")} role={role} onChange={setRole} />
-          <Button look="primary" type="submit" aria-busy={isPending}>
-            {t("Share")}
-          </Button>
-        </div>
-      </GranteeField>
-      <p role="alert" className={styles["problem"]}>
-        {problem}
-      </p>
-    </form>
   );
 }
 

@@ -9,6 +9,7 @@ import { nameOf } from "../../lib/profile-words.ts";
 import { shares } from "../../lib/share-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
+import { isGuest } from "../auth/session.ts";
 import { entryActions, openActions } from "../files/actions.ts";
 import { folderName } from "../files/drive-store.ts";
 import { ListingSheet, useListing, type ListingPage } from "../files/listing.tsx";
@@ -83,7 +84,7 @@ function ReceivedPage({ folderId }: { readonly folderId: number }): ReactNode {
   );
   const buttons = (
     <>
-      <OffersButton />
+      {!isGuest() && <OffersButton />}
       {toggle}
     </>
   );

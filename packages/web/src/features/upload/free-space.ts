@@ -2,6 +2,7 @@ import { ignoreHoldfastError, safeInteger } from "@holdfast/base";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
+import { isGuest } from "../auth/session.ts";
 import { formatDistinctSizes } from "./model/difference.ts";
 import { isFinished, type UploadItem } from "./model/upload-item.ts";
 
@@ -10,7 +11,7 @@ import { isFinished, type UploadItem } from "./model/upload-item.ts";
  * unknown.
  */
 export async function checkFreeSpace(items: Iterable<UploadItem>, folderId: number): Promise<string | undefined> {
-  if (isLinkPage) return undefined;
+  if (isLinkPage || isGuest()) return undefined;
   const usage = await drive.getUsage({}).catch(ignoreHoldfastError);
   if (usage === undefined) return undefined;
   // Finished items are skipped, because the usage already includes them.

@@ -4,6 +4,7 @@ import { PreviewMoveResponseSchema, type PreviewMoveResponse } from "@holdfast/p
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import { membershipsOf } from "../../kernel/groups.ts";
+import { isGuestId } from "../../kernel/guests.ts";
 import { profileOf } from "../../kernel/profiles.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -36,13 +37,15 @@ export function previewMove(
   const copied = leaving.filter((source) => !isTransfer(tables, { source, parent: target }, mover));
   const accessChangeOf = createAccessComparison(tables, target);
   const changes = sources.map((source) => accessChangeOf(source, { isCopied: copied.includes(source) }));
+  // A guest must not learn who else has access.
+  const named = isGuestId(tables, mover.userId) ? [] : changes;
   const gaining = distinctProfiles(
     tables,
-    changes.flatMap(({ gainingIds }) => gainingIds),
+    named.flatMap(({ gainingIds }) => gainingIds),
   );
   const losing = distinctProfiles(
     tables,
-    changes.flatMap(({ losingIds }) => losingIds),
+    named.flatMap(({ losingIds }) => losingIds),
   );
   const formerOwnerId = (copied[0] ?? leaving[0])?.ownerId;
   const effect = {

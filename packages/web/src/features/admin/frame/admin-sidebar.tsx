@@ -1,22 +1,7 @@
 import { formatBytes } from "@holdfast/base";
 import type { Capacity } from "@holdfast/proto/machines/v1/machines";
 import { Link } from "@tanstack/react-router";
-import {
-  Activity,
-  ChartNoAxesGantt,
-  DatabaseBackup,
-  Folder,
-  Folders,
-  Group,
-  Layers,
-  Link2,
-  LockKeyhole,
-  Network,
-  Plus,
-  Server,
-  Settings2,
-  Users,
-} from "lucide-react";
+import { Activity, ChartNoAxesGantt, Contact, DatabaseBackup, Folder, Folders, Group, Layers, Link2, LockKeyhole, Network, Plus, Server, Settings2, Users } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
 import sidebar from "../../../ui/sidebar.module.css";
@@ -41,6 +26,7 @@ const pages: readonly Page[] = [
   { to: "/admin/offsite", label: "Off-site backup", icon: DatabaseBackup },
   { to: "/admin/encryption", label: "Encryption", icon: LockKeyhole },
   { to: "/admin/people", label: "People", icon: Users },
+  { to: "/admin/guests", label: "Guests", icon: Contact },
   { to: "/admin/groups", label: "Groups", icon: Group },
   { to: "/admin/teams", label: "Team folders", icon: Folders },
   { to: "/admin/links", label: "Public links", icon: Link2 },

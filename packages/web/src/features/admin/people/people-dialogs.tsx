@@ -1,3 +1,4 @@
+import { findByEmail } from "@holdfast/base";
 import { useId, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { emailInput, formText } from "../../../lib/form-text.ts";
 import { formatCount, formatDate } from "../../../lib/format.ts";
@@ -14,7 +15,7 @@ import { GroupsDialog } from "../teams/memberships.tsx";
 import { DisableDialog } from "./account-shares.tsx";
 import { CodesDialog } from "./codes-dialog.tsx";
 import { RemoveDialog } from "./remove-dialog.tsx";
-import { closePeopleDialog, invite, reloadPeople, usePeopleDialog, type IssuedLink } from "./people-store.ts";
+import { closePeopleDialog, invite, reloadPeople, useGuests, usePeopleDialog, type IssuedLink } from "./people-store.ts";
 import { quotaFromText, quotaToText, shownName, type Person } from "./person.ts";
 
 /** Shows the dialog that is open on the People page, if any. */
@@ -26,18 +27,27 @@ export function PeopleDialogs(): ReactNode {
   if (dialog.kind === "groups") return <GroupsDialog person={dialog.person} onClose={closePeopleDialog} />;
   if (dialog.kind === "disable") return <DisableDialog person={dialog.person} />;
   if (dialog.kind === "remove") return <RemoveDialog person={dialog.person} />;
-  return dialog.kind === "invite" ? <InviteDialog /> : <ChangeDialog person={dialog.person} />;
+  return dialog.kind === "invite" ? <InviteDialog guest={dialog.guest} /> : <ChangeDialog person={dialog.person} />;
 }
 
-function InviteDialog(): ReactNode {
-  return (
-    <PersonForm
-      title="Invite a user"
-      text="The user receives a link where they can choose a password."
-      verb="Invite"
-      onSave={invite}
-    />
-  );
+/** Invites a user. If the address turns out to be a guest's, the dialog asks before it converts the guest. */
+function InviteDialog({ guest: chosenGuest }: { readonly guest: Invitee | undefined }): ReactNode {
+  const guests = useGuests().data?.guests ?? [];
+  const [guest, setGuest] = useState(chosenGuest);
+  const save = async (settings: PersonSettings) => {
+    const found = guest === undefined ? findByEmail(guests, settings.email) : undefined;
+    if (found !== undefined) return setGuest(found);
+    return invite(settings, guest !== undefined);
+  };
+  const wording =
+    guest === undefined
+      ? { title: "Invite a user", text: "The user receives a link where they can choose a password.", verb: "Invite" }
+      : {
+          title: "Convert a guest into a full account",
+          text: `${guest.email} is a guest. The new account keeps their shares, has its own storage, and can see all users and groups. The guest is signed out, and receives a link where they can choose a password.`,
+          verb: "Convert",
+        };
+  return <PersonForm {...wording} invitee={guest} onSave={save} />;
 }
 
 function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
@@ -57,6 +67,7 @@ function ChangeDialog({ person }: { readonly person: Person }): ReactNode {
   return <PersonForm title={shownName(person)} person={person} verb="Save" onSave={save} />;
 }
 
+type Invitee = Pick<Person, "email" | "name">;
 type PersonSettings = Pick<Person, "email" | "name" | "isAdmin" | "quotaBytes" | "entriesMax" | "uploadsMax">;
 
 interface PersonFormProps {
@@ -65,6 +76,8 @@ interface PersonFormProps {
   readonly verb: string;
   /** Undefined when a new user is invited. */
   readonly person?: Person;
+  /** The guest who is invited, if any. Their address cannot be changed. */
+  readonly invitee?: Invitee | undefined;
   readonly onSave: (settings: PersonSettings) => Promise<void>;
 }
 
@@ -96,12 +109,33 @@ function LimitFields({ person }: { readonly person: Person }): ReactNode {
   ));
 }
 
-function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): ReactNode {
+function QuotaField({ quotaBytes, problem }: { readonly quotaBytes: number; readonly problem: string | undefined }): ReactNode {
+ const hintId = useId();
+ return (        <label className={styles["field"]}>
+          Storage quota (GB)
+          <input
+            className={styles["input"]}
+            name="quota"
+            inputMode="decimal"
+            placeholder="No limit"
+            defaultValue={quotaToText(quotaBytes)}
+            autoComplete="off"
+            aria-invalid={problem !== undefined}
+            aria-describedby={hintId}
+          />
+          <span id={hintId} className={problem === undefined ? styles["muted"] : styles["problem"]} role="status">
+            {problem ?? "Includes files, older versions and the trash."}
+          </span>
+        </label>
+);
+}
+
+function PersonForm({ title, text, verb, person, invitee, onSave }: PersonFormProps): ReactNode {
   const { mutate, error, isPending } = useMutation({ mutationFn: onSave });
   const [quotaProblem, setQuotaProblem] = useState<string>();
   const first = useRef<HTMLInputElement>(null);
   const isSelf = useChrome((chrome) => chrome.email === person?.email);
-  const [formId, hintId] = [useId(), useId()];
+  const formId = useId();
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
@@ -135,7 +169,7 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
         {person === undefined && (
           <label className={styles["field"]}>
             E-mail
-            <input ref={first} className={styles["input"]} name="email" {...emailInput} autoComplete="off" required />
+            <input ref={first} className={styles["input"]} name="email" {...emailInput} defaultValue={invitee?.email} readOnly={invitee !== undefined} autoComplete="off" required />
           </label>
         )}
         <label className={styles["field"]}>
@@ -144,27 +178,12 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
             {...(person === undefined ? {} : { ref: first })}
             className={styles["input"]}
             name="name"
-            defaultValue={person?.name ?? ""}
+            defaultValue={(person ?? invitee)?.name ?? ""}
             maxLength={100}
             autoComplete="off"
           />
         </label>
-        <label className={styles["field"]}>
-          Storage quota (GB)
-          <input
-            className={styles["input"]}
-            name="quota"
-            inputMode="decimal"
-            placeholder="No limit"
-            defaultValue={quotaToText(person?.quotaBytes ?? 0)}
-            autoComplete="off"
-            aria-invalid={quotaProblem !== undefined}
-            aria-describedby={hintId}
-          />
-          <span id={hintId} className={quotaProblem === undefined ? styles["muted"] : styles["problem"]} role="status">
-            {quotaProblem ?? "Includes files, older versions and the trash."}
-          </span>
-        </label>
+        <QuotaField quotaBytes={person?.quotaBytes ?? 0} problem={quotaProblem} />
         {person !== undefined && <LimitFields person={person} />}
         {!isSelf && (
           <label className={styles["check"]}>

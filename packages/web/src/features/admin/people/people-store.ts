@@ -1,9 +1,10 @@
+import type { ListGuestsResponse } from "@holdfast/proto/sharing/v1/guests";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { create } from "zustand";
 import { basePath } from "../../../lib/base-path.ts";
 import { queryClient, useQuery } from "../../../lib/query.ts";
 import { showFailure } from "../../../ui/failure-toast.ts";
-import { admin } from "../admin-client.ts";
+import { admin, guestAdmin } from "../admin-client.ts";
 import { showAdminToast } from "../admin-toast.ts";
 import { peopleFromWire, type Person } from "./person.ts";
 
@@ -19,7 +20,8 @@ export interface IssuedLink {
 
 /** A dialog of the People page. */
 export type PeopleDialog =
-  | { readonly kind: "invite" }
+  /** `guest` is set if the invitation converts that guest into a full account. */
+  | { readonly kind: "invite"; readonly guest?: Pick<Person, "email" | "name"> }
   | { readonly kind: "change" | "codes" | "groups" | "disable" | "remove"; readonly person: Person }
   | { readonly kind: "link"; readonly issued: IssuedLink };
 
@@ -34,6 +36,15 @@ export function usePeople(): UseQueryResult<readonly Person[]> {
   return useQuery({
     queryKey,
     queryFn: async () => peopleFromWire(await admin.listUsers({})),
+    refetchInterval: refreshMs,
+  });
+}
+
+/** Polls the list of guests. It is reloaded together with the list of accounts. */
+export function useGuests(): UseQueryResult<ListGuestsResponse> {
+  return useQuery({
+    queryKey: [...queryKey, "guests"],
+    queryFn: () => guestAdmin.listGuests({}),
     refetchInterval: refreshMs,
   });
 }
@@ -69,9 +80,13 @@ function pageUrl(): string {
 }
 
 /** Creates or renews an invitation, and shows its link. Throws if the request fails. */
-export async function invite(invitation: Pick<Person, "email" | "name" | "isAdmin" | "quotaBytes">): Promise<void> {
-  const { email, name, isAdmin, quotaBytes } = invitation;
-  const issued = await admin.inviteUser({ email, name, isAdmin, quotaBytes: BigInt(quotaBytes), pageUrl: pageUrl() });
+export async function invite(
+  invitation: Pick<Person, "email" | "name" | "isAdmin" | "quotaBytes">,
+  convertsGuest = false,
+): Promise<void> {
+  const { email, name, isAdmin } = invitation;
+  const quotaBytes = BigInt(invitation.quotaBytes);
+  const issued = await admin.inviteUser({ email, name, isAdmin, quotaBytes, convertsGuest, pageUrl: pageUrl() });
   showLink({ ...issued, email, isInvitation: true });
   await reloadPeople();
 }

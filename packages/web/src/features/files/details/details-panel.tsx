@@ -7,6 +7,7 @@ import { formatMoment, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { useNow } from "../../../ui/use-now.ts";
+import { isGuest } from "../../auth/session.ts";
 import { AccessSummary } from "../../sharing/access-summary.tsx";
 import { ActivityList } from "../activity/activity-list.tsx";
 import { formatItemCount } from "../model/item-text.ts";
@@ -99,7 +100,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
       </div>
       <h2 className={styles["name"]}>{entry.name === "" ? t("My files") : entry.name}</h2>
       <p className={styles["muted"]}>{(isFile ? fileSummary(entry, tags) : folderSummary(entry)).join(" · ")}</p>
-      {isFile && !isLinkPage && <ReplicaStatus entry={entry} />}
+      {isFile && !isLinkPage && !isGuest() && <ReplicaStatus entry={entry} />}
       {hasAccountDetails && <LockNote entryId={entry.id} />}
       {!isRoot && !isInTrash && (
         <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id])}>
@@ -111,7 +112,7 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
       <Facts entry={entry} place={place} tags={tags} />
       {isFile && <Checksum entry={entry} />}
       {isFile && hasAccountDetails && <VersionTimeline entry={entry} />}
-      {hasAccountDetails && !isVirtualFolder(entry.id) && <ActivityList entryId={entry.id} />}
+      {hasAccountDetails && !isGuest() && !isVirtualFolder(entry.id) && <ActivityList entryId={entry.id} />}
     </div>
   );
 }

@@ -58,11 +58,11 @@ export function explainAccess({ ownRole, inherited }: Access): string {
 }
 
 /** Returns the line below a name: a person's e-mail address, a group's size, or "Team folder". */
-export function describeProfile({ kind, name, email, memberCount, isDisabled }: Profile): string {
+export function describeProfile({ kind, name, email, memberCount, isDisabled, isGuest }: Profile): string {
   if (kind === ProfileKind.GROUP)
     return t("Group · {count, plural, one {# member} other {# members}}", { count: memberCount });
   if (kind === ProfileKind.TEAM) return t("Team folder");
-  return [name !== "" && email, isDisabled && t("Account disabled")].filter(Boolean).join(" · ");
+  return [isGuest === true && t("Outside your organisation"), name !== "" && email, isDisabled && t("Account disabled")].filter(Boolean).join(" · ");
 }
 
 /** Extracts the distinct e-mail addresses from a text, such as a list of recipients, in lower case. */

@@ -1,0 +1,135 @@
+import { granteesAtOnceMax, isHoldfastError, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
+import { useState, type FormEvent, type ReactNode, type RefObject } from "react";
+import { guests } from "../../lib/guest-client.ts";
+import { t } from "../../lib/i18n.ts";
+import { nameOf } from "../../lib/profile-words.ts";
+import { problemOf, useMutation } from "../../lib/query.ts";
+import { randomHex } from "../../lib/random.ts";
+import { shares } from "../../lib/share-client.ts";
+import { Button } from "../../ui/button.tsx";
+import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
+import { GuestQuestion, type Outsiders } from "./guest-question.tsx";
+import { formatNames } from "./model/names.ts";
+import { RoleMenu } from "./role-menu.tsx";
+import styles from "./share-dialog.module.css";
+import { reloadAccess } from "./use-access.ts";
+
+const namesShownMax = 3;
+
+/** Returns the text by which the server finds a grantee that may be outside the organisation, or else undefined. */
+function addressOf(grantee: Grantee): string | undefined {
+  if (typeof grantee === "string") return grantee;
+  return grantee.isGuest === true ? grantee.email : undefined;
+}
+
+/**
+ * Grants a role to people and groups, in batches, and invites those in `guestEmails` as guests. If the server does not
+ * know a grantee, that batch fails and the remaining batches are not sent. Earlier batches stay in effect. Returns
+ * whether invitations went to the outbox instead of being sent.
+ */
+export async function setShares(
+  entryId: number,
+  grantees: readonly Grantee[],
+  role: Role,
+  guestEmails: readonly string[] = [],
+): Promise<boolean> {
+  const isInvited = (grantee: Grantee) => guestEmails.includes(addressOf(grantee) ?? "");
+  let isAnyKept = false;
+  for (let first = 0; first < grantees.length; first += granteesAtOnceMax) {
+    const some = grantees.slice(first, first + granteesAtOnceMax);
+    const inside = some.filter((one) => !isInvited(one));
+    const { isKeptInOutbox } = await shares.setShares({
+      requestId: randomHex(),
+      entryId: BigInt(entryId),
+      granteeIds: inside.flatMap((one) => (typeof one === "string" ? [] : one.id)),
+      granteeNames: inside.filter((one) => typeof one === "string"),
+      guestEmails: some.filter(isInvited).flatMap((one) => addressOf(one) ?? []),
+      role,
+    });
+    isAnyKept ||= isKeptInOutbox;
+  }
+  return isAnyKept;
+}
+
+/** Returns the grantees that are outside the organisation, or undefined if there are none. */
+async function findOutsiders(entryId: number, grantees: readonly Grantee[]): Promise<Outsiders | undefined> {
+  const granteeNames = grantees.flatMap((one) => addressOf(one) ?? []);
+  if (granteeNames.length === 0) return undefined;
+  const preview = await guests.previewInvitation({ entryId: BigInt(entryId), granteeNames });
+  return preview.outsideEmails.length === 0 ? undefined : preview;
+}
+
+function describeOutcome(grantees: readonly Grantee[], isKeptInOutbox: boolean): string {
+  const names = grantees.map((one) => (typeof one === "string" ? one : nameOf(one)));
+  const shared = t("Shared with {names}.", { names: formatNames(names.slice(0, namesShownMax), names.length) });
+  return isKeptInOutbox ? `${shared} ${t("No e-mail was sent. Ask an administrator to pass on the invitation.")}` : shared;
+}
+
+interface AddFormProps {
+  readonly entryId: number;
+  readonly input: RefObject<HTMLInputElement | null>;
+  /** The dialog, which also contains the controls for public links. */
+  readonly popup: RefObject<HTMLElement | null>;
+  readonly onShared: (message: string) => void;
+}
+
+/** The form for sharing with more people. It asks for confirmation before it shares with anybody outside. */
+export function AddForm({ entryId, input, popup, onShared }: AddFormProps): ReactNode {
+  const [chosen, setChosen] = useState<Chosen>({ grantees: [], text: "" });
+  const [role, setRole] = useState<Role>(roles.viewer);
+  const [outsiders, setOutsiders] = useState<Outsiders>();
+  const { mutate, isPending, error, reset } = useMutation({
+    mutationFn: async ({ grantees, confirmed }: { grantees: readonly Grantee[]; confirmed?: Outsiders }) => {
+      const unconfirmed = confirmed === undefined ? await findOutsiders(entryId, grantees) : undefined;
+      setOutsiders(unconfirmed);
+      if (unconfirmed !== undefined) return;
+      const isKeptInOutbox = await setShares(entryId, grantees, role, confirmed?.outsideEmails);
+      setChosen((now) => ({ ...now, grantees: now.grantees.filter((one) => !grantees.includes(one)) }));
+      onShared(describeOutcome(grantees, isKeptInOutbox));
+    },
+    onSettled: () => void reloadAccess(),
+  });
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    const all = withGrantees(chosen);
+    setChosen(all);
+    input.current?.focus();
+    if (all.grantees.length > 0 && !isPending) mutate({ grantees: all.grantees });
+  };
+  const edit = (edited: Chosen) => {
+    setChosen(edited);
+    setOutsiders(undefined);
+    if (error !== null) reset();
+  };
+  const answer = (choice: "invite" | "link" | "cancel", asked: Outsiders) => {
+    input.current?.focus();
+    if (choice === "invite") return mutate({ grantees: chosen.grantees, confirmed: asked });
+    if (choice === "cancel") return setOutsiders(undefined);
+    edit({ ...chosen, grantees: chosen.grantees.filter((one) => !asked.outsideEmails.includes(addressOf(one) ?? "")) });
+    const toggle = popup.current?.querySelector<HTMLElement>("[data-link-switch]");
+    toggle?.focus();
+    if (toggle?.ariaChecked === "false") toggle.click();
+  };
+  // For `notFound`, show only the server's message about the unknown grantee, because the web app's standard advice is
+  // about missing files.
+  const problem = isHoldfastError(error, "notFound") ? error.message : problemOf(error);
+  return (
+    <form onSubmit={submit}>
+      <GranteeField chosen={chosen} onChange={edit} problem={problem} input={input}>
+        <div className={styles["giving"]}>
+          <RoleMenu label={t("Role")} role={role} onChange={setRole} />
+          <Button look="primary" type="submit" aria-busy={isPending}>
+            {t("Share")}
+          </Button>
+        </div>
+      </GranteeField>
+      {outsiders !== undefined && (
+        <GuestQuestion entryId={entryId} outsiders={outsiders} role={role} onAnswer={(choice) => answer(choice, outsiders)} />
+      )}
+      <p role="alert" className={styles["problem"]}>
+        {problem}
+      </p>
+    </form>
+  );
+}
