@@ -56,6 +56,7 @@ import {
   groupRename,
   groupShow,
 } from "./commands/group.ts";
+import { guestConvert, guestLs, guestPolicy, guestRemove } from "./commands/guest.ts";
 import { init } from "./commands/init.ts";
 import { join } from "./commands/join.ts";
 import { locksBreak, locksLs } from "./commands/locks.ts";
@@ -153,6 +154,7 @@ export const commandGroups: readonly CommandGroup[] = [
       userDelete,
     ],
   },
+  { title: "Guests", isForAdministrators: true, commands: [guestLs, guestRemove, guestConvert, guestPolicy] },
   {
     title: "Public links of all users",
     isForAdministrators: true,

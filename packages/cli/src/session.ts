@@ -8,6 +8,7 @@ import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
+import { GuestAdminService, GuestService } from "@holdfast/proto/sharing/v1/guests";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
@@ -28,6 +29,8 @@ export interface Session {
   readonly bodyLimit: BodyLimit;
   readonly drive: Client<typeof DriveService>;
   readonly shares: Client<typeof ShareService>;
+  readonly guests: Client<typeof GuestService>;
+  readonly guestAdmin: Client<typeof GuestAdminService>;
   readonly locks: Client<typeof LockService>;
   readonly teams: Client<typeof TeamService>;
   readonly teamAdmin: Client<typeof TeamAdminService>;
@@ -63,6 +66,8 @@ export async function openSession(): Promise<Session> {
     bodyLimit: new BodyLimit(),
     drive: edgeClient(DriveService, profile),
     shares: edgeClient(ShareService, profile),
+    guests: edgeClient(GuestService, profile),
+    guestAdmin: edgeClient(GuestAdminService, profile),
     locks: edgeClient(LockService, profile),
     teams: edgeClient(TeamService, profile),
     teamAdmin: edgeClient(TeamAdminService, profile),

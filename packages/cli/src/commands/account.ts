@@ -38,6 +38,9 @@ export const whoami = defineCommand({
   },
 });
 
+/** The option of the commands that add a user. */
+export const convertGuestOption = { help: "if the address belongs to a guest, convert the guest and keep their shares" };
+
 export const userCreate = defineCommand({
   name: "user create",
   summary: "create an account with a password that you choose",
@@ -55,6 +58,7 @@ export const userCreate = defineCommand({
     },
     admin: { help: "make the user an administrator" },
     force: { help: "replace the password of an existing account, and allow a commonly used password" },
+    convertGuest: convertGuestOption,
     store: {
       value: localEntry,
       help: "write the account to this file, which the cluster imports at startup (default when signed out: DFS_USER_STORE)",
@@ -83,7 +87,7 @@ export const userCreate = defineCommand({
       return;
     }
     const session = await openSession();
-    const { userId } = await session.admin.createUser(account);
+    const { userId } = await session.admin.createUser({ ...account, convertsGuest: given.convertGuest });
     output.document({ email, userId });
     output.line(`Created the account ${email}.`);
   },

@@ -7,7 +7,7 @@ import { isoTime } from "../output.ts";
 export function profileDocument(profile: Profile | undefined): Record<string, unknown> | null {
   if (profile === undefined) return null;
   const { kind, name, email, memberCount, isDisabled } = profile;
-  if (kind === ProfileKind.PERSON) return { kind: "person", email, name, isDisabled };
+  if (kind === ProfileKind.PERSON) return { kind: "person", email, name, isDisabled, ...(profile.isGuest && { isGuest: true }) };
   return kind === ProfileKind.GROUP ? { kind: "group", name, memberCount } : { kind: "teamFolder", name };
 }
 
@@ -15,6 +15,7 @@ export function profileDocument(profile: Profile | undefined): Record<string, un
 export function profileLabel(profile: Profile | undefined): string {
   if (profile === undefined) return "a deleted account";
   const { kind, name, email, memberCount, isDisabled } = profile;
+  if (profile.isGuest === true) return `${email} (guest)`;
   if (kind === ProfileKind.PERSON) return isDisabled ? `${email} (disabled)` : email;
   return kind === ProfileKind.GROUP ? `${name} (group of ${memberCount})` : `${name} (team folder)`;
 }

@@ -201,3 +201,24 @@ test("the owner turns on Object Lock, within the administrator's maximum", async
   await run("ada", "s3-key", "create", "Kopia", "--allow-object-lock");
   expect(await json("ada", "s3-key", "ls")).toMatchObject({ s3Keys: [{ mayLockObjects: true }] });
 });
+
+test("an outside address is invited only with --guest, and an administrator manages the guest", async () => {
+  const [kim, lee] = ["kim@client.example", "lee@client.example"];
+  await run("ada", "mkdir", "/Client");
+  await expect(run("ada", "share", "add", "/Client", kim)).rejects.toThrow("add --guest");
+  expect(await json("ada", "guest", "ls")).toEqual({ isOff: false, guests: [] });
+  const { documents, notes } = await run("ada", "share", "add", "/Client", kim, lee, bob.email, "--guest");
+  expect(documents[0]).toMatchObject({ invited: [kim, lee], isKeptInOutbox: true });
+  expect(notes.join()).toContain('holdfast share link "/Client"');
+  expect((await lines("ada", "share", "ls", "/Client")).join()).toContain(`${kim} (guest)`);
+  expect(await json("ada", "guest", "ls")).toMatchObject({
+    guests: [{ email: kim, invitedBy: { email: ada.email }, shareCount: 1 }, { email: lee }],
+  });
+  await expect(run("ada", "user", "invite", kim)).rejects.toThrow("holdfast guest convert");
+  await run("ada", "guest", "convert", kim);
+  await run("ada", "guest", "remove", lee);
+  expect(await json("ada", "share", "ls", "/Client")).toMatchObject({ shares: [{ email: bob.email }, { email: kim }] });
+  await run("ada", "guest", "policy", "--off");
+  expect(await json("ada", "guest", "ls")).toEqual({ isOff: true, guests: [] });
+  await expect(run("ada", "share", "add", "/Client", lee, "--guest")).rejects.toThrow("holdfast share link");
+});

@@ -17,6 +17,7 @@ import { entryAt, isFolder, joinPath, markFolder, receivedShares, remoteEntry } 
 import { openSession, type Session } from "../session.ts";
 import { pagesOf, sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf } from "../values.ts";
+import { confirmGuests } from "./guest.ts";
 import { linkDocument, linkTable } from "./link-words.ts";
 import { linksReaching } from "./share-link.ts";
 import { withReview } from "./share-review.ts";
@@ -32,17 +33,27 @@ export const shareAdd = defineCommand({
   name: "share add",
   summary: "share with people or groups, or change their role",
   details:
-    "A viewer can view, download and copy the current version. An editor can also add, replace, rename, move and delete items, and see the version history. A manager can also share. If any name is unknown, nothing is shared.",
+    "A viewer can view, download and copy the current version. An editor can also add, replace, rename, move and delete items, and see the version history. A manager can also share. If any name is unknown, nothing is shared. To invite an e-mail address that has no account as a guest, add --guest, or confirm when the command asks.",
   arguments: shareArguments,
-  options: { role: { value: oneOf("viewer", "editor", "manager"), default: "viewer", help: "the role to grant" } },
-  examples: ["holdfast share add /Trips jonna@example.org --role editor", "holdfast share add /Minutes.odt Board"],
-  async run({ path, who, role }, { output, signal }) {
+  options: { role: { value: oneOf("viewer", "editor", "manager"), default: "viewer", help: "the role to grant" }, guest: { help: "invite e-mail addresses that have no account as guests" }, },
+  examples: ["holdfast share add /Trips jonna@example.org --role editor", "holdfast share add /Minutes.odt Board", "holdfast share add /Drafts client@example.com --guest"],
+  async run({ path, who, role, guest }, { output, terminal, signal }) {
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
+    const guestEmails = await confirmGuests({ session, terminal }, { entryId, path, who, isConfirmed: guest });
     await withReview({ session, output }, { entryId, path, who: role === "manager" ? [] : who }, async () => {
-      await sendChange(session.shares.setShares, { entryId, granteeNames: [...who], role: roles[role] }, signal);
-      output.document({ path, entryId: String(entryId), who, role });
-      output.line(`${path} is shared with ${listWords(who)} as ${role}.`);
+      const granteeNames = who.filter((name) => !guestEmails.includes(name));
+      const request = { entryId, granteeNames, guestEmails, role: roles[role] };
+      const { invitedEmails, isKeptInOutbox } = await sendChange(session.shares.setShares, request, signal);
+      const invitations = guestEmails.length > 0 && { guests: guestEmails, invited: invitedEmails, isKeptInOutbox };
+      output.document({ path, entryId: String(entryId), who, role, ...invitations });
+      const names = who.map((name) => (guestEmails.includes(name) ? `${name} (guest)` : name));
+      output.line(`${path} is shared with ${listWords(names)} as ${role}.`);
+      if (isKeptInOutbox)
+        output.note(
+          `No invitation was sent, because this server has no mail server. An administrator can pass on the invitation and the sign-in codes from \`holdfast admin outbox\`. To send a public link instead, run: holdfast share link "${path}"`,
+        );
+      else if (invitedEmails.length > 0) output.line(`An invitation is being sent to ${listWords(invitedEmails)}.`);
     });
   },
 });

@@ -8,6 +8,7 @@ import { confirm } from "../terminal.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText, commaList, optionalBigInt, orZero, size, wholeNumber, yesOption } from "../values.ts";
 import { accountSharesOf, askAboutShares, describeShares, sharesOption } from "./account-shares.ts";
+import { convertGuestOption } from "./account.ts";
 import { profileDocument } from "./share-words.ts";
 import { readSuspendedIds, suspendedLabel } from "./suspended.ts";
 import { limitsOf } from "./usage.ts";
@@ -69,32 +70,46 @@ function quotaText({ quotaBytes }: User): string {
   return quotaBytes === 0n ? "-" : formatBytes(Number(quotaBytes));
 }
 
+/** The options for the account that an invitation creates. */
+export const invitationOptions = {
+  name: { value: anyText("NAME"), help: "the user's name" },
+  admin: { help: "make the user an administrator" },
+  quota: quotaOption,
+} as const;
+
 export const userInvite = defineCommand({
   name: "user invite",
   summary: "invite a user with a link to choose their own password",
   arguments: { email: { value: anyText(), help: "the e-mail address that the user signs in with" } },
-  options: {
-    name: { value: anyText("NAME"), help: "the user's name" },
-    admin: { help: "make the user an administrator" },
-    quota: quotaOption,
-  },
+  options: { ...invitationOptions, convertGuest: convertGuestOption },
   examples: ['holdfast user invite ada@example.org --name "Ada Byron" --quota 50GB'],
-  async run({ email, name = "", admin, quota = 0 }, { output }) {
-    const quotaBytes = BigInt(quota);
-    const session = await openSession();
-    const { userId, link, expiresAtMs, isSent } = await session.admin.inviteUser({
-      email,
-      name,
-      isAdmin: admin,
-      quotaBytes,
-      pageUrl: session.profile.server,
-    });
-    output.document({ email, userId, link, expiresAt: isoTimeIfSet(expiresAtMs), isSent });
-    const next = isSent ? "This link is being sent to them by e-mail" : "Send them this link";
-    output.line(`Invited ${email}. ${next}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`);
-    warnIfLoopback(link, email, output);
-  },
+  run: async (given, { output }) => sendInvitation(await openSession(), given, output),
 });
+
+interface Invitation {
+  readonly email: string;
+  readonly name?: string | undefined;
+  readonly admin: boolean;
+  readonly quota?: number | undefined;
+  readonly convertGuest: boolean;
+}
+
+/** Invites a user, and prints the invitation link. */
+export async function sendInvitation(session: Session, invitation: Invitation, output: Output): Promise<void> {
+  const { email, name = "", admin, quota = 0, convertGuest } = invitation;
+  const { userId, link, expiresAtMs, isSent } = await session.admin.inviteUser({
+    email,
+    name,
+    isAdmin: admin,
+    quotaBytes: BigInt(quota),
+    convertsGuest: convertGuest,
+    pageUrl: session.profile.server,
+  });
+  output.document({ email, userId, link, expiresAt: isoTimeIfSet(expiresAtMs), isSent });
+  const next = isSent ? "This link is being sent to them by e-mail" : "Send them this link";
+  output.line(`Invited ${email}. ${next}. It can be used once, and expires on ${formatTime(expiresAtMs)}:\n${link}`);
+  warnIfLoopback(link, email, output);
+}
 
 export const userSet = defineCommand({
   name: "user set",

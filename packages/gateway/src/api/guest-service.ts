@@ -31,8 +31,8 @@ export const guestHandlers: Handlers<typeof GuestService> = {
   previewInvitation: {
     requires: "writeAll",
     async handle(request, { query, gateway }) {
-      const { outsideEmails, isOff } = await query("previewInvitation", request);
-      return { outsideEmails, isOff, canSendEmails: await gateway.messages.isSet("email") };
+      const { outsideEmails, newEmails, isOff } = await query("previewInvitation", request);
+      return { outsideEmails, newEmails, isOff, canSendEmails: await gateway.messages.isSet("email") };
     },
   },
 };

@@ -105,12 +105,15 @@ function* previewInvitation(
   if (granteeNames.length > previewedNamesMax)
     throw new HoldfastError("invalidArgument", `At most ${previewedNamesMax} addresses can be checked in one request.`);
   const outsideEmails: string[] = [];
+  const newEmails: string[] = [];
   for (const name of granteeNames) {
     const grantee = findGrantee(tables, name);
-    if (grantee.ok ? isGuestId(tables, grantee.value) : isInvitable(normaliseEmail(name))) outsideEmails.push(name);
+    const isNew = !grantee.ok && isInvitable(normaliseEmail(name));
+    if (isNew) newEmails.push(name);
+    if (isNew || (grantee.ok && isGuestId(tables, grantee.value))) outsideEmails.push(name);
     yield;
   }
-  return messageOf(PreviewInvitationResponseSchema, { outsideEmails, isOff: areGuestsOff(tables) });
+  return messageOf(PreviewInvitationResponseSchema, { outsideEmails, newEmails, isOff: areGuestsOff(tables) });
 }
 
 function* listGuests(tables: TableReader): Slices<ListGuestsResponse> {

@@ -6,7 +6,7 @@ import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import { Modal } from "../../../ui/modal.tsx";
-import { admin } from "../admin-client.ts";
+import { admin, guestAdmin } from "../admin-client.ts";
 import { Problem } from "../actions/problem.tsx";
 import styles from "../actions/form.module.css";
 import { showAdminToast } from "../admin-toast.ts";
@@ -15,7 +15,7 @@ import { GroupsDialog } from "../teams/memberships.tsx";
 import { DisableDialog } from "./account-shares.tsx";
 import { CodesDialog } from "./codes-dialog.tsx";
 import { RemoveDialog } from "./remove-dialog.tsx";
-import { closePeopleDialog, invite, reloadPeople, useGuests, usePeopleDialog, type IssuedLink } from "./people-store.ts";
+import { closePeopleDialog, invite, reloadPeople, usePeopleDialog, type IssuedLink } from "./people-store.ts";
 import { quotaFromText, quotaToText, shownName, type Person } from "./person.ts";
 
 /** Shows the dialog that is open on the People page, if any. */
@@ -32,10 +32,9 @@ export function PeopleDialogs(): ReactNode {
 
 /** Invites a user. If the address turns out to be a guest's, the dialog asks before it converts the guest. */
 function InviteDialog({ guest: chosenGuest }: { readonly guest: Invitee | undefined }): ReactNode {
-  const guests = useGuests().data?.guests ?? [];
   const [guest, setGuest] = useState(chosenGuest);
   const save = async (settings: PersonSettings) => {
-    const found = guest === undefined ? findByEmail(guests, settings.email) : undefined;
+    const found = guest === undefined ? findByEmail((await guestAdmin.listGuests({})).guests, settings.email) : undefined;
     if (found !== undefined) return setGuest(found);
     return invite(settings, guest !== undefined);
   };
