@@ -6,7 +6,6 @@ import { axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { dropFiles, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
-
 /** Opens the share dialog of the current folder, and submits an address. */
 async function shareWith(page: Page, email: string) {
   const dialog = page.getByRole("dialog", { name: "Share “2026”" });

@@ -25,7 +25,7 @@ export function commandNamesOf(installation: Installation, program?: string): Co
 
 /** The words that can follow "holdfast" in a command. A test of the CLI compares them with its commands. */
 const firstWords =
-  `COMMAND activity admin app-password cat completion cp df du encrypt export get group help init join locks login
+  `COMMAND activity admin app-password cat completion cp df du encrypt export get group guest help init join locks login
   logout ls master metadata mkdir mv node notifications object-lock put rm s3-key search service share star start stat
   suspended team trash unlock unstar uploads user versions whoami`.split(/\s+/);
 const commandPattern = new RegExp(

@@ -22,7 +22,10 @@ export async function startPageCluster({
   port = 0,
   webDirectory = distFolder,
   ...options
-}: Pick<HttpGatewayOptions, "thumbnails" | "searchIndexOf" | "gateway" | "createOffsiteWorker" | "messageTransports"> & {
+}: Pick<
+  HttpGatewayOptions,
+  "thumbnails" | "searchIndexOf" | "gateway" | "createOffsiteWorker" | "messageTransports"
+> & {
   readonly port?: number;
   readonly webDirectory?: string;
 } = {}): Promise<HttpGateway> {

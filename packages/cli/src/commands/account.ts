@@ -39,7 +39,9 @@ export const whoami = defineCommand({
 });
 
 /** The option of the commands that add a user. */
-export const convertGuestOption = { help: "if the address belongs to a guest, convert the guest and keep their shares" };
+export const convertGuestOption = {
+  help: "if the address belongs to a guest, convert the guest and keep their shares",
+};
 
 export const userCreate = defineCommand({
   name: "user create",

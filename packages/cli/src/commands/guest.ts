@@ -37,7 +37,9 @@ export async function confirmGuests(
       "notFound",
       `${unknown} Nothing was shared. Check the spelling, or add --guest to invite people outside your organisation.`,
     );
-  const warning = canSendEmails ? "" : ` This server has no mail server, so no invitation will be sent. ${linkAdvice}\n`;
+  const warning = canSendEmails
+    ? ""
+    : ` This server has no mail server, so no invitation will be sent. ${linkAdvice}\n`;
   await confirm(terminal, `${unknown}${warning || " "}Invite them as a guest from outside your organisation?`);
   return outsideEmails;
 }
@@ -121,5 +123,8 @@ export const guestPolicy = defineCommand({
 async function findGuest(session: Session, email: string): Promise<Guest> {
   const guest = findByEmail((await withRetries(() => session.guestAdmin.listGuests({}))).guests, email);
   if (guest !== undefined) return guest;
-  throw new HoldfastError("notFound", `No guest has the e-mail address ${email}. To list guests, run: holdfast guest ls`);
+  throw new HoldfastError(
+    "notFound",
+    `No guest has the e-mail address ${email}. To list guests, run: holdfast guest ls`,
+  );
 }

@@ -7,7 +7,8 @@ import { isoTime } from "../output.ts";
 export function profileDocument(profile: Profile | undefined): Record<string, unknown> | null {
   if (profile === undefined) return null;
   const { kind, name, email, memberCount, isDisabled } = profile;
-  if (kind === ProfileKind.PERSON) return { kind: "person", email, name, isDisabled, ...(profile.isGuest && { isGuest: true }) };
+  if (kind === ProfileKind.PERSON)
+    return { kind: "person", email, name, isDisabled, ...(profile.isGuest && { isGuest: true }) };
   return kind === ProfileKind.GROUP ? { kind: "group", name, memberCount } : { kind: "teamFolder", name };
 }
 

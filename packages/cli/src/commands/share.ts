@@ -35,8 +35,15 @@ export const shareAdd = defineCommand({
   details:
     "A viewer can view, download and copy the current version. An editor can also add, replace, rename, move and delete items, and see the version history. A manager can also share. If any name is unknown, nothing is shared. To invite an e-mail address that has no account as a guest, add --guest, or confirm when the command asks.",
   arguments: shareArguments,
-  options: { role: { value: oneOf("viewer", "editor", "manager"), default: "viewer", help: "the role to grant" }, guest: { help: "invite e-mail addresses that have no account as guests" }, },
-  examples: ["holdfast share add /Trips jonna@example.org --role editor", "holdfast share add /Minutes.odt Board", "holdfast share add /Drafts client@example.com --guest"],
+  options: {
+    role: { value: oneOf("viewer", "editor", "manager"), default: "viewer", help: "the role to grant" },
+    guest: { help: "invite e-mail addresses that have no account as guests" },
+  },
+  examples: [
+    "holdfast share add /Trips jonna@example.org --role editor",
+    "holdfast share add /Minutes.odt Board",
+    "holdfast share add /Drafts client@example.com --guest",
+  ],
   async run({ path, who, role, guest }, { output, terminal, signal }) {
     const session = await openSession();
     const { entryId } = await entryAt(session, path);

@@ -39,8 +39,14 @@ export const adminHandlers: Handlers<typeof AdminService> = {
   },
   // These requests require the password, because they would let an attacker with a stolen session create an
   // administrator or take over another account.
-  createUser: { requires: ({ isAdmin, isForced, convertsGuest = false }) => confirmedIf(isAdmin || isForced || convertsGuest), handle: createUser },
-  inviteUser: { requires: ({ isAdmin, convertsGuest = false }) => confirmedIf(isAdmin || convertsGuest), handle: inviteUser },
+  createUser: {
+    requires: ({ isAdmin, isForced, convertsGuest = false }) => confirmedIf(isAdmin || isForced || convertsGuest),
+    handle: createUser,
+  },
+  inviteUser: {
+    requires: ({ isAdmin, convertsGuest = false }) => confirmedIf(isAdmin || convertsGuest),
+    handle: inviteUser,
+  },
   changeUser: {
     requires: ({ isAdmin }) => confirmedIf(isAdmin === true),
     handle: (request, { execute }) => execute("changeUser", request),

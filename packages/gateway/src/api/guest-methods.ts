@@ -2,6 +2,7 @@ import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
+import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 
@@ -52,5 +53,14 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
   ]),
   ...methodsNamed(ShareService, ["listShares", "listSharedWithMe", "setShareHidden", "previewMove"]),
   ...methodsNamed(ActivityService, ["listNotifications", "markNotificationsRead", "setNotificationEmails"]),
+  ...methodsNamed(CommentService, [
+    "listComments",
+    "addComment",
+    "editComment",
+    "deleteComment",
+    "resolveThread",
+    "listMentionablePeople",
+    "watchComments",
+  ]),
   ...methodsNamed(LockService, ["listLocks"]),
 ]);

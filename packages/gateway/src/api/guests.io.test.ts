@@ -58,7 +58,8 @@ test("an invited guest signs in with a code, and uploads only into the shared fo
   const { token, caller } = await signInGuest(edge, mailbox, email);
   expect((await clientOf(edge, SessionService, token).whoAmI({})).account?.isGuest).toBe(true);
   const put = async (parent: bigint) =>
-    (await sendRequest(from(token), `/api/v1/files?parent=${parent}&name=a.txt`, { method: "PUT", body: "a" })).isServed;
+    (await sendRequest(from(token), `/api/v1/files?parent=${parent}&name=a.txt`, { method: "PUT", body: "a" }))
+      .isServed;
   expect([await put(entryId), await put(caller.rootEntryId), await put(0n)]).toEqual([true, false, false]);
   const { entries } = await clientOf(edge, DriveService, token).listFolder({ folderId: entryId });
   expect(entries.map(({ ownerId }) => ownerId)).toEqual([edge.caller.userId]);
@@ -110,7 +111,8 @@ test("a guest may call only the methods that are declared open", async () => {
   const notRefused = [];
   for (const { method, requires } of servedMethods) {
     if (guestMethods.has(method) || requires === "nobody") continue;
-    if (!(await callMethod(from(token), method, {})).body.includes("Guests can't do this")) notRefused.push(method.name);
+    if (!(await callMethod(from(token), method, {})).body.includes("Guests can't do this"))
+      notRefused.push(method.name);
   }
   expect(notRefused).toEqual([]);
 });
@@ -121,13 +123,16 @@ test("turning guest access off locks guests out at every gateway, and keeps thei
   const origins = [edge.origin, await edge.serveSecond()];
   const ask = (method: Parameters<typeof callMethod>[1]) =>
     Promise.all(
-      origins.map(async (origin) => (await callMethod({ ...from(token), origin }, method, { entryId: String(entryId) })).isServed),
+      origins.map(
+        async (origin) => (await callMethod({ ...from(token), origin }, method, { entryId: String(entryId) })).isServed,
+      ),
     );
   expect(await ask(DriveService.method.getEntry)).toEqual([true, true]);
   const guestAdmin = clientOf(edge, GuestAdminService, adminToken);
   await guestAdmin.setGuestPolicy({ isOff: true });
   expect(await ask(DriveService.method.getEntry)).toEqual([false, false]);
-  const askWho = async (origin: string) => (await callMethod({ ...from(token), origin }, SessionService.method.whoAmI, {})).isServed;
+  const askWho = async (origin: string) =>
+    (await callMethod({ ...from(token), origin }, SessionService.method.whoAmI, {})).isServed;
   await expect.poll(() => Promise.all(origins.map(askWho))).toEqual([false, false]);
   await expect(signInGuest(edge, mailbox, email)).rejects.toThrow("turned off guest access");
   await expect(invite()).rejects.toThrow("Send a public link");

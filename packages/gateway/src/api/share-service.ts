@@ -7,7 +7,13 @@ import { inviteGuests } from "./guest-service.ts";
  * folder cannot use this service.
  */
 export const shareHandlers: Handlers<typeof ShareService> = {
-  setShares: { requires: "writeAll", handle: async (request, call) => request.guestEmails.length > 0 ? inviteGuests(request, call) : call.execute("setShares", request).then(() => ({})) },
+  setShares: {
+    requires: "writeAll",
+    handle: async (request, call) =>
+      request.guestEmails.length > 0
+        ? inviteGuests(request, call)
+        : call.execute("setShares", request).then(() => ({})),
+  },
   removeShare: { requires: "writeAll", handle: (request, { execute }) => execute("removeShare", request) },
   setShareHidden: { requires: "writeAll", handle: (request, { execute }) => execute("setShareHidden", request) },
   listShares: { requires: "readAll", handle: (request, { query }) => query("listShares", request) },

@@ -12,11 +12,7 @@ import {
 import type { Language } from "@holdfast/i18n";
 import type { Logger } from "@holdfast/observability";
 import { GetGuestPolicyRequestSchema } from "@holdfast/proto/master/v1/guests";
-import {
-  BeginSignInSchema,
-  ContinueSignInSchema,
-  IssueCodeSchema,
-} from "@holdfast/proto/master/v1/sign_in";
+import { BeginSignInSchema, ContinueSignInSchema, IssueCodeSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { CommandCase, RequestScope } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { guestCodeMessage } from "../messages/guest-wording.ts";

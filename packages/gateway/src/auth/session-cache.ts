@@ -105,6 +105,7 @@ export class SessionCache {
   /** Removes an account's sessions. The id 0 stands for all guests. */
   #forgetAccount(userId: bigint): void {
     this.#accountChangedAtMs = this.#clock.monotonicMs();
-    for (const [key, { caller }] of this.#sessions) if (userId === 0n ? caller.isGuest === true : caller.userId === userId) this.#sessions.delete(key);
+    for (const [key, { caller }] of this.#sessions)
+      if (userId === 0n ? caller.isGuest === true : caller.userId === userId) this.#sessions.delete(key);
   }
 }

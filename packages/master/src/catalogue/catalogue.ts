@@ -94,7 +94,10 @@ export class Catalogue implements AsyncDisposable {
 
   /** Returns the accounts in the order of their e-mail addresses, followed by the team folders. */
   owners(): readonly CatalogueOwner[] {
-    return [usersSet, teamsSet].flatMap((set) => idsIn(this.#tables, set)).filter((ownerId) => !isGuestId(this.#tables, ownerId)).map((ownerId) => this.#owner(ownerId));
+    return [usersSet, teamsSet]
+      .flatMap((set) => idsIn(this.#tables, set))
+      .filter((ownerId) => !isGuestId(this.#tables, ownerId))
+      .map((ownerId) => this.#owner(ownerId));
   }
 
   /** Finds an account by its e-mail address, or a team folder by its name. Errors: `notFound`. */

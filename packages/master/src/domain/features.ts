@@ -170,7 +170,10 @@ export function decide(
 ): DecideResult {
   const rules = rulesOfCommand(command);
   const byRules = (asked: DomainCommand): DecideResult => {
-    const granted = checkSince(tables, rules.since) ?? checkGuestLockout(tables, principal) ?? grant(tables, principal, rules.access(asked, tables));
+    const granted =
+      checkSince(tables, rules.since) ??
+      checkGuestLockout(tables, principal) ??
+      grant(tables, principal, rules.access(asked, tables));
     return granted.ok ? rules.decide(tables, asked, { ...context, evolve, foldersInUse, ...granted.value }) : granted;
   };
   const decided =

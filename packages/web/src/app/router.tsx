@@ -78,7 +78,8 @@ const inside = createRoute({
   beforeLoad: async ({ location }) => {
     try {
       const { isAdmin } = await loadSession();
-      if (!appliesToAccount(location.pathname)) throw redirect({ to: "/shared", search: location.search, replace: true });
+      if (!appliesToAccount(location.pathname))
+        throw redirect({ to: "/shared", search: location.search, replace: true });
       // If the code of the Admin pages cannot be loaded, the Admin route shows the error.
       if (isAdmin && isAdminPath(location.pathname)) (await loadAdmin().catch(handledElsewhere))?.prefetchCluster();
     } catch (thrown) {
@@ -225,7 +226,8 @@ function FolderView(): ReactNode {
   const { folderId } = useParams({ from: "/inside/f/$folderId" });
   const rootId = useSession((state) => state.signedIn?.rootId);
   if (folderId === String(teamFoldersId)) return <Navigate to="/teams" search replace />;
-  if (folderId === String(sharedWithMeId) || (isGuest() && folderId === String(rootId))) return <Navigate to="/shared" search replace />;
+  if (folderId === String(sharedWithMeId) || (isGuest() && folderId === String(rootId)))
+    return <Navigate to="/shared" search replace />;
   return rootId === undefined ? null : (
     <DrivePage folderId={/^\d+$/.test(folderId) ? Number(folderId) : 0} rootId={rootId} />
   );

@@ -128,21 +128,27 @@ function Sidebar({ rootId }: { readonly rootId: number }): ReactNode {
   return (
     <>
       <NewButton parentId={currentId ?? rootId} />
-      <div className={styles["tree"]}>
-        <Suspense fallback={null}>{!isGuest() && <FolderTree rootId={rootId} currentId={currentId} />}</Suspense>
-      </div>
+      {!isGuest() && (
+        <div className={styles["tree"]}>
+          <Suspense fallback={null}>
+            <FolderTree rootId={rootId} currentId={currentId} />
+          </Suspense>
+        </div>
+      )}
       <div className={sidebar["places"]}>
-        {[...places, ...(isAdmin ? adminPlaces : [])].filter(({ to }) => appliesToAccount(to)).map(({ to, label, icon: Icon }) => (
-          <Link
-            key={to}
-            to={to}
-            className={sidebar["place"]}
-            aria-current={(to === "/shared" && isInShared) || undefined}
-          >
-            <Icon size={20} strokeWidth={1.5} aria-hidden />
-            {label}
-          </Link>
-        ))}
+        {[...places, ...(isAdmin ? adminPlaces : [])]
+          .filter(({ to }) => appliesToAccount(to))
+          .map(({ to, label, icon: Icon }) => (
+            <Link
+              key={to}
+              to={to}
+              className={sidebar["place"]}
+              aria-current={(to === "/shared" && isInShared) || undefined}
+            >
+              <Icon size={20} strokeWidth={1.5} aria-hidden />
+              {label}
+            </Link>
+          ))}
       </div>
       <Suspense fallback={null}>
         <SidebarFoot />

@@ -30,18 +30,34 @@ function fileRoute(name: string, resource: string, serve: Route["serve"]): Route
 
 /** All plain HTTP routes. */
 export const apiRoutes: readonly Route[] = [
-  { name: "PutFile", requires: "write", isOpenToGuests: true, methods: ["PUT"], pattern: /^\/api\/v1\/files$/, serve: putFile },
+  {
+    name: "PutFile",
+    requires: "write",
+    isOpenToGuests: true,
+    methods: ["PUT"],
+    pattern: /^\/api\/v1\/files$/,
+    serve: putFile,
+  },
   {
     name: "PutPart",
-    requires: "write", isOpenToGuests: true,
+    requires: "write",
+    isOpenToGuests: true,
     methods: ["PUT"],
     pattern: /^\/api\/v1\/uploads\/([^/]+)\/parts\/([^/]+)$/,
     serve: putPart,
   },
-  { name: "PostArchive", requires: "read", isOpenToGuests: true, methods: ["POST"], pattern: /^\/api\/v1\/archives$/, serve: postArchive },
+  {
+    name: "PostArchive",
+    requires: "read",
+    isOpenToGuests: true,
+    methods: ["POST"],
+    pattern: /^\/api\/v1\/archives$/,
+    serve: postArchive,
+  },
   {
     name: "GetArchive",
-    requires: "read", isOpenToGuests: true,
+    requires: "read",
+    isOpenToGuests: true,
     methods: ["GET", "HEAD"],
     pattern: /^\/api\/v1\/archives\/([0-9a-f]{32})(?:\/[^/]*)?$/,
     serve: getArchive,
@@ -49,7 +65,8 @@ export const apiRoutes: readonly Route[] = [
   fileRoute("GetContent", "content", getContent),
   {
     name: "GetContentByPath",
-    requires: "read", isOpenToGuests: true,
+    requires: "read",
+    isOpenToGuests: true,
     methods: ["GET", "HEAD"],
     pattern: /^\/api\/v1\/content$/,
     serve: getContentByPath,
@@ -82,7 +99,8 @@ export const apiRoutes: readonly Route[] = [
   },
   {
     name: "GetCapabilities",
-    requires: "read", isOpenToGuests: true,
+    requires: "read",
+    isOpenToGuests: true,
     methods: ["GET"],
     pattern: /^\/api\/v1\/capabilities$/,
     serve: getCapabilities,

@@ -68,7 +68,15 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
   return (
     <AuthCard title={t("Enter the code")} lead={<Lead factor={step.ways.find(({ kind }) => kind === factorKind)} />}>
       <form className={styles["form"]} onSubmit={submit}>
-        <CodeInput field={field} code={code} onChange={setCode} onComplete={enter} isPending={isPending} isInvalid={failure !== undefined} isRecovery={isRecovery} />
+        <CodeInput
+          field={field}
+          code={code}
+          onChange={setCode}
+          onComplete={enter}
+          isPending={isPending}
+          isInvalid={failure !== undefined}
+          isRecovery={isRecovery}
+        />
         {failure !== undefined && <AuthFailure failure={failure} />}
         {isRecovery && (
           <Button type="submit" look="primary" size="large" disabled={isPending}>
@@ -168,7 +176,13 @@ function Lead({ factor }: { readonly factor: CodeWay | undefined }): ReactNode {
 }
 
 /** A row in the list of options below the code field. */
-export function FactorItem({ icon: Icon, children }: { readonly icon: LucideIcon; readonly children: ReactNode }): ReactNode {
+export function FactorItem({
+  icon: Icon,
+  children,
+}: {
+  readonly icon: LucideIcon;
+  readonly children: ReactNode;
+}): ReactNode {
   return (
     <li>
       <Icon size={18} style={{ flex: "none" }} aria-hidden />

@@ -163,7 +163,14 @@ export const entryActions: readonly EntryAction[] = [
     needs: "change",
     run: clipboardAction("cut"),
   },
-  { label: t("Copy"), icon: Copy, shortcut: "Ctrl+C", isListOnly: true, appliesTo: mayCopy, run: clipboardAction("copy") },
+  {
+    label: t("Copy"),
+    icon: Copy,
+    shortcut: "Ctrl+C",
+    isListOnly: true,
+    appliesTo: mayCopy,
+    run: clipboardAction("copy"),
+  },
   {
     label: t("Duplicate"),
     icon: CopyPlus,

@@ -37,7 +37,11 @@ function Profile({ account }: { readonly account: SignedIn }): ReactNode {
         </span>
         <div>
           <h2>{account.name || account.email}</h2>
-          <p>{[account.name && account.email, account.isAdmin && t("Administrator"), account.isGuest && t("Guest")].filter(Boolean).join(" · ")}</p>
+          <p>
+            {[account.name && account.email, account.isAdmin && t("Administrator"), account.isGuest && t("Guest")]
+              .filter(Boolean)
+              .join(" · ")}
+          </p>
         </div>
       </div>
       <form className={styles["form"]} onSubmit={submit}>
@@ -53,11 +57,13 @@ function Profile({ account }: { readonly account: SignedIn }): ReactNode {
         </Button>
       </form>
       <LanguageForm />
-      {!account.isGuest && <p className={styles["more"]}>
-        {tRich("To manage your password, devices and app passwords, go to the <link>Security page</link>.", {
-          link: (text) => <Link to="/security">{text}</Link>,
-        })}
-      </p>}
+      {!account.isGuest && (
+        <p className={styles["more"]}>
+          {tRich("To manage your password, devices and app passwords, go to the <link>Security page</link>.", {
+            link: (text) => <Link to="/security">{text}</Link>,
+          })}
+        </p>
+      )}
     </div>
   );
 }

@@ -63,7 +63,9 @@ async function findOutsiders(entryId: number, grantees: readonly Grantee[]): Pro
 function describeOutcome(grantees: readonly Grantee[], isKeptInOutbox: boolean): string {
   const names = grantees.map((one) => (typeof one === "string" ? one : nameOf(one)));
   const shared = t("Shared with {names}.", { names: formatNames(names.slice(0, namesShownMax), names.length) });
-  return isKeptInOutbox ? `${shared} ${t("No e-mail was sent. Ask an administrator to pass on the invitation.")}` : shared;
+  return isKeptInOutbox
+    ? `${shared} ${t("No e-mail was sent. Ask an administrator to pass on the invitation.")}`
+    : shared;
 }
 
 interface AddFormProps {
@@ -125,7 +127,12 @@ export function AddForm({ entryId, input, popup, onShared }: AddFormProps): Reac
         </div>
       </GranteeField>
       {outsiders !== undefined && (
-        <GuestQuestion entryId={entryId} outsiders={outsiders} role={role} onAnswer={(choice) => answer(choice, outsiders)} />
+        <GuestQuestion
+          entryId={entryId}
+          outsiders={outsiders}
+          role={role}
+          onAnswer={(choice) => answer(choice, outsiders)}
+        />
       )}
       <p role="alert" className={styles["problem"]}>
         {problem}

@@ -22,8 +22,12 @@ function explain({ isOff, canSendEmails }: Outsiders, isManager: boolean): strin
   if (isOff) return t("An administrator has turned off guest access, so you can’t invite people from outside.");
   if (isManager) return t("Guests can view, comment or edit, but they can’t manage. Choose a lower role.");
   return canSendEmails
-    ? t("Guests sign in with a code that is sent to their e-mail address, and see only what is shared with them. Check the spelling before you invite.")
-    : t("This server can’t send e-mail, so guests receive neither the invitation nor their sign-in codes unless an administrator passes them on.");
+    ? t(
+        "Guests sign in with a code that is sent to their e-mail address, and see only what is shared with them. Check the spelling before you invite.",
+      )
+    : t(
+        "This server can’t send e-mail, so guests receive neither the invitation nor their sign-in codes unless an administrator passes them on.",
+      );
 }
 
 /**
@@ -56,10 +60,13 @@ export function GuestQuestion({ entryId, outsiders, role, onAnswer }: GuestQuest
     >
       <p id={`${id}-title`}>
         <b>
-          {t("{count, plural, one {{names} is outside your organisation.} other {{names} are outside your organisation.}}", {
-            count,
-            names: formatNames(outsideEmails, count),
-          })}
+          {t(
+            "{count, plural, one {{names} is outside your organisation.} other {{names} are outside your organisation.}}",
+            {
+              count,
+              names: formatNames(outsideEmails, count),
+            },
+          )}
         </b>
       </p>
       <p id={`${id}-text`}>{explain(outsiders, isManager)}</p>
@@ -71,7 +78,9 @@ export function GuestQuestion({ entryId, outsiders, role, onAnswer }: GuestQuest
         )}
         {!isOff && !isManager && (
           <Button {...(canSendEmails && { look: "primary" })} onClick={() => onAnswer("invite")}>
-            {canSendEmails ? t("{count, plural, one {Invite as guest} other {Invite as guests}}", { count }) : t("Invite anyway")}
+            {canSendEmails
+              ? t("{count, plural, one {Invite as guest} other {Invite as guests}}", { count })
+              : t("Invite anyway")}
           </Button>
         )}
         <Button onClick={() => onAnswer("cancel")}>{t("Cancel")}</Button>

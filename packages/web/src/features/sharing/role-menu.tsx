@@ -30,7 +30,14 @@ interface RoleMenuProps {
 }
 
 /** A button that shows a role and opens a menu for changing it. */
-export function RoleMenu({ label, role, roleMin = noRole, isForGuest = false, onChange, items = [] }: RoleMenuProps): ReactNode {
+export function RoleMenu({
+  label,
+  role,
+  roleMin = noRole,
+  isForGuest = false,
+  onChange,
+  items = [],
+}: RoleMenuProps): ReactNode {
   return (
     <Menu.Root>
       <Menu.Trigger className={styles["roleButton"] ?? ""} aria-label={`${label}: ${formatRole(role)}`}>
@@ -41,25 +48,27 @@ export function RoleMenu({ label, role, roleMin = noRole, isForGuest = false, on
         <Menu.Positioner className={styles["roleMenu"] ?? ""} align="end" sideOffset={4} collisionPadding={8}>
           <Menu.Popup className={overlay["menu"] ?? ""}>
             <Menu.RadioGroup value={role} onValueChange={(chosen: Role) => chosen !== role && onChange(chosen)}>
-              {choices.filter((choice) => !isForGuest || choice.role !== roles.manager).map((choice) => (
-                <Menu.RadioItem
-                  key={choice.role}
-                  className={`${overlay["item"]} ${styles["roleItem"]}`}
-                  value={choice.role}
-                  disabled={!includesRole(choice.role, roleMin)}
-                  closeOnClick
-                >
-                  <span className={styles["words"]}>
-                    {choice.label}
-                    <small>
-                      {includesRole(choice.role, roleMin)
-                        ? choice.hint
-                        : t("A parent folder already grants a higher role")}
-                    </small>
-                  </span>
-                  {choice.role === role && <Check size={16} aria-hidden />}
-                </Menu.RadioItem>
-              ))}
+              {choices
+                .filter((choice) => !isForGuest || choice.role !== roles.manager)
+                .map((choice) => (
+                  <Menu.RadioItem
+                    key={choice.role}
+                    className={`${overlay["item"]} ${styles["roleItem"]}`}
+                    value={choice.role}
+                    disabled={!includesRole(choice.role, roleMin)}
+                    closeOnClick
+                  >
+                    <span className={styles["words"]}>
+                      {choice.label}
+                      <small>
+                        {includesRole(choice.role, roleMin)
+                          ? choice.hint
+                          : t("A parent folder already grants a higher role")}
+                      </small>
+                    </span>
+                    {choice.role === role && <Check size={16} aria-hidden />}
+                  </Menu.RadioItem>
+                ))}
             </Menu.RadioGroup>
             {items.length > 0 && <Menu.Separator className={overlay["separator"] ?? ""} />}
             {items.map((item) => (

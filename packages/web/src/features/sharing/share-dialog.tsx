@@ -69,7 +69,9 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
           </div>
           {mayShare && entry !== undefined && <LinkSection entry={entry} />}
           {!mayShare && access?.hasCarriedLinks === true && <CarriedLinks entryId={entryId} popup={popup} />}
-          {access !== undefined && !isGuest() && <Ownership entryId={entryId} isInFolder={(entry?.parentId ?? 0) !== 0} />}
+          {access !== undefined && !isGuest() && (
+            <Ownership entryId={entryId} isInFolder={(entry?.parentId ?? 0) !== 0} />
+          )}
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>

@@ -1,5 +1,10 @@
 import { granteesAtOnceMax, hourMs, normaliseEmail, ok, phrase } from "@holdfast/base";
-import { decideShareWithOthers, granteeNameLengthMax, guestsAreOff, type Sharing } from "../../files/changes/sharing.ts";
+import {
+  decideShareWithOthers,
+  granteeNameLengthMax,
+  guestsAreOff,
+  type Sharing,
+} from "../../files/changes/sharing.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import { createDraft, type Draft } from "../../kernel/draft.ts";

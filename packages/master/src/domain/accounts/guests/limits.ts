@@ -20,7 +20,6 @@ const noSharing = (email: string) =>
   phrase("{email} is a guest, and guests can't share or manage files. Choose a lower role.", { email });
 
 function limitOf(event: DomainEvent): Limit | undefined {
-  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- Other events give an account nothing.
   switch (event.kind) {
     case "userReplaced":
     case "userPasswordChanged":

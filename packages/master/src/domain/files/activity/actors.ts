@@ -50,7 +50,5 @@ function subjectOf(tables: TableReader, { actorId, sender }: Actor): Phrase {
   if (actorId === visitorActorId)
     return sender === "" ? phrase("Somebody") : phrase("{name} (visitor)", { name: sender });
   const profile = profileOf(tables, actorId);
-  return profile === undefined
-    ? phrase("A deleted account")
-    : shownName(profile);
+  return profile === undefined ? phrase("A deleted account") : shownName(profile);
 }

@@ -102,7 +102,8 @@ export function decideSetShares(tables: TableReader, request: ShareRequest, shar
     const present = tables.get(shareTable, [entryId, granteeId]);
     if (changedIds.has(granteeId) || (present?.role === role && !needsConfirmation(tables, found, present))) continue;
     changedIds.add(granteeId);
-    if (present === undefined && isLockedOutGuest(tables, granteeId)) return guestsAreOff(profileName(tables, granteeId));
+    if (present === undefined && isLockedOutGuest(tables, granteeId))
+      return guestsAreOff(profileName(tables, granteeId));
     const tooMany = present === undefined ? checkNewShare(tables, found, granteeId, ++shareCount) : undefined;
     if (tooMany !== undefined) return tooMany;
     const alias = present === undefined ? aliasFor(tables, granteeId, entryId, entry) : "";

@@ -111,7 +111,8 @@ export function* findGrantees(tables: TableReader, text: string, { account }: As
   const wanted = fold(text.trim().slice(0, granteeNameLengthMax));
   const namedId = accountByEmail(tables, text.trim().slice(0, granteeNameLengthMax))?.userId;
   const grantees = [];
-  const ids = wanted === "" || isGuestId(tables, account.userId) ? [] : [...idsIn(tables, groupsSet), ...idsIn(tables, usersSet)];
+  const ids =
+    wanted === "" || isGuestId(tables, account.userId) ? [] : [...idsIn(tables, groupsSet), ...idsIn(tables, usersSet)];
   for (const [position, id] of ids.entries()) {
     if (position > 0 && position % sliceRows === 0) yield;
     const profile = id === account.userId ? undefined : profileOf(tables, id);

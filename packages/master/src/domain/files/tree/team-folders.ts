@@ -1,6 +1,7 @@
 /** Decides who is shown the virtual folder "Team folders", and which entries belong in it (ADR 104). */
 import { teamFoldersName, type AccountPrincipal } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { isGuestId } from "../../kernel/guests.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
@@ -22,7 +23,9 @@ export const deletedTeamFolderTable = defineTable({
 });
 
 /** Whether an account has the folder "Team folders". Otherwise its team folders are listed in "Shared with me". */
-export function hasTeamFolders(tables: TableReader, { seesTeamFolders, folderId }: AccountPrincipal): boolean {
+export function hasTeamFolders(tables: TableReader, { userId, seesTeamFolders, folderId }: AccountPrincipal): boolean {
+  // Guests find everything in "Shared with me", including team folders.
+  if (isGuestId(tables, userId)) return false;
   return seesTeamFolders === true && folderId === 0 && hasLevel(tables, featureLevels.isolation);
 }
 

@@ -1,7 +1,23 @@
 import { formatBytes } from "@holdfast/base";
 import type { Capacity } from "@holdfast/proto/machines/v1/machines";
 import { Link } from "@tanstack/react-router";
-import { Activity, ChartNoAxesGantt, Contact, DatabaseBackup, Folder, Folders, Group, Layers, Link2, LockKeyhole, Network, Plus, Server, Settings2, Users } from "lucide-react";
+import {
+  Activity,
+  ChartNoAxesGantt,
+  Contact,
+  DatabaseBackup,
+  Folder,
+  Folders,
+  Group,
+  Layers,
+  Link2,
+  LockKeyhole,
+  Network,
+  Plus,
+  Server,
+  Settings2,
+  Users,
+} from "lucide-react";
 import type { ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
 import sidebar from "../../../ui/sidebar.module.css";

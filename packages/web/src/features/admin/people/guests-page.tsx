@@ -78,7 +78,8 @@ function Status({ list: { isOff, canSendEmails } }: { readonly list: ListGuestsR
       {!isOff && !canSendEmails && (
         <>
           No mail server is configured, so invitations and sign-in codes wait in the outbox on the{" "}
-          <Link to="/admin/people">People page</Link>. Add a mail server in <Link to="/admin/settings">Settings</Link>.{" "}
+          <Link to="/admin/people">People page</Link>. Add a mail server in <Link to="/admin/settings">Settings</Link>
+          .{" "}
         </>
       )}
       <HelpLink page="administration/manage-guests">Learn more about guests</HelpLink>.
@@ -110,7 +111,13 @@ function SearchField({ text, onChange, foundCount }: SearchFieldProps): ReactNod
   );
 }
 
-function PolicyDialog({ list, onClose }: { readonly list: ListGuestsResponse; readonly onClose: () => void }): ReactNode {
+function PolicyDialog({
+  list,
+  onClose,
+}: {
+  readonly list: ListGuestsResponse;
+  readonly onClose: () => void;
+}): ReactNode {
   const isOff = !list.isOff;
   const save = async () => {
     await guestAdmin.setGuestPolicy({ requestId: randomHex(), isOff });
@@ -120,7 +127,16 @@ function PolicyDialog({ list, onClose }: { readonly list: ListGuestsResponse; re
     ? "All guests lose access immediately, and users can’t invite new ones. Their shares are kept, so you can turn guest access on again."
     : "Existing guests regain access to everything that is shared with them, and users can invite new guests.";
   const verb = isOff ? "Turn off" : "Turn on";
-  return <FormDialog title={`${verb} guest access?`} text={text} verb={verb} isDangerous={isOff} save={save} onClose={onClose} />;
+  return (
+    <FormDialog
+      title={`${verb} guest access?`}
+      text={text}
+      verb={verb}
+      isDangerous={isOff}
+      save={save}
+      onClose={onClose}
+    />
+  );
 }
 
 function RemoveDialog({ guest, onClose }: { readonly guest: Guest; readonly onClose: () => void }): ReactNode {

@@ -34,7 +34,8 @@ export function PeopleDialogs(): ReactNode {
 function InviteDialog({ guest: chosenGuest }: { readonly guest: Invitee | undefined }): ReactNode {
   const [guest, setGuest] = useState(chosenGuest);
   const save = async (settings: PersonSettings) => {
-    const found = guest === undefined ? findByEmail((await guestAdmin.listGuests({})).guests, settings.email) : undefined;
+    const found =
+      guest === undefined ? findByEmail((await guestAdmin.listGuests({})).guests, settings.email) : undefined;
     if (found !== undefined) return setGuest(found);
     return invite(settings, guest !== undefined);
   };
@@ -108,25 +109,32 @@ function LimitFields({ person }: { readonly person: Person }): ReactNode {
   ));
 }
 
-function QuotaField({ quotaBytes, problem }: { readonly quotaBytes: number; readonly problem: string | undefined }): ReactNode {
- const hintId = useId();
- return (        <label className={styles["field"]}>
-          Storage quota (GB)
-          <input
-            className={styles["input"]}
-            name="quota"
-            inputMode="decimal"
-            placeholder="No limit"
-            defaultValue={quotaToText(quotaBytes)}
-            autoComplete="off"
-            aria-invalid={problem !== undefined}
-            aria-describedby={hintId}
-          />
-          <span id={hintId} className={problem === undefined ? styles["muted"] : styles["problem"]} role="status">
-            {problem ?? "Includes files, older versions and the trash."}
-          </span>
-        </label>
-);
+function QuotaField({
+  quotaBytes,
+  problem,
+}: {
+  readonly quotaBytes: number;
+  readonly problem: string | undefined;
+}): ReactNode {
+  const hintId = useId();
+  return (
+    <label className={styles["field"]}>
+      Storage quota (GB)
+      <input
+        className={styles["input"]}
+        name="quota"
+        inputMode="decimal"
+        placeholder="No limit"
+        defaultValue={quotaToText(quotaBytes)}
+        autoComplete="off"
+        aria-invalid={problem !== undefined}
+        aria-describedby={hintId}
+      />
+      <span id={hintId} className={problem === undefined ? styles["muted"] : styles["problem"]} role="status">
+        {problem ?? "Includes files, older versions and the trash."}
+      </span>
+    </label>
+  );
 }
 
 function PersonForm({ title, text, verb, person, invitee, onSave }: PersonFormProps): ReactNode {
@@ -168,7 +176,16 @@ function PersonForm({ title, text, verb, person, invitee, onSave }: PersonFormPr
         {person === undefined && (
           <label className={styles["field"]}>
             E-mail
-            <input ref={first} className={styles["input"]} name="email" {...emailInput} defaultValue={invitee?.email} readOnly={invitee !== undefined} autoComplete="off" required />
+            <input
+              ref={first}
+              className={styles["input"]}
+              name="email"
+              {...emailInput}
+              defaultValue={invitee?.email}
+              readOnly={invitee !== undefined}
+              autoComplete="off"
+              required
+            />
           </label>
         )}
         <label className={styles["field"]}>

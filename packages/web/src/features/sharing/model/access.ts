@@ -62,7 +62,9 @@ export function describeProfile({ kind, name, email, memberCount, isDisabled, is
   if (kind === ProfileKind.GROUP)
     return t("Group · {count, plural, one {# member} other {# members}}", { count: memberCount });
   if (kind === ProfileKind.TEAM) return t("Team folder");
-  return [isGuest === true && t("Outside your organisation"), name !== "" && email, isDisabled && t("Account disabled")].filter(Boolean).join(" · ");
+  return [isGuest === true && t("Outside your organisation"), name !== "" && email, isDisabled && t("Account disabled")]
+    .filter(Boolean)
+    .join(" · ");
 }
 
 /** Extracts the distinct e-mail addresses from a text, such as a list of recipients, in lower case. */
