@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { measureAppPasswords } from "./accounts/app-passwords.ts";
@@ -8,6 +9,7 @@ import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
 import { measureSearchInside } from "./files/search-inside.ts";
+import { measureSearchQuality } from "./search-quality/search-quality.ts";
 import { measureSecondSync } from "./files/second-sync.ts";
 import { measureSharing } from "./files/sharing.ts";
 import { measureSignIns } from "./accounts/sign-ins.ts";
@@ -57,6 +59,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
     }),
   search: ({ entries }) => withCluster((cluster) => measureSearch(cluster, entries)),
   "search-inside": () => measureSearchInside(numberOf(values.documents, "documents")),
+  "search-quality": ({ folder }) => measureSearchQuality(folder ?? path.join(tmpdir(), "holdfast-search-quality")),
   sharing: ({ shares }) => withCluster((cluster) => measureSharing(cluster, shares)),
   "second-sync": () => withCluster((cluster) => measureSecondSync(cluster, numberOf(values.synced, "synced"))),
   webdav: () =>
@@ -136,7 +139,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "webdav", "offsite" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "search-quality", "webdav", "offsite" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --minio PATH, --garage PATH, --weed PATH
@@ -162,6 +165,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
   --files N           files of each kind of "small-files" (3000)
   --entries N         entries of "search" (1000000)
   --documents N       documents of "search-inside" (100000)
+  --folder PATH       keeps the Debian packages that "search-quality" downloads with apt-get
   --shares N          shares and people of "sharing", whose large folder has a hundred times as many entries (1000)
   --synced N          files of "second-sync" (100000), which needs nextcloudcmd
   --tree N            files of the tree of "real-input" (10000)
@@ -280,7 +284,7 @@ const options: BenchOptions = {
  * These benchmarks run only when requested by name, because they need minutes of time, gigabytes of space or other
  * programs.
  */
-const rare = ["noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "webdav", "offsite", "second-sync"];
+const rare = ["noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "search-quality", "webdav", "offsite", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {
