@@ -93,6 +93,9 @@ catalogs:
     '@opentelemetry/sdk-trace':
       specifier: 3.1.2
       version: 3.1.2
+    '@orama/stemmers':
+      specifier: 3.1.18
+      version: 3.1.18
     '@silurus/ooxml':
       specifier: 0.90.2
       version: 0.90.2
@@ -521,6 +524,9 @@ importers:
       '@holdfast/trust':
         specifier: workspace:*
         version: link:../trust
+      '@orama/stemmers':
+        specifier: 'catalog:'
+        version: 3.1.18
       '@simplewebauthn/server':
         specifier: 'catalog:'
         version: 14.0.3
@@ -1854,6 +1860,10 @@ packages:
   '@opentelemetry/semantic-conventions@1.45.0':
     resolution: {integrity: sha512-aOP45mbcOKbQVvFWfQmgoOPT8R2iwbbbgl83k4CujGV9BrJhFr3qG55MFpwFs4YLabpuW3HhzUY9eQxPlDqaZw==}
     engines: {node: '>=14'}
+
+  '@orama/stemmers@3.1.18':
+    resolution: {integrity: sha512-xXs5fpiUvBs4jJZtnayJmUSomdxxiwwwvTbAzPHSyI6geLM7bxXHgpVlYz4JeMBycHX8bHF7j9m7F35BxhuZ8g==}
+    engines: {node: '>= 20.0.0'}
 
   '@oxc-parser/binding-linux-arm64-gnu@0.156.0':
     resolution: {integrity: sha512-mrQs5OdRiqKskRuWEORPKT6YGIFhrpVvCvL9hqVaIh60EzgR4qjPvSsV6hWZcOfyWHBTbdEvfnDJPh/eQlxPRQ==}
@@ -5229,6 +5239,8 @@ snapshots:
       '@opentelemetry/semantic-conventions': 1.45.0
 
   '@opentelemetry/semantic-conventions@1.45.0': {}
+
+  '@orama/stemmers@3.1.18': {}
 
   '@oxc-parser/binding-linux-arm64-gnu@0.156.0':
     optional: true

@@ -9,6 +9,7 @@ import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
 import { measureSearchInside } from "./files/search-inside.ts";
+import { measureSearchLatency } from "./search-quality/search-latency.ts";
 import { measureSearchQuality } from "./search-quality/search-quality.ts";
 import { measureSecondSync } from "./files/second-sync.ts";
 import { measureSharing } from "./files/sharing.ts";
@@ -25,6 +26,8 @@ import { separateProcesses, startLocalCluster } from "@holdfast/tests-conformanc
 import { measureTracing } from "./versus/tracing.ts";
 import { measureVersus, type VersusOptions } from "./versus/versus.ts";
 import { measureWebDav } from "./webdav/webdav.ts";
+
+const searchFolder = path.join(tmpdir(), "holdfast-search-bench");
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
@@ -59,7 +62,9 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
     }),
   search: ({ entries }) => withCluster((cluster) => measureSearch(cluster, entries)),
   "search-inside": () => measureSearchInside(numberOf(values.documents, "documents")),
-  "search-quality": ({ folder }) => measureSearchQuality(folder ?? path.join(tmpdir(), "holdfast-search-quality")),
+  "search-quality": ({ folder = searchFolder }) => measureSearchQuality(folder),
+  "search-latency": ({ folder = searchFolder }) =>
+    measureSearchLatency(folder, numberOf(values.documents, "documents")),
   sharing: ({ shares }) => withCluster((cluster) => measureSharing(cluster, shares)),
   "second-sync": () => withCluster((cluster) => measureSecondSync(cluster, numberOf(values.synced, "synced"))),
   webdav: () =>
@@ -139,7 +144,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "search-quality", "webdav", "offsite" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "search-quality", "search-latency", "webdav", "offsite" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --minio PATH, --garage PATH, --weed PATH
@@ -164,8 +169,9 @@ Benchmarks: ${Object.keys(benches).join(", ")}
   --gib N             size of the file of "transfer", and of the uploads of "encryption", which needs root and also takes --runs (1)
   --files N           files of each kind of "small-files" (3000)
   --entries N         entries of "search" (1000000)
-  --documents N       documents of "search-inside" (100000)
-  --folder PATH       keeps the Debian packages that "search-quality" downloads with apt-get
+  --documents N       documents of "search-inside" and "search-latency" (100000)
+  --folder PATH       keeps the Debian packages that "search-quality" and "search-latency" download with apt-get,
+                      and the filled cluster of "search-latency", which later runs reuse
   --shares N          shares and people of "sharing", whose large folder has a hundred times as many entries (1000)
   --synced N          files of "second-sync" (100000), which needs nextcloudcmd
   --tree N            files of the tree of "real-input" (10000)
@@ -284,7 +290,18 @@ const options: BenchOptions = {
  * These benchmarks run only when requested by name, because they need minutes of time, gigabytes of space or other
  * programs.
  */
-const rare = ["noisy-neighbour", "scale", "tracing", "encryption", "search-inside", "search-quality", "webdav", "offsite", "second-sync"];
+const rare = [
+  "noisy-neighbour",
+  "scale",
+  "tracing",
+  "encryption",
+  "search-inside",
+  "search-quality",
+  "search-latency",
+  "webdav",
+  "offsite",
+  "second-sync",
+];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {

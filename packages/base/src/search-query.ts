@@ -26,14 +26,19 @@ export function searchForm(text: string): string {
     .replace(/[\s_\p{Pd}]+/gu, " ");
 }
 
+type NameTest = (name: string, spacedName: () => string) => boolean;
+
 /** A parsed search. All of its strings have been converted by `searchForm`. */
 export interface SearchQuery {
   /** The substrings that a name must contain, longest first. The list is empty if nothing was typed. */
   readonly words: readonly string[];
   /** For each word that may contain a typo, the two halves of that word. One typo leaves at least one half intact. */
   readonly halves: readonly (readonly string[])[];
-  /** Whether a name that contains all `words` also matches the terms with wildcards or possible typos. */
-  fits(name: string): boolean;
+  /**
+   * Whether a name that contains all `words` also matches the terms with wildcards or possible typos. `spacedName`
+   * returns the name with a space between its `nameParts`.
+   */
+  fits(name: string, spacedName?: () => string): boolean;
 }
 
 /** Matches a word, or a quoted phrase whose closing quote may not have been typed yet. */
@@ -41,9 +46,32 @@ const termPattern = /["“”„«»]([^"“”„«»]*)["“”„«»]?|\S+/g
 
 const letter = String.raw`[\p{L}\p{N}]`;
 
-/** Splits a search into its words and phrases as they were typed, without the quotes. */
-export function searchTerms(text: string): readonly string[] {
-  return [...text.matchAll(termPattern)].map(([word, phrase]) => phrase ?? word);
+/** A search with more terms than this finds only exact matches, which limits its cost. */
+export const looseTermsMax = 12;
+
+/** A word or a phrase of a search as it was typed, without the quotes. */
+export interface TypedTerm {
+  readonly text: string;
+  readonly isQuoted: boolean;
+  /** The term's position in the search text. */
+  readonly start: number;
+}
+
+/** Splits a search into its words and phrases. */
+export function typedTerms(text: string): readonly TypedTerm[] {
+  return [...text.matchAll(termPattern)].map(({ 0: word, 1: phrase, index: start }) => ({
+    text: phrase ?? word,
+    isQuoted: phrase !== undefined,
+    start,
+  }));
+}
+
+/** Matches the places where words are joined without a separator: at a capital letter, and before and after digits. */
+const joinPattern = /(?<=\p{Ll})(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll}{2})|(?<=\p{L})(?=\p{N})|(?<=\p{N})(?=\p{L})/u;
+
+/** Splits a joined name, so that `FreshFlower2.jpg` becomes `Fresh`, `Flower` and `2.jpg`. */
+export function nameParts(name: string): readonly string[] {
+  return name.split(joinPattern);
 }
 
 /**
@@ -51,17 +79,20 @@ export function searchTerms(text: string): readonly string[] {
  * and no wildcards may contain one typo.
  */
 export function parseSearch(text: string, { allowsTypos = false } = {}): SearchQuery {
-  const terms = searchTerms(text)
-    .map(searchForm)
+  const terms = typedTerms(text)
+    .map((term) => searchForm(term.text))
     .filter((term) => term !== "");
   const fuzzyTerms = terms.filter((term) => allowsTypos && /^[^*?]{4,32}$/u.test(term));
   // A term that may contain a typo adds "", which every name contains, so that `words` is not empty.
   const words = new Set(terms.flatMap((term) => (fuzzyTerms.includes(term) ? "" : term.split(/[*?]/))));
-  const patterns = [...terms.filter((term) => /[*?]/.test(term)).map(wildcardTest), ...fuzzyTerms.map(typoTest)];
+  const patterns: NameTest[] = [
+    ...terms.filter((term) => /[*?]/.test(term)).map(wildcardTest),
+    ...fuzzyTerms.map(typoTest),
+  ];
   return {
     words: [...words].sort((left, right) => right.length - left.length),
     halves: fuzzyTerms.map(halvesOf),
-    fits: (name) => patterns.every((fits) => fits(name)),
+    fits: (name, spacedName = () => name) => patterns.every((fits) => fits(name, spacedName)),
   };
 }
 
@@ -76,19 +107,22 @@ function halvesOf(term: string): readonly string[] {
 }
 
 /**
- * Returns a function that tests whether any word in a name begins with the term. One character may be wrong, extra,
+ * Returns a function that tests whether any word or part of a name begins with the term. One character may be wrong, extra,
  * missing or swapped with the next.
  */
-function typoTest(term: string): (name: string) => boolean {
+function typoTest(term: string): NameTest {
   const symbols = Array.from(term, escaped);
   const variants = symbols.flatMap((symbol, at) => [
     symbols.with(at, ".?"),
     symbols.with(at, `.${symbol}`),
     symbols.toSpliced(at, 2, symbols[at + 1] ?? "", symbol),
   ]);
-  const pattern = new RegExp(`(?<!${letter})(?:${variants.map((variant) => variant.join("")).join("|")})`, "u");
+  const source = variants.map((variant) => variant.join("")).join("|");
+  const [anywhere, atWord] = [new RegExp(source, "u"), new RegExp(`(?<!${letter})(?:${source})`, "u")];
   const halves = halvesOf(term);
-  return (name) => halves.some((half) => name.includes(half)) && (name.includes(term) || pattern.test(name));
+  return (name, spacedName) =>
+    halves.some((half) => name.includes(half)) &&
+    (name.includes(term) || (anywhere.test(name) && (atWord.test(name) || atWord.test(spacedName()))));
 }
 
 function escaped(text: string): string {

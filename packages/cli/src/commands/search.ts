@@ -62,13 +62,13 @@ export const search = defineCommand({
   name: "search",
   summary: "find files and folders by name, content, type, date or size",
   details:
-    "Items with matching names are listed first, followed by files that contain all the words, with an excerpt. The trash is not searched. * matches any text, ? matches one character, and double quotes match an exact phrase. Put wildcards and phrases in single quotes so that the shell does not interpret them.",
+    "Items with matching names are listed first, followed by files with matching contents, with an excerpt. Words also match folder names, plurals and the beginnings of words. The trash is not searched. * matches any text, ? matches one character, and double quotes match an exact word or phrase. Put wildcards and phrases in single quotes so that the shell does not interpret them.",
   arguments: {
     text: {
       value: anyText(),
       isRepeated: true,
       isOptional: true,
-      help: "words that the name or content must contain, in any order; optional if you use a filter",
+      help: "words that the name, path or content must contain, in any order; optional if you use a filter",
     },
   },
   options: {

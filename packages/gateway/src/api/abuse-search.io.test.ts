@@ -29,7 +29,8 @@ afterAll(() => edge.stop());
 
 async function answersFor(caller: Caller): Promise<string[]> {
   const answers: string[] = [];
-  for (const text of ["merger", "merger layoffs", "canary", "can*", '"merger canary"'])
+  const loose = ["merg", "mergers layoff", "*layoffs", "canaries", "private merger", "waits merger", "shared merger"];
+  for (const text of ["merger", "merger layoffs", "canary", "can*", '"merger canary"', ...loose])
     for (const page of [{}, { limit: 1 }, { limit: 2 }, { limit: 2, order: { by: SortKey.SIZE } }])
       answers.push(toJsonString(SearchResponseSchema, await edge.api(caller).search({ text, ...page })));
   return answers;
@@ -46,7 +47,7 @@ test("private files do not affect the search results of a collaborator, a strang
     null,
   ]);
   // These files rank above the shared files, and there are more of them than the first permission query checks.
-  const secret = `${"merger ".repeat(30)}canary`;
+  const secret = `${"merger ".repeat(30)}canary mergers layoff masslayoffs`;
   await Promise.all(Array.from({ length: 410 }, (_, number) => edge.write(`${number}.txt`, secret, privateId)));
   await edge.names("canary");
   edge.heldNames.add("waits.txt").add("waits.png");

@@ -7,11 +7,17 @@ import { create } from "@bufbuild/protobuf";
 import { compareBytes, isHoldfastError, must } from "@holdfast/base";
 import { IndexState, type SearchRequest } from "@holdfast/proto/drive/v1/drive";
 import { ExcerptPartSchema, type FoundEntry } from "@holdfast/proto/master/v1/entries";
-import type { JudgeHitsRequest, SearchResponse } from "@holdfast/proto/master/v1/search";
+import {
+  LooseSearchSchema,
+  type JudgeHitsRequest,
+  type LooseSearch,
+  type SearchResponse,
+} from "@holdfast/proto/master/v1/search";
 import { clientOf } from "../fs/caller.ts";
 import type { Requester } from "../fs/requester.ts";
-import { parseTextQuery, type TextQuery } from "./core/query.ts";
-import { scoreMax, type Hit, type Rank } from "./core/ranking.ts";
+import type { TextQuery } from "./core/query.ts";
+import { bestFirst, incompleteTier, startOfTier, type Hit, type NamedTerm, type Rank } from "./core/ranking.ts";
+import { looseness } from "./core/terms.ts";
 import { hitBatches } from "./hit-batches.ts";
 import type { Indexer } from "./indexer.ts";
 import type { Step, Version } from "./search-index.ts";
@@ -25,7 +31,9 @@ const firstHitCursor = 2n ** 63n;
 const afterLastNameCursor = 1n;
 const idBits = 53n;
 const defaultLimit = 50;
-const beforeAll: Rank = { score: scoreMax + 1, entryId: 0 };
+const beforeAll = startOfTier(looseness.exact);
+/** The hits are fetched in stages, given by their last tiers, so that a page of exact hits costs no loose search. */
+const stages = [looseness.exact, looseness.part, incompleteTier];
 
 /** One caller's search. */
 interface Search {
@@ -33,6 +41,9 @@ interface Search {
   readonly requester: Requester;
   readonly request: SearchRequest;
   readonly query: TextQuery;
+  readonly loose: LooseSearch;
+  /** The scores of the hits that the masters have accepted so far, by entry id. */
+  readonly scores: Map<bigint, number>;
   /** The caller and every owner who shares something with the caller. */
   readonly ownerIds: ReadonlySet<number>;
 }
@@ -44,23 +55,33 @@ export async function searchFiles(
   request: SearchRequest,
 ): Promise<SearchResponse & { readonly indexState: IndexState }> {
   const isForFolders = request.filter?.kinds.join() === "folder";
-  const query = request.isNamesOnly || request.allowsTypos || isForFolders ? undefined : parseTextQuery(request.text);
+  const query = request.allowsTypos ? undefined : (await import("./core/query.ts")).parseTextQuery(request.text);
+  const isForTexts = query !== undefined && !request.isNamesOnly && !isForFolders;
+  const loose = create(LooseSearchSchema, { terms: [...(query?.variants ?? [])] });
   // Once the last page of name matches has been returned, this query finds nothing and only lets the masters validate
   // the request.
-  const byName = () =>
-    requester.query("search", request.cursor < firstHitCursor ? request : { ...request, cursor: afterLastNameCursor });
-  if (query === undefined) return { ...(await byName()), indexState: IndexState.UNSPECIFIED };
-  if (indexer === undefined) return { ...(await byName()), indexState: IndexState.OFF };
-  const names = await byName();
+  const cursor = request.cursor < firstHitCursor ? request.cursor : afterLastNameCursor;
+  const names = await requester.query("search", { ...request, cursor, loose });
+  if (!isForTexts) return { ...names, indexState: IndexState.UNSPECIFIED };
+  if (indexer === undefined) return { ...names, indexState: IndexState.OFF };
   try {
     const { shares } = await requester.query("listHeldShares", {});
     const ownerIds = new Set([requester.caller.userId, ...shares.map(({ ownerId }) => ownerId)].map(Number));
-    const search = { indexer, requester, request, query, ownerIds };
+    const search = {
+      indexer,
+      requester,
+      request,
+      query,
+      loose,
+
+      scores: new Map(),
+      ownerIds,
+    };
     // Read the index's state before its hits. If a file is indexed between the two reads, it is then either reported as
     // waiting or included in the hits.
     const indexState = await stateOf(search);
     const page = await (request.order === undefined ? rankedPage(search, names) : sortedPage(search, names));
-    return { ...page, entries: await withExcerpts(search, page.entries, names), indexState };
+    return { ...page, entries: await withExcerpts(search, page.entries), indexState };
   } catch (error) {
     // The index has failed and is being rebuilt. Files can still be found by name.
     if (!isHoldfastError(error, "unavailable")) throw error;
@@ -94,30 +115,66 @@ function judge({ requester, request, query }: Search, files: readonly Version[],
   });
 }
 
+/** Asks the masters which hits are results, leaving out those that the name search has already found. */
+async function judgeHits(search: Search, hits: readonly Hit[], page: Partial<JudgeHitsRequest>) {
+  const { request, loose, scores } = search;
+  const missingTerms = hits.map((hit) => hit.missingTerms ?? 0);
+  const judged = await judge(search, hits, { ...page, exceptText: request.text, loose, missingTerms });
+  const acceptedIds = new Set(judged.entries.map(({ entry }) => Number(entry?.entryId)));
+  for (const { entryId, score } of hits) if (acceptedIds.has(entryId)) scores.set(BigInt(entryId), score);
+  return judged;
+}
+
 /** Yields all hits after the given rank in batches, best first. */
-function hitsAfter({ indexer: { index }, ownerIds, query, requester }: Search, rank: Rank): AsyncGenerator<Hit[]> {
-  const ask = async (ownerId: number, after: Rank, limit: number) =>
-    index.ownerIds().has(ownerId)
-      ? index.ask(clientOf(requester.caller), ownerId, "hits", { phrases: query.phrases, after, limit })
-      : [];
-  return hitBatches(ask, { ownerIds, after: rank, signal: requester.scope.signal });
+async function* hitsAfter(search: Search, rank: Rank): AsyncGenerator<Hit[]> {
+  const { indexer, ownerIds, query, requester } = search;
+  let start = rank;
+  for (const tierMax of stages) {
+    const namedTerms = tierMax === incompleteTier ? await namedTermsOf(search) : [];
+    if (tierMax === incompleteTier && namedTerms.length === 0) return;
+    const request = { terms: query.terms, tierMax, namedTerms };
+    const ask = async (ownerId: number, after: Rank, limit: number) =>
+      indexer.index.ownerIds().has(ownerId)
+        ? indexer.index.ask(clientOf(requester.caller), ownerId, "hits", { ...request, after, limit })
+        : [];
+    const end = startOfTier(tierMax + 1);
+    if (bestFirst(start, end) >= 0) continue;
+    yield* hitBatches(ask, { ownerIds, after: start, signal: requester.scope.signal });
+    start = end;
+  }
+}
+
+/** Asks the masters which terms of the search the names and paths of the caller's files can supply. */
+async function namedTermsOf({ requester, request, query, loose }: Search): Promise<NamedTerm[]> {
+  if (query.terms.length === 1 || loose.terms.length === 0) return [];
+  const { namedTerms } = await requester.query("search", {
+    text: request.text,
+    filter: request.filter,
+    cursor: afterLastNameCursor,
+    loose: { ...loose, wantsNamedTerms: true },
+  });
+  return namedTerms.map(({ position, entryIds, isFrequent }) => ({
+    position,
+    entryIds: isFrequent ? undefined : entryIds.map(Number),
+  }));
 }
 
 /** Returns a page in order of relevance, with all name matches before the text hits. */
 async function rankedPage(search: Search, names: SearchResponse): Promise<SearchResponse> {
-  const { text: exceptText, cursor } = search.request;
+  const { cursor } = search.request;
   if (names.cursor !== 0n) return names;
   const limit = limitOf(search.request);
   const page = { ...names, entries: [...names.entries] };
   let last = cursor < firstHitCursor ? beforeAll : rankOf(cursor);
   for await (const hits of hitsAfter(search, last)) {
     // Requesting one extra hit shows whether another page follows.
-    const judged = await judge(search, hits, { exceptText, limit: limit + 1 - page.entries.length });
-    const ranks = new Map(hits.map((hit) => [BigInt(hit.entryId), hit]));
+    const judged = await judgeHits(search, hits, { limit: limit + 1 - page.entries.length });
     for (const found of judged.entries) {
       if (page.entries.length === limit) return { ...page, cursor: cursorOf(last) };
       page.entries.push(found);
-      last = must(ranks.get(found.entry?.entryId ?? 0n), "the masters answer with some of the hits");
+      const entryId = found.entry?.entryId ?? 0n;
+      const score = must(search.scores.get(entryId), "the masters answer with some of the hits");
+      last = { entryId: Number(entryId), score };
     }
   }
   return page;
@@ -128,14 +185,14 @@ async function rankedPage(search: Search, names: SearchResponse): Promise<Search
  * function merges the sorted batches.
  */
 async function sortedPage(search: Search, names: SearchResponse): Promise<SearchResponse> {
-  const { text: exceptText, order, orderCursor } = search.request;
+  const { order, orderCursor } = search.request;
   const limit = limitOf(search.request);
   const keyed = ({ entries, sortKeys }: Pick<SearchResponse, "entries" | "sortKeys">) =>
     entries.map((found, position) => ({ found, key: must(sortKeys[position], "each entry has its key") }));
   let rows = keyed(names);
   let totalCount = names.totalCount ?? 0;
   for await (const hits of hitsAfter(search, beforeAll)) {
-    const judged = await judge(search, hits, { exceptText, order, orderCursor, limit: limit + 1 });
+    const judged = await judgeHits(search, hits, { order, orderCursor, limit: limit + 1 });
     rows = [...rows, ...keyed(judged)].sort((one, other) => compareBytes(one.key, other.key)).slice(0, limit + 1);
     totalCount += judged.totalCount ?? 0;
   }
@@ -149,18 +206,17 @@ async function sortedPage(search: Search, names: SearchResponse): Promise<Search
  * the caller.
  */
 async function withExcerpts(
-  { indexer: { index }, query, requester }: Search,
+  { indexer: { index }, query, requester, scores }: Search,
   entries: readonly FoundEntry[],
-  names: SearchResponse,
 ): Promise<FoundEntry[]> {
   const excerpts = new Map<FoundEntry, FoundEntry["excerpt"]>();
   const addFor = async (ownerId: number, own: readonly FoundEntry[]): Promise<void> => {
     const files = own.map((found) => ({
       entryId: Number(found.entry?.entryId),
       versionId: Number(found.entry?.versionId),
-      isHit: !names.entries.includes(found),
+      score: scores.get(found.entry?.entryId ?? 0n),
     }));
-    const parts = await index.ask(clientOf(requester.caller), ownerId, "excerpts", { phrases: query.phrases, files });
+    const parts = await index.ask(clientOf(requester.caller), ownerId, "excerpts", { terms: query.terms, files });
     for (const [position, found] of own.entries())
       excerpts.set(found, parts[position]?.map((part) => create(ExcerptPartSchema, part)) ?? []);
   };

@@ -1,7 +1,7 @@
 import type { ClientId } from "@holdfast/base";
 import type { ExcerptPart } from "./core/excerpt.ts";
-import type { Phrase } from "./core/query.ts";
 import type { Hit, HitsRequest } from "./core/ranking.ts";
+import type { Term } from "./core/terms.ts";
 
 /** A full index accepts files again once it has shrunk below this fraction of the size limit. */
 export const resumeShare = 0.9;
@@ -64,12 +64,12 @@ export interface ScrubPosition {
 export interface IndexQueries {
   hits(request: HitsRequest): Hit[];
   /**
-   * Returns an excerpt for each file. An excerpt is empty unless the given version is indexed and contains all phrases.
-   * Set `isHit` to skip the phrase check for a file that is already known to match.
+   * Returns an excerpt for each file. An excerpt is empty unless the given version is indexed and contains all terms.
+   * Pass the `score` of a file that is a hit, to skip the check for the terms.
    */
   excerpts(request: {
-    readonly phrases: readonly Phrase[];
-    readonly files: readonly (Version & { readonly isHit?: boolean })[];
+    readonly terms: readonly Term[];
+    readonly files: readonly (Version & { readonly score?: number | undefined })[];
   }): ExcerptPart[][];
   /**
    * Lists files in ascending id order. If `step` is given, only the files that are waiting for that step are listed.

@@ -34,7 +34,7 @@ import { readerOf, type ByteView, type TableReader } from "../domain/store/table
 import { incidentsOf } from "../projections/account-history.ts";
 import { listFileVersions } from "../projections/search/file-versions.ts";
 import { judgeHits } from "../projections/search/judge-hits.ts";
-import { searchAccess, type Asker } from "../projections/search/matches.ts";
+import { searchAccess, type Asker } from "../projections/search/search-scope.ts";
 import type { NameIndex } from "../projections/search/name-index.ts";
 import { search } from "../projections/search/search.ts";
 import { principalFromWire } from "../wire/principal.ts";

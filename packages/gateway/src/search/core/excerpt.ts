@@ -1,4 +1,6 @@
-import type { Phrase } from "./query.ts";
+import { continuesNumber, isNumberGroup } from "./numbers.ts";
+import { headLengthMin, type Pattern, type Term } from "./terms.ts";
+import { isCompound } from "./tokens.ts";
 import { passagesOf, wordFrom, type Word } from "./words.ts";
 
 /** See `holdfast.master.v1.ExcerptPart`. */
@@ -8,7 +10,7 @@ export interface ExcerptPart {
 }
 
 interface Match extends Pick<Word, "start" | "end"> {
-  readonly phrase: Phrase;
+  readonly term: Term;
 }
 
 const excerptLength = 200;
@@ -21,31 +23,31 @@ const leadLength = 24;
 const nearLength = excerptLength - leadLength;
 /**
  * After the first match, the search continues for this many characters, in case a later excerpt contains more of the
- * phrases.
+ * terms.
  */
 const laterLengthMax = 30_000;
 
 /**
- * Returns the part of an NFC text that contains the most search phrases. The excerpt is a single line, with "…"
- * wherever text was omitted, and is empty if no phrase occurs. A form feed separates pieces of text that are not
+ * Returns the part of an NFC text that contains the most search terms. The excerpt is a single line, with "…"
+ * wherever text was omitted, and is empty if no term occurs. A form feed separates pieces of text that are not
  * adjacent in the file, so an excerpt never spans a form feed.
  */
-export function excerptOf(text: string, phrases: readonly Phrase[]): ExcerptPart[] {
+export function excerptOf(text: string, terms: readonly Term[]): ExcerptPart[] {
   let best: readonly Match[] = [];
   let triedLengthMax = Infinity;
   /**
    * The matches that could begin an excerpt, but have not been evaluated yet because more matches may follow nearby.
    */
   const open: Match[] = [];
-  for (const { matches, end } of matchesByPassage(text, phrases)) {
+  for (const { matches, end } of matchesByPassage(text, terms)) {
     open.push(...matches);
     while (open[0] !== undefined) {
       const [first] = open;
       const areNearMatchesKnown = Math.min(first.start + nearLength, text.length) <= end;
       if (!areNearMatchesKnown) break;
       const near = nearTo(first, text, open);
-      if (phraseCount(near) > phraseCount(best)) best = near;
-      if (phraseCount(best) === phrases.length) return partsOf(text, best);
+      if (termCount(near) > termCount(best)) best = near;
+      if (termCount(best) === terms.length) return partsOf(text, best);
       triedLengthMax = Math.min(triedLengthMax, end + laterLengthMax);
       open.shift();
     }
@@ -60,44 +62,70 @@ function nearTo(first: Match, text: string, matches: readonly Match[]): Match[] 
   return matches.filter((match) => match === first || match.end <= Math.min(pieceEnd, first.start + nearLength));
 }
 
-function phraseCount(matches: readonly Match[]): number {
-  return new Set(matches.map(({ phrase }) => phrase)).size;
+function termCount(matches: readonly Match[]): number {
+  return new Set(matches.map(({ term }) => term)).size;
 }
 
 /**
  * Yields the matches that begin in each passage, in order. A passage is split into words only if it may contain a
  * match.
  */
-function* matchesByPassage(text: string, phrases: readonly Phrase[]): Generator<{ matches: Match[]; end: number }> {
+function* matchesByPassage(text: string, terms: readonly Term[]): Generator<{ matches: Match[]; end: number }> {
   const forms = new Map<string, string>();
   const wordAt = (offset: number) => wordFrom(text, offset, forms);
+  const patterns = terms.flatMap((term) => term.patterns.map((pattern) => ({ term, pattern })));
   const passages = passagesOf(text);
   for (let next = passages.next().value; next !== undefined;) {
     const { start, end, letters } = next;
     next = passages.next().value;
     const isAhead = (word: string) => letters.includes(word) || next?.letters.includes(word) === true;
-    const possible = phrases.filter(
-      ({ words: [first = "", second = ""] }) => letters.includes(first) && isAhead(second),
+    const possible = patterns.filter(
+      ({
+        pattern: {
+          kind,
+          words: [first = "", second = ""],
+        },
+      }) =>
+        kind === "number"
+          ? letters.includes(first.charAt(0)) && /\d/.test(letters)
+          : letters.includes(first) && isAhead(second),
     );
     const matches: Match[] = [];
     for (let word = possible[0] && wordAt(start); word !== undefined && word.start < end; word = wordAt(word.end))
-      for (const phrase of possible) {
-        const last = lastWordOf(phrase, word, wordAt);
-        if (last !== undefined) matches.push({ phrase, start: word.start, end: last.end });
+      for (const { term, pattern } of possible) {
+        const last =
+          pattern.kind === "number" ? lastGroupOf(text, pattern, word, wordAt) : lastWordOf(pattern, word, wordAt);
+        if (last !== undefined) matches.push({ term, start: word.start, end: last.end });
       }
     yield { matches, end };
   }
 }
 
-/** Returns the last word of the phrase if it occurs in the text starting at `first`, and otherwise undefined. */
-function lastWordOf({ words, isPrefix }: Phrase, first: Word, wordAt: (offset: number) => Word | undefined) {
+type WordAt = (offset: number) => Word | undefined;
+
+/** Returns the group in which the pattern's number ends if that number begins at `first`, and otherwise undefined. */
+function lastGroupOf(text: string, { words: [number = ""] }: Pattern, first: Word, wordAt: WordAt) {
+  if (!number.startsWith(first.form) || !isNumberGroup(first.form)) return undefined;
+  let [last, digits] = [first, first.form];
+  while (digits.length < number.length && number.startsWith(digits)) {
+    const next = wordAt(last.end);
+    if (next === undefined || !continuesNumber(text, last, next)) return undefined;
+    [last, digits] = [next, digits + next.form];
+  }
+  return digits.startsWith(number) ? last : undefined;
+}
+
+/** Returns the last word of the pattern if it occurs in the text starting at `first`, and otherwise undefined. */
+function lastWordOf({ kind, words }: Pattern, first: Word, wordAt: WordAt) {
   let word: Word | undefined = first;
   for (let at = 0; at < words.length - 1; at++) {
     if (word === undefined || word.form !== words[at]) return undefined;
     word = wordAt(word.end);
   }
   const last = words.at(-1) ?? "";
-  return (isPrefix ? word?.form.startsWith(last) : word?.form === last) === true ? word : undefined;
+  const form = word?.form ?? "";
+  if (kind === "ending") return form.slice(headLengthMin).endsWith(last) && isCompound(form) ? word : undefined;
+  return (kind === "prefix" ? form.startsWith(last) : form === last) ? word : undefined;
 }
 
 /** Cuts the text around the matches into highlighted and plain parts, at word boundaries where possible. */

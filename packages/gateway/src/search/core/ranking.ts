@@ -1,125 +1,274 @@
 /**
- * Turns texts into index tokens, and ranks the hits of a query. A file's score depends only on its own text and the
- * query. FTS5's `bm25()` also considers the owner's other files, so the order of hits would leak information about them
- * to a collaborator (ADR 69).
+ * Ranks the hits of a query. A file's score depends only on its own text and the query. FTS5's `bm25()` also considers
+ * the owner's other files, so the order of hits would leak information about them to a collaborator (ADR 69).
  *
- * Besides its words, a text gets a token such as `§3budget` for each word that it repeats. The digit is the word's
- * weight: the logarithm of its count, corrected for the text's length as in BM25. A score is the sum of these digits.
+ * Hits are ranked in tiers: one for each `looseness`, and a last one for texts that lack a term which the file's name or
+ * path may supply. Within a tier, hits are ranked by the sum of their words' weights. A tier is evaluated only if the
+ * earlier tiers have too few hits (ADR 106).
  */
-import type { Phrase } from "./query.ts";
-import { wordsOf } from "./words.ts";
+import { sumOf } from "@holdfast/base";
+import { limitedTo, looseness, type Pattern, type Term } from "./terms.ts";
+import { hasWeight, longTextToken, matchOfAll, matchOfAny, weights, weightToken, weightTokenRange } from "./tokens.ts";
 
-const weights = [1, 2, 3, 4, 5, 6, 7, 8, 9];
-/** How strongly a text's length reduces the weights of its words: the parameter b of BM25. */
-const lengthShare = 0.75;
-/** This constant replaces BM25's mean text length, which would depend on other files. */
-const usualWords = 500;
 /** Only this many words of a query count towards the score. Any additional words must still match. */
 const rankedWordsMax = 6;
-
-/** The highest possible score. */
-export const scoreMax = rankedWordsMax * weights.length;
+const scoresPerTier = rankedWordsMax * weights.length + 1;
+/** The tier of the texts that lack a term. */
+export const incompleteTier = looseness.part + 1;
+/** A word with at most this weight is rare in a long text: it occurs about once in a thousand words, or less. */
+const rareWeightMax = 1;
 
 /** A file that matches according to the index. The masters have not yet checked that the caller may see it. */
 export interface Hit {
   readonly entryId: number;
   readonly versionId: number;
   readonly score: number;
+  /** A bit for the position of each term that the text lacks. The file's name or path must contain these terms. */
+  readonly missingTerms?: number;
 }
 
 /** A position in the sorted list of hits. */
 export type Rank = Pick<Hit, "score" | "entryId">;
+
+type RankedText = Omit<Hit, "versionId">;
 
 /** Compares by descending score, and then puts the newest file first. */
 export function bestFirst(one: Rank, other: Rank): number {
   return other.score - one.score || other.entryId - one.entryId;
 }
 
-/** Converts an NFC text to space-separated tokens for the FTS5 tokenizer `ascii`. */
-export function tokensOf(text: string): string {
-  const words = wordsOf(text);
-  const counts = new Map<string, number>();
-  for (const { form } of words) counts.set(form, (counts.get(form) ?? 0) + 1);
-  const length = 1 - lengthShare + (lengthShare * words.length) / usualWords;
-  const weightOf = (count: number) => Math.min(weights.length, Math.ceil(1.5 * Math.log2(1 + count / length)));
-  const weighted = [...counts].filter(([, count]) => count > 1).map(([form, count]) => `§${weightOf(count)}${form}`);
-  return [...words.map(({ form }) => form), ...weighted].join(" ");
+/** Returns the tier of a score. A hit matches by patterns whose looseness is at most its tier. */
+export function tierOf(score: number): number {
+  return incompleteTier - Math.floor(score / scoresPerTier);
 }
 
-/** Returns the FTS5 query for texts that contain all phrases. Words never contain quotes, so they need no escaping. */
-export function matchOf(phrases: readonly Phrase[]): string {
-  return phrases.map(({ words, isPrefix }) => `"${words.join(" ")}"${isPrefix ? "*" : ""}`).join(" ");
+/** Returns the position that comes before all hits of a tier, and after the hits of earlier tiers. */
+export function startOfTier(tier: number): Rank {
+  return { score: scoreOf(tier, scoresPerTier), entryId: 0 };
+}
+
+function scoreOf(tier: number, weight: number): number {
+  return (incompleteTier - tier) * scoresPerTier + weight;
 }
 
 /** Finds the ids of the texts that match an FTS5 query. */
 export interface Matcher {
-  /** Returns all matching ids in ascending order. */
+  /** Returns all matching ids in ascending order. Repeating a query is cheap. */
   all(match: string): readonly number[];
   /** Returns the highest matching ids below `belowId`, in descending order. */
   last(match: string, belowId: number, limit: number): readonly number[];
+  /** Returns whether any text matches. Repeating a query is cheap. */
+  has(match: string): boolean;
+  /** Returns each occurrence of the weight tokens in a range, as an id followed by a weight. Repeating it is cheap. */
+  weights(firstToken: string, lastToken: string): readonly number[];
 }
 
-/** A request for the best hits that contain all phrases and come after a position in the order of `bestFirst`. */
+/** The files whose name or path matches a term. See `holdfast.master.v1.NamedTerm`. */
+export interface NamedTerm {
+  readonly position: number;
+  /** The ids in ascending order. If they are absent, the term may match any file. */
+  readonly entryIds?: readonly number[] | undefined;
+}
+
+/** A request for the best hits that come after a position in the order of `bestFirst`. */
 export interface HitsRequest {
-  readonly phrases: readonly Phrase[];
+  readonly terms: readonly Term[];
+  /** The last tier to return; by default, all tiers. */
+  readonly tierMax?: number;
+  /** The terms that the text of a hit may lack. It must still contain at least one term. */
+  readonly namedTerms?: readonly NamedTerm[];
   readonly after: Rank;
   readonly limit: number;
 }
 
 /** Returns the requested hits in the order of `bestFirst`. */
-export function bestRanks(matcher: Matcher, request: HitsRequest): Rank[] {
-  const words = request.phrases.flatMap(({ words, isPrefix }) =>
-    words.map((word, at) => ({ words: [word], isPrefix: isPrefix && at === words.length - 1 })),
-  );
-  const [only] = words;
-  if (words.length === 1 && only?.isPrefix === false) return bestOfWord(matcher, only, request);
-  return bestOfAll(matcher, words.slice(0, rankedWordsMax), request);
+export function bestRanks(matcher: Matcher, request: HitsRequest): RankedText[] {
+  const { terms, after, limit } = request;
+  const exact = limitedTo(terms, looseness.exact);
+  const [only, ...others] = exact.flatMap(({ patterns }) => patterns);
+  const isOneWord = only?.kind === "words" && only.words.length === 1 && others.length === 0;
+  const ranks: RankedText[] = isOneWord ? bestOfWord(matcher, only, request) : [];
+  if (ranks.length === limit || (isOneWord && request.tierMax === looseness.exact)) return ranks;
+  const rankedIds = new Set(isOneWord ? matcher.all(matchOfAll(exact)) : []);
+  for (const group of groupsOf(matcher, request, rankedIds)) {
+    for (const rank of group) {
+      rankedIds.add(rank.entryId);
+      if (bestFirst(after, rank) < 0 && ranks.push(rank) === limit) return ranks;
+    }
+  }
+  return ranks;
+}
+
+/** Returns the ids of the texts that contain all terms, with the lowest looseness at which they do. */
+export function loosenessOf(
+  matcher: Matcher,
+  terms: readonly Term[],
+  entryIds: readonly number[],
+): Map<number, number> {
+  const found = new Map<number, number>();
+  const leftIds = new Set(entryIds);
+  for (const level of Object.values(looseness)) {
+    if (leftIds.size === 0) break;
+    for (const entryId of idsWithAll(matcher, termsIn(matcher, terms, level), level))
+      if (leftIds.delete(entryId)) found.set(entryId, level);
+  }
+  return found;
 }
 
 /**
- * Ranks the hits for a single word. The index returns the hits for each score in order, so the cost does not grow with
- * the number of texts.
+ * Returns the terms with their patterns for a tier. Most inflections are in no text, and omitting them makes the
+ * queries cheaper without changing their results.
  */
-function bestOfWord(matcher: Matcher, word: Phrase, { after, limit }: HitsRequest): Rank[] {
+export function termsIn(matcher: Matcher, terms: readonly Term[], tier: number): Term[] {
+  const isUseful = (pattern: Pattern) =>
+    pattern.looseness !== looseness.otherForm || matcher.has(matchOfAny([pattern]));
+  return limitedTo(terms, tier).map((term) => ({ ...term, patterns: term.patterns.filter(isUseful) }));
+}
+
+/**
+ * Ranks the exact hits for a single word. The index returns the hits for each score in order, so the cost does not grow
+ * with the number of texts.
+ */
+function bestOfWord(matcher: Matcher, word: Pattern, { after, limit }: HitsRequest): Rank[] {
+  const matchAt = (weight: number) => `"${weightToken(word.words.join(""), weight)}"`;
   let ranks: Rank[] = [];
-  for (let score = Math.min(after.score, weights.length); score >= 0 && ranks.length < limit; score--) {
-    const match =
-      score > 0
-        ? weightMatchOf(word, score)
-        : [matchOf([word]), ...weights.map((weight) => weightMatchOf(word, weight))].join(" NOT ");
+  for (let weight = weights.length; weight >= 0 && ranks.length < limit; weight--) {
+    const score = scoreOf(looseness.exact, weight);
+    if (score > after.score) continue;
+    const match = weight > 0 ? matchAt(weight) : [matchOfAny([word]), ...weights.map(matchAt)].join(" NOT ");
     const belowId = score === after.score ? after.entryId : Number.MAX_SAFE_INTEGER;
     ranks = ranks.concat(matcher.last(match, belowId, limit - ranks.length).map((entryId) => ({ entryId, score })));
   }
   return ranks;
 }
 
-/** Scores every matching text. If a prefix matches several words in a text, only the highest weight is used. */
-function bestOfAll(matcher: Matcher, words: readonly Phrase[], { phrases, after, limit }: HitsRequest): Rank[] {
-  const entryIds = matcher.all(matchOf(phrases));
-  if (entryIds.length === 0) return [];
-  const weightsByWord = words.map((word) => weightsOf(matcher, word, entryIds));
-  const ranksByScore = Array.from({ length: scoreMax + 1 }, (): Rank[] => []);
-  for (let at = entryIds.length - 1; at >= 0; at--) {
-    const rank = { entryId: entryIds[at] ?? 0, score: weightsByWord.reduce((sum, one) => sum + (one[at] ?? 0), 0) };
-    const sameScore = ranksByScore[rank.score] ?? [];
-    if (sameScore.length < limit && bestFirst(after, rank) < 0) sameScore.push(rank);
+/** Yields all hits in groups, best first. The caller adds each group to `rankedIds`, and later groups omit these ids. */
+function* groupsOf(matcher: Matcher, request: HitsRequest, rankedIds: ReadonlySet<number>): Generator<RankedText[]> {
+  const { namedTerms = [], tierMax = incompleteTier } = request;
+  const unranked = (entryIds: readonly number[]) => entryIds.filter((entryId) => !rankedIds.has(entryId));
+  let terms: readonly Term[] = [];
+  for (const tier of Object.values(looseness).filter((one) => one <= tierMax)) {
+    terms = termsIn(matcher, request.terms, tier);
+    const [word = [], ...others] = rankedWordsOf(terms);
+    // For a single prefix, the texts that repeat a word are often enough, and are far cheaper to find than all texts.
+    if (others.length === 0 && word.some(({ kind }) => kind === "prefix")) {
+      const entryIds = word.flatMap((pattern) => occurrencesOf(matcher, pattern).filter((_, at) => at % 2 === 0));
+      yield ranked(matcher, terms, tier, unranked(ascending(entryIds)));
+    }
+    yield ranked(matcher, terms, tier, unranked(idsWithAll(matcher, terms, tier)));
   }
-  return ranksByScore.reverse().flat().slice(0, limit);
+  if (tierMax < incompleteTier || namedTerms.length === 0) return;
+  const missingTerms = incompleteTexts(matcher, terms, namedTerms);
+  const ranks = ranked(matcher, terms, incompleteTier, unranked([...missingTerms.keys()]));
+  yield ranks.map((rank) => ({ ...rank, missingTerms: missingTerms.get(rank.entryId) ?? 0 }));
 }
 
-/** Returns a word's weight in each of these texts. `entryIds` must be in ascending order. */
-function weightsOf(matcher: Matcher, word: Phrase, entryIds: readonly number[]): Uint8Array {
+/** Returns the ids of the texts that contain all terms, in ascending order. */
+function idsWithAll(matcher: Matcher, terms: readonly Term[], tier: number): readonly number[] {
+  if (tier < looseness.part) return matcher.all(matchOfAll(terms));
+  // FTS5 reads all matches of a prefix anyway. With a query for each term, `incompleteTexts` can reuse the results.
+  let common: readonly number[] | undefined;
+  for (const term of terms) {
+    if (common?.length === 0) break;
+    const entryIds = matcher.all(matchOfAny(term.patterns));
+    common = common?.filter((entryId) => indexIn(entryIds, entryId) >= 0) ?? entryIds;
+  }
+  return common ?? [];
+}
+
+/** Finds the texts that lack only terms which their names may supply. Maps their ids, ascending, to the missing terms. */
+function incompleteTexts(
+  matcher: Matcher,
+  terms: readonly Term[],
+  namedTerms: readonly NamedTerm[],
+): Map<number, number> {
+  const sources = terms.map(({ position, patterns }) => {
+    const named = namedTerms.find((one) => one.position === position) ?? { entryIds: [] };
+    return { bit: 1 << position, textIds: () => matcher.all(matchOfAny(patterns)), namedIds: named.entryIds };
+  });
+  let entryIds: readonly number[] | undefined;
+  for (const { textIds, namedIds } of sources) {
+    if (namedIds === undefined || entryIds?.length === 0) continue;
+    const inText = textIds();
+    entryIds =
+      entryIds?.filter((entryId) => indexIn(inText, entryId) >= 0 || indexIn(namedIds, entryId) >= 0) ??
+      ascending(inText.concat(namedIds));
+  }
+  const missingTerms = new Map<number, number>();
+  if (entryIds?.length === 0) return missingTerms;
+  const present = sources.map(({ bit, textIds }) => ({ bit, inText: textIds() }));
+  for (const entryId of entryIds ?? ascending(present.flatMap(({ inText }) => inText))) {
+    const missing = present.filter(({ inText }) => indexIn(inText, entryId) < 0);
+    if (missing.length < terms.length)
+      missingTerms.set(
+        entryId,
+        sumOf(missing, ({ bit }) => bit),
+      );
+  }
+  return missingTerms;
+}
+
+/**
+ * Scores texts for a tier, and returns them best first. `entryIds` must be in ascending order.
+ *
+ * A book contains almost any few words somewhere, which says little about its subject. If one of several terms is rare
+ * in a long text, the text is therefore left for the tier `part`, where it competes with the loose matches by weight.
+ */
+function ranked(matcher: Matcher, terms: readonly Term[], tier: number, entryIds: readonly number[]): Rank[] {
+  if (entryIds.length === 0) return [];
+  const weightsByWord = rankedWordsOf(terms).map((word) => weightsOf(matcher, word, entryIds));
+  const longIds = new Set(terms.length > 1 && tier < looseness.part ? matcher.all(`"${longTextToken}"`) : []);
+  const ranksByWeight = Array.from({ length: scoresPerTier }, (): Rank[] => []);
+  for (let at = entryIds.length - 1; at >= 0; at--) {
+    const entryId = entryIds[at] ?? 0;
+    if (longIds.has(entryId) && weightsByWord.some((one) => (one[at] ?? 0) <= rareWeightMax)) continue;
+    const weight = weightsByWord.reduce((sum, one) => sum + (one[at] ?? 0), 0);
+    ranksByWeight[weight]?.push({ entryId, score: scoreOf(tier, weight) });
+  }
+  return ([] as Rank[]).concat(...ranksByWeight.reverse());
+}
+
+/** Returns the words that count towards the score, each as its alternative patterns. A phrase counts word by word. */
+function rankedWordsOf(terms: readonly Term[]): Pattern[][] {
+  const words = terms.flatMap(({ patterns }): Pattern[][] => {
+    const [typed] = patterns;
+    if (typed === undefined || typed.words.length === 1) return [patterns.filter(hasWeight)];
+    const kindAt = (at: number) => (at === typed.words.length - 1 ? typed.kind : "words");
+    return typed.words.map((word, at) => [{ ...typed, kind: kindAt(at), words: [word] }]);
+  });
+  return words.slice(0, rankedWordsMax);
+}
+
+/** Returns the highest weight of any of the patterns in each of these texts. `entryIds` must be in ascending order. */
+function weightsOf(matcher: Matcher, patterns: readonly Pattern[], entryIds: readonly number[]): Uint8Array {
   const found = new Uint8Array(entryIds.length);
-  for (const weight of weights) {
-    let at = 0;
-    for (const entryId of matcher.all(weightMatchOf(word, weight))) {
-      while ((entryIds[at] ?? Infinity) < entryId) at++;
-      if (entryIds[at] === entryId) found[at] = weight;
+  for (const pattern of patterns) {
+    const occurrences = occurrencesOf(matcher, pattern);
+    for (let next = 0; next < occurrences.length; next += 2) {
+      const at = indexIn(entryIds, occurrences[next] ?? 0);
+      if (at >= 0) found[at] = Math.max(found[at] ?? 0, occurrences[next + 1] ?? 0);
     }
   }
   return found;
 }
 
-function weightMatchOf({ words: [word], isPrefix }: Phrase, weight: number): string {
-  return matchOf([{ words: [`§${weight}${word}`], isPrefix }]);
+function occurrencesOf(matcher: Matcher, pattern: Pattern): readonly number[] {
+  return matcher.weights(...weightTokenRange(pattern));
+}
+
+/** Sorts ids and removes duplicates. */
+function ascending(entryIds: readonly number[]): number[] {
+  const sorted = Array.from(Float64Array.from(entryIds).sort());
+  return sorted.filter((entryId, at) => entryId !== sorted[at - 1]);
+}
+
+/** Returns the position of an id in an ascending list, or -1. */
+function indexIn(entryIds: readonly number[], entryId: number): number {
+  let [low, high] = [0, entryIds.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((entryIds[middle] ?? 0) < entryId) low = middle + 1;
+    else high = middle;
+  }
+  return entryIds[low] === entryId ? low : -1;
 }

@@ -5,7 +5,8 @@ import { deflateSync } from "node:zlib";
 import { must } from "@holdfast/base";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { parseTextQuery } from "../core/query.ts";
-import type { Rank } from "../core/ranking.ts";
+import type { NamedTerm, Rank } from "../core/ranking.ts";
+import { tokensOf } from "../core/tokens.ts";
 import { OwnerFile } from "./owner-file.ts";
 
 let folder: string;
@@ -26,17 +27,17 @@ function fill(texts: readonly string[], versionId = 1): void {
   index.store(files);
 }
 
-const phrasesOf = (text: string) => must(parseTextQuery(text), "it has words").phrases;
+const termsOf = (text: string) => must(parseTextQuery(text), "it has words").terms;
 const found = (text: string) =>
-  index.hits({ phrases: phrasesOf(text), after: { score: 99, entryId: 0 }, limit: 9 }).map(({ entryId }) => entryId);
+  index.hits({ terms: termsOf(text), after: { score: 999, entryId: 0 }, limit: 9 }).map(({ entryId }) => entryId);
 const excerpts = (text: string, entryIds = found(text), versionId = 1) =>
   index
-    .excerpts({ phrases: phrasesOf(text), files: entryIds.map((entryId) => ({ entryId, versionId })) })
+    .excerpts({ terms: termsOf(text), files: entryIds.map((entryId) => ({ entryId, versionId })) })
     .map((parts) => parts.map((part) => (part.isMatch ? `[${part.text}]` : part.text)).join(""));
 
 test("words of any script are found and marked, each in its own file", () => {
   const cases = [
-    ["strasse resume", "Die [Straße] im [Résumé]", "Strassenbahn resume"],
+    ["strasse resume", "Die [Straße] im [Résumé]", "Strauss resume"],
     ["ΟΔΟΣ", "η [οδός] μας", "οδοί"],
     ["ёлка", "Новая [Елка]", "белка"],
     ["山田", "担当は[山田]さんです", "田山さん"],
@@ -56,6 +57,79 @@ test("words of any script are found and marked, each in its own file", () => {
   ] as const;
   fill(cases.flatMap(([, text, other]) => [text.replace(/[[\]]/g, ""), other]));
   expect(cases.map(([typed]) => excerpts(typed))).toEqual(cases.map(([, text]) => [text]));
+});
+
+test.each([
+  // The last word is a prefix, and an earlier word can begin a compound.
+  ["letterpres", "a [letterpress] shop", "a letter"],
+  ["shop let", "a [letterpress] [shop]", "a shop outlet"],
+  ["Steuer 2025", "[Steuererklärung] [2025]", "Steuer 2024"],
+  ["cat 2025", "[cats] [2025]", "category 2025"],
+  ["go", "[go]", "gone"],
+  // Inflections match in both directions, but other words with the same root do not.
+  ["invoices", "one [invoice]", "one voice"],
+  ["policy", "two [policies]", "the police"],
+  ["policies", "one [policy]", "the police"],
+  ["planned", "we [plan]", "a plant"],
+  ["organization", "two [organizations]", "two organs"],
+  ["e-mails", "an [E-Mail]", "a mail"],
+  ["Häuser", "das [Haus]", "die Haut"],
+  ["Verträgen", "der [Vertrag]", "der Vertrieb"],
+  ["Regeln", "die [Regel]", "der Regen"],
+  ["canciones", "una [canción]", "una cancha"],
+  ["firmadas", "hay que [firmar]", "el firmamento"],
+  ["lápiz", "dos [lápices]", "una lapa"],
+  // Compounds and joined names
+  ["erklärung", "die [Steuererklärung]", "die Klärung"],
+  ["*erklärung", "die [Steuererklärung]", "die Klärung"],
+  ["Erklärungen", "die [Steuererklärung]", "die Klärung"],
+  ["plan", "der [Bauplan]", "der Kaplan"],
+  ["FreshFlower", "a [fresh flower]", "a flower, fresh"],
+  // Umlauts
+  ["Mueller", "Frau [Müller]", "Frau Miller"],
+  ["Müller", "Frau [Mueller]", "Frau Miller"],
+  ["erklaerung", "die [Steuererklärung]", "die Klärung"],
+  ["poet", "a [poet]", "a pot"],
+  // Numbers
+  ["DE89370400440532013000", "IBAN [DE89 3704 0044 0532 0130 00].", "DE89 3704 0044 0532 0130 01"],
+  ["DE89 3704 0044 0532 0130 00", "IBAN [DE89370400440532013000].", "DE89370400440532013001"],
+  ["nl91abna0417164300", "[NL91 ABNA 0417 1643 00]", "NL91 INGB 0417 1643 00"],
+  ["0301234567", "Tel. ([030) 123 45-67]", "030, 1234567"],
+  ["1234567", "Tel. 030 / [123 45 67]", "123\t45\t67"],
+  ["030 1234 567", "Tel. [0301 234567]", "0301 234568"],
+  ["2025 2026", "[2026] and [2025]", "2025"],
+  // Quotes turn all of this off.
+  ['"invoice"', "an [invoice]", "invoices"],
+  ['"Müller"', "[Müller]", "Mueller Müllers Obermüller"],
+  ['"3704 0044"', "[3704 0044]", "37040044"],
+  ['"tax law"', "[tax law]", "tax laws"],
+])("%s finds %j but not %j", (typed, text, other) => {
+  fill([text.replace(/[[\]]/g, ""), other]);
+  expect(excerpts(typed)).toEqual([text]);
+});
+
+test.each(["invoice", "paid invoice"])("for %s, exact words rank above other forms, and those above parts", (text) => {
+  const words = ["invoice", "invoices invoices invoices", "invoicenumber invoicenumber", "subinvoice", "voice"];
+  fill(words.map((word) => `paid ${word}`));
+  const pageAfter = (after: Rank) => index.hits({ terms: termsOf(text), after, limit: 1 });
+  const hits = pageAfter({ score: 999, entryId: 0 });
+  for (let page = 1; page <= 5; page++) hits.push(...pageAfter(must(hits.at(-1), "found")));
+  expect(hits.map(({ entryId }) => entryId)).toEqual([1, 2, 3, 4]);
+});
+
+test("a long text that mentions one of the words in passing ranks below a short text about them", () => {
+  const filler = "lorem ".repeat(6000);
+  fill([`${"quality tables ".repeat(20)}${filler}`, "quality table, quality table", `quality tables ${filler}`]);
+  expect([found("quality tables"), found("tables")]).toEqual([
+    [1, 2, 3],
+    [1, 3, 2],
+  ]);
+});
+
+test("a text full of numbers has a bounded number of additional tokens", () => {
+  const row = (at: number) => Array.from({ length: 10 }, (_, column) => 1000 + at * 10 + column).join(" ");
+  const text = Array.from({ length: 500 }, (_, at) => row(at)).join("\n");
+  expect(tokensOf(text).length).toBeLessThan(1.25 * text.length);
 });
 
 test("an excerpt shows the passage with the most search words, on one line and without control characters", () => {
@@ -87,10 +161,32 @@ test("a word that is repeated in a short text counts most", () => {
 test.each(["tax", "tax*", "tax law", '"tax law"'])("the pages of %s follow each other, also within a score", (text) => {
   const counts = [1, 9, 2, 1, 9, 4, 2, 1, 9];
   fill([...counts.map((count) => `${"tax ".repeat(count)}law ${"lorem ".repeat(400 - count)}`), "law"]);
-  const pageAfter = (after: Rank) => index.hits({ phrases: phrasesOf(text), after, limit: 2 });
-  const hits = pageAfter({ score: 99, entryId: 0 });
+  const pageAfter = (after: Rank) => index.hits({ terms: termsOf(text), after, limit: 2 });
+  const hits = pageAfter({ score: 999, entryId: 0 });
   for (let page = 1; page <= 5; page++) hits.push(...pageAfter(must(hits.at(-1), "found")));
   expect(hits.map(({ entryId }) => entryId)).toEqual([9, 5, 2, 6, 7, 3, 8, 4, 1]);
+});
+
+test("the weights of a replaced or removed text do not count", () => {
+  fill(["taxes taxes law law", "taxes law", "taxes taxes law law"]);
+  expect(found("tax")).toEqual([3, 1, 2]);
+  fill(["taxes law"], 2);
+  index.remove([3]);
+  expect([found("tax"), found("taxes law")]).toEqual([
+    [2, 1],
+    [2, 1],
+  ]);
+});
+
+test("a text may lack a term only if that term may be in its name", () => {
+  fill(["tax law", "tax", "tax", "law", "other"]);
+  const hits = (...namedTerms: NamedTerm[]) =>
+    index
+      .hits({ terms: termsOf("tax law"), namedTerms, after: { score: 999, entryId: 0 }, limit: 9 })
+      .map(({ entryId, missingTerms = 0 }) => `${entryId}:${missingTerms}`);
+  expect(hits({ position: 1, entryIds: [2, 5] }, { position: 0, entryIds: [5] })).toEqual(["1:0", "2:2"]);
+  expect(hits({ position: 1 })).toEqual(["1:0", "3:2", "2:2"]);
+  expect(hits({ position: 0 }, { position: 1 })).toEqual(["1:0", "4:1", "3:2", "2:2"]);
 });
 
 test("a phrase is marked wherever it is, and a part of a word is not", () => {

@@ -1,7 +1,9 @@
 import { DatabaseSync, type SQLInputValue, type StatementSync } from "node:sqlite";
 import { deflateSync, inflateSync } from "node:zlib";
 import { excerptOf } from "../core/excerpt.ts";
-import { bestRanks, matchOf, tokensOf, type Matcher } from "../core/ranking.ts";
+import { bestRanks, loosenessOf, termsIn, tierOf, type Matcher } from "../core/ranking.ts";
+import type { Term } from "../core/terms.ts";
+import { tokensOf } from "../core/tokens.ts";
 import type { Backlog, DueFile, IndexChanges, IndexQueries, ScrubPosition, Version } from "../search-index.ts";
 
 /**
@@ -23,7 +25,8 @@ const schema = `
   CREATE INDEX IF NOT EXISTS twins ON files (sha256) WHERE step IS NULL;
   ${versionsIndex}
   CREATE TABLE IF NOT EXISTS texts (entry_id INTEGER PRIMARY KEY, deflated BLOB NOT NULL);
-  CREATE VIRTUAL TABLE IF NOT EXISTS words USING fts5 (tokens, content = '', contentless_delete = 1, tokenize = ascii);`;
+  CREATE VIRTUAL TABLE IF NOT EXISTS words USING fts5 (tokens, content = '', contentless_delete = 1, tokenize = ascii);
+  CREATE VIRTUAL TABLE IF NOT EXISTS occurrences USING fts5vocab (words, instance);`;
 
 /**
  * Selects the twins of a row in `files`. A twin is a file with the same content and extension whose text has already
@@ -31,6 +34,10 @@ const schema = `
  */
 const twinOfFile = `
   SELECT twin.entry_id FROM files twin WHERE twin.sha256 = files.sha256 AND twin.step IS NULL AND twin.extension = files.extension`;
+
+/** Lists an entry id and a weight for each weight token in a range. One scan is much faster than a query per weight. */
+const weightsQuery =
+  "SELECT group_concat(doc || ',' || substr(term, -1)) FROM occurrences WHERE term >= ? AND term <= ?";
 
 /** The number of 4 KiB pages to write in one erase step. A step of this size takes tens of milliseconds. */
 const erasePages = 250;
@@ -47,14 +54,8 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   readonly #statements = new Map<string, StatementSync>();
   /** The tokens of the text that is being scrubbed. They are cached because a long text takes many steps. */
   #scrubbed: { readonly entryId: number; readonly tokens: readonly string[] } | undefined;
-  readonly #matcher: Matcher = {
-    all: (match) => this.#numbers("SELECT rowid value FROM words WHERE words MATCH ? ORDER BY rowid", match),
-    last: (...values) =>
-      this.#numbers(
-        "SELECT rowid value FROM words WHERE words MATCH ? AND rowid < ? ORDER BY rowid DESC LIMIT ?",
-        ...values,
-      ),
-  };
+  /** The matcher of the latest search. It caches its results, because a search asks for its hits in several batches. */
+  #latest: { readonly key: string; readonly matcher: Matcher } | undefined;
 
   constructor(path: string, { isNew }: { readonly isNew: boolean }) {
     this.#database = new DatabaseSync(path);
@@ -74,21 +75,25 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
 
   hits(request: Request<"hits">): ReturnType<IndexQueries["hits"]> {
     return this.#atomically(() => {
-      const ranks = bestRanks(this.#matcher, request);
+      const ranks = bestRanks(this.#matcherFor(request.terms), request);
       const versionIds = this.#versionsOf(ranks);
-      return ranks.map(({ entryId, score }, at) => ({ entryId, score, versionId: versionIds[at] ?? 0 }));
+      return ranks.map((rank, at) => ({ ...rank, versionId: versionIds[at] ?? 0 }));
     });
   }
 
-  excerpts({ phrases, files }: Request<"excerpts">): ReturnType<IndexQueries["excerpts"]> {
+  excerpts({ terms, files }: Request<"excerpts">): ReturnType<IndexQueries["excerpts"]> {
     return this.#atomically(() => {
-      const matching = new Set(files.every(({ isHit }) => isHit) ? [] : this.#matcher.all(matchOf(phrases)));
+      const matcher = this.#matcherFor(terms);
       const versionIds = this.#versionsOf(files);
-      return files.map(({ entryId, versionId, isHit = false }, at) =>
-        (isHit || matching.has(entryId)) && versionIds[at] === versionId
-          ? excerptOf(this.#textOf(entryId), phrases)
-          : [],
-      );
+      const isIndexed = (at: number) => versionIds[at] === files[at]?.versionId;
+      const unsureIds = files.filter(({ score }, at) => score === undefined && isIndexed(at)).map((one) => one.entryId);
+      const levels = loosenessOf(matcher, terms, unsureIds);
+      return files.map(({ entryId, score }, at) => {
+        const tier = score === undefined ? levels.get(entryId) : tierOf(score);
+        return tier !== undefined && isIndexed(at)
+          ? excerptOf(this.#textOf(entryId), termsIn(matcher, terms, tier))
+          : [];
+      });
     });
   }
 
@@ -210,6 +215,22 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     };
   }
 
+  #matcherFor(terms: readonly Term[]): Matcher {
+    const key = JSON.stringify(terms);
+    if (this.#latest?.key === key) return this.#latest.matcher;
+    const select = "SELECT rowid value FROM words WHERE words MATCH ?";
+    const matcher: Matcher = {
+      all: cached((match) => this.#numbers(`${select} ORDER BY rowid`, match)),
+      last: (...values) => this.#numbers(`${select} AND rowid < ? ORDER BY rowid DESC LIMIT ?`, ...values),
+      has: cached((match) => this.#value(`${select} LIMIT 1`, match) !== undefined),
+      weights: cached(
+        (...range) => JSON.parse(`[${this.#value<string | null>(weightsQuery, ...range) ?? ""}]`) as number[],
+      ),
+    };
+    this.#latest = { key, matcher };
+    return matcher;
+  }
+
   #checkTables(): void {
     // Files of release 0.1.0 do not have this index.
     this.#database.exec(versionsIndex);
@@ -258,6 +279,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
 
   #removeText(entryId: number): void {
     this.#scrubbed = undefined;
+    this.#latest = undefined;
     if (this.#run("DELETE FROM texts WHERE entry_id = ?", entryId) === 0) return;
     this.#run("DELETE FROM words WHERE rowid = ?", entryId);
     this.#database.exec("PRAGMA user_version = 1");
@@ -297,6 +319,15 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     this.#statements.set(sql, statement);
     return statement;
   }
+}
+
+function cached<R>(query: (...values: string[]) => R): (...values: string[]) => R {
+  const results = new Map<string, R>();
+  return (...values) => {
+    const result = results.get(values.join()) ?? query(...values);
+    results.set(values.join(), result);
+    return result;
+  };
 }
 
 /** Binds numbers as integers. `node:sqlite` would bind them as reals, and FTS5 can ignore a rowid that is a real. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { hitsAtOnceMax, HoldfastError, parseSearch } from "@holdfast/base";
+import { hitsAtOnceMax, HoldfastError } from "@holdfast/base";
 import {
   JudgeHitsResponseSchema,
   SearchRequestSchema,
@@ -12,9 +12,13 @@ import { entryWithFolderPath } from "../../domain/files/tree/shown.ts";
 import type { Slices } from "../../domain/kernel/feature.ts";
 import { pageLimit } from "../../domain/kernel/request.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import { matches, type Asker } from "./matches.ts";
+import { LooseNames } from "./loose-names.ts";
+import { looseTerms } from "./loose-terms.ts";
+import { matches } from "./matches.ts";
 import { blockEntries, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
+import { exactTest } from "./name-tests.ts";
+import { searchScope, type Asker, type SearchScope } from "./search-scope.ts";
 import { describePage } from "./search.ts";
 
 /**
@@ -41,7 +45,7 @@ export function* judgeHits(
   const positionOf = (entryId: number) => positions.get(entryId) ?? 0;
   const isCurrent = (entryId: number) =>
     tables.get(entryTable, [entryId])?.versionId === Number(versionIds[positionOf(entryId)]);
-  const rows = visibleHits(tables, { names, positions }, request, asker);
+  const rows = visibleHits(yield* searchScope(tables, names, asker), positions, request);
   if (order !== undefined) {
     const current = kept(rows, ({ entryId }) => isCurrent(entryId));
     const page = yield* sortedPage(current, { order, cursor, limit });
@@ -64,24 +68,31 @@ export function* judgeHits(
 /** The matching rows. An undefined item tells the consumer to yield to other work. */
 type Rows = Iterable<SortedRow | undefined>;
 
-/** Runs a name search over the hits, and omits any hit whose name already matches `exceptText`. */
+/**
+ * Runs a name search over the hits. It omits a hit that a search for `exceptText` finds by name, and a hit whose name
+ * and path lack one of its missing terms.
+ */
 function visibleHits(
-  tables: TableReader,
-  { names, positions }: { readonly names: NameIndex; readonly positions: ReadonlyMap<number, number> },
-  { nameText: text, exceptText, filter, order }: JudgeHitsRequest,
-  asker: Asker,
+  scope: SearchScope,
+  positions: ReadonlyMap<number, number>,
+  { nameText: text, exceptText, loose, missingTerms, filter, order }: JudgeHitsRequest,
 ): Rows {
   const descendingIds = [...positions.keys()].sort((one, other) => other - one);
   const idsByFirstId = Map.groupBy(descendingIds, (entryId) => entryId - (entryId % blockEntries));
-  const blocks = names.blocks().filter(([firstId]) => idsByFirstId.has(firstId));
+  const blocks = scope.names.blocks().filter(([firstId]) => idsByFirstId.has(firstId));
   const idsByBlock = new Map(blocks.map(([firstId, block]) => [block, idsByFirstId.get(firstId)]));
   const slotsIn = (block: NameBlock) =>
     (idsByBlock.get(block) ?? []).map((entryId) => entryId % blockEntries).filter((slot) => block.hasName(slot));
   const request = create(SearchRequestSchema, { text, filter: filter ?? {}, order });
-  const except = parseSearch(exceptText);
-  const isFoundByName = (name: string) =>
-    except.words.length > 0 && except.words.every((word) => name.includes(word)) && except.fits(name);
-  return kept(matches(tables, { blocks, slotsIn }, request, asker), ({ name }) => !isFoundByName(name));
+  const wanted = exactTest(scope, request);
+  const except = exactTest(scope, { text: exceptText });
+  const looseNames = new LooseNames(scope, looseTerms(exceptText, loose));
+  const fits: typeof wanted.fits = (block, slot, entryId) =>
+    looseNames.supplies(block, entryId, missingTerms[positions.get(entryId) ?? 0] ?? 0) &&
+    wanted.fits(block, slot, entryId) &&
+    !except.fits(block, slot, entryId) &&
+    !looseNames.fits(block, entryId);
+  return matches(scope, { blocks, slotsIn }, request, { ...wanted, fits });
 }
 
 function* kept(rows: Rows, isKept: (row: SortedRow) => boolean): Rows {

@@ -1,3 +1,5 @@
+import { nameParts, searchForm } from "@holdfast/base";
+
 /** The number of consecutive entry ids in a block. It is small, because adding a name copies all the block's names. */
 export const blockEntries = 128;
 
@@ -16,6 +18,14 @@ export function filterBitsOf(text: string): number[] {
   }
   return bits;
 }
+
+/** Removes the separators between digits, so that numbers can be compared however they are grouped. */
+export function withJoinedNumbers(name: string): string {
+  return name.replace(/(?<=\d)[ .](?=\d)/g, "");
+}
+
+/** A join is stored in 16 bits, of which the slot takes 7. */
+const joinOffsets = 2 ** 16 / blockEntries;
 
 /** The date that is stored in a slot if the entry's modification time must be read from the tables. */
 export const unknownDateMs = 0;
@@ -42,13 +52,20 @@ export class NameBlock {
   /** The position in `#text` at which each slot's name begins. The last element is the position where the text ends. */
   readonly #starts = new Uint32Array(blockEntries + 1);
   #text = "";
+  /**
+   * The places where a capital letter begins a part of a joined name, because `#text` is in lower case. Each character
+   * encodes one place, as `slot * joinOffsets + offset`.
+   */
+  #joins = "";
 
   get isEmpty(): boolean {
     return this.#text === "";
   }
 
-  /** Sets the name in a slot. An empty name clears the slot. */
-  setName(slot: number, name: string): void {
+  /** Sets the name in a slot. It is stored in its search form. An empty name clears the slot. */
+  setName(slot: number, typedName: string): void {
+    const name = searchForm(typedName);
+    this.#setJoins(slot, typedName);
     const start = this.#startOf(slot);
     const end = this.#startOf(slot + 1);
     if (this.#text.slice(start, end) === name) return;
@@ -56,11 +73,23 @@ export class NameBlock {
     this.#text = [this.#text.slice(0, start), name, this.#text.slice(end)].join("");
     const growth = name.length - (end - start);
     for (let later = slot + 1; later <= blockEntries; later++) this.#starts[later] = this.#startOf(later) + growth;
-    for (const bit of filterBitsOf(name)) this.#filter[bit >> 3] = (this.#filter[bit >> 3] ?? 0) | (1 << (bit & 7));
+    this.#addToFilter(name);
+    for (const number of name.match(/.{0,2}\d(?:[ .]\d+)+.{0,2}/g) ?? []) this.#addToFilter(withJoinedNumbers(number));
   }
 
   nameAt(slot: number): string {
     return this.#text.slice(this.#startOf(slot), this.#startOf(slot + 1));
+  }
+
+  /** Returns a slot's name with a space between its `nameParts`. */
+  spacedNameAt(slot: number): string {
+    const name = this.nameAt(slot);
+    let [spaced, start] = ["", 0];
+    for (let at = 0; at < this.#joins.length; at++) {
+      const offset = this.#joins.charCodeAt(at) - slot * joinOffsets;
+      if (offset >= 0 && offset < joinOffsets) [spaced, start] = [`${spaced}${name.slice(start, offset)} `, offset];
+    }
+    return nameParts(spaced + name.slice(start)).join(" ");
   }
 
   /** Tests the Bloom filter. If the result is false, no name in the block contains the text that produced these bits. */
@@ -108,6 +137,25 @@ export class NameBlock {
 
   hasName(slot: number): boolean {
     return this.#startOf(slot + 1) > this.#startOf(slot);
+  }
+
+  #addToFilter(text: string): void {
+    for (const bit of filterBitsOf(text)) this.#filter[bit >> 3] = (this.#filter[bit >> 3] ?? 0) | (1 << (bit & 7));
+  }
+
+  #setJoins(slot: number, name: string): void {
+    const added: number[] = [];
+    // Joins at digits are not stored, because the search form still shows them.
+    const parts = /\p{L}\p{Lu}/u.test(name) && /\p{Lu}\p{Ll}|\p{Ll}\p{Lu}/u.test(name) ? nameParts(name) : [];
+    let offset = 0;
+    for (const [at, part] of parts.entries()) {
+      const isAtCapital = /\p{L}$/u.test(parts[at - 1] ?? "") && /^\p{L}/u.test(part);
+      if (isAtCapital && offset < joinOffsets) added.push(slot * joinOffsets + offset);
+      offset += searchForm(part).length;
+    }
+    if (added.length === 0 && !this.hasName(slot)) return;
+    const codes = Array.from({ length: this.#joins.length }, (_, at) => this.#joins.charCodeAt(at));
+    this.#joins = String.fromCharCode(...codes.filter((code) => Math.floor(code / joinOffsets) !== slot), ...added);
   }
 
   #startOf(slot: number): number {

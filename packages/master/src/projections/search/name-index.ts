@@ -1,4 +1,4 @@
-import { fileKinds, isHoldfastError, kindOf, searchForm } from "@holdfast/base";
+import { fileKinds, isHoldfastError, kindOf } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { Semaphore, type KeyValueChange, type KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../application/table-range.ts";
@@ -69,6 +69,11 @@ export class NameIndex {
     return (this.#ordered ??= [...this.#blocks].sort((left, right) => right[0] - left[0]));
   }
 
+  /** Returns the block that would hold an entry, if it exists. */
+  blockOf(entryId: number): NameBlock | undefined {
+    return this.#blocks.get(entryId - (entryId % blockEntries));
+  }
+
   #clear(): void {
     this.#isComplete = false;
     this.#blocks.clear();
@@ -104,7 +109,7 @@ export class NameIndex {
       return;
     }
     const block = known ?? new NameBlock();
-    block.setName(slot, searchForm(entry.name));
+    block.setName(slot, entry.name);
     block.parentIds[slot] = entry.parentId;
     const kind = entry.kind === entryKind.folder ? "folder" : kindOf({ kind: "file", name: entry.name });
     block.kinds[slot] = fileKinds.indexOf(kind);

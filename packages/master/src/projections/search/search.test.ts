@@ -11,7 +11,7 @@ import { evolve } from "../../domain/features.ts";
 import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { grant } from "../../domain/kernel/resources.ts";
 import { readerOf, tablesOf } from "../../domain/store/tables.ts";
-import { searchAccess } from "./matches.ts";
+import { searchAccess } from "./search-scope.ts";
 import { NameIndex } from "./name-index.ts";
 import { search } from "./search.ts";
 import fc from "fast-check";

@@ -12,11 +12,19 @@ import { entryWithFolderPath } from "../../domain/files/tree/shown.ts";
 import type { Slices } from "../../domain/kernel/feature.ts";
 import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import { matches, sliceReadsMax, type Asker } from "./matches.ts";
+import { LooseNames } from "./loose-names.ts";
+import { looseTerms } from "./loose-terms.ts";
+import { matches, sliceReadsMax } from "./matches.ts";
 import { unknownDateMs, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
+import { exactTest } from "./name-tests.ts";
+import { searchScope, type Asker, type SearchScope } from "./search-scope.ts";
 
 const textLengthMax = 255;
+/** A cursor is an entry id plus one. This value is added to it once the exact matches have ended. */
+const firstLooseCursor = 2n ** 62n;
+/** No entry id is below this cursor, so it comes after all exact and loose matches. */
+const endCursor = 1n;
 
 /**
  * Returns a page of the matching entries. The index only suggests candidates, and the tables decide which of them the
@@ -40,20 +48,41 @@ export function* search(
     const entryIds = yield* newestMatches(tables, names, { request, page: request.newest }, asker);
     return { ...answer, entries: entryIds.flatMap((id) => describe(id) ?? []), knowsNewest: true };
   }
-  const rows = matches(tables, { blocks: names.blocks() }, request, asker);
+  const scope = yield* searchScope(tables, names, asker);
+  const loose = new LooseNames(scope, looseTerms(request.text, request.loose));
+  const rows = exactThenLoose(scope, loose, request);
   const { order } = request;
-  if (order !== undefined) {
+  if (order === undefined) {
+    for (const row of rows) {
+      if (row === undefined) yield;
+      const found = row && describe(row.entryId);
+      if (row === undefined || found === undefined) continue;
+      const cursor = BigInt(row.entryId + 1) + (row.isLoose === true ? firstLooseCursor : 0n);
+      if (answer.entries.length === limit) return { ...answer, cursor };
+      answer.entries.push(found);
+    }
+  } else {
     const page = yield* sortedPage(rows, { order, cursor: request.orderCursor, limit });
-    return { ...answer, ...describePage(tables, asker, page), orderCursor: page.cursor };
+    Object.assign(answer, describePage(tables, asker, page), { orderCursor: page.cursor });
   }
-  for (const row of rows) {
-    if (row === undefined) yield;
-    const found = row && describe(row.entryId);
-    if (row === undefined || found === undefined) continue;
-    if (answer.entries.length === limit) return { ...answer, cursor: BigInt(row.entryId + 1) };
-    answer.entries.push(found);
-  }
-  return answer;
+  return { ...answer, namedTerms: request.loose?.wantsNamedTerms === true ? yield* loose.namedTerms(request) : [] };
+}
+
+/** Yields the exact matches and then the loose ones, starting at the request's cursor. See `matches`. */
+function* exactThenLoose(
+  scope: SearchScope,
+  loose: LooseNames,
+  request: SearchRequest,
+): Generator<(SortedRow & { readonly isLoose?: boolean }) | undefined, void, undefined> {
+  const candidates = { blocks: scope.names.blocks() };
+  const exact = exactTest(scope, request);
+  const isAfterExact = request.cursor >= firstLooseCursor;
+  if (!isAfterExact) yield* matches(scope, candidates, request, exact);
+  const test = request.cursor === endCursor ? undefined : yield* loose.test();
+  if (test === undefined) return;
+  const rest = { ...request, cursor: isAfterExact ? request.cursor - firstLooseCursor : 0n };
+  const fits: typeof test.fits = (...entry) => test.fits(...entry) && !exact.fits(...entry);
+  for (const row of matches(scope, candidates, rest, { ...test, fits })) yield row && { ...row, isLoose: true };
 }
 
 /** Describes the entries of a sorted page, leaving out those that the asker can no longer see. */
@@ -103,7 +132,9 @@ function* newestMatches(
   const blocks = dated.sort((left, right) => right.latestMs - left.latestMs || 0).map(({ placed }) => placed);
   const newestOf = (rows: SortedRow[]): SortedRow[] => rows.sort(newestFirst).slice(0, limit);
   let best: SortedRow[] = [];
-  for (const row of matches(tables, { blocks, slotsIn, belowId }, { ...request, filter }, asker)) {
+  const scope = yield* searchScope(tables, names, asker, belowId);
+  const filtered = { ...request, filter };
+  for (const row of matches(scope, { blocks, slotsIn }, filtered, exactTest(scope, filtered))) {
     if (row === undefined) yield;
     else if (newestFirst(last, row) < 0) best.push(row);
     if (best.length < 2 * limit) continue;

@@ -1,4 +1,4 @@
-import { must, parseSearch, searchForm } from "@holdfast/base";
+import { must, nameParts, parseSearch, searchForm } from "@holdfast/base";
 import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { Link, useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
@@ -44,9 +44,7 @@ export function NoResults({ text, chosen, onClearFilters }: NoResultsProps): Rea
   const found = near.data ?? [];
   const advice =
     filter === undefined
-      ? t(
-          "Try fewer words. File contents match only whole words, unless you end a word with *. The trash is not searched.",
-        )
+      ? t("Check the spelling, or try fewer words. The trash is not searched.")
       : t("Try removing some filters. The trash is not searched.");
   const list = found.length > 0 && (
     <ul className={styles["near"]} aria-label={t("Similar names")} data-similar-names>
@@ -98,7 +96,10 @@ function marked(name: string, text: string): ReactNode {
   const queries = (text.match(wordPattern) ?? []).map((word) => parseSearch(word, { allowsTypos: true }));
   return name.split(wordPattern).map((part, position) => {
     const form = searchForm(part);
-    const isNear = queries.some((query) => query.words.every((word) => form.includes(word)) && query.fits(form));
+    const spaced = () => searchForm(nameParts(part).join(" "));
+    const isNear = queries.some(
+      (query) => query.words.every((word) => form.includes(word)) && query.fits(form, spaced),
+    );
     return isNear ? <mark key={position}>{part}</mark> : part;
   });
 }

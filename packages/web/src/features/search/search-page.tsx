@@ -62,7 +62,7 @@ export function SearchPage(): ReactNode {
       <EmptyNote
         title={t("Search your files")}
         text={t(
-          "Type part of a name or words from inside a file, or choose a filter. Use *.pdf to search by extension, and “quotes” to search for a phrase.",
+          "Type words from a file’s name, folder or contents, or choose a filter. Use *.pdf to search by extension, and “quotes” to search for an exact word or phrase.",
         )}
       />
     ),

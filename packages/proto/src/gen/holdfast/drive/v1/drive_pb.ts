@@ -3096,9 +3096,9 @@ export const GetUsageResponseSchema: GenMessage<GetUsageResponse> = /*@__PURE__*
  */
 export type SearchRequest = Message<"holdfast.drive.v1.SearchRequest"> & {
   /**
-   * Up to 255 characters. A name matches if it contains every word, ignoring case and accents. Words can contain the
-   * wildcards * and ?, and words in quotes must be adjacent. A file's text matches if it contains every word as a whole
-   * word; `word*` matches the beginning of a word. Words with other wildcards only match names.
+   * Up to 255 characters. An entry matches if every word occurs in its name, its text or its path, ignoring case and
+   * accents. Words also match their inflections, longer words and compounds, but words in quotes match exactly. Words
+   * can contain the wildcards * and ?. For the rules, see docs/reference/search.md.
    *
    * @generated from field: string text = 1;
    */
@@ -3119,8 +3119,8 @@ export type SearchRequest = Message<"holdfast.drive.v1.SearchRequest"> & {
   cursor: bigint;
 
   /**
-   * If absent, name matches come first (most recently created first), followed by text matches (most relevant first).
-   * This is the fastest order.
+   * If absent, exact name matches come first and loose name matches second (each most recently created first), followed
+   * by text matches (most relevant first). This is the fastest order.
    *
    * @generated from field: holdfast.master.v1.ListOrder order = 4;
    */

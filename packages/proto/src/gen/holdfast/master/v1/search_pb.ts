@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/search.proto.
  */
 export const file_holdfast_master_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvc2VhcmNoLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEi8gIKDVNlYXJjaFJlcXVlc3QSDAoEdGV4dBgBIAEoCRINCgVsaW1pdBgCIAEoDRIOCgZjdXJzb3IYAyABKAQSDwoHdXNlcl9pZBgEIAEoBBIYChB3aXRoaW5fZm9sZGVyX2lkGAUgASgEEhYKDmF0X2xlYXN0X2luZGV4GAYgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwSLQoFb3JkZXIY3gIgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RPcmRlchIVCgxvcmRlcl9jdXJzb3IY3wIgASgMEjEKBmZpbHRlchjgAiABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhcmNoRmlsdGVyEhUKDGFsbG93c190eXBvcxjhAiABKAgSLwoGbmV3ZXN0GLAEIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5OZXdlc3RQYWdlImoKCk5ld2VzdFBhZ2USDQoFbGltaXQYASABKA0SFwoPYmVsb3dfZm9sZGVyX2lkGAIgASgEEhwKFGFmdGVyX21vZGlmaWVkX2F0X21zGAMgASgEEhYKDmFmdGVyX2VudHJ5X2lkGAQgASgEIu8BCgxTZWFyY2hGaWx0ZXISDQoFa2luZHMYASADKAkSHQoQbW9kaWZpZWRfZnJvbV9tcxgCIAEoBEgAiAEBEh8KEm1vZGlmaWVkX2JlZm9yZV9tcxgDIAEoBEgBiAEBEhwKD3NpemVfZnJvbV9ieXRlcxgEIAEoBEgCiAEBEh0KEHNpemVfYmVsb3dfYnl0ZXMYBSABKARIA4gBAUITChFfbW9kaWZpZWRfZnJvbV9tc0IVChNfbW9kaWZpZWRfYmVmb3JlX21zQhIKEF9zaXplX2Zyb21fYnl0ZXNCEwoRX3NpemVfYmVsb3dfYnl0ZXMi7QEKDlNlYXJjaFJlc3BvbnNlEi8KB2VudHJpZXMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuRm91bmRFbnRyeRIOCgZjdXJzb3IYAiABKAQSFQoNaXNfaW5jb21wbGV0ZRgDIAEoCBIVCgxvcmRlcl9jdXJzb3IY3gIgASgMEhkKC3RvdGFsX2NvdW50GN8CIAEoDUgAiAEBEhYKDWtub3dzX2ZpbHRlcnMY4AIgASgIEhUKDGtub3dzX25ld2VzdBiwBCABKAgSEgoJc29ydF9rZXlzGOQFIAMoDEIOCgxfdG90YWxfY291bnQimQIKEEp1ZGdlSGl0c1JlcXVlc3QSEQoJZW50cnlfaWRzGAEgAygEEhMKC3ZlcnNpb25faWRzGAIgAygEEhMKC2V4Y2VwdF90ZXh0GAMgASgJEhEKCW5hbWVfdGV4dBgEIAEoCRIwCgZmaWx0ZXIYBSABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhcmNoRmlsdGVyEiwKBW9yZGVyGAYgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RPcmRlchIUCgxvcmRlcl9jdXJzb3IYByABKAwSDQoFbGltaXQYCCABKA0SMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCKYAQoRSnVkZ2VIaXRzUmVzcG9uc2USLwoHZW50cmllcxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Gb3VuZEVudHJ5EhEKCXNvcnRfa2V5cxgCIAMoDBIYCgt0b3RhbF9jb3VudBgDIAEoDUgAiAEBEhUKDWlzX2luY29tcGxldGUYBCABKAhCDgoMX3RvdGFsX2NvdW50IkQKF0xpc3RGaWxlVmVyc2lvbnNSZXF1ZXN0EhYKDmFmdGVyX2VudHJ5X2lkGAEgASgEEhEKCWVudHJ5X2lkcxgCIAMoBCJ2ChhMaXN0RmlsZVZlcnNpb25zUmVzcG9uc2USLgoFZmlsZXMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuRmlsZVZlcnNpb24SFgoOYWZ0ZXJfZW50cnlfaWQYAiABKAQSEgoKY2x1c3Rlcl9pZBgDIAEoCSJ3CgtGaWxlVmVyc2lvbhIQCghlbnRyeV9pZBgBIAEoBBIQCghvd25lcl9pZBgCIAEoBBISCgp2ZXJzaW9uX2lkGAMgASgEEgwKBG5hbWUYBCABKAkSEgoKc2l6ZV9ieXRlcxgFIAEoBBIOCgZzaGEyNTYYBiABKAxiBnByb3RvMw", [file_holdfast_master_v1_entries, file_holdfast_master_v1_principal]);
+  fileDesc("Ch9ob2xkZmFzdC9tYXN0ZXIvdjEvc2VhcmNoLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEiowMKDVNlYXJjaFJlcXVlc3QSDAoEdGV4dBgBIAEoCRINCgVsaW1pdBgCIAEoDRIOCgZjdXJzb3IYAyABKAQSDwoHdXNlcl9pZBgEIAEoBBIYChB3aXRoaW5fZm9sZGVyX2lkGAUgASgEEhYKDmF0X2xlYXN0X2luZGV4GAYgASgEEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwSLQoFb3JkZXIY3gIgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLkxpc3RPcmRlchIVCgxvcmRlcl9jdXJzb3IY3wIgASgMEjEKBmZpbHRlchjgAiABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhcmNoRmlsdGVyEhUKDGFsbG93c190eXBvcxjhAiABKAgSLwoGbmV3ZXN0GLAEIAEoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5OZXdlc3RQYWdlEi8KBWxvb3NlGIgOIAEoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5Mb29zZVNlYXJjaCJZCgtMb29zZVNlYXJjaBIvCgV0ZXJtcxgBIAMoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5UZXJtVmFyaWFudHMSGQoRd2FudHNfbmFtZWRfdGVybXMYAiABKAgiLQoMVGVybVZhcmlhbnRzEg0KBWZvcm1zGAEgAygJEg4KBm51bWJlchgCIAEoCSJqCgpOZXdlc3RQYWdlEg0KBWxpbWl0GAEgASgNEhcKD2JlbG93X2ZvbGRlcl9pZBgCIAEoBBIcChRhZnRlcl9tb2RpZmllZF9hdF9tcxgDIAEoBBIWCg5hZnRlcl9lbnRyeV9pZBgEIAEoBCLvAQoMU2VhcmNoRmlsdGVyEg0KBWtpbmRzGAEgAygJEh0KEG1vZGlmaWVkX2Zyb21fbXMYAiABKARIAIgBARIfChJtb2RpZmllZF9iZWZvcmVfbXMYAyABKARIAYgBARIcCg9zaXplX2Zyb21fYnl0ZXMYBCABKARIAogBARIdChBzaXplX2JlbG93X2J5dGVzGAUgASgESAOIAQFCEwoRX21vZGlmaWVkX2Zyb21fbXNCFQoTX21vZGlmaWVkX2JlZm9yZV9tc0ISChBfc2l6ZV9mcm9tX2J5dGVzQhMKEV9zaXplX2JlbG93X2J5dGVzIqICCg5TZWFyY2hSZXNwb25zZRIvCgdlbnRyaWVzGAEgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkZvdW5kRW50cnkSDgoGY3Vyc29yGAIgASgEEhUKDWlzX2luY29tcGxldGUYAyABKAgSFQoMb3JkZXJfY3Vyc29yGN4CIAEoDBIZCgt0b3RhbF9jb3VudBjfAiABKA1IAIgBARIWCg1rbm93c19maWx0ZXJzGOACIAEoCBIVCgxrbm93c19uZXdlc3QYsAQgASgIEhIKCXNvcnRfa2V5cxjkBSADKAwSMwoLbmFtZWRfdGVybXMYiA4gAygLMh0uaG9sZGZhc3QubWFzdGVyLnYxLk5hbWVkVGVybUIOCgxfdG90YWxfY291bnQiRQoJTmFtZWRUZXJtEhAKCHBvc2l0aW9uGAEgASgNEhEKCWVudHJ5X2lkcxgCIAMoBBITCgtpc19mcmVxdWVudBgDIAEoCCLiAgoQSnVkZ2VIaXRzUmVxdWVzdBIRCgllbnRyeV9pZHMYASADKAQSEwoLdmVyc2lvbl9pZHMYAiADKAQSEwoLZXhjZXB0X3RleHQYAyABKAkSEQoJbmFtZV90ZXh0GAQgASgJEjAKBmZpbHRlchgFIAEoCzIgLmhvbGRmYXN0Lm1hc3Rlci52MS5TZWFyY2hGaWx0ZXISLAoFb3JkZXIYBiABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlzdE9yZGVyEhQKDG9yZGVyX2N1cnNvchgHIAEoDBINCgVsaW1pdBgIIAEoDRIvCgVsb29zZRiIDiABKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuTG9vc2VTZWFyY2gSFgoNbWlzc2luZ190ZXJtcxiJDiADKA0SMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCKYAQoRSnVkZ2VIaXRzUmVzcG9uc2USLwoHZW50cmllcxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5Gb3VuZEVudHJ5EhEKCXNvcnRfa2V5cxgCIAMoDBIYCgt0b3RhbF9jb3VudBgDIAEoDUgAiAEBEhUKDWlzX2luY29tcGxldGUYBCABKAhCDgoMX3RvdGFsX2NvdW50IkQKF0xpc3RGaWxlVmVyc2lvbnNSZXF1ZXN0EhYKDmFmdGVyX2VudHJ5X2lkGAEgASgEEhEKCWVudHJ5X2lkcxgCIAMoBCJ2ChhMaXN0RmlsZVZlcnNpb25zUmVzcG9uc2USLgoFZmlsZXMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuRmlsZVZlcnNpb24SFgoOYWZ0ZXJfZW50cnlfaWQYAiABKAQSEgoKY2x1c3Rlcl9pZBgDIAEoCSJ3CgtGaWxlVmVyc2lvbhIQCghlbnRyeV9pZBgBIAEoBBIQCghvd25lcl9pZBgCIAEoBBISCgp2ZXJzaW9uX2lkGAMgASgEEgwKBG5hbWUYBCABKAkSEgoKc2l6ZV9ieXRlcxgFIAEoBBIOCgZzaGEyNTYYBiABKAxiBnByb3RvMw", [file_holdfast_master_v1_entries, file_holdfast_master_v1_principal]);
 
 /**
  * See holdfast.drive.v1.SearchRequest.
@@ -91,6 +91,13 @@ export type SearchRequest = Message<"holdfast.master.v1.SearchRequest"> & {
    * @generated from field: holdfast.master.v1.NewestPage newest = 560;
    */
   newest?: NewestPage | undefined;
+
+  /**
+   * If set, the exact matches are followed by loose ones. It does not apply to `newest`, and older masters ignore it.
+   *
+   * @generated from field: holdfast.master.v1.LooseSearch loose = 1800;
+   */
+  loose?: LooseSearch | undefined;
 };
 
 /**
@@ -99,6 +106,63 @@ export type SearchRequest = Message<"holdfast.master.v1.SearchRequest"> & {
  */
 export const SearchRequestSchema: GenMessage<SearchRequest> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_search, 0);
+
+/**
+ * Lets a name match a term by another form of that term, and lets the visible folders above an entry match some of the
+ * terms. At least one term must match the entry's own name.
+ *
+ * @generated from message holdfast.master.v1.LooseSearch
+ */
+export type LooseSearch = Message<"holdfast.master.v1.LooseSearch"> & {
+  /**
+   * One item for each term of the text, in order; at most 12. If the list is empty, the search is exact.
+   *
+   * @generated from field: repeated holdfast.master.v1.TermVariants terms = 1;
+   */
+  terms: TermVariants[];
+
+  /**
+   * Whether the response should have `named_terms`.
+   *
+   * @generated from field: bool wants_named_terms = 2;
+   */
+  wantsNamedTerms: boolean;
+};
+
+/**
+ * Describes the message holdfast.master.v1.LooseSearch.
+ * Use `create(LooseSearchSchema)` to create a new message.
+ */
+export const LooseSearchSchema: GenMessage<LooseSearch> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_search, 1);
+
+/**
+ * Other ways to write a term, in lower case and without accents.
+ *
+ * @generated from message holdfast.master.v1.TermVariants
+ */
+export type TermVariants = Message<"holdfast.master.v1.TermVariants"> & {
+  /**
+   * Inflections and other spellings, such as "invoices" or "mueller".
+   *
+   * @generated from field: repeated string forms = 1;
+   */
+  forms: string[];
+
+  /**
+   * If the term is a number or a group of a number, the whole number without separators.
+   *
+   * @generated from field: string number = 2;
+   */
+  number: string;
+};
+
+/**
+ * Describes the message holdfast.master.v1.TermVariants.
+ * Use `create(TermVariantsSchema)` to create a new message.
+ */
+export const TermVariantsSchema: GenMessage<TermVariants> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_search, 2);
 
 /**
  * Requests a page of the most recently modified matches, with files and folders mixed. This is fast, because the
@@ -140,7 +204,7 @@ export type NewestPage = Message<"holdfast.master.v1.NewestPage"> & {
  * Use `create(NewestPageSchema)` to create a new message.
  */
 export const NewestPageSchema: GenMessage<NewestPage> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_search, 1);
+  messageDesc(file_holdfast_master_v1_search, 3);
 
 /**
  * Conditions that a match must meet. All given conditions must hold, and absent conditions are ignored.
@@ -190,7 +254,7 @@ export type SearchFilter = Message<"holdfast.master.v1.SearchFilter"> & {
  * Use `create(SearchFilterSchema)` to create a new message.
  */
 export const SearchFilterSchema: GenMessage<SearchFilter> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_search, 2);
+  messageDesc(file_holdfast_master_v1_search, 4);
 
 /**
  * See holdfast.drive.v1.SearchResponse.
@@ -244,6 +308,14 @@ export type SearchResponse = Message<"holdfast.master.v1.SearchResponse"> & {
    * @generated from field: repeated bytes sort_keys = 740;
    */
   sortKeys: Uint8Array[];
+
+  /**
+   * If requested, the terms of a loose search that match the name or path of any file that the caller can see and that
+   * passes the filter. Only these terms can be missing from the text of a hit.
+   *
+   * @generated from field: repeated holdfast.master.v1.NamedTerm named_terms = 1800;
+   */
+  namedTerms: NamedTerm[];
 };
 
 /**
@@ -251,7 +323,42 @@ export type SearchResponse = Message<"holdfast.master.v1.SearchResponse"> & {
  * Use `create(SearchResponseSchema)` to create a new message.
  */
 export const SearchResponseSchema: GenMessage<SearchResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_search, 3);
+  messageDesc(file_holdfast_master_v1_search, 5);
+
+/**
+ * The files whose name or visible path matches a term.
+ *
+ * @generated from message holdfast.master.v1.NamedTerm
+ */
+export type NamedTerm = Message<"holdfast.master.v1.NamedTerm"> & {
+  /**
+   * The term's position in the search text, starting at 0.
+   *
+   * @generated from field: uint32 position = 1;
+   */
+  position: number;
+
+  /**
+   * The files in ascending order. The list is empty if `is_frequent` is set.
+   *
+   * @generated from field: repeated uint64 entry_ids = 2;
+   */
+  entryIds: bigint[];
+
+  /**
+   * Whether there are too many files to list them.
+   *
+   * @generated from field: bool is_frequent = 3;
+   */
+  isFrequent: boolean;
+};
+
+/**
+ * Describes the message holdfast.master.v1.NamedTerm.
+ * Use `create(NamedTermSchema)` to create a new message.
+ */
+export const NamedTermSchema: GenMessage<NamedTerm> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_search, 6);
 
 /**
  * @generated from message holdfast.master.v1.JudgeHitsRequest
@@ -311,6 +418,21 @@ export type JudgeHitsRequest = Message<"holdfast.master.v1.JudgeHitsRequest"> & 
   limit: number;
 
   /**
+   * The variants of the terms of `except_text`.
+   *
+   * @generated from field: holdfast.master.v1.LooseSearch loose = 1800;
+   */
+  loose?: LooseSearch | undefined;
+
+  /**
+   * For each hit, a bit for each term of `except_text` that its text lacks. A hit is returned only if its name or its
+   * visible path matches these terms. The list may be empty.
+   *
+   * @generated from field: repeated uint32 missing_terms = 1801;
+   */
+  missingTerms: number[];
+
+  /**
    * The sender of the request.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
@@ -323,7 +445,7 @@ export type JudgeHitsRequest = Message<"holdfast.master.v1.JudgeHitsRequest"> & 
  * Use `create(JudgeHitsRequestSchema)` to create a new message.
  */
 export const JudgeHitsRequestSchema: GenMessage<JudgeHitsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_search, 4);
+  messageDesc(file_holdfast_master_v1_search, 7);
 
 /**
  * @generated from message holdfast.master.v1.JudgeHitsResponse
@@ -357,7 +479,7 @@ export type JudgeHitsResponse = Message<"holdfast.master.v1.JudgeHitsResponse"> 
  * Use `create(JudgeHitsResponseSchema)` to create a new message.
  */
 export const JudgeHitsResponseSchema: GenMessage<JudgeHitsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_search, 5);
+  messageDesc(file_holdfast_master_v1_search, 8);
 
 /**
  * @generated from message holdfast.master.v1.ListFileVersionsRequest
@@ -383,7 +505,7 @@ export type ListFileVersionsRequest = Message<"holdfast.master.v1.ListFileVersio
  * Use `create(ListFileVersionsRequestSchema)` to create a new message.
  */
 export const ListFileVersionsRequestSchema: GenMessage<ListFileVersionsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_search, 6);
+  messageDesc(file_holdfast_master_v1_search, 9);
 
 /**
  * @generated from message holdfast.master.v1.ListFileVersionsResponse
@@ -412,7 +534,7 @@ export type ListFileVersionsResponse = Message<"holdfast.master.v1.ListFileVersi
  * Use `create(ListFileVersionsResponseSchema)` to create a new message.
  */
 export const ListFileVersionsResponseSchema: GenMessage<ListFileVersionsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_search, 7);
+  messageDesc(file_holdfast_master_v1_search, 10);
 
 /**
  * A file with its current version. See holdfast.model.v1.Entry.
@@ -456,5 +578,5 @@ export type FileVersion = Message<"holdfast.master.v1.FileVersion"> & {
  * Use `create(FileVersionSchema)` to create a new message.
  */
 export const FileVersionSchema: GenMessage<FileVersion> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_search, 8);
+  messageDesc(file_holdfast_master_v1_search, 11);
 

@@ -1,0 +1,80 @@
+import { nameParts, searchForm } from "@holdfast/base";
+import { ownView, topIdOf } from "../../domain/files/tree/access.ts";
+import { memoised } from "../../domain/files/tree/ids.ts";
+import { resolveOwnerId } from "../../domain/files/tree/new-owners.ts";
+import { allPlaced } from "../../domain/files/tree/received-shares.ts";
+import type { Granted, Slices } from "../../domain/kernel/feature.ts";
+import { ownAccount } from "../../domain/kernel/resources.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { blockEntries, type NameBlock } from "./name-block.ts";
+import type { NameIndex } from "./name-index.ts";
+
+/** The access that a search requires. */
+export const searchAccess = { account: ownAccount, view: ownView };
+/** The caller of a search, with the access that the caller has been granted. */
+export type Asker = Granted<typeof searchAccess>;
+
+/** Tests a name in its search form. `spacedName` returns the name with a space between its `nameParts`. */
+export type NamePredicate = (name: string, spacedName: () => string) => boolean;
+
+/** What one caller can see of the name index. All parts of one search share a scope. */
+export interface SearchScope {
+  readonly tables: TableReader;
+  readonly names: NameIndex;
+  /** The work that the search has done since it last yielded to other work. */
+  readonly slice: { reads: number };
+  /** The first ids of the blocks with an entry that "Shared with me" lists under another name, such as `foo (2).txt`. */
+  readonly aliasBlockIds: ReadonlySet<number>;
+  /** A quick test that lets a search skip the blocks of other accounts. It grants no access; `seesEntry` decides that. */
+  readonly mightSeeOwner: (storedOwnerId: number) => boolean;
+  readonly seesEntry: (entryId: number, parentId: number) => boolean;
+  /** Returns whether the caller can see a folder's name in the paths of its contents. */
+  readonly seesFolderName: (folderId: number) => boolean;
+  /** Returns whether an entry's own name, or the name under which it is listed for the caller, passes a test. */
+  readonly isNamed: (block: NameBlock, entryId: number, test: NamePredicate) => boolean;
+}
+
+/** Loads the shares that the caller has received. If `belowId` is not 0, only that folder's descendants are seen. */
+export function* searchScope(
+  tables: TableReader,
+  names: NameIndex,
+  { account, view }: Asker,
+  belowId = 0,
+): Slices<SearchScope> {
+  const received = yield* allPlaced(tables, account);
+  const shared = received.map(({ found }) => found);
+  const sharedIds = new Set(shared.filter(({ isInTrash }) => !isInTrash).map(({ entryId }) => entryId));
+  const ownerIds = new Set([account.userId, ...shared.map(({ ownerId }) => ownerId)]);
+  const topId = topIdOf(view.principal);
+  const aliases = new Map<number, string>();
+  for (const { found, name = found.entry.name } of topId === 0 ? received : [])
+    if (name !== found.entry.name) aliases.set(found.entryId, name);
+  const slice = { reads: 0 };
+  const isEverywhere = belowId === 0;
+  const seesFolder = memoised((folderId) => {
+    slice.reads++;
+    const found = view.find(folderId);
+    return found !== undefined && (isEverywhere || folderId === belowId || found.ancestorIds.includes(belowId));
+  });
+  return {
+    tables,
+    names,
+    slice,
+    aliasBlockIds: new Set([...aliases.keys()].map((entryId) => entryId - (entryId % blockEntries))),
+    mightSeeOwner: memoised((storedOwnerId) => {
+      const { ownerId, isTransferring } = resolveOwnerId(tables, storedOwnerId);
+      return isTransferring || ownerIds.has(ownerId);
+    }),
+    // A shared entry is visible to the asker even if the entry's parent folder is not.
+    seesEntry: (entryId, parentId) =>
+      isEverywhere && sharedIds.has(entryId) ? view.find(entryId) !== undefined : seesFolder(parentId),
+    // The folder to which an app password is limited appears as "/".
+    seesFolderName: (folderId) => folderId !== topId && seesFolder(folderId),
+    isNamed(block, entryId, test) {
+      const slot = entryId % blockEntries;
+      if (test(block.nameAt(slot), () => block.spacedNameAt(slot))) return true;
+      const alias = aliases.get(entryId);
+      return alias !== undefined && test(searchForm(alias), () => searchForm(nameParts(alias).join(" ")));
+    },
+  };
+}
