@@ -90,6 +90,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "entries",
     "links",
     "locks",
+    "comments",
     "s3",
     "transfers",
     "versions",

@@ -20,6 +20,9 @@ describe("tidy: each rule reports its violations", () => {
       "use linkAbort instead, because Node leaks the signals of AbortSignal.any",
     ]);
   });
+  it.each(["share.role >= held", "held < Role.EDITOR", "Math.max(share.role, held)"])("refuses %s", (comparison) => {
+    expect(messages("packages/master/src/a.ts", `const a = ${comparison};`)[0]).toContain("use includesRole");
+  });
   it("refuses URLs that break when Holdfast is served under a path prefix", () => {
     expect(messages("packages/web/src/features/a.ts", "fetch(`/api/v1/files`);")[0]).toContain("use gatewayUrl");
     expect(messages("packages/web/src/features/a.ts", "fetch(gatewayUrl(`api/v1/files`));")).toEqual([]);

@@ -72,6 +72,11 @@ const bannedTexts: readonly BannedText[] = [
     appliesTo: (file) => isProduct(file) && !/^packages\/(runtime|web)\//.test(file),
   },
   {
+    pattern: /\b(role|\w+Role|Role\.[A-Z]+|roles\.\w+) [<>]=? (?!0)| [<>]=? (Role|roles)\.|Math\.m(ax|in)\(.*\brole\b/,
+    message: "the numbers of roles are not in order; use includesRole or higherRole",
+    appliesTo: (file) => file.startsWith("packages/"),
+  },
+  {
     pattern: /\.writeChunk\b/,
     message: "send chunks with sendChunk from packages/client/src/chunk-sender.ts",
     appliesTo: (file) =>

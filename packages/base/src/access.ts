@@ -12,6 +12,8 @@ export interface LinkPrincipal {
   readonly visitorId: number;
   readonly passwordRevision: number;
   readonly senderName: string;
+  readonly allowsComments?: boolean | undefined;
+  readonly commentAuthorId?: number;
 }
 
 /** The message for a public link that is unknown or no longer works. It deliberately does not reveal the reason. */
@@ -148,7 +150,8 @@ export function judgeAccess(principal: Principal, action: Action, target: Access
       return judgeAccount(principal, action, target);
     case "link":
       if (!isWithin(target, principal.entryId)) return "absent";
-      if (principal.role === "viewer") return action === "read" ? "allowed" : "denied";
+      if (principal.role === "viewer")
+        return action === "read" || (action === "comment" && principal.allowsComments === true) ? "allowed" : "denied";
       if (target.entryId === principal.entryId) return action === "add" ? "allowed" : "denied";
       return action === "add" && target.visitorId === principal.visitorId ? "allowed" : "absent";
   }

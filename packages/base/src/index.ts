@@ -31,6 +31,7 @@ export {
 export { joinAddress, splitAddress } from "./address.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { AsyncQueue } from "./async-queue.ts";
+export { commentLimits } from "./comment-limits.ts";
 export { backupKeyIdOf } from "./backup-key-id.ts";
 export { backOffMs } from "./back-off.ts";
 export type { BackOff } from "./back-off.ts";

@@ -42,6 +42,15 @@ import {
 } from "./commands/app-password.ts";
 import { ls, stat } from "./commands/browse.ts";
 import { mkdir, mv, rm } from "./commands/change.ts";
+import {
+  commentAdd,
+  commentEdit,
+  commentLs,
+  commentReopen,
+  commentReply,
+  commentResolve,
+  commentRm,
+} from "./commands/comment.ts";
 import { completion } from "./commands/completion.ts";
 import { cp } from "./commands/copy.ts";
 import { encrypt, unlock } from "./commands/encrypt.ts";
@@ -124,6 +133,10 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak, metadataClear] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareReview, shareHide, shareUnhide] },
+  {
+    title: "Comments",
+    commands: [commentLs, commentAdd, commentReply, commentEdit, commentResolve, commentReopen, commentRm],
+  },
   { title: "Team folders and owners", commands: [teamLs, shareTransfer, shareOffers, shareAccept, shareDecline] },
   {
     title: "Trash and versions",

@@ -8,6 +8,7 @@ import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
+import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { GuestAdminService, GuestService } from "@holdfast/proto/sharing/v1/guests";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
@@ -32,6 +33,7 @@ export interface Session {
   readonly guests: Client<typeof GuestService>;
   readonly guestAdmin: Client<typeof GuestAdminService>;
   readonly locks: Client<typeof LockService>;
+  readonly comments: Client<typeof CommentService>;
   readonly teams: Client<typeof TeamService>;
   readonly teamAdmin: Client<typeof TeamAdminService>;
   readonly links: Client<typeof LinkService>;
@@ -69,6 +71,7 @@ export async function openSession(): Promise<Session> {
     guests: edgeClient(GuestService, profile),
     guestAdmin: edgeClient(GuestAdminService, profile),
     locks: edgeClient(LockService, profile),
+    comments: edgeClient(CommentService, profile),
     teams: edgeClient(TeamService, profile),
     teamAdmin: edgeClient(TeamAdminService, profile),
     links: edgeClient(LinkService, profile),

@@ -31,6 +31,7 @@ export function settingsLabel(link: Link): string {
   const [received, sizeMax] = [link.uploadedBytes, link.uploadBytesMax].map((bytes) => formatBytes(Number(bytes)));
   const words = [
     link.isUploadOnly ? `upload only, ${received} of ${sizeMax}` : "view",
+    link.allowsComments && "comments",
     link.hasPassword && "password",
     // A link that expires at midnight would appear to last until the next day. To avoid that, show the last minute in
     // which the link works, as the web app does.
@@ -52,6 +53,7 @@ export function linkDocument(link: Link): Record<string, unknown> {
     name: link.entryName,
     state: stateWords.get(link.state)?.[0] ?? "unknown",
     isUploadOnly,
+    allowsComments: link.allowsComments,
     hasPassword,
     expiresAt: time(link.expiresAtMs),
     visitorsMax: link.visitorsMax || null,

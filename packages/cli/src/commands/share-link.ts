@@ -35,6 +35,7 @@ const settingOptions = {
   },
   count: { value: orZero("any", wholeNumber(1000)), help: "the maximum number of visitors who can download or upload" },
   maxSize: { value: size, help: "the total size that an upload-only link accepts (10GB for a new link)" },
+  allowComments: { help: "let visitors who give a name comment; they see only the threads that visitors started" },
 } as const;
 
 /** The argument of every command that acts on a single link. */
@@ -60,11 +61,15 @@ export const shareLink = defineCommand({
     "holdfast share link /Contract.pdf --count 1 --password-stdin < password.txt",
     "holdfast share link /Inbox --upload-only --max-size 2GB",
   ],
-  async run({ path, uploadOnly, passwordStdin, expires = 0, count = 0, maxSize = 0 }, { output, terminal, signal }) {
+  async run(
+    { path, uploadOnly, allowComments, passwordStdin, expires = 0, count = 0, maxSize = 0 },
+    { output, terminal, signal },
+  ) {
     const session = await openSession();
     const request = {
       entryId: (await entryAt(session, path)).entryId,
       isUploadOnly: uploadOnly,
+      allowsComments: allowComments,
       password: passwordStdin ? await readPassword(terminal) : "",
       expiresAtMs: BigInt(expires),
       visitorsMax: count,
@@ -104,13 +109,20 @@ export const shareLinksSet = defineCommand({
   details:
     "If you change the password, current visitors must enter the new password. To reactivate a link, extend its expiry date or raise its visitor limit.",
   arguments: { link: linkArgument },
-  options: { ...settingOptions, noPassword: { help: "remove the password" } },
+  options: {
+    ...settingOptions,
+    noPassword: { help: "remove the password" },
+    noComments: { help: "stop visitors from reading and writing comments" },
+  },
   examples: ["holdfast share links set 12 --expires 30d", "holdfast share links set 12 --no-password --count any"],
-  async run({ link: typed, passwordStdin, noPassword, expires, count, maxSize }, { output, terminal, signal }) {
+  async run(given, { output, terminal, signal }) {
+    const { link: typed, passwordStdin, noPassword, allowComments, noComments, expires, count, maxSize } = given;
+    if (allowComments && noComments) throw new UsageError("--allow-comments cannot be combined with --no-comments.");
+    const allowsComments = allowComments || noComments ? allowComments : undefined;
     if (passwordStdin && noPassword) throw new UsageError("--password-stdin cannot be combined with --no-password.");
-    if (!passwordStdin && !noPassword && (expires ?? count ?? maxSize) === undefined)
+    if (!passwordStdin && !noPassword && (expires ?? count ?? maxSize ?? allowsComments) === undefined)
       throw new UsageError(
-        "Specify a setting to change: --expires, --count, --max-size, --password-stdin or --no-password.",
+        "Specify a setting to change: --expires, --count, --max-size, --allow-comments, --no-comments, --password-stdin or --no-password.",
       );
     const session = await openSession();
     const request = {
@@ -120,6 +132,7 @@ export const shareLinksSet = defineCommand({
       expiresAtMs: optionalBigInt(expires),
       visitorsMax: count,
       uploadBytesMax: optionalBigInt(maxSize),
+      allowsComments,
     };
     const answer = await sendChange(session.links.updateLink, request, signal);
     const link = withServerPath(session, must(answer.link, "a changed link is in the answer"));

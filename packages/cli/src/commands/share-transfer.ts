@@ -27,7 +27,11 @@ export const shareTransfer = defineCommand({
     },
   },
   options: {
-    keep: { value: oneOf("none", "viewer", "editor", "manager"), default: "editor", help: "the role that you keep" },
+    keep: {
+      value: oneOf("none", "viewer", "commenter", "editor", "manager"),
+      default: "editor",
+      help: "the role that you keep",
+    },
     yes: yesOption,
   },
   examples: ["holdfast share transfer /Trips jonna@example.org", "holdfast share transfer /Logos Design --keep none"],

@@ -33,10 +33,10 @@ export const shareAdd = defineCommand({
   name: "share add",
   summary: "share with people or groups, or change their role",
   details:
-    "A viewer can view, download and copy the current version. An editor can also add, replace, rename, move and delete items, and see the version history. A manager can also share. If any name is unknown, nothing is shared. To invite an e-mail address that has no account as a guest, add --guest, or confirm when the command asks.",
+    "A viewer can view, download and copy the current version. A commenter can also read and write comments. An editor can also add, replace, rename, move and delete items, and see the version history. A manager can also share. If any name is unknown, nothing is shared. To invite an e-mail address that has no account as a guest, add --guest, or confirm when the command asks.",
   arguments: shareArguments,
   options: {
-    role: { value: oneOf("viewer", "editor", "manager"), default: "viewer", help: "the role to grant" },
+    role: { value: oneOf("viewer", "commenter", "editor", "manager"), default: "viewer", help: "the role to grant" },
     guest: { help: "invite e-mail addresses that have no account as guests" },
   },
   examples: [

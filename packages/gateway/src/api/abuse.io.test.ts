@@ -8,7 +8,7 @@ import type { AppPasswordRequest } from "../auth/app-passwords.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
 import { sendRequest, type RawAnswer } from "../testing/abuse/raw-call.ts";
 import { everyTarget, type Target } from "../testing/abuse/targets.ts";
-import { createVictim, type Victim } from "../testing/abuse/victim.ts";
+import { createVictim, victimComment, type Victim } from "../testing/abuse/victim.ts";
 import { clientOf } from "../testing/connect-clients.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
@@ -16,6 +16,9 @@ import { apiOf } from "../testing/calls.ts";
 
 const mallory = { email: "mallory@example.org", password: "battery staple" };
 const eve = { email: "eve@example.org", password: "battery staple" };
+
+/** The events that a commenter may cause, even on a locked file. Editing or deleting the victim's comment is not one. */
+const commentEvents = ["commentAdded", "threadResolved"];
 
 /** An attacker who tries to read or change the victim's data. */
 interface Intruder {
@@ -30,6 +33,8 @@ interface Intruder {
   readonly hasFolder?: boolean;
   /** For a link visitor, the path below which all requests are sent, such as "/s/TOKEN". */
   readonly linkPath?: string;
+  /** The cookie of a visitor who has given a name. */
+  readonly cookie?: string;
   /** The kinds of events that a collaborator may cause in the victim's shared folder. */
   readonly collaboratorEvents?: readonly string[];
 }
@@ -132,7 +137,7 @@ async function attack(intruder: Intruder, chosen = targets): Promise<readonly st
   for (const { name, permission, requests } of attacked) {
     const credential = await intruder.credential();
     // If only the credential decides the outcome, one request is enough.
-    const { linkPath = "" } = intruder;
+    const { linkPath = "", cookie } = intruder;
     const isKnown =
       linkPath === ""
         ? credential === undefined || intruder.isSomebody === true
@@ -142,7 +147,12 @@ async function attack(intruder: Intruder, chosen = targets): Promise<readonly st
     const answers = await Promise.all(
       (isKnown ? requests : requests.slice(-1)).flatMap((send, position, { length }) =>
         (isCollaborator ? origins.slice(1) : originsFor(position, length)).map((origin) =>
-          send({ origin: origin + linkPath, credential, ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}` }),
+          send({
+            origin: origin + linkPath,
+            credential,
+            cookie,
+            ip: `10.1.${addressCount >> 8}.${addressCount++ & 255}`,
+          }),
         ),
       ),
     );
@@ -278,6 +288,25 @@ test(
   },
 );
 
+test("a visitor who may comment can neither see nor change the comments of accounts", async () => {
+  const links = clientOf(edge, LinkService, await signIn(ada, deviceToken));
+  const entryId = must(victim.entryIds[0], "the victim has a folder");
+  const { address, linkId } = must((await links.createLink({ entryId, allowsComments: true })).link, "made");
+  const visit = await fetch(`${address}/visit`, { method: "POST", body: '{"senderName":"Mallory"}' });
+  const visitor: Intruder = {
+    name: "a commenting visitor",
+    linkPath: new URL(address).pathname,
+    cookie: must(visit.headers.get("set-cookie")?.split(";")[0], "a visitor gets a cookie"),
+    credential: async () => undefined,
+    isSomebody: true,
+    secrets: [victimComment, ada.email, "canary in the trash"],
+    collaboratorEvents: ["linkVisited"],
+  };
+  // None of the requests starts a thread of the visitor's own, so none may change anything.
+  expect(await attack(visitor)).toEqual([]);
+  await links.removeLink({ linkId });
+});
+
 // The other attacks run without locks, so that a lock cannot hide a gap in the access rules.
 test("other users can neither see nor break a lock, and editors cannot bypass it", { timeout: 120_000 }, async () => {
   const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
@@ -292,7 +321,7 @@ test("other users can neither see nor break a lock, and editors cannot bypass it
     ...other,
     name: "an editor",
     secrets: [],
-    collaboratorEvents: ["starChanged", "fileOpened", "shareHidden"],
+    collaboratorEvents: ["starChanged", "fileOpened", "shareHidden", ...commentEvents],
   };
   const writing = targets.filter(({ permission, isAboutThings }) => isAboutThings && permission === "write");
   expect(await attack(editor, writing)).toEqual([]);
@@ -309,14 +338,20 @@ test(
     const collaborator = { credential: async () => signIn(mallory), isSomebody: true };
     const secrets = [...victim.secrets.slice(2), "canary in the trash", "canary by link"];
     const ofViewers = ["starChanged", "fileOpened", "shareHidden"];
+    const ofCommenters = [...ofViewers, ...commentEvents];
     const ofEditors = ["folderCreated", "fileCreated", "versionCommitted", "versionResaved", "uploadStarted"];
     const roles = [
       ["a viewer", Role.VIEWER, ofViewers],
-      ["an editor", Role.EDITOR, [...ofViewers, ...ofEditors, "entryMoved", "entryTrashed", "entryRestored"]],
+      ["a commenter", Role.COMMENTER, ofCommenters],
+      ["an editor", Role.EDITOR, [...ofCommenters, ...ofEditors, "entryMoved", "entryTrashed", "entryRestored"]],
     ] as const;
     for (const [name, role, collaboratorEvents] of roles) {
       await api().setShares({ entryId, granteeNames: [mallory.email], role });
-      expect.soft(await attack({ ...collaborator, name, secrets, collaboratorEvents })).toEqual([]);
+      const hidden = role === Role.VIEWER ? [...secrets, victimComment] : secrets;
+      // To save time, the commenter attacks only the methods that take ids, except in a soak run.
+      const isShort = role === Role.COMMENTER && !inject("isSoak");
+      const chosen = targets.filter(({ isAboutThings }) => isAboutThings || !isShort);
+      expect.soft(await attack({ ...collaborator, name, secrets: hidden, collaboratorEvents }, chosen)).toEqual([]);
     }
     await api().removeShare({ entryId, granteeName: mallory.email });
     // The collaborators have made copies with the earlier names and content, so only new content counts as secret.

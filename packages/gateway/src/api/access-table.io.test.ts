@@ -10,7 +10,7 @@
  *       alone          a file that is shared on its own
  *       beside         a file that is not shared
  *
- * A cell has a letter for each action that is allowed; `testing/access-table/ways.ts` and `dav-ways.ts` have their
+ * A cell has a letter for each action that is allowed; the files in `testing/access-table` have their
  * requests.
  *
  *     r  read: details, listing, bytes, thumbnails, zip      a  add to a folder
@@ -18,7 +18,8 @@
  *     w  see who has access                                  m  rename, move, trash, restore
  *     c  copy a file, star it, add it to Recent              s  share, revoke, make and see links
  *     b  break a lock that the owner holds                   p  delete permanently, also a version
- *     h  read earlier versions of a file
+ *     h  read earlier versions of a file                     d  delete the owner's comment
+ *     n  read and find the comments of accounts              k  write, edit, resolve and delete one's own comments
  *
  * Every other action must be refused and change nothing. For a cell with "-", the responses must be the same as for an
  * entry that never existed, and must not contain the entry's name, content or id. Rows marked "soak" run only in
@@ -27,6 +28,7 @@
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { RawAnswer } from "../testing/abuse/raw-call.ts";
+import { commentWays } from "../testing/access-table/comment-ways.ts";
 import { davWays, prepareForDav, syncWays } from "../testing/access-table/dav-ways.ts";
 import { newName, newPerson, placeNames, Scene, type Entrance, type Place } from "../testing/access-table/scene.ts";
 import { Asker, ways, type Way } from "../testing/access-table/ways.ts";
@@ -34,28 +36,31 @@ import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
 const table = `
-  who                            | folder   subfolder file       alone      above    beside     trashed deleted
-  owner                          | rvwamsbp rvwamsbp  rvhwcemsbp rvhwcemsbp rvwamsbp rvhwcemsbp rvhmp   rvhmp
-  manager                        | rvwasb   rvwamsb   rvhwcemsb  rvhwcesb   -        -          -       rvhm
-  editor                         | rvwa     rvwam     rvhwcem    rvhwce     -        -          -       rvhm
-  viewer                         | rvw      rvw       rvwc       rvwc       -        -          -       -
-  editor through a group         | rvwa     rvwam     rvhwcem    rvhwce     -        -          -       rvhm
-  former editor                  | -        -         -          -          -        -          -       -
-  former member of a group       | -        -         -          -          -        -          -       -       | soak
-  stranger                       | -        -         -          -          -        -          -       -       | soak
-  administrator                  | -        -         -          -          -        -          -       -
-  team folder: manager           | rvwamsbp rvwamsbp  rvhwcemsbp rvhwcemsbp rvwamsbp rvhwcemsbp rvhmp   rvhmp
-  team folder: editor            | rvwam    rvwam     rvhwcem    rvhwcem    rvwam    rvhwcem    -       rvhm    | soak
-  team folder: viewer            | rvw      rvw       rvwc       rvwc       rvw      rvwc       -       -       | soak
-  team folder: administrator     | -        -         -          -          -        -          -       -       | soak
-  team folder: restricted app    | rvwamsb  rvwamsb   rvhwcemsb  rvhwcemsb  rvwamsb  rvhwcemsb  rvhm    rvhm    | soak
-  manager's read-only app        | rvw      rvw       rvhw       rvhw       -        -          -       rvh
-  editor's app that may delete   | rvwa     rvwam     rvhwcem    rvhwce     -        -          -       rvhm    | soak
-  manager's app for the folder   | rvab     rvamb     rvhcemb    -          -        -          -       -
-  former editor's app for it     | -        -         -          -          -        -          -       -       | soak
-  view link of the folder        | r        r         r          -          -        -          -       -
-  view link of the file alone    | -        -         -          r          -        -          -       -       | soak
-  upload link of the folder      | a        -         -          -          -        -          -       -
+  who                          | folder   subfolder file          alone         above    beside        trashed deleted
+  owner                        | rvwamsbp rvwamsbp  rvhwcemsbpnkd rvhwcemsbpnkd rvwamsbp rvhwcemsbpnkd rvhmp   rvhmp
+  manager                      | rvwasb   rvwamsb   rvhwcemsbnkd  rvhwcesbnkd   -        -             -       rvhm
+  editor                       | rvwa     rvwam     rvhwcemnk     rvhwcenk      -        -             -       rvhm
+  commenter                    | rvw      rvw       rvwcnk        rvwcnk        -        -             -       -
+  viewer                       | rvw      rvw       rvwc          rvwc          -        -             -       -
+  editor through a group       | rvwa     rvwam     rvhwcemnk     rvhwcenk      -        -             -       rvhm
+  former editor                | -        -         -             -             -        -             -       -
+  former member of a group     | -        -         -             -             -        -             -       -       | soak
+  stranger                     | -        -         -             -             -        -             -       -       | soak
+  administrator                | -        -         -             -             -        -             -       -
+  team folder: manager         | rvwamsbp rvwamsbp  rvhwcemsbpnkd rvhwcemsbpnkd rvwamsbp rvhwcemsbpnkd rvhmp   rvhmp
+  team folder: editor          | rvwam    rvwam     rvhwcemnk     rvhwcemnk     rvwam    rvhwcemnk     -       rvhm    | soak
+  team folder: commenter       | rvw      rvw       rvwcnk        rvwcnk        rvw      rvwcnk        -       -       | soak
+  team folder: viewer          | rvw      rvw       rvwc          rvwc          rvw      rvwc          -       -       | soak
+  team folder: administrator   | -        -         -             -             -        -             -       -       | soak
+  team folder: restricted app  | rvwamsb  rvwamsb   rvhwcemsbnk   rvhwcemsbnk   rvwamsb  rvhwcemsbnk   rvhm    rvhm    | soak
+  manager's read-only app      | rvw      rvw       rvhwn         rvhwn         -        -             -       rvh
+  editor's app that may delete | rvwa     rvwam     rvhwcemnk     rvhwcenk      -        -             -       rvhm    | soak
+  manager's app for the folder | rvab     rvamb     rvhcembnk     -             -        -             -       -
+  former editor's app for it   | -        -         -             -             -        -             -       -       | soak
+  comment link of the folder   | r        r         rk            -             -        -             -       -
+  view link of the folder      | r        r         r             -             -        -             -       -
+  view link of the file alone  | -        -         -             r             -        -             -       -       | soak
+  upload link of the folder    | a        -         -             -             -        -             -       -
 `;
 
 const guestId = ({ collaborator }: Scene) => collaborator.caller.userId;
@@ -80,6 +85,7 @@ const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> =
   manager: asCollaborator(Role.MANAGER),
   editor: asCollaborator(Role.EDITOR),
   viewer: asCollaborator(Role.VIEWER),
+  commenter: asCollaborator(Role.COMMENTER),
   "editor through a group": async (scene) => (await scene.share(await scene.group(), Role.EDITOR), scene.session()),
   "former editor": async (scene) => scene.session(),
   async "former member of a group"(scene) {
@@ -92,6 +98,7 @@ const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> =
   administrator: asAdministrator,
   "team folder: manager": asMember(Role.MANAGER),
   "team folder: editor": asMember(Role.EDITOR),
+  "team folder: commenter": asMember(Role.COMMENTER),
   "team folder: viewer": asMember(Role.VIEWER),
   "team folder: administrator": asAdministrator,
   "team folder: restricted app": (scene) => scene.appPassword(scene.owner, {}),
@@ -105,7 +112,8 @@ const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> =
   },
   "view link of the folder": (scene) => scene.link("folder"),
   "view link of the file alone": (scene) => scene.link("alone"),
-  "upload link of the folder": (scene) => scene.link("folder", true),
+  "comment link of the folder": (scene) => scene.link("folder", { allowsComments: true }),
+  "upload link of the folder": (scene) => scene.link("folder", { isUploadOnly: true }),
 };
 
 const rows = table
@@ -152,7 +160,7 @@ test.each(rows)("%s", async (who, row) => {
     await asker.call(method, {}, service);
     checkTold(method);
   }
-  for (const way of [...davWays, ...syncWays, ...ways]) {
+  for (const way of [...davWays, ...syncWays, ...commentWays, ...ways]) {
     if (way.needsAccount === true && asker.entrance.credential === undefined) continue;
     wrong.push(...(await checkWay(way, { scene, asker }, cells)));
     checkTold(way.name);

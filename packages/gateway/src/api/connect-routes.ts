@@ -12,6 +12,7 @@ import { GuestAdminService, GuestService } from "@holdfast/proto/sharing/v1/gues
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
+import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
@@ -27,6 +28,7 @@ import {
   overviewHandlers,
   supportHandlers,
 } from "./cluster-services.ts";
+import { commentHandlers } from "./comment-service.ts";
 import { deviceHandlers } from "./device-service.ts";
 import { driveHandlers } from "./drive-service.ts";
 import { folderRestoreHandlers } from "./folder-restore-service.ts";
@@ -74,6 +76,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(LinkAdminService, linkAdminHandlers),
   ...methodsOf(ActivityService, activityHandlers),
   ...methodsOf(LockService, lockHandlers),
+  ...methodsOf(CommentService, commentHandlers),
   ...methodsOf(AdminService, adminHandlers),
   ...methodsOf(TeamService, teamHandlers),
   ...methodsOf(TeamAdminService, teamAdminHandlers),

@@ -1,6 +1,7 @@
 /** Serves everything below a link's URL, `/s/TOKEN`. Sessions and app passwords are ignored here (ADR 47). */
 import { HoldfastError, must, phrase } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
+import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import type { Visit } from "../auth/link-visits.ts";
 import type { Gateway } from "../gateway.ts";
 import { clientOf, type Caller } from "../fs/caller.ts";
@@ -27,7 +28,7 @@ import { apiRoutes } from "./routes/mount.ts";
 type Use = "look" | "transfer";
 type Allowed = Readonly<Record<"viewer" | "uploader", Readonly<Record<string, Use | undefined>>>>;
 
-/** The `DriveService` methods and HTTP routes that visitors may use with each kind of link. All others are refused. */
+/** The API methods and HTTP routes that visitors may use with each kind of link. All others are refused. */
 const allowed: Allowed = {
   viewer: {
     GetEntry: "look",
@@ -41,6 +42,13 @@ const allowed: Allowed = {
     GetPages: "transfer",
     GetZipContents: "transfer",
     GetCapabilities: "look",
+    // The masters refuse these methods unless the link allows comments.
+    ListComments: "transfer",
+    AddComment: "transfer",
+    EditComment: "transfer",
+    DeleteComment: "transfer",
+    ResolveThread: "transfer",
+    WatchComments: "look",
   },
   uploader: {
     CreateFolder: "transfer",
@@ -154,15 +162,17 @@ function sharedRoutes(gateway: Gateway, config: HttpConfig, { logger }: HttpDeps
     admit: ({ exchange, served }) => admit(exchange, served.method.name),
   });
   const isAllowed = ({ name }: { readonly name: string }) => name in allowed.viewer || name in allowed.uploader;
-  const methods = DriveService.methods.filter(isAllowed).map(({ name }): LinkRoute => ({
-    name,
-    methods: ["POST"],
-    pattern: new RegExp(`^/${DriveService.typeName.replaceAll(".", "\\.")}/${name}$`),
-    serve(exchange, { rest }) {
-      exchange.request.url = rest;
-      return serveConnect(exchange);
-    },
-  }));
+  const methods = [...DriveService.methods, ...CommentService.methods]
+    .filter(isAllowed)
+    .map(({ name, parent }): LinkRoute => ({
+      name,
+      methods: ["POST"],
+      pattern: new RegExp(`^/${parent.typeName.replaceAll(".", "\\.")}/${name}$`),
+      serve(exchange, { rest }) {
+        exchange.request.url = rest;
+        return serveConnect(exchange);
+      },
+    }));
   const plain = apiRoutes.filter(isAllowed).map((route): LinkRoute => ({
     ...route,
     async serve(exchange, { rest }) {

@@ -65,7 +65,7 @@ const cases: Readonly<Record<string, (scene: Scene, entryId: bigint, granteeId: 
     return { reader: scene.session(), end: ({ owner }) => owner.call("TrashEntry", { entryId }) };
   },
   async "links are removed"(scene) {
-    const [reader, uploader] = [await scene.link("folder"), await scene.link("folder", true)];
+    const [reader, uploader] = [await scene.link("folder"), await scene.link("folder", { isUploadOnly: true })];
     const end: Access["end"] = ({ owner }) =>
       Promise.all([reader, uploader].map(({ linkId }) => owner.call("RemoveLink", { linkId }, "link")));
     return { reader, uploader, end };

@@ -62,6 +62,8 @@ interface Pass {
   /** The revision of the link's password when the visitor entered it. */
   readonly passwordRevision: number;
   readonly unlockedUntilMs: number;
+  /** See `holdfast.master.v1.LinkPrincipal`. */
+  readonly commentAuthorId?: number | undefined;
 }
 
 /** One request of a visitor to a valid link. */
@@ -105,7 +107,9 @@ export class LinkVisits {
       unlockedUntilMs = clock.wallMs() + unlockedMs;
     }
     const senderName = request.senderName ?? priorPass?.senderName ?? "";
-    const pass: Pass = { visitorId, senderName, passwordRevision, unlockedUntilMs };
+    const isNamed = request.senderName !== undefined;
+    const commentAuthorId = priorPass?.commentAuthorId ?? (isNamed ? idOf(random.bytes(idBytes)) : undefined);
+    const pass: Pass = { visitorId, senderName, passwordRevision, unlockedUntilMs, commentAuthorId };
     const caller = isLocked() ? undefined : callerOf(link, pass, request.ip);
     return {
       link,
@@ -190,10 +194,10 @@ function idOf(bytes: Uint8Array): number {
 
 function callerOf(
   link: ResolveLinkResponse,
-  { visitorId, senderName, passwordRevision }: Pass,
+  { visitorId, senderName, passwordRevision, commentAuthorId = 0 }: Pass,
   ip: string | undefined,
 ): Caller {
-  const { linkId, isUploadOnly, uploadBytesLeft } = link;
+  const { linkId, isUploadOnly, uploadBytesLeft, allowsComments } = link;
   const { entryId } = must(link.entry, "a link has an entry");
   const client = linkClient(link.sharerId, linkId, ip);
   return {
@@ -202,7 +206,16 @@ function callerOf(
     isAdmin: false,
     rootEntryId: entryId,
     access: { isApp: true, isReadOnly: !isUploadOnly, mayDeletePermanently: false, folderId: entryId },
-    visitor: { visitorId: BigInt(visitorId), client, senderName, passwordRevision, isUploadOnly, uploadBytesLeft },
+    visitor: {
+      visitorId: BigInt(visitorId),
+      client,
+      senderName,
+      passwordRevision,
+      isUploadOnly,
+      uploadBytesLeft,
+      allowsComments,
+      commentAuthorId: BigInt(commentAuthorId),
+    },
     confirmedAtMs: 0,
     lastUse: { atMs: 0, address: "" },
     tokenSha256: new Uint8Array(0),

@@ -27,6 +27,8 @@ interface Visitor {
   readonly senderName: string;
   readonly passwordRevision: number;
   readonly isUploadOnly: boolean;
+  readonly allowsComments: boolean;
+  readonly commentAuthorId: bigint;
   /** The number of bytes that could still be uploaded through the link when the request began. */
   readonly uploadBytesLeft: bigint;
 }

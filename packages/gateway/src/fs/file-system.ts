@@ -37,6 +37,7 @@ import { Stars } from "./stars.ts";
 import { Trash } from "./trash.ts";
 import { NamedUpload } from "./uploads/named-upload.ts";
 import { Uploads } from "./uploads/uploads.ts";
+import { watchComments } from "./watch/watch-comments.ts";
 import { watchChanges } from "./watch/watch.ts";
 import type { FileBody, StoredFile } from "./write/file-commit.ts";
 import { saveContent } from "./write/save-content.ts";
@@ -310,6 +311,11 @@ export class FileSystem {
    */
   watch(fromIndex: bigint): AsyncIterable<WatchResponse> {
     return watchChanges(this.#deps, this.#requester, fromIndex);
+  }
+
+  /** Reports changes to the comments of a file. Errors: notFound, denied, tooBusy. */
+  watchComments(entryId: bigint): AsyncIterable<{ readonly isChanged: boolean }> {
+    return watchComments(this.#deps, this.#requester, entryId);
   }
 
   /** Lists the folders in the caller's top folder as S3 buckets, sorted by name. */

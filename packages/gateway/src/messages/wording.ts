@@ -105,8 +105,9 @@ export function notificationMessage(
 }
 
 /** Returns the path in the web app that a notification leads to. */
-function pathOf({ kind, folderId, entryId }: Notification): string {
+function pathOf({ kind, folderId, entryId, threadId }: Notification): string {
   if (kind === "accessSuspended") return "/security";
+  if (threadId !== 0n) return `/f/${folderId}?preview=${entryId}&comment=${threadId}`;
   return folderId === entryId ? `/f/${folderId}` : `/f/${folderId}?preview=${entryId}`;
 }
 

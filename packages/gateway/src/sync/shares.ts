@@ -9,6 +9,7 @@ import {
   teamFoldersId,
   teamFoldersName,
 } from "@holdfast/base";
+import type { Share } from "@holdfast/proto/master/v1/shares";
 import { Sharing } from "../auth/sharing.ts";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/listed-entry.ts";
 import type { Gateway } from "../gateway.ts";
@@ -140,7 +141,11 @@ export async function updateShare(request: ShareRequest): Promise<OcsValue> {
     return describeLink(found, await sharing.updateLink({ ...changes, linkId, becomesUploadOnly: isUploadOnly }));
   }
   const role = roleAsked(parameters, isFolder(found.entry));
-  if (role !== undefined) await sharing.setShare(entryId, granteeId, role);
+  // The apps cannot tell a commenter from a viewer, so a commenter keeps that role if an app asks for viewing only.
+  const isCommenter = ({ grantee, role: held, isInherited }: Share) =>
+    grantee?.id === granteeId && !isInherited && held === roles.commenter;
+  const isKept = role === roles.viewer && (await sharing.shares(entryId)).shares.some(isCommenter);
+  if (role !== undefined && !isKept) await sharing.setShare(entryId, granteeId, role);
   return readShare(sharing, found, granteeId);
 }
 

@@ -22,6 +22,7 @@ import { recordActivity } from "./files/activity/record.ts";
 import { attributesFeature } from "./files/attributes/feature.ts";
 import { scheduleCarriedReview } from "./files/changes/carried-shares.ts";
 import { judgeMetadata } from "./files/changes/judge-metadata.ts";
+import { commentsFeature } from "./files/comments/feature.ts";
 import { contentFeature } from "./files/content/feature.ts";
 import { judgeCopies } from "./files/copy/judge-copies.ts";
 import { copyFeature } from "./files/copy/feature.ts";
@@ -93,6 +94,7 @@ const features = [
   ...sharesFeature,
   ...linksFeature,
   ...locksFeature,
+  ...commentsFeature,
   ...objectsFeature,
   ...multipartFeature,
   ...versioningFeature,

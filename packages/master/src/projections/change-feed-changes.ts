@@ -48,12 +48,22 @@ export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node 
     if (change.kind === "node") {
       const node = nodeOf(change.nodeId);
       if (node !== undefined) changes.push(create(ChangeSchema, { change: { case: "node", value: { node } } }));
-    } else {
+    } else if (change.kind === "comments") changes.push(...commentsChange(batch.tables, change));
+    else {
       const sourceSharedIds = sharedIdsOf(BigInt(change.parentId ?? 0)).map(Number);
       changes.push(messageOf(ChangeSchema, { change: { case: change.kind, value: { ...change, sourceSharedIds } } }));
     }
   }
   return changes;
+}
+
+/** Builds the message for changed comments. There is none for a file that has been deleted or is in the trash. */
+function commentsChange(tables: TableReader, change: Extract<FeedChange, { kind: "comments" }>): readonly Change[] {
+  const found = locate(tables, change.entryId);
+  if (found === undefined || found.isInTrash) return [];
+  const { ownerId, sharedIds, entry } = found;
+  const value = { ...change, ownerId, sharedIds, parentId: entry.parentId, openThreadCount: entry.openThreadCount };
+  return [messageOf(ChangeSchema, { change: { case: "comments", value } })];
 }
 
 type SharedIdsOf = (folderId: bigint) => bigint[];

@@ -1,4 +1,5 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
+import { commentSampleEvents } from "./sample-comment-events.ts";
 import { encryptionSampleEvents } from "./sample-encryption-events.ts";
 import { epochSampleEvents } from "./sample-epoch-events.ts";
 import { accessSampleEvents } from "./sample-access-events.ts";
@@ -369,6 +370,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "clusterRestoreEnded", missingChunkCount: 1 },
   { kind: "guestConverted", userId: 2 },
   { kind: "guestPolicySet", isOff: true },
+  ...commentSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -2,7 +2,7 @@
  * Counts the contents of the tables, using only the entry, version and share rows. The census is independent of the
  * product's totals, indexes and access checks, and can therefore detect mistakes in them.
  */
-import { roles, toHex } from "@holdfast/base";
+import { higherRole, roles, toHex } from "@holdfast/base";
 import { entryKind, entryTable } from "../../src/domain/files/tree/entries.ts";
 import type { EntryRecord } from "../../src/domain/files/tree/entry-record.ts";
 import { holderOf } from "../../src/domain/files/tree/held-shares.ts";
@@ -50,10 +50,8 @@ export function takeCensus(tables: TableReader): Census {
       : inherited.map((role, position) => {
           const own = (granteeIds[position] ?? []).map((id) => tables.get(shareTable, [entryId, id])?.role ?? 0);
           // The managers of a team folder act as its owners.
-          return Math.max(
-            role,
-            ...own.map((one) => (entry.parentId === 0 && one === roles.manager ? roles.owner : one)),
-          );
+          const effective = own.map((one) => (entry.parentId === 0 && one === roles.manager ? roles.owner : one));
+          return effective.reduce(higherRole, role);
         });
   const rolesAtTop = ({ ownerId, trashedAtMs }: EntryRecord) => {
     const rootId = tables.get(usersTable, [ownerId])?.rootEntryId ?? 0;

@@ -10,4 +10,6 @@ test("no sequence of commands breaks a limit, stops a restarted master, gains ac
   );
   // Refused commands prove little, so the test fails if the generator stops producing valid ones.
   expect(coverage.size).toBeGreaterThan(45);
+  for (const kind of ["addComment", "addComment by a visitor", "editComment", "deleteComment", "resolveThread"])
+    expect(coverage.keys()).toContain(kind);
 });

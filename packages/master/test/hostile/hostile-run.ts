@@ -12,6 +12,7 @@ import { tablesOf, type Tables } from "../../src/domain/store/tables.ts";
 import { decodeBatch, encodeBatch } from "../../src/event-codec/event-codec.ts";
 import { DomainWorld } from "../../src/testing/domain-world.ts";
 import { roleOn, takeCensus, userIds, type Census } from "./census.ts";
+import { createCommentCheck } from "./comment-rules.ts";
 import { commandKinds, emails, identifiersOf, randomCommand } from "./random-command.ts";
 import { checkAccess, checkData, checkExposure, checkLimits, type Sender } from "./rules.ts";
 
@@ -25,7 +26,7 @@ const frequentKinds = [
   ...Array.from({ length: 5 }, () => "commitFile"),
   ...Array.from({ length: 4 }, () => "moveEntry"),
   ...["createFolder", "createFolder", "trashEntry", "restoreEntry", "copyEntry", "setShares", "createLink"],
-  ...["deleteObjects", "copyObject", "setObjectLock", "acceptTransfer"],
+  ...["deleteObjects", "copyObject", "setObjectLock", "acceptTransfer", "addComment"],
 ];
 
 /** The gateway sends these only for administrators, or as part of its own work. */
@@ -42,6 +43,7 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
   const random = createSeededRandom(seed);
   const world = createWorld(random);
   const accepted = new Map<string, Accepted>();
+  const checks = [checkLimits, checkAccess, checkExposure, checkData, createCommentCheck()];
   let before = takeCensus(world.tables);
   for (let number = 1; number <= commandCount; number++) {
     if (random.chance(0.03)) world.atMs += 2 * 3_600_000;
@@ -50,13 +52,14 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
       const decided = decide(world.tables, command, sender.principal, world.context);
       if (!decided.ok || decided.value.events.length === 0) continue;
       coverage.set(command.kind, (coverage.get(command.kind) ?? 0) + 1);
+      if (sender.principal.kind === "link" && command.kind === "addComment") coverage.set("addComment by a visitor", 1);
       if (sender.isAdministrator !== true)
         accepted.set(command.kind, { sender, identifiers: identifiersOf(command, decided.value.outcome) });
       world.actor = `user:${sender.userId}`;
       commit(world, decided.value.events);
       runControllers(world);
       const step = { world, sender, command, before, after: takeCensus(world.tables) };
-      const [violation] = [checkLimits, checkAccess, checkExposure, checkData].flatMap((check) => [...check(step)]);
+      const [violation] = checks.flatMap((check) => [...check(step)]);
       if (violation !== undefined) throw new Error(violation);
       before = step.after;
     } catch (cause) {
@@ -71,7 +74,7 @@ function shorten(_key: string, value: unknown): unknown {
   return typeof value === "string" && value.length > 40 ? `${value.slice(0, 30)}... (${value.length})` : value;
 }
 
-/** Ann shares two folders with the others, and Cy manages a team folder. Some worlds begin with deep trees. */
+/** Ann shares two folders with the others and one through a link, and Cy manages a team folder. Some worlds begin with deep trees. */
 function createWorld(random: SeededRandom): DomainWorld {
   const world = new DomainWorld();
   const isDeep = random.chance(0.3);
@@ -83,7 +86,11 @@ function createWorld(random: SeededRandom): DomainWorld {
   for (const name of ["shared", "vault"]) {
     const folderId = world.folder(1, must(rootIds[0], "Ann has a root folder"), name);
     world.file(1, folderId, "a", random.bytes(40));
-    for (const [granteeId, role] of [roles.editor, roles.manager, roles.viewer].entries())
+    for (const [granteeId, role] of [
+      roles.editor,
+      roles.manager,
+      name === "vault" ? roles.viewer : roles.commenter,
+    ].entries())
       share(1, folderId, granteeId + 2, role);
     if (name === "vault") world.fold([{ kind: "versioningSet", entryId: folderId, hasObjectLock: true }]);
     const chain = { parentId: 0, parentPath: `/${name}${"/deep".repeat(140)}`, createParents: true, name: "b" };
@@ -94,6 +101,14 @@ function createWorld(random: SeededRandom): DomainWorld {
   const teamId = must(takeCensus(world.tables).byId.get(teamFolderId), "the team folder exists").ownerId;
   world.must({ kind: "changeTeamFolder", teamId, entriesMax: limits.entriesMax });
   for (const granteeId of [1, 2]) share(3, teamFolderId, granteeId, roles.editor);
+  const entryId = must(
+    takeCensus(world.tables).all.find(({ name }) => name === "shared"),
+    "it exists",
+  ).entryId;
+  const link = { entryId, tokenSha256: world.token(), sealedToken: new Uint8Array(0), allowsComments: true };
+  const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
+  const created = decide(world.tables, { kind: "createLink", ...link, ...settings }, asAccount(1), world.context);
+  world.fold(must(created.ok ? created.value : undefined, "Ann can create a link").events);
   world.must({ kind: "createGroup", name: "Group" });
   return world;
 }
@@ -116,7 +131,7 @@ function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted
     const earlier = related.length > 0 && random.chance(0.8) ? random.pick(related)[1] : undefined;
     const sender =
       (random.chance(kind === "acceptTransfer" ? 0 : 0.7) ? earlier?.sender : undefined) ??
-      drawSender(random, world, census);
+      drawSender(random, world, census, subject === commentSubject ? 1 : 0.2);
     const { userId } = sender;
     // The gateway does not let disabled or deleted accounts sign in.
     if (userId !== 0 && world.tables.get(usersTable, [userId])?.isDisabled !== false) continue;
@@ -131,7 +146,18 @@ function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted
   }
 }
 
-const subjects = [/Multipart/, /Named|Piece/, /Upload/, /Object/, /Transfer/, /lock/i, /Link/, /AppPassword|S3Key/];
+const commentSubject = /Comment|Thread/;
+const subjects = [
+  commentSubject,
+  /Multipart/,
+  /Named|Piece/,
+  /Upload/,
+  /Object/,
+  /Transfer/,
+  /lock/i,
+  /Link/,
+  /AppPassword|S3Key/,
+];
 
 /** Commands about the same subject can continue each other. */
 function subjectOf(kind: string): RegExp | undefined {
@@ -139,14 +165,16 @@ function subjectOf(kind: string): RegExp | undefined {
 }
 
 /** Draws a sender: a session, a restricted app password (which may also be limited to a folder), or a link visitor. */
-function drawSender(random: SeededRandom, world: DomainWorld, census: Census): Sender {
+function drawSender(random: SeededRandom, world: DomainWorld, census: Census, linkChance: number): Sender {
   const userId = random.pick([1, 1, ...userIds]);
   const linkId = 1 + random.integer(readCounter(world.tables, "id:user"));
-  const link = random.chance(0.2) ? readLink(world.tables, linkId) : undefined;
+  const link = random.chance(linkChance) ? readLink(world.tables, linkId) : undefined;
   if (link !== undefined) {
     const { entryId, passwordRevision, isUploadOnly } = link;
     const role = isUploadOnly ? "uploader" : "viewer";
-    const principal = { kind: "link", linkId, entryId, passwordRevision, role, visitorId: 1, senderName: "" } as const;
+    // The visitor claims that the link allows comments, whether or not it does.
+    const visitor = { visitorId: 1, senderName: "Kim", allowsComments: true, commentAuthorId: random.pick([1, 2]) };
+    const principal = { kind: "link", linkId, entryId, passwordRevision, role, ...visitor } as const;
     return { principal, userId: 0, isRestricted: true };
   }
   if (random.chance(0.5))

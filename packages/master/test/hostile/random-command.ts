@@ -46,7 +46,7 @@ export interface Source {
   readonly identifiers: Fields;
 }
 
-const identifierName = /^(entryId|linkId|uploadId|token|tokenSha256|bucket|key|number|writeId|sizeBytes)$/;
+const identifierName = /^(entryId|commentId|linkId|uploadId|token|tokenSha256|bucket|key|number|writeId|sizeBytes)$/;
 
 /** The values by which a later command can continue an earlier one, such as the id of an upload. */
 export function identifiersOf(...messages: readonly object[]): Fields {
@@ -90,10 +90,11 @@ function presenceOf(schema: DescMessage, name: string): number {
   if (name === "object") return schema.name.includes("Multipart") ? 1 : 0.25;
   if (name === "lock" && schema.name === "SetObjectLock") return 1;
   if (["pieceName", "etag", "target", "upload", "versioning", "file", "settings"].includes(name)) return 1;
-  return /[pP]ath$|^lock$|[vV]ersionId$/.test(name) ? 0.15 : 0.5;
+  return /[pP]ath$|^lock$|^pin$|[vV]ersionId$/.test(name) ? 0.15 : 0.5;
 }
 
 function lengthOf(name: string, random: SeededRandom): number {
+  if (name === "mentionedUserIds") return random.pick([0, 0, 0, 1]);
   return ["chunks", "partSha256s", "granteeIds"].includes(name) ? 0 : random.pick([1, 1, 1, 2]);
 }
 
@@ -129,6 +130,7 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
   const depth = () => (random.chance(0.04) ? random.pick([130, 250, 300]) : random.integer(3));
   const path = () => `/${random.pick(names)}${"/a".repeat(depth())}`;
   const accountId = () => 1 + random.integer(readCounter(world.tables, "id:user"));
+  const commentId = () => Math.max(1, readCounter(world.tables, "id:comment") - random.integer(2));
   const email = () => random.pick(emails);
   const bucket = () => random.pick(["vault", "vault", "shared"]);
   const key = () => (random.chance(0.5) ? "a" : "a/".repeat(depth()) + random.pick(names));
@@ -170,7 +172,10 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
     uploadId: () => random.pick(uploadIds),
     clientId: () => 7,
     conflict: () => random.pick([1, 2, 2, 2, 3, 4]),
-    role: () => 1 + random.integer(4),
+    role: () => 1 + random.integer(5),
+    commentId,
+    threadId: () => (random.chance(0.5) ? 0 : commentId()),
+    mentionedUserIds: accountId,
   };
 }
 

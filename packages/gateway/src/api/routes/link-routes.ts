@@ -53,7 +53,9 @@ export async function postVisit(gateway: Gateway, exchange: Exchange, token: str
   const { isUploadOnly, entry, sharerName, expiresAtMs, needsPlace, placesLeft, uploadBytesLeft } = link;
   const facts = { isUploadOnly, entry, sharerName, expiresAtMs, needsPlace, placesLeft, uploadBytesLeft };
   const answer =
-    caller?.visitor === undefined ? { needsPassword: true } : { ...facts, senderName: caller.visitor.senderName };
+    caller?.visitor === undefined
+      ? { needsPassword: true }
+      : { ...facts, allowsComments: link.allowsComments, senderName: caller.visitor.senderName };
   sendJson(response, 200, toJson(VisitResponseSchema, create(VisitResponseSchema, answer)) as Record<string, unknown>);
 }
 

@@ -45,6 +45,8 @@ export class ChangesWithin {
   }
 
   #shown({ change }: Change, insideIds: ReadonlySet<bigint>): Change | undefined {
+    if (change.case === "comments")
+      return insideIds.has(change.value.parentId) ? create(ChangeSchema, { change }) : undefined;
     if (change.case === "entryGone") {
       const { entryId, ownerId, parentId } = change.value;
       const value = { entryId, ownerId, parentId };
@@ -96,5 +98,5 @@ function movesFolder({ change }: Change): boolean {
 /** Returns the folders in which a change happened. The id 0 stands for no folder. */
 function foldersOf({ change }: Change): readonly bigint[] {
   if (change.case === "entry") return [change.value.sourceParentId, change.value.entry?.parentId ?? 0n];
-  return change.case === "entryGone" ? [change.value.parentId] : [];
+  return change.case === "entryGone" || change.case === "comments" ? [change.value.parentId] : [];
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { roleOf, sharedWithMeId, teamFoldersId } from "@holdfast/base";
+import { includesRole, roleOf, roles, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { HeldShare } from "@holdfast/proto/master/v1/shares";
 import { ChangeSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -60,6 +60,10 @@ export class ReceivedChanges {
     // was granted.
     const held = (ids: readonly bigint[]) =>
       ids.flatMap((id) => this.#shares.get(id) ?? []).filter(({ sinceMs }) => sinceMs <= atMs);
+    if (change.case === "comments") {
+      const mayComment = held(change.value.sharedIds).some(({ role }) => includesRole(role, roles.commenter));
+      return mayComment ? create(ChangeSchema, { change }) : undefined;
+    }
     if (change.case === "entryGone")
       return held(change.value.sourceSharedIds).length > 0 ? gone(change.value) : undefined;
     if (change.case !== "entry" || change.value.entry === undefined) return undefined;
@@ -79,7 +83,9 @@ export class ReceivedChanges {
     const role = roleOf(Number(this.#userId), { ownerId: Number(entry.ownerId), shares });
     const { shownName: name = "", isInTeamFolders = false } = this.#shares.get(entry.entryId) ?? {};
     const parentId = BigInt(isInTeamFolders ? teamFoldersId : sharedWithMeId);
-    return name === "" ? { ...entry, role } : { ...entry, role, name, parentId };
+    const openThreadCount = includesRole(role, roles.commenter) ? entry.openThreadCount : undefined;
+    const shown = { ...entry, role, openThreadCount };
+    return name === "" ? shown : { ...shown, name, parentId };
   }
 }
 

@@ -4,7 +4,7 @@ import {
   WatchResponseSchema as DriveWatchResponseSchema,
   type WatchResponse as DriveWatchResponse,
 } from "@holdfast/proto/drive/v1/drive";
-import { WatchResponseSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/watch";
+import { ChangeSchema, WatchResponseSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { clientOf, isLimitedToFolder, type Caller } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";
 import type { Requester } from "../requester.ts";
@@ -64,8 +64,10 @@ async function* watchFrom(
   scope.signal.addEventListener("abort", leave, { once: true });
   if (scope.signal.aborted) leave();
   try {
-    const visible = async (message: FeedMessage) =>
-      create(DriveWatchResponseSchema, within === undefined ? message : await within.visible(message));
+    const visible = async (message: FeedMessage) => {
+      const { index, isReset, changes } = within === undefined ? message : await within.visible(message);
+      return create(DriveWatchResponseSchema, { index, isReset, changes: changes.map(forClient) });
+    };
     yield await visible({ ...start, changes: [] });
     for await (const message of mailbox) {
       if (received.isOutdatedBy(message)) return { index: message.index, isReset: true };
@@ -90,6 +92,13 @@ function partFor(caller: Caller, received: ReceivedChanges, message: WatchRespon
   return { index, isReset: isTooOld, changes: isTooOld ? [] : changes };
 }
 
+/** Removes the fields that only gateways may know from a change to comments. */
+function forClient(change: Change): Change {
+  if (change.change.case !== "comments") return change;
+  const { entryId, openThreadCount } = change.change.value;
+  return create(ChangeSchema, { change: { case: "comments", value: { entryId, openThreadCount } } });
+}
+
 /** Returns the changes to the caller's own entries and lists, and to the entries that are shared with the caller. */
 function changesFor(caller: Caller, received: ReceivedChanges, { changes, atMs }: WatchResponse): Change[] {
   return changes.flatMap((change) => (isOwn(caller, change) ? change : (received.shown(change, atMs) ?? [])));
@@ -100,6 +109,7 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
   switch (change.case) {
     case "entry":
       return mayRead(change.value.entry?.ownerId);
+    case "comments":
     case "entryGone":
     case "trashGone":
       return mayRead(change.value.ownerId);
@@ -113,7 +123,6 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
     case "account":
     case "placement":
     case "offsiteJobs":
-    case "comments":
     case undefined:
       return false;
   }

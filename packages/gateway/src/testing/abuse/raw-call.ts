@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import type { DescMethod, JsonObject } from "@bufbuild/protobuf";
+import { pageMark } from "../../http/same-origin.ts";
 
 /** A gateway's response, in a form that tests can search for leaked data. */
 export interface RawAnswer {
@@ -15,6 +16,8 @@ export interface RawRequest {
   readonly origin: string;
   /** The value for `Authorization: Bearer`. */
   readonly credential: string | undefined;
+  /** The cookie of a link visitor. */
+  readonly cookie?: string | undefined;
   /** The client's address, as a trusted proxy reports it. */
   readonly ip: string;
 }
@@ -49,15 +52,16 @@ interface RequestParts {
 
 /** Sends any request. It avoids `fetch`, which would take longer than the gateway's response. */
 export async function sendRequest(
-  { origin, credential, ip }: RawRequest,
+  { origin, credential, cookie, ip }: RawRequest,
   path: string,
   { method = "GET", headers, body: sent }: RequestParts,
 ): Promise<RawAnswer> {
   const authorization = credential === undefined ? {} : { Authorization: `Bearer ${credential}` };
+  const visit = cookie === undefined ? {} : { Cookie: cookie, [pageMark]: "1" };
   const length = sent === undefined ? {} : { "Content-Length": Buffer.byteLength(sent) };
   const request = httpRequest(origin + path, {
     method,
-    headers: { ...headers, ...authorization, ...length, "X-Forwarded-For": ip },
+    headers: { ...headers, ...authorization, ...visit, ...length, "X-Forwarded-For": ip },
   });
   const [response] = (await once(request.end(sent), "response")) as [IncomingMessage];
   let body = "";

@@ -32,6 +32,8 @@ export function everyTarget(victim: Victim): readonly Target[] {
 const ownValues: FieldValues = [
   // The gateway generates an id if it is empty. A malformed or reused id would be refused before access is checked.
   [/^request_id$/, [""]],
+  // Mention the first account, which can see the victim's comments.
+  [/^mentioned_user_ids$/, ["1"]],
   [/^upload_id$/, ["ef".repeat(16)]],
   [/^email$/, ["mallory@example.org"]],
   // Use the third account's id, so that a sharing request can fail only because it is not allowed.

@@ -1,5 +1,6 @@
 import { must, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { Sharing } from "../../auth/sharing.ts";
 import { clientOf } from "../connect-clients.ts";
@@ -36,6 +37,8 @@ const canary = "canary";
 export const victimFolderName = `${canary} plans`;
 /** Name of a file in the victim's folder. */
 export const victimFileName = `${canary}.txt`;
+/** The text of the victim's comment on that file. */
+export const victimComment = `${canary} in a comment`;
 
 /** Fills the account of `ada` with data. `usedSecrets` are tokens, tickets and links that are no longer valid. */
 export async function createVictim(edge: HttpGateway, usedSecrets: readonly string[]): Promise<Victim> {
@@ -72,6 +75,8 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   const entryIds = [folderId, ...fileIds, caller.rootEntryId];
   const links = clientOf(edge, LinkService, token);
   const link = must((await links.createLink({ entryId: await folder(`${canary} by link`) })).link, "a link is made");
+  const comment = { entryId: must(fileIds[0], "a file is stored"), text: victimComment };
+  const { commentId } = await clientOf(edge, CommentService, token).addComment(comment);
   const sharing = new Sharing(gateway, { caller, scope: scope(), address: `${edge.origin}/` });
   return {
     userId: caller.userId,
@@ -91,6 +96,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
       [/^session_id$/, ownSessions.map(({ sessionId }) => sessionId)],
       [/^app_password_id$/, ownAppPasswords.map(({ appPasswordId }) => appPasswordId)],
       [/^upload_id$/, [uploadId]],
+      [/^(comment|thread)_id$/, [String(commentId)]],
       [/^link_id$/, [String(link.linkId)]],
       [/^path$/, [`/${victimFolderName}`, `/${victimFolderName}/${victimFileName}`]],
     ],

@@ -174,11 +174,14 @@ export class Scene {
   }
 
   /** Creates a link and begins a visit. */
-  async link(name: PlaceName, isUploadOnly = false): Promise<Entrance & { readonly linkId: bigint }> {
+  async link(
+    name: PlaceName,
+    settings: { isUploadOnly?: true; allowsComments?: true } = {},
+  ): Promise<Entrance & { readonly linkId: bigint }> {
     const { entryId } = this.place(name);
-    const { link } = await clientOf(this.edge, LinkService, this.owner.token).createLink({ entryId, isUploadOnly });
+    const { link } = await clientOf(this.edge, LinkService, this.owner.token).createLink({ entryId, ...settings });
     const { address, linkId } = must(link, "the link is made");
-    const visit = await fetch(`${address}/visit`, { method: "POST", body: "{}" });
+    const visit = await fetch(`${address}/visit`, { method: "POST", body: '{"senderName":"Kim"}' });
     const cookie = must(visit.headers.get("set-cookie")?.split(";")[0], "a visitor gets a cookie");
     return { origin: address, credential: undefined, topId: entryId, cookie, linkId };
   }

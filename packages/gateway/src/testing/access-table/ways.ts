@@ -1,7 +1,6 @@
 /** The HTTP requests with which each action of the access table can be performed. */
 import { randomBytes } from "node:crypto";
 import { ignoringKinds, sharedWithMeId } from "@holdfast/base";
-import { pageMark } from "../../http/same-origin.ts";
 import { sendRequest, type RawAnswer } from "../abuse/raw-call.ts";
 import { newName, type Entrance, type Place, type Scene } from "./scene.ts";
 
@@ -11,6 +10,7 @@ const services = {
   link: "holdfast.sharing.v1.LinkService",
   activity: "holdfast.sharing.v1.ActivityService",
   lock: "holdfast.sharing.v1.LockService",
+  comment: "holdfast.sharing.v1.CommentService",
   teamAdmin: "holdfast.sharing.v1.TeamAdminService",
 };
 
@@ -23,11 +23,8 @@ export class Asker {
     this.entrance = entrance;
   }
 
-  async send(path: string, { headers, ...parts }: Parameters<typeof sendRequest>[2] = {}): Promise<RawAnswer> {
-    const { cookie } = this.entrance;
-    const visit = cookie === undefined ? {} : { Cookie: cookie, [pageMark]: "1" };
-    const to = { ...this.entrance, ip: "10.0.0.1" };
-    const answer = await sendRequest(to, path, { ...parts, headers: { ...headers, ...visit } });
+  async send(path: string, parts: Parameters<typeof sendRequest>[2] = {}): Promise<RawAnswer> {
+    const answer = await sendRequest({ ...this.entrance, ip: "10.0.0.1" }, path, parts);
     this.told.push(answer.text);
     return answer;
   }

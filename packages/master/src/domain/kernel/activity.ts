@@ -58,7 +58,7 @@ export interface ActivityKind {
    */
   readonly hasPeopleAsSubject?: true;
   /** Restricts who sees the activity. By default, everyone who can read the entry sees it. */
-  readonly visibleTo?: "managers" | "owner";
+  readonly visibleTo?: "commenters" | "managers" | "owner";
   /**
    * Set if the action creates a share. The grantee then sees this action, although they cannot see any earlier
    * activity.

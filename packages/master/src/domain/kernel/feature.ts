@@ -89,6 +89,8 @@ export type FeedChange =
    */
   | { readonly kind: "entry"; readonly entryId: number; readonly sourceParentId?: number }
   | { readonly kind: "entryGone"; readonly entryId: number; readonly ownerId: number }
+  /** `linkId` is the link whose visitors can see the changed thread, or 0. */
+  | { readonly kind: "comments"; readonly entryId: number; readonly linkId: number }
   | { readonly kind: "trashGone"; readonly ownerId: number }
   | {
       readonly kind: "personalList";

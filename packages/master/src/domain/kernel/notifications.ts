@@ -25,6 +25,8 @@ export interface Notice {
   /** The name that a link's visitor entered. */
   readonly sender?: string;
   readonly role?: number;
+  /** The comment thread that the notification opens. */
+  readonly threadId?: number;
 }
 
 /**

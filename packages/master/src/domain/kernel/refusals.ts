@@ -38,6 +38,7 @@ const notFoundMessages = {
   appPassword: phrase("The app password does not exist."),
   archive: phrase("The zip file does not exist or has expired."),
   authenticator: phrase("No authenticator app is set up."),
+  comment: phrase("The comment does not exist. Somebody may have deleted it."),
   copy: phrase("The copy operation does not exist or has already finished."),
   credential: phrase("The link, key, share or account does not exist."),
   file: phrase("The file does not exist."),

@@ -126,6 +126,7 @@ export type IdKind =
   | "node"
   | "joinToken"
   | "drill"
+  | "comment"
   | "message"
   | "machine"
   | "master";

@@ -97,6 +97,8 @@ export const orderedFamily = {
   orphanedLinks: 50,
   activityTidying: 56,
   notificationEmails: 57,
+  commentSearch: 0xe1,
+  orphanedComments: 0xe2,
   largeFiles: firstDerivedTag,
   uploadsOfUser: firstDerivedTag + 1,
   linkUploads: firstDerivedTag + 2,

@@ -14,6 +14,7 @@ import { touchFolders } from "../../files/tree/etags.ts";
 import { changeOwner, deleteEntryRows, entryOf, stamp } from "../../files/tree/evolve-entries.ts";
 import { locateFolder } from "../../files/tree/locate.ts";
 import { adoptingSet, inheritedSet, newOwnerTable, resolveOwnerId } from "../../files/tree/new-owners.ts";
+import { forgetCommentUsage } from "../../files/tree/comments.ts";
 import { forgetRecipient } from "../../files/tree/notifications.ts";
 import { reindexName, unindexGrantee, unindexPurged } from "../../files/tree/share-indexes.ts";
 import { addToFolders, addToTrash, sumsOf } from "../../files/tree/sums.ts";
@@ -125,6 +126,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   forgetRecent(tables, userId);
   forgetVacatedNames(tables, userId);
   forgetRecipient(tables, userId);
+  forgetCommentUsage(tables, userId);
   unindexGrantee(tables, userId);
   leaveGroups(tables, userId);
   orderedRemove(tables, usersSet, userKey(email, userId));

@@ -1,6 +1,7 @@
 import { dayMs } from "@holdfast/base";
 import { endGrant } from "../chunks/evolve.ts";
 import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { idFloorCounter, nextId, noteId, readCounter, setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 
@@ -56,6 +57,7 @@ export function evolveClusterRecovered(
   { idFloor, grantedChunkIds, knownVersionId }: EventOf<"clusterRecovered">,
 ): void {
   for (const kind of skippedIdKinds) noteId(tables, kind, idFloor);
+  if (hasLevel(tables, featureLevels.isolation)) noteId(tables, "comment", idFloor);
   setCounter(tables, idFloorCounter, idFloor);
   if (knownVersionId !== undefined) setCounter(tables, knownVersionCounter, knownVersionId);
   for (const chunkId of grantedChunkIds) endGrant(tables, chunkId);

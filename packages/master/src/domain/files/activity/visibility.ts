@@ -69,7 +69,9 @@ export class ActivityFilter {
     if (!this.#concernsSubject(kind, item, known)) return undefined;
     const entry = this.#find(item.entryId);
     const nearest = entry ?? known.folder;
-    const isManaged = nearest !== undefined && includesRole(roleOf(this.#readerId, nearest), roles.manager);
+    const hasRole = (role: number) => nearest !== undefined && includesRole(roleOf(this.#readerId, nearest), role);
+    const isManaged = hasRole(roles.manager);
+    if (kind.visibleTo === "commenters" && !hasRole(roles.commenter)) return undefined;
     if (kind.visibleTo === "managers" && !isManaged) return undefined;
     if (kind.visibleTo === "owner" && roleOf(this.#readerId, subject) !== roles.owner) return undefined;
     this.#isAdditionListed ||= isAddition;

@@ -9,7 +9,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { mayReplace, type Destination } from "../tree/access.ts";
 import { childNamed } from "../tree/children.ts";
 import { checkEntryName } from "../tree/entry-names.ts";
-import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { entryKind, hasComments, type EntryRecord } from "../tree/entry-record.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { withWriterIn } from "../tree/version-retention.ts";
 import { currentVersionOf, modificationTimeOf } from "../tree/versions.ts";
@@ -170,7 +170,8 @@ function decideMoveOntoFile(
   const version = currentVersionOf(tables, entry);
   // The source is deleted permanently only if it is the temporary file of a save. Any other source goes to the trash,
   // because later saves could delete the moved content from the target's version history.
-  const isTemporary = entry.versionCount === 1 && (entry.isTransient === true || isRecent(version, context.atMs));
+  const isTemporary =
+    entry.versionCount === 1 && !hasComments(entry) && (entry.isTransient === true || isRecent(version, context.atMs));
   const isDispensable =
     isTemporary && source.ownerId === parent.ownerId && mayDrop(version, withWriterIn(source.ownerId, context));
   const file = { parent, name, conflict: ConflictPolicy.REPLACE, modifiedAtMs: modificationTimeOf(version) };

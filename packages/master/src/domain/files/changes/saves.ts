@@ -1,7 +1,7 @@
 /**
  * Many apps save a file in several steps: they delete the file or rename it as a backup, and then store a new file
  * under the original name. To the user it is still the same file, so it keeps its id, and therefore its versions,
- * shares, links and stars (ADR 57).
+ * shares, links, comments and stars (ADR 57).
  */
 import { ok, type AccountPrincipal } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
@@ -13,7 +13,7 @@ import { checkEntryLimit } from "../tree/account-limits.ts";
 import { isVersioningEnabled } from "../tree/bucket-versioning.ts";
 import { childNamed, holdsAnything } from "../tree/children.ts";
 import { hasSharesOrLinks } from "../tree/entries.ts";
-import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { entryKind, hasComments, type EntryRecord } from "../tree/entry-record.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { withWriterIn } from "../tree/version-retention.ts";
 import { currentVersionOf, modificationTimeOf, nextFileIds } from "../tree/versions.ts";
@@ -53,7 +53,7 @@ function isDispensable(tables: TableReader, { entry, ownerId }: LocatedEntry, st
 }
 
 function hasNoHistory(entry: EntryRecord): boolean {
-  return entry.versionCount <= 1 && !hasSharesOrLinks(entry);
+  return entry.versionCount <= 1 && !hasSharesOrLinks(entry) && !hasComments(entry);
 }
 
 /**

@@ -5,7 +5,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { hasExpired } from "../../kernel/expiry.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
@@ -57,7 +57,16 @@ export function decideCreateLink(
   const linkId = nextId(tables, "user");
   const uploadBytesMax = isUploadOnly ? command.uploadBytesMax || defaultUploadBytesMax : 0;
   const appPasswordSha256 = hasLevel(tables, featureLevels.isolation) ? command.appPasswordSha256 : undefined;
-  const created = { ...command, kind: "linkCreated", linkId, userId, uploadBytesMax, appPasswordSha256 } as const;
+  const allowsComments = command.allowsComments || undefined;
+  const created = {
+    ...command,
+    kind: "linkCreated",
+    linkId,
+    userId,
+    uploadBytesMax,
+    appPasswordSha256,
+    allowsComments,
+  } as const;
   return checkAppPassword(tables, command, userId) ?? ok({ events: [created], outcome: { linkId } });
 }
 
@@ -93,7 +102,8 @@ export function decideUpdateLink(
   if (problem !== undefined) return problem;
   const isDefault = isUploadOnly && command.uploadBytesMax === 0;
   const size = isDefault ? { uploadBytesMax: defaultUploadBytesMax } : {};
-  return decided({ ...command, kind: "linkUpdated", entryId, userId, ...size });
+  const allowsComments = hasLevel(tables, featureLevels.isolation) ? command.allowsComments : undefined;
+  return decided({ ...command, kind: "linkUpdated", entryId, userId, ...size, allowsComments });
 }
 
 /**
@@ -136,13 +146,16 @@ function replaceByUploadOnly(
 
 function checkSettings(
   tables: TableReader,
-  { passwordHash, expiresAtMs, visitorsMax = 0, uploadBytesMax = 0 }: Settings,
+  { passwordHash, expiresAtMs, visitorsMax = 0, uploadBytesMax = 0, allowsComments }: Settings,
   { isUploadOnly, atMs }: Clock & { readonly isUploadOnly: boolean },
 ): Refused | undefined {
   const policy = readLinkPolicy(tables);
   if (visitorsMax > highestVisitorLimit)
     return invalid(phrase("The visitor limit can be at most {limit}.", { limit: highestVisitorLimit }));
   if (uploadBytesMax !== 0 && !isUploadOnly) return invalid("Only an upload-only link can have a size limit");
+  if (allowsComments === true && isUploadOnly) return invalid(phrase("An upload-only link cannot allow comments."));
+  const tooEarly = allowsComments === true ? checkFeatureLevel(tables, featureLevels.isolation) : undefined;
+  if (tooEarly !== undefined) return tooEarly;
   if (passwordHash === "" && policy.requiresPassword)
     return invalid(phrase("Your administrator requires a password for public links."));
   if (expiresAtMs === undefined) return undefined;

@@ -7,6 +7,7 @@ import { currentEpoch } from "../../kernel/suspension.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
+import { forgetCommentUsage } from "../tree/comments.ts";
 import { entryTable } from "../tree/entries.ts";
 import { entryOf } from "../tree/evolve-entries.ts";
 import {
@@ -54,13 +55,14 @@ export function evolveLinkCreated(tables: Tables, event: EventOf<"linkCreated">,
 
 /** Changes a link's settings. A new password ends all visits, and removing the visitor limit resets the count. */
 export function evolveLinkUpdated(tables: Tables, event: EventOf<"linkUpdated">, { atMs }: EvolveContext): void {
-  const { linkId, passwordHash, expiresAtMs, visitorsMax, uploadBytesMax } = event;
+  const { linkId, passwordHash, expiresAtMs, visitorsMax, uploadBytesMax, allowsComments } = event;
   changeLink(tables, linkId, ({ passwordRevision }) => ({
     ...(passwordHash === undefined ? {} : { passwordHash, passwordRevision: passwordRevision + 1 }),
     ...(expiresAtMs === undefined ? {} : { expiresAtMs, expirySetAtMs: atMs }),
     ...(visitorsMax === undefined ? {} : { visitorsMax }),
     ...(visitorsMax === 0 ? { visitorCount: 0, places: [] } : {}),
     ...(uploadBytesMax === undefined ? {} : { uploadBytesMax }),
+    ...(allowsComments === undefined ? {} : { allowsComments }),
   }));
 }
 
@@ -70,6 +72,7 @@ export function evolveLinkRemoved(tables: Tables, event: EventOf<"linkRemoved">,
   orderedRemove(tables, linkTokensSet, tokenKey(linkOf(tables, linkId).tokenSha256, linkId));
   for (const set of [linksSet(entryId), allLinksSet]) orderedRemove(tables, set, idKey(linkId));
   tables.delete(linkTable, [linkId]);
+  forgetCommentUsage(tables, linkId);
   if (visitsOf(tables, linkId).length > 0) tables.delete(linkVisitsTable, [linkId]);
   if (!orderedHas(tables, goneLinkedEntriesSet, idKey(entryId))) countSharing(tables, entryId, { links: -1 }, context);
   else if (orderedCount(tables, linksSet(entryId)) === 0) orderedRemove(tables, goneLinkedEntriesSet, idKey(entryId));

@@ -65,7 +65,13 @@ export const linksFeature = [
   defineCommand("createLink", {
     since: "first",
     onFullDisk: "refuse",
-    identify: (link) => [link.entryId, link.isUploadOnly, link.passwordHash === "", ...limitsOf(link)],
+    identify: (link) => [
+      link.entryId,
+      link.isUploadOnly,
+      link.passwordHash === "",
+      ...limitsOf(link),
+      ...(link.allowsComments === true ? [true] : []),
+    ],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideCreateLink,
   }),
@@ -77,6 +83,7 @@ export const linksFeature = [
       link.passwordHash?.length,
       ...limitsOf(link),
       ...(link.becomesUploadOnly === true ? [true] : []),
+      ...(link.allowsComments === undefined ? [] : ["allowsComments", link.allowsComments]),
     ],
     access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
     decide: decideUpdateLink,

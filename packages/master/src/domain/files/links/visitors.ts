@@ -29,6 +29,11 @@ const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string
     "keepChecksums",
     "keepArchive",
     "getArchive",
+    "listComments",
+    "addComment",
+    "editComment",
+    "deleteComment",
+    "resolveThread",
   ]),
   uploader: new Set([
     "recordLinkVisit",

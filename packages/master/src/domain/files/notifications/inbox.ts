@@ -24,7 +24,7 @@ const noPlace = { entryId: 0, folderId: 0, path: "" };
 type Received = Omit<StoredNotification, "kind"> & AddressedNotice & { readonly kind: NotificationKind };
 
 /** The facts that every notification has, whether or not it comes from an inbox. */
-type Header = Pick<StoredNotification, "number" | "datedAtMs" | "actorId" | "sender">;
+type Header = Pick<StoredNotification, "number" | "datedAtMs" | "actorId" | "sender" | "threadId">;
 
 /** A notification in words, before it is converted to a message. */
 interface Worded extends Header {
@@ -96,6 +96,7 @@ function suspensionNotice(tables: TableReader, readerId: number): Worded | undef
     datedAtMs: suspension.sinceMs,
     actorId: clusterActorId,
     sender: "",
+    threadId: 0,
     sentence: phrase(
       "was restored from an earlier state. Confirm your suspended links, shares, app passwords and S3 keys on the Security page",
     ),
@@ -120,7 +121,7 @@ function toMessage(tables: TableReader, worded: Worded, readerId: number): Plain
     actor: profileOf(tables, actorId),
     ...sentenceFields(tables, worded, { readerId, english: sentence }),
     isUnread: number > recipientOf(tables, readerId).readThroughNumber,
-    threadId: 0,
+    threadId: worded.threadId,
     ...place,
   };
 }

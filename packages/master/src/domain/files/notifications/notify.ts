@@ -38,7 +38,7 @@ function deliver(
   notice: Notice & { readonly kind: NotificationKind; readonly actorId: number },
   context: EvolveContext,
 ): void {
-  const { actorId, entryId, sender = "", role = 0 } = notice;
+  const { actorId, entryId, sender = "", role = 0, threadId = 0 } = notice;
   const { name: kind, quietForMs, emailDelayMs = 0 } = notice.kind;
   const { atMs } = context;
   const before = tables.get(inboxTable, [recipientId])?.notifications ?? [];
@@ -50,7 +50,7 @@ function deliver(
   addToCounter(tables, notificationCounter, 1);
   const number = readCounter(tables, notificationCounter);
   const count = isUnread ? same.count + 1 : 1;
-  const fresh = { number, kind, atMs, datedAtMs: dateOf(context), actorId, sender, entryId, role, count };
+  const fresh = { number, kind, atMs, datedAtMs: dateOf(context), actorId, sender, entryId, role, count, threadId };
   const all = [fresh, ...before.filter((one) => one !== same)];
   const dropped = all.length > inboxMax ? oldestOfBusiestActor(all) : undefined;
   tables.set(inboxTable, [recipientId], { notifications: all.filter((one) => one !== dropped) });

@@ -8,7 +8,7 @@ import { isDeletableByS3 } from "../changes/store-object.ts";
 import { trashing } from "../changes/trashing.ts";
 import { findFor } from "../tree/access.ts";
 import { entryTable, hasSharesOrLinks } from "../tree/entries.ts";
-import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { entryKind, hasComments, type EntryRecord } from "../tree/entry-record.ts";
 import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
 import { versionsOf } from "../tree/versions.ts";
 
@@ -84,7 +84,12 @@ function isDispensableFolder({ isFromS3, trashedChildCount }: EntryRecord): bool
   return isFromS3 === true && trashedChildCount === undefined;
 }
 
-/** Returns whether an entry has shares, links, properties or delete markers, which a permanent deletion would lose. */
+/** Returns whether an entry has shares, links, comments, properties or delete markers, which a permanent deletion would lose. */
 function hasAdditions(entry: EntryRecord): boolean {
-  return hasSharesOrLinks(entry) || entry.hasProperties !== undefined || entry.hiddenCount !== undefined;
+  return (
+    hasSharesOrLinks(entry) ||
+    hasComments(entry) ||
+    entry.hasProperties !== undefined ||
+    entry.hiddenCount !== undefined
+  );
 }

@@ -54,5 +54,6 @@ export const shareNotification: NotificationRule<EventOf<"shareSet">> = {
 /** Returns the translatable name of a role that a share can give. */
 export function roleWord(role: number | undefined): Phrase {
   if (role === roles.manager) return phrase("manager");
+  if (role === roles.commenter) return phrase("commenter");
   return role === roles.editor ? phrase("editor") : phrase("viewer");
 }

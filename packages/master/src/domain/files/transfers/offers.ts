@@ -34,7 +34,7 @@ import {
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { earliestTimeMs, oldestFirstKey } from "../../store/time-key.ts";
 import { record, uint } from "../../store/value-codec.ts";
-import { findGrantee, granteeNameLengthMax } from "../changes/sharing.ts";
+import { checkRoleSupported, findGrantee, granteeNameLengthMax } from "../changes/sharing.ts";
 import { aliveEntry, findFor } from "../tree/access.ts";
 import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
@@ -137,6 +137,8 @@ export function decideOfferTransfer(
   if (entry.parentId === 0) return invalid(phrase("You can't transfer all of “My files”. Choose a folder instead."));
   if (keptRole !== 0 && !isGrantableRole(keptRole))
     return invalid("The role that you keep must be viewer, commenter, editor or manager");
+  const unsupported = checkRoleSupported(tables, keptRole);
+  if (unsupported !== undefined) return unsupported;
   const receiver = findReceiver(tables, userId, receiverName);
   if (!receiver.ok) return receiver;
   const receiverId = receiver.value;

@@ -4,6 +4,7 @@ import { readCounter } from "../../kernel/state.ts";
 import { usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { commentUsageOf } from "./comments.ts";
 import { uploadExpirySet, uploadMetadataTable, uploadsOfUserSet } from "./upload-tables.ts";
 import { folderSumsTable, trashSumsTable } from "./usage.ts";
 
@@ -155,11 +156,12 @@ export function metadataBytesMaxOf(user: UserRecord): number {
   return Math.max(bytesMin, Math.min(entriesMaxOf(user) * bytesEach, bytesMax));
 }
 
-/** Returns the total metadata size of an account's files and folders, including those in the trash. */
+/** Returns the total metadata size of an account's files and folders, including those in the trash, and of its comments. */
 export function metadataBytesOf(tables: TableReader, userId: number): number {
   const rootId = tables.get(usersTable, [userId])?.rootEntryId ?? 0;
   const inFolders = tables.get(folderSumsTable, [rootId])?.metadataBytes ?? 0;
-  return inFolders + (tables.get(trashSumsTable, [userId])?.metadataBytes ?? 0);
+  const inTrash = tables.get(trashSumsTable, [userId])?.metadataBytes ?? 0;
+  return inFolders + inTrash + commentUsageOf(tables, userId).bytes;
 }
 
 function entryCountOf(tables: TableReader, userId: number, { rootEntryId }: UserRecord): number {

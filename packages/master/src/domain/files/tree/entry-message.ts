@@ -57,13 +57,14 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     role: undefined,
     isShared: entry.shareCount === undefined ? undefined : true,
     hasLink: entry.linkCount === undefined ? undefined : true,
+    openThreadCount: entry.openThreadCount || undefined,
     locks: entry.hasLocks === true ? lockMessages(tables, entryId) : [],
   };
 }
 
 /**
  * A faster alternative to `entryToWire` for an ordinary file outside the trash, which takes about half the time.
- * Returns undefined for a folder, and for a file with shares, links or locks.
+ * Returns undefined for a folder, and for a file with shares, links, locks or open comment threads.
  */
 export function usualFileFields(
   tables: TableReader,
@@ -72,7 +73,7 @@ export function usualFileFields(
   { ownerId, role, markAbove }: Pick<UsualFields, "ownerId" | "role"> & { readonly markAbove: number | undefined },
 ): UsualFields | undefined {
   const isUsual = entry.kind === entryKind.file && !hasSharesOrLinks(entry) && entry.hasLocks === undefined;
-  if (!isUsual) return undefined;
+  if (!isUsual || (entry.openThreadCount ?? 0) > 0) return undefined;
   const arrivedAtMs = arrivalOf(tables, entry);
   return {
     entryId,

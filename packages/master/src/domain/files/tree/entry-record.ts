@@ -122,6 +122,8 @@ export interface EntryRecord extends ObjectFields {
   /** The number of shares and the number of links on the entry itself. Zero is stored as undefined. */
   readonly shareCount?: number | undefined;
   readonly linkCount?: number | undefined;
+  /** The number of unresolved comment threads, which can be 0. Undefined if the file has no comments at all. */
+  readonly openThreadCount?: number | undefined;
   /** Set if the entry has a row in `lockTable`. */
   readonly hasLocks?: boolean | undefined;
   /** The collaborator who moved the entry to the trash. Undefined if the owner did. */
@@ -183,6 +185,11 @@ export function isTrashedItself({ trashedAtMs }: Pick<EntryRecord, "trashedAtMs"
   return trashedAtMs !== 0;
 }
 
+/** Returns whether a file has any comments, whether they are resolved or not. */
+export function hasComments({ openThreadCount }: EntryRecord): boolean {
+  return openThreadCount !== undefined;
+}
+
 /** The fields of an embedded version that the file's row does not already contain. */
 export interface OnlyVersion extends Pick<VersionRecord, "crc32" | "offsetBytes" | "authorId" | "appPasswordId"> {
   /** The version's only chunk, or 0 for an empty file. */
@@ -241,6 +248,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   protectedUntilMs: later(optionalUint),
   restoreMark: later(optionalUint),
   etagVersionId: later(optionalUint),
+  openThreadCount: later(optionalUint),
 });
 
 /** Fields that have a fixed value in a file with one version, and so need not be stored. */
@@ -277,6 +285,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   ...attributeFields,
   restoreMark: later(optionalUint),
   etagVersionId: later(optionalUint),
+  openThreadCount: later(optionalUint),
 });
 
 /**
@@ -336,6 +345,7 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     spelling: file.spelling,
     restoreMark: file.restoreMark,
     etagVersionId: file.etagVersionId,
+    openThreadCount: file.openThreadCount,
     onlyVersion: {
       chunkId: file.chunkId,
       crc32: file.crc32,

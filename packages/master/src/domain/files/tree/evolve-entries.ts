@@ -8,6 +8,7 @@ import { idKey, newestFirstKey } from "../../store/time-key.ts";
 import { forgetDefaultRetention, versioningTable } from "./bucket-versioning.ts";
 import { bucketSettingsTable, keyIndexingTable } from "./buckets.ts";
 import { attach, countTrashedChild, detach, holdsAnything } from "./children.ts";
+import { orphanComments } from "./comments.ts";
 import { propertiesTable } from "./dead-properties.ts";
 import { emptiedTable, entryKind, entryTable, trashedByCollaboratorSet, trashSet } from "./entries.ts";
 import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
@@ -51,7 +52,11 @@ export function entryOf(tables: Tables, entryId: number): EntryRecord {
 
 /** Deletes an entry's row and its rows in related tables. */
 export function deleteEntryRows(tables: Tables, entryId: number): void {
-  const { kind, hasProperties, hasBucketSettings, hasKeyIndex, hasVersioning } = entryOf(tables, entryId);
+  const { kind, hasProperties, hasBucketSettings, hasKeyIndex, hasVersioning, openThreadCount } = entryOf(
+    tables,
+    entryId,
+  );
+  if (openThreadCount !== undefined) orphanComments(tables, entryId);
   if (hasVersioning === true) tables.delete(versioningTable, [entryId]);
   if (hasProperties === true) tables.delete(propertiesTable, [entryId]);
   if (hasBucketSettings === true) tables.delete(bucketSettingsTable, [entryId]);

@@ -12,6 +12,7 @@ import {
   listOf,
   nested,
   optionalBlob,
+  optionalFlag,
   optionalUint,
   record,
   text,
@@ -63,6 +64,8 @@ export interface LinkRecord extends Credential {
   readonly appPasswordSha256?: Uint8Array | undefined;
   /** A value of `stopReason`. It is set by `LinkStopped` and cleared when the link is taken over. */
   readonly stopReason?: number | undefined;
+  /** Whether visitors can comment. */
+  readonly allowsComments?: boolean | undefined;
 }
 
 /**
@@ -96,6 +99,7 @@ export const linkTable = defineTable({
     appPasswordSha256: later(optionalBlob),
     stopReason: later(optionalUint),
     accessEpoch: accessEpochField,
+    allowsComments: later(optionalFlag),
   }),
 });
 

@@ -6,7 +6,7 @@ import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey, oldestFirstKey } from "../../store/time-key.ts";
-import { flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import { flag, later, listOf, nested, optionalIds, record, text, uint } from "../../store/value-codec.ts";
 
 /** A notification in an inbox. It stores only ids, because the names are looked up separately for each reader. */
 export interface StoredNotification {
@@ -26,7 +26,30 @@ export interface StoredNotification {
   readonly role: number;
   /** How many times the event has happened since the recipient last read the notification. */
   readonly count: number;
+  /** The comment thread that the notification opens, or 0. */
+  readonly threadId: number;
 }
+
+/** A nested record cannot gain fields, so the thread ids are stored in a second list with the same order. */
+const inboxCodec = record<{
+  readonly notifications: readonly Omit<StoredNotification, "threadId">[];
+  readonly threadIds: readonly number[] | undefined;
+}>({
+  notifications: listOf(
+    nested({
+      number: uint,
+      kind: text,
+      atMs: uint,
+      datedAtMs: uint,
+      actorId: uint,
+      sender: text,
+      entryId: uint,
+      role: uint,
+      count: uint,
+    }),
+  ),
+  threadIds: later(optionalIds),
+});
 
 /**
  * The notifications of a person or a group, newest first; key: user id or group id. A person also sees the
@@ -36,21 +59,18 @@ export const inboxTable = defineTable({
   name: "inbox",
   tag: 0x5b,
   keyParts: [idPart],
-  value: record<{ readonly notifications: readonly StoredNotification[] }>({
-    notifications: listOf(
-      nested<StoredNotification>({
-        number: uint,
-        kind: text,
-        atMs: uint,
-        datedAtMs: uint,
-        actorId: uint,
-        sender: text,
-        entryId: uint,
-        role: uint,
-        count: uint,
-      }),
-    ),
-  }),
+  value: {
+    encode({ notifications }: { readonly notifications: readonly StoredNotification[] }) {
+      const threadIds = notifications.map(({ threadId }) => threadId);
+      return inboxCodec.encode({ notifications, threadIds: threadIds.some(Boolean) ? threadIds : undefined });
+    },
+    decode(bytes) {
+      const { notifications, threadIds } = inboxCodec.decode(bytes);
+      return {
+        notifications: notifications.map((one, position) => ({ ...one, threadId: threadIds?.[position] ?? 0 })),
+      };
+    },
+  },
 });
 
 /** Tracks which of a recipient's notifications have been read or e-mailed, and when the next e-mail is due. */

@@ -3,7 +3,7 @@
  * principal can access: an app password's folder, a link's entry, or a shared entry, which appears in a virtual folder.
  */
 import { create } from "@bufbuild/protobuf";
-import { must, roleOf, type Principal } from "@holdfast/base";
+import { includesRole, must, roleOf, roles, type Principal } from "@holdfast/base";
 import { FoundEntrySchema, type FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { absent } from "../../kernel/refusals.ts";
@@ -92,12 +92,14 @@ function present(tables: TableReader, { found, view, top, belowIds }: Presented,
  */
 function showRole(message: Entry, role: ReturnType<typeof roleOf>, holder: () => Holder): void {
   message.role = role;
+  if (!includesRole(role, roles.commenter)) message.openThreadCount = undefined;
   if (message.kind === EntryKind.FOLDER) message.tag += `-r${role}${groupsEtag(holder())}`;
 }
 
 function hideSharing(message: Entry): void {
   message.isShared = undefined;
   message.hasLink = undefined;
+  message.openThreadCount = undefined;
   message.locks = [];
 }
 

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/principal.proto.
  */
 export const file_holdfast_master_v1_principal: GenFile = /*@__PURE__*/
-  fileDesc("CiJob2xkZmFzdC9tYXN0ZXIvdjEvcHJpbmNpcGFsLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEifwoJUHJpbmNpcGFsEjcKB2FjY291bnQYASABKAsyJC5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjb3VudFByaW5jaXBhbEgAEjEKBGxpbmsYAiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlua1ByaW5jaXBhbEgAQgYKBGtpbmQi6QEKEEFjY291bnRQcmluY2lwYWwSDwoHdXNlcl9pZBgBIAEoBBIRCglmb2xkZXJfaWQYAiABKAQSHAoPYXBwX3Bhc3N3b3JkX2lkGAMgASgESACIAQESFAoLbG9ja190b2tlbnMYiAQgAygJEh0KEG1heV9sb2NrX29iamVjdHMYeCABKAhIAYgBARIfChFzZWVzX3RlYW1fZm9sZGVycxjgDSABKAhIAogBAUISChBfYXBwX3Bhc3N3b3JkX2lkQhMKEV9tYXlfbG9ja19vYmplY3RzQhQKEl9zZWVzX3RlYW1fZm9sZGVycyK4AQoNTGlua1ByaW5jaXBhbBIQCghlbnRyeV9pZBgBIAEoBBIWCg5pc191cGxvYWRfb25seRgCIAEoCBIPCgdsaW5rX2lkGAMgASgEEhIKCnZpc2l0b3JfaWQYBCABKAQSGQoRcGFzc3dvcmRfcmV2aXNpb24YBSABKA0SEwoLc2VuZGVyX25hbWUYBiABKAkSDgoGY2xpZW50GG4gASgJEhgKD2FsbG93c19jb21tZW50cxikDSABKAhiBnByb3RvMw");
+  fileDesc("CiJob2xkZmFzdC9tYXN0ZXIvdjEvcHJpbmNpcGFsLnByb3RvEhJob2xkZmFzdC5tYXN0ZXIudjEifwoJUHJpbmNpcGFsEjcKB2FjY291bnQYASABKAsyJC5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjb3VudFByaW5jaXBhbEgAEjEKBGxpbmsYAiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuTGlua1ByaW5jaXBhbEgAQgYKBGtpbmQi6QEKEEFjY291bnRQcmluY2lwYWwSDwoHdXNlcl9pZBgBIAEoBBIRCglmb2xkZXJfaWQYAiABKAQSHAoPYXBwX3Bhc3N3b3JkX2lkGAMgASgESACIAQESFAoLbG9ja190b2tlbnMYiAQgAygJEh0KEG1heV9sb2NrX29iamVjdHMYeCABKAhIAYgBARIfChFzZWVzX3RlYW1fZm9sZGVycxjgDSABKAhIAogBAUISChBfYXBwX3Bhc3N3b3JkX2lkQhMKEV9tYXlfbG9ja19vYmplY3RzQhQKEl9zZWVzX3RlYW1fZm9sZGVycyLUAQoNTGlua1ByaW5jaXBhbBIQCghlbnRyeV9pZBgBIAEoBBIWCg5pc191cGxvYWRfb25seRgCIAEoCBIPCgdsaW5rX2lkGAMgASgEEhIKCnZpc2l0b3JfaWQYBCABKAQSGQoRcGFzc3dvcmRfcmV2aXNpb24YBSABKA0SEwoLc2VuZGVyX25hbWUYBiABKAkSDgoGY2xpZW50GG4gASgJEhgKD2FsbG93c19jb21tZW50cxikDSABKAgSGgoRY29tbWVudF9hdXRob3JfaWQYpQ0gASgEYgZwcm90bzM");
 
 /**
  * The sender of a request. The gateway has authenticated the sender, and the masters decide what the sender may do.
@@ -162,11 +162,19 @@ export type LinkPrincipal = Message<"holdfast.master.v1.LinkPrincipal"> & {
   client: string;
 
   /**
-   * Whether the link allows comments. The masters refuse the request if this is true and the link does not.
+   * Whether the link allows comments. The masters also check the link itself before they serve a request about comments.
    *
    * @generated from field: bool allows_comments = 1700;
    */
   allowsComments: boolean;
+
+  /**
+   * A random number up to 2^48 that identifies the visitor as the author of comments; 0 until the visitor gives a name.
+   * Unlike `visitor_id`, it is never passed on to another visitor who has the same IP address.
+   *
+   * @generated from field: uint64 comment_author_id = 1701;
+   */
+  commentAuthorId: bigint;
 };
 
 /**

@@ -23,7 +23,7 @@ export const file_holdfast_model_v1_comment: GenFile = /*@__PURE__*/
  */
 export type CommentThread = Message<"holdfast.model.v1.CommentThread"> & {
   /**
-   * The id of the thread's first comment.
+   * The id of the comment that started the thread. It stays the same if that comment is deleted.
    *
    * @generated from field: uint64 thread_id = 1;
    */
@@ -160,7 +160,7 @@ export type Comment = Message<"holdfast.model.v1.Comment"> & {
   canEdit: boolean;
 
   /**
-   * Whether the caller may delete the comment. Deleting the first comment of a thread also deletes its replies.
+   * Whether the caller may delete the comment. See holdfast.sharing.v1.CommentService.DeleteComment.
    *
    * @generated from field: bool can_delete = 8;
    */

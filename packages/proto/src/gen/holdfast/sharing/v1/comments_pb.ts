@@ -402,8 +402,8 @@ export const CommentService: GenService<{
     output: typeof EditCommentResponseSchema;
   },
   /**
-   * Deletes a reply, or a first comment with all its replies. Authors can delete their own comments, and the file's
-   * owner and managers can delete any comment.
+   * Deletes a comment. Authors can delete their own comments, and the file's owner and managers can delete any comment.
+   * Deleting the first comment deletes the whole thread, but only if the caller may delete all of its replies too.
    *
    * @generated from rpc holdfast.sharing.v1.CommentService.DeleteComment
    */

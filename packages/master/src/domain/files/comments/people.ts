@@ -1,0 +1,91 @@
+/** Finds the people who can be mentioned in a comment, and those who are notified of one. */
+import { asAccount } from "@holdfast/base";
+import {
+  ListMentionablePeopleResponseSchema,
+  type ListMentionablePeopleResponse,
+} from "@holdfast/proto/master/v1/comments";
+import { messageOf } from "@holdfast/proto/plain";
+import type { Slices } from "../../kernel/feature.ts";
+import { peopleOf } from "../../kernel/groups.ts";
+import { profileOf } from "../../kernel/profiles.ts";
+import { isEnabledPerson, personOf, teamOf } from "../../kernel/users.ts";
+import { idsIn } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { recipientsMax, representativesOf } from "../notifications/recipients.ts";
+import { findFor } from "../tree/access.ts";
+import { fold } from "../tree/collation.ts";
+import type { CommentRecord } from "../tree/comments.ts";
+import { granteesSet } from "../tree/shares.ts";
+import { currentVersionOf } from "../tree/versions.ts";
+import type { Commenter } from "./access.ts";
+
+const listedPeopleMax = 20;
+/** The query yields to other work after this many people. */
+const slicePeople = 200;
+
+/** Returns whether a person has an enabled account that can see the comments on a file. */
+function seesComments(tables: TableReader, userId: number, entryId: number): boolean {
+  return isEnabledPerson(tables, userId) && findFor(tables, asAccount(userId), "comment", entryId) !== undefined;
+}
+
+/** Returns whether the commenter may mention a person. Visitors cannot mention anybody. */
+export function mayMention(tables: TableReader, { principal, found }: Commenter, userId: number): boolean {
+  return principal.kind === "account" && seesComments(tables, userId, found.entryId);
+}
+
+/** Lists the people whom the commenter may mention, and whose name or e-mail address contains a text. */
+export function* listMentionable(
+  tables: TableReader,
+  commenter: Commenter,
+  text: string,
+): Slices<ListMentionablePeopleResponse> {
+  const wanted = fold(text.trim());
+  const examinedIds = new Set([commenter.writer.userId]);
+  const people = [];
+  for (const userId of peopleWithShares(tables, commenter)) {
+    if (examinedIds.has(userId)) continue;
+    if (examinedIds.add(userId).size % slicePeople === 0) yield;
+    const person = profileOf(tables, userId);
+    if (person === undefined || ![person.name, person.email].some((one) => fold(one).includes(wanted))) continue;
+    if (mayMention(tables, commenter, userId) && people.push(person) === listedPeopleMax) break;
+  }
+  return messageOf(ListMentionablePeopleResponseSchema, { people });
+}
+
+/** Yields the file's owner, and then everybody with a share of the file or of a folder above it, nearest first. */
+function* peopleWithShares(tables: TableReader, { found }: Commenter): Generator<number> {
+  yield found.ownerId;
+  for (const entryId of found.sharedIds)
+    for (const granteeId of idsIn(tables, granteesSet(entryId))) yield* peopleOf(tables, granteeId);
+}
+
+/** Returns the people who have written or been mentioned in a thread and can still see it, without the commenter. */
+export function participantsOf(
+  tables: TableReader,
+  { found, writer }: Commenter,
+  comments: readonly CommentRecord[],
+): readonly number[] {
+  const authorIds = comments.map((comment) => comment.writer.userId);
+  const userIds = new Set([...authorIds, ...comments.flatMap(({ mentionedUserIds }) => mentionedUserIds)]);
+  const participantIds: number[] = [];
+  for (const userId of userIds) {
+    if (userId === writer.userId || !seesComments(tables, userId, found.entryId)) continue;
+    if (participantIds.push(userId) === recipientsMax) break;
+  }
+  return participantIds;
+}
+
+/**
+ * Returns the people and groups who are notified of every comment on a file, without the commenter. This is normally the
+ * owner. In a team folder it is the person who uploaded the current version, or the managers if that person has no
+ * access. A visitor's comment is also reported to the creator of the link.
+ */
+export function responsibleFor(tables: TableReader, { found, writer, chargedUserId }: Commenter): readonly number[] {
+  const { entryId, entry, ownerId } = found;
+  const uploaderId = teamOf(tables, ownerId) === undefined ? undefined : currentVersionOf(tables, entry).authorId;
+  const isUploaderKnown = uploaderId !== undefined && seesComments(tables, uploaderId, entryId);
+  const ids = new Set(isUploaderKnown ? [uploaderId] : representativesOf(tables, ownerId));
+  if (personOf(tables, chargedUserId) !== undefined) ids.add(chargedUserId);
+  ids.delete(writer.userId);
+  return [...ids];
+}

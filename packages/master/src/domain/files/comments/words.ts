@@ -1,0 +1,73 @@
+/** Compares the words of a search with the text of a comment, ignoring case and accents. */
+import { crc32OfSmall, encodeUtf8 } from "@holdfast/base";
+import type { ExcerptPart } from "@holdfast/proto/master/v1/entries";
+import type { PlainOf } from "@holdfast/proto/plain";
+import { fold } from "../tree/collation.ts";
+
+/** The size of a search filter. Stored filters depend on it, and on `filterOfWords`. */
+export const searchFilterBytes = 32;
+/** An excerpt starts up to `beforeLength` characters before the first match, and has about `length` characters. */
+const excerpt = { beforeLength: 60, length: 200 } as const;
+
+const wordPattern = /[\p{L}\p{N}\p{M}]+/gu;
+/** These scripts put no spaces between words, so a search may match in the middle of a run of letters. */
+const unspacedScript = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
+
+/** A parsed search. A comment matches if it contains the beginning of every word, and every quoted phrase. */
+export interface CommentQuery {
+  readonly words: readonly string[];
+  readonly phrases: readonly string[];
+  /** The bits that are set in the search filter of every matching comment. */
+  readonly filter: Uint8Array;
+}
+
+function wordsOf(text: string): readonly string[] {
+  return (text.match(wordPattern) ?? []).map(fold).filter((word) => word !== "");
+}
+
+/** Returns a Bloom filter with one bit for each run of three characters in a word. */
+function filterOfWords(words: readonly string[]): Uint8Array {
+  const filter = new Uint8Array(searchFilterBytes);
+  for (const word of new Set(words))
+    for (let start = 0; start + 3 <= word.length; start++) {
+      const bit = crc32OfSmall(encodeUtf8(word.slice(start, start + 3))) % (8 * searchFilterBytes);
+      filter[bit >> 3] = (filter[bit >> 3] ?? 0) | (1 << (bit & 7));
+    }
+  return filter;
+}
+
+/** Returns the filter that is stored with a comment, and that lets a search skip the comment without reading it. */
+export function searchFilterOf(text: string): Uint8Array {
+  return filterOfWords(wordsOf(text));
+}
+
+/** Parses a search. A plural ending is dropped, so that "logos" also finds "logo". */
+export function parseCommentQuery(text: string): CommentQuery {
+  const words = wordsOf(text).map((word) => word.replace(/(?<=\p{L}{3}[^s])s$/u, ""));
+  const phrases = Array.from(text.matchAll(/"([^"]+)"/g), ([, phrase = ""]) => wordsOf(phrase).join(" "));
+  return { words, phrases, filter: filterOfWords(words) };
+}
+
+function isMatch(word: string, wanted: string): boolean {
+  return word.startsWith(wanted) || (unspacedScript.test(wanted) && word.includes(wanted));
+}
+
+/** Returns the part of a comment around its first matching word, or undefined if the comment does not match. */
+export function excerptOf(text: string, query: CommentQuery): readonly PlainOf<ExcerptPart>[] | undefined {
+  const words = wordsOf(text);
+  if (!query.words.every((wanted) => words.some((word) => isMatch(word, wanted)))) return undefined;
+  if (!query.phrases.every((phrase) => words.join(" ").includes(phrase))) return undefined;
+  const line = text.replaceAll(/\s+/g, " ");
+  const all = Array.from(line.matchAll(wordPattern), ({ 0: word, index }) => ({ word, index }));
+  const matches = all.filter(({ word }) => query.words.some((wanted) => isMatch(fold(word), wanted)));
+  const earliest = (matches[0]?.index ?? 0) - excerpt.beforeLength;
+  const start = earliest <= 0 ? 0 : (all.find(({ index }) => index >= earliest)?.index ?? 0);
+  const end = all.find(({ index }) => index >= start + excerpt.length)?.index ?? line.length;
+  const parts = [];
+  let position = start;
+  for (const { word, index } of matches.filter((match) => match.index < end)) {
+    parts.push({ text: line.slice(position, index), isMatch: false }, { text: word, isMatch: true });
+    position = index + word.length;
+  }
+  return [...parts, { text: line.slice(position, end), isMatch: false }].filter((part) => part.text !== "");
+}
