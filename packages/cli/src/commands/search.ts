@@ -62,7 +62,7 @@ export const search = defineCommand({
   name: "search",
   summary: "find files and folders by name, content, type, date or size",
   details:
-    "Items with matching names are listed first, followed by files with matching contents, with an excerpt. Words also match folder names, plurals and the beginnings of words. The trash is not searched. * matches any text, ? matches one character, and double quotes match an exact word or phrase. Put wildcards and phrases in single quotes so that the shell does not interpret them.",
+    "Items with matching names are listed first, followed by files with matching comments or contents, with an excerpt. Words also match folder names, plurals and the beginnings of words. The trash is not searched. * matches any text, ? matches one character, and double quotes match an exact word or phrase. Put wildcards and phrases in single quotes so that the shell does not interpret them.",
   arguments: {
     text: {
       value: anyText(),
@@ -132,7 +132,7 @@ export async function nothingFoundNote(session: Session, question: Question, sig
   return paths.length === 0 ? "Nothing found." : `Nothing found. Similar names:${paths.join("")}`;
 }
 
-function resultOf({ entry: found, folderPath, excerpt }: FoundEntry) {
+function resultOf({ entry: found, folderPath, excerpt, threadId }: FoundEntry) {
   const entry = must(found, "a match has its entry");
   return {
     entryId: String(entry.entryId),
@@ -141,12 +141,14 @@ function resultOf({ entry: found, folderPath, excerpt }: FoundEntry) {
     kind: isFolder(entry) ? "folder" : "file",
     sizeBytes: Number(entry.sizeBytes),
     ...(excerpt.length > 0 && { excerpt: excerpt.map(({ text }) => text).join("") }),
+    ...(threadId !== 0n && { threadId: String(threadId) }),
     ...unreadableField(entry),
   };
 }
 
-function markedExcerpt({ excerpt }: FoundEntry): string {
-  return excerpt.map(({ text, isMatch }) => (isMatch ? `[${text}]` : text)).join("");
+function markedExcerpt({ excerpt, threadId }: FoundEntry): string {
+  const marked = excerpt.map(({ text, isMatch }) => (isMatch ? `[${text}]` : text)).join("");
+  return threadId === 0n ? marked : `Comment in thread ${threadId}: ${marked}`;
 }
 
 /**

@@ -6,6 +6,7 @@ import { Role } from "@holdfast/proto/model/v1/model";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { Requester } from "../fs/requester.ts";
 import { Scene, type Entrance } from "../testing/access-table/scene.ts";
 import { clientOf, outcomeOf } from "../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
@@ -100,4 +101,24 @@ test("an app password cannot reach the comments outside its folder with any meth
     const request = { entryId, commentId, threadId: commentId, text: "b", isResolved: true };
     expect(`${localName}: ${await outcomeOf(commentsAs(app.credential), localName, request)}`).toMatch(/: notFound$/);
   }
+});
+
+test("a guest can mention only the owner and the people who appear in the comments", async () => {
+  const scene = await Scene.create(edge);
+  const { owner, collaborator } = scene;
+  const { entryId } = scene.place("file");
+  await scene.share(collaborator.caller.userId, Role.EDITOR);
+  const email = "client@example.com";
+  await scene.api().setShares({ entryId, guestEmails: [email], role: Role.COMMENTER });
+  const { people } = await commentsAs(owner.token).listMentionablePeople({ entryId, text: email });
+  const guest = { ...collaborator.caller, userId: must(people[0], "the guest can be mentioned").id };
+  const asGuest = () => new Requester(edge.masters, guest, edge.scope());
+  const listed = async () => (await asGuest().query("listMentionablePeople", { entryId })).people.map(({ id }) => id);
+  const mention = () =>
+    asGuest().execute("addComment", { entryId, text: "a", mentionedUserIds: [collaborator.caller.userId] });
+  expect(await listed()).toEqual([owner.caller.userId]);
+  await expect(mention()).rejects.toThrow("You can mention only");
+  await commentsAs(collaborator.token).addComment({ entryId, text: "Hello" });
+  expect(await listed()).toEqual([owner.caller.userId, collaborator.caller.userId]);
+  await mention();
 });

@@ -15,6 +15,7 @@ import {
 } from "@holdfast/proto/master/v1/search";
 import { clientOf } from "../fs/caller.ts";
 import type { Requester } from "../fs/requester.ts";
+import { commentScore, commentsFirst, findComments, type CommentHits } from "./comment-hits.ts";
 import type { TextQuery } from "./core/query.ts";
 import { bestFirst, incompleteTier, startOfTier, type Hit, type NamedTerm, type Rank } from "./core/ranking.ts";
 import { looseness } from "./core/terms.ts";
@@ -31,13 +32,15 @@ const firstHitCursor = 2n ** 63n;
 const afterLastNameCursor = 1n;
 const idBits = 53n;
 const defaultLimit = 50;
-const beforeAll = startOfTier(looseness.exact);
+const beforeAll: Rank = { score: commentScore + 1, entryId: 0 };
 /** The hits are fetched in stages, given by their last tiers, so that a page of exact hits costs no loose search. */
 const stages = [looseness.exact, looseness.part, incompleteTier];
 
 /** One caller's search. */
 interface Search {
-  readonly indexer: Indexer;
+  /** Undefined if the index is turned off, in which case only comments can be hits. */
+  readonly indexer: Indexer | undefined;
+  readonly comments: CommentHits;
   readonly requester: Requester;
   readonly request: SearchRequest;
   readonly query: TextQuery;
@@ -63,20 +66,13 @@ export async function searchFiles(
   const cursor = request.cursor < firstHitCursor ? request.cursor : afterLastNameCursor;
   const names = await requester.query("search", { ...request, cursor, loose });
   if (!isForTexts) return { ...names, indexState: IndexState.UNSPECIFIED };
-  if (indexer === undefined) return { ...names, indexState: IndexState.OFF };
   try {
-    const { shares } = await requester.query("listHeldShares", {});
+    const [{ shares }, comments] = await Promise.all([
+      requester.query("listHeldShares", {}),
+      findComments(requester, request.text),
+    ]);
     const ownerIds = new Set([requester.caller.userId, ...shares.map(({ ownerId }) => ownerId)].map(Number));
-    const search = {
-      indexer,
-      requester,
-      request,
-      query,
-      loose,
-
-      scores: new Map(),
-      ownerIds,
-    };
+    const search = { indexer, comments, requester, request, query, loose, scores: new Map(), ownerIds };
     // Read the index's state before its hits. If a file is indexed between the two reads, it is then either reported as
     // waiting or included in the hits.
     const indexState = await stateOf(search);
@@ -90,6 +86,7 @@ export async function searchFiles(
 }
 
 async function stateOf(search: Search): Promise<IndexState> {
+  if (search.indexer === undefined) return IndexState.OFF;
   const state = search.indexer.stateFor(search.ownerIds);
   if (state === "full") return IndexState.FULL;
   if (state === "walking" || (await isWaiting(search, "text")) || (await isWaiting(search, "slow")))
@@ -99,7 +96,7 @@ async function stateOf(search: Search): Promise<IndexState> {
 
 /** Whether any file that could be a hit for the caller is still waiting for this step. */
 async function isWaiting(search: Search, step: Step): Promise<boolean> {
-  for await (const files of search.indexer.waiting(clientOf(search.requester.caller), search.ownerIds, step))
+  for await (const files of search.indexer?.waiting(clientOf(search.requester.caller), search.ownerIds, step) ?? [])
     if ((await judge(search, files, { limit: 1 })).entries.length > 0) return true;
   return false;
 }
@@ -126,9 +123,14 @@ async function judgeHits(search: Search, hits: readonly Hit[], page: Partial<Jud
 }
 
 /** Yields all hits after the given rank in batches, best first. */
-async function* hitsAfter(search: Search, rank: Rank): AsyncGenerator<Hit[]> {
+function hitsAfter(search: Search, rank: Rank): AsyncGenerator<Hit[]> {
+  return commentsFirst(search.comments, rank, textHitsAfter(search, rank));
+}
+
+async function* textHitsAfter(search: Search, rank: Rank): AsyncGenerator<Hit[]> {
   const { indexer, ownerIds, query, requester } = search;
-  let start = rank;
+  if (indexer === undefined) return;
+  let start = rank.score < commentScore ? rank : startOfTier(looseness.exact);
   for (const tierMax of stages) {
     const namedTerms = tierMax === incompleteTier ? await namedTermsOf(search) : [];
     if (tierMax === incompleteTier && namedTerms.length === 0) return;
@@ -206,11 +208,15 @@ async function sortedPage(search: Search, names: SearchResponse): Promise<Search
  * the caller.
  */
 async function withExcerpts(
-  { indexer: { index }, query, requester, scores }: Search,
+  { indexer, comments, query, requester, scores }: Search,
   entries: readonly FoundEntry[],
 ): Promise<FoundEntry[]> {
+  const commentOf = ({ entry }: FoundEntry) =>
+    entry !== undefined && scores.has(entry.entryId) ? comments.get(entry.entryId) : undefined;
   const excerpts = new Map<FoundEntry, FoundEntry["excerpt"]>();
   const addFor = async (ownerId: number, own: readonly FoundEntry[]): Promise<void> => {
+    const index = indexer?.index;
+    if (index?.ownerIds().has(ownerId) !== true) return;
     const files = own.map((found) => ({
       entryId: Number(found.entry?.entryId),
       versionId: Number(found.entry?.versionId),
@@ -220,9 +226,12 @@ async function withExcerpts(
     for (const [position, found] of own.entries())
       excerpts.set(found, parts[position]?.map((part) => create(ExcerptPartSchema, part)) ?? []);
   };
-  const byOwner = [...Map.groupBy(entries, ({ entry }) => Number(entry?.ownerId))];
-  await Promise.all(byOwner.filter(([ownerId]) => index.ownerIds().has(ownerId)).map((one) => addFor(...one)));
-  return entries.map((found) => ({ ...found, excerpt: excerpts.get(found) ?? [] }));
+  const others = entries.filter((found) => commentOf(found) === undefined);
+  await Promise.all([...Map.groupBy(others, ({ entry }) => Number(entry?.ownerId))].map((one) => addFor(...one)));
+  return entries.map((found) => {
+    const { threadId = 0n, excerpt = excerpts.get(found) ?? [] } = commentOf(found) ?? {};
+    return { ...found, threadId, excerpt };
+  });
 }
 
 function limitOf({ limit }: SearchRequest): number {

@@ -223,6 +223,9 @@ describe("sharing", () => {
     const { data } = await share({ path: "/Plans", shareType: "0", shareWith });
     expect(data).toMatchObject({ share_type: 0, share_with: bob.id, permissions: 1, item_type: "folder" });
     expect((await change(data, { permissions: "5" })).meta.statuscode).toBe(400);
+    await ann.share("/Plans", bob, Role.COMMENTER);
+    await change(data, { permissions: "1" });
+    expect((await ann.api.listShares({ entryId: await idOf("/Plans") })).shares[0]?.role).toBe(Role.COMMENTER);
     const plans = "/Shared with me/Plans";
     const reshare = () => share({ path: plans, shareType: "3" }, bob);
     expect([(await change(data, { permissions: "15" })).data.permissions, (await reshare()).meta.statuscode]).toEqual([

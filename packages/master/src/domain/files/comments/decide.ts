@@ -126,7 +126,8 @@ function contentOf(
   const mentionedUserIds = [...new Set(command.mentionedUserIds)];
   if (mentionedUserIds.length > mentionsMax)
     return invalid(phrase("A comment can mention at most {limit} people.", { limit: mentionsMax }));
-  if (!mentionedUserIds.every((id) => formerlyMentionedIds.includes(id) || mayMention(tables, commenter, id)))
+  const newIds = mentionedUserIds.filter((id) => !formerlyMentionedIds.includes(id));
+  if (!mayMention(tables, commenter, newIds))
     return invalid(phrase("You can mention only people who can see the comments on this file."));
   return ok({ text, searchFilter: searchFilterOf(text), mentionedUserIds });
 }

@@ -1,5 +1,5 @@
 /** Finds the people who can be mentioned in a comment, and those who are notified of one. */
-import { asAccount } from "@holdfast/base";
+import { asAccount, must } from "@holdfast/base";
 import {
   ListMentionablePeopleResponseSchema,
   type ListMentionablePeopleResponse,
@@ -7,6 +7,7 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { peopleOf } from "../../kernel/groups.ts";
+import { isGuestId } from "../../kernel/guests.ts";
 import { profileOf } from "../../kernel/profiles.ts";
 import { isEnabledPerson, personOf, teamOf } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
@@ -14,10 +15,10 @@ import type { TableReader } from "../../store/tables.ts";
 import { recipientsMax, representativesOf } from "../notifications/recipients.ts";
 import { findFor } from "../tree/access.ts";
 import { fold } from "../tree/collation.ts";
-import type { CommentRecord } from "../tree/comments.ts";
-import { granteesSet } from "../tree/shares.ts";
+import { commentsOfFile, threadTable, type CommentRecord } from "../tree/comments.ts";
+import { granteesSet, shareTable } from "../tree/shares.ts";
 import { currentVersionOf } from "../tree/versions.ts";
-import type { Commenter } from "./access.ts";
+import { commentsOf, type Commenter } from "./access.ts";
 
 const listedPeopleMax = 20;
 /** The query yields to other work after this many people. */
@@ -28,9 +29,13 @@ function seesComments(tables: TableReader, userId: number, entryId: number): boo
   return isEnabledPerson(tables, userId) && findFor(tables, asAccount(userId), "comment", entryId) !== undefined;
 }
 
-/** Returns whether the commenter may mention a person. Visitors cannot mention anybody. */
-export function mayMention(tables: TableReader, { principal, found }: Commenter, userId: number): boolean {
-  return principal.kind === "account" && seesComments(tables, userId, found.entryId);
+/** Returns whether the commenter may mention all of these people. Visitors cannot mention anybody. */
+export function mayMention(tables: TableReader, commenter: Commenter, userIds: readonly number[]): boolean {
+  const { principal, found } = commenter;
+  if (userIds.length === 0) return true;
+  if (principal.kind === "link") return false;
+  const knownIds = isGuestId(tables, principal.userId) ? new Set(peopleKnownToGuest(tables, commenter)) : undefined;
+  return userIds.every((userId) => knownIds?.has(userId) !== false && seesComments(tables, userId, found.entryId));
 }
 
 /** Lists the people whom the commenter may mention, and whose name or e-mail address contains a text. */
@@ -42,12 +47,13 @@ export function* listMentionable(
   const wanted = fold(text.trim());
   const examinedIds = new Set([commenter.writer.userId]);
   const people = [];
-  for (const userId of peopleWithShares(tables, commenter)) {
+  const candidates = isGuestId(tables, commenter.writer.userId) ? peopleKnownToGuest : peopleWithShares;
+  for (const userId of candidates(tables, commenter)) {
     if (examinedIds.has(userId)) continue;
     if (examinedIds.add(userId).size % slicePeople === 0) yield;
     const person = profileOf(tables, userId);
     if (person === undefined || ![person.name, person.email].some((one) => fold(one).includes(wanted))) continue;
-    if (mayMention(tables, commenter, userId) && people.push(person) === listedPeopleMax) break;
+    if (seesComments(tables, userId, commenter.found.entryId) && people.push(person) === listedPeopleMax) break;
   }
   return messageOf(ListMentionablePeopleResponseSchema, { people });
 }
@@ -57,6 +63,21 @@ function* peopleWithShares(tables: TableReader, { found }: Commenter): Generator
   yield found.ownerId;
   for (const entryId of found.sharedIds)
     for (const granteeId of idsIn(tables, granteesSet(entryId))) yield* peopleOf(tables, granteeId);
+}
+
+/**
+ * A guest must not learn who else has access. Guests know only the file's owner, the people who shared it with them,
+ * and the people who appear in its comments.
+ */
+function* peopleKnownToGuest(tables: TableReader, { found, writer }: Commenter): Generator<number> {
+  const { entryId, ownerId, sharedIds } = found;
+  yield ownerId;
+  for (const sharedId of sharedIds) yield tables.get(shareTable, [sharedId, writer.userId])?.grantedById ?? 0;
+  for (const threadId of commentsOfFile(tables, entryId).threadIds) {
+    const thread = must(tables.get(threadTable, [entryId, threadId]), "a listed thread exists");
+    for (const comment of commentsOf(tables, entryId, thread))
+      yield* [comment.writer.userId, ...comment.mentionedUserIds];
+  }
 }
 
 /** Returns the people who have written or been mentioned in a thread and can still see it, without the commenter. */

@@ -1,5 +1,5 @@
 /** Compares the words of a search with the text of a comment, ignoring case and accents. */
-import { crc32OfSmall, encodeUtf8 } from "@holdfast/base";
+import { crc32OfSmall, encodeUtf8, typedTerms } from "@holdfast/base";
 import type { ExcerptPart } from "@holdfast/proto/master/v1/entries";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { fold } from "../tree/collation.ts";
@@ -41,10 +41,14 @@ export function searchFilterOf(text: string): Uint8Array {
   return filterOfWords(wordsOf(text));
 }
 
-/** Parses a search. A plural ending is dropped, so that "logos" also finds "logo". */
+/**
+ * Parses a search. A plural ending is dropped, so that "logos" also finds "logo". A pattern such as `*.pdf` is skipped,
+ * because it applies to the file's name.
+ */
 export function parseCommentQuery(text: string): CommentQuery {
-  const words = wordsOf(text).map((word) => word.replace(/(?<=\p{L}{3}[^s])s$/u, ""));
-  const phrases = Array.from(text.matchAll(/"([^"]+)"/g), ([, phrase = ""]) => wordsOf(phrase).join(" "));
+  const terms = typedTerms(text.normalize("NFC")).filter((term) => !/\*[^*]|\?./.test(term.text));
+  const words = terms.flatMap((term) => wordsOf(term.text)).map((word) => word.replace(/(?<=\p{L}{3}[^s])s$/u, ""));
+  const phrases = terms.filter(({ isQuoted }) => isQuoted).map((term) => wordsOf(term.text).join(" "));
   return { words, phrases, filter: filterOfWords(words) };
 }
 
