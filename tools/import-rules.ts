@@ -85,6 +85,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "notifications",
     "folder-restores",
     "shares",
+    "access-requests",
     "uploads",
     "zip",
     "entries",

@@ -17,6 +17,9 @@ export {
   teamFoldersName,
 } from "./access.ts";
 export type { AccessTarget, AccountPrincipal, Action, HeldShare, LinkPrincipal, Principal } from "./access.ts";
+export { accessRequestLimits, itemPath } from "./access-requests.ts";
+export { brandingLimits, logoTooLargeMessage } from "./branding.ts";
+export { escapeHtml } from "./escape-html.ts";
 export {
   controllerActor,
   controllerNameOfActor,

@@ -2,6 +2,7 @@
 const pagePaths = [
   "/",
   "/f/$folderId",
+  "/open/$entryId",
   "/recent",
   "/starred",
   "/teams",

@@ -2,6 +2,7 @@ import { logout, userCreate, whoami } from "./commands/account.ts";
 import { activity, notifications } from "./commands/activity.ts";
 import { adminSupportBundle } from "./commands/admin-support-bundle.ts";
 import { adminBackup } from "./commands/admin-backup.ts";
+import { adminBranding } from "./commands/admin-branding.ts";
 import { adminNewEncryptionKey } from "./commands/admin-encryption-key.ts";
 import { adminEncryption, adminEncryptionApprove, adminEncryptionRefuse } from "./commands/admin-encryption.ts";
 import { adminEvents } from "./commands/admin-events.ts";
@@ -85,6 +86,13 @@ import {
   shareLinksVisits,
   shareLinksTakeOver,
 } from "./commands/share-link.ts";
+import {
+  shareRequest,
+  shareRequestsDecline,
+  shareRequestsGrant,
+  shareRequestsLs,
+  shareUrl,
+} from "./commands/share-requests.ts";
 import { shareReview } from "./commands/share-review.ts";
 import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./commands/share-transfer.ts";
 import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/share.ts";
@@ -134,6 +142,10 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak, metadataClear] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareReview, shareHide, shareUnhide] },
   {
+    title: "Access requests",
+    commands: [shareUrl, shareRequest, shareRequestsLs, shareRequestsGrant, shareRequestsDecline],
+  },
+  {
     title: "Comments",
     commands: [commentLs, commentAdd, commentReply, commentEdit, commentResolve, commentReopen, commentRm],
   },
@@ -179,6 +191,7 @@ export const commandGroups: readonly CommandGroup[] = [
     commands: [groupLs, groupShow, groupCreate, groupRename, groupAddMember, groupRemoveMember, groupDelete],
   },
   { title: "Team folders", isForAdministrators: true, commands: [teamCreate, teamSet, teamAppoint, teamDelete] },
+  { title: "Name and logo", isForAdministrators: true, commands: [adminBranding] },
   {
     title: "Health",
     isForAdministrators: true,

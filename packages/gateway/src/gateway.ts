@@ -6,6 +6,7 @@ import type { LocalNodes } from "./admin/local-nodes.ts";
 import type { Outbox } from "./admin/outbox.ts";
 import type { StartReplacement } from "./admin/start-replacement.ts";
 import type { StatusFeed } from "./admin/status-feed.ts";
+import type { StoredBranding } from "./admin/stored-branding.ts";
 import type { StoredMailServer } from "./admin/stored-mail-server.ts";
 import type { AccountLinks } from "./auth/account-links.ts";
 import type { AppPasswords } from "./auth/app-passwords.ts";
@@ -71,6 +72,7 @@ export interface Gateway {
   readonly linkVisits: LinkVisits;
   readonly messages: Messages;
   readonly storedMailServer: StoredMailServer;
+  readonly branding: StoredBranding;
 
   readonly statusFeed: StatusFeed;
   readonly outbox: Outbox;

@@ -10,6 +10,7 @@ import { createLocalNodes, type LocalNodes, type Supervisor } from "./admin/loca
 import { createOutbox, type OutboxFile } from "./admin/outbox.ts";
 import { createReplacementStart } from "./admin/start-replacement.ts";
 import { StatusFeed } from "./admin/status-feed.ts";
+import { StoredBranding } from "./admin/stored-branding.ts";
 import { StoredMailServer, type CreateMailTransport } from "./admin/stored-mail-server.ts";
 import { createAccountLinks } from "./auth/account-links.ts";
 import { createAppPasswords } from "./auth/app-passwords.ts";
@@ -49,7 +50,8 @@ import { FileSystem } from "./fs/file-system.ts";
 import type { FileBytes, Masters } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { Gateway } from "./gateway.ts";
-import { createMessages, type MessageTransport } from "./messages/messages.ts";
+import { withBranding } from "./messages/branded-email.ts";
+import { createMessages, type Message, type MessageTransport } from "./messages/messages.ts";
 import { NotificationEmails } from "./messages/notification-emails.ts";
 import type { OffsiteWorker } from "./offsite/job-order.ts";
 import { Offsite } from "./offsite/offsite.ts";
@@ -123,9 +125,12 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const feed = new ChangeFeed({ ...deps, limits: config.changeFeed });
   const cache = new SessionCache(clock, config.sessionCache);
   const statusFeed = new StatusFeed(masters, timers);
+  const stopping = new AbortController();
+  const branding = new StoredBranding({ ...deps, signal: stopping.signal });
   feed.listen((message) => {
     cache.onChange(message);
     statusFeed.onChange(message);
+    branding.onChange(message);
     if (message.isReset || message.changes.some(({ change }) => change.case === "node" || change.case === "placement"))
       deps.bytes.dropGrants();
   });
@@ -133,9 +138,8 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const cleaner = thumbnails.cached && new ThumbnailCleaner({ ...deps, feed }, thumbnails.cached);
   const pace = new SignInPace(config.signInPace, clock, isTransferring);
   const readiness = new Readiness(masters, clock, timers);
-  const { encryptor, ...signIn } = createSignIn(config, deps, { cache, pace, readiness });
+  const { encryptor, ...signIn } = createSignIn(config, deps, { cache, pace, readiness, branding });
   const failures = new FailureReporter(deps);
-  const stopping = new AbortController();
   const { name: gatewayName, pageUrl } = config;
   const emails = new NotificationEmails({ ...deps, ...signIn, gatewayName, pageUrl, signal: stopping.signal });
   feed.listen((message) => emails.onChange(message));
@@ -206,13 +210,15 @@ function assembleFleet(
 function createSignIn(
   { pageUrl, passkeyDomain }: GatewayConfig,
   deps: GatewayDeps,
-  { cache, pace, readiness }: Pick<SessionsDeps, "cache" | "pace" | "readiness">,
+  { cache, pace, readiness, branding }: Pick<SessionsDeps, "cache" | "pace" | "readiness"> & Pick<Gateway, "branding">,
 ) {
   const { masters, clock, timers, random, logger, passwordHasher: hasher, outboxFile: file } = deps;
   const encryptor = createEncryptor(masters, random);
   const outbox = createOutbox({ ...deps, encryptor, file });
   const storedMailServer = new StoredMailServer({ ...deps, encryptor });
-  const messages = createMessages({ ...deps, storedMailServer, transports: deps.messageTransports ?? {}, outbox });
+  const addBranding = async (message: Message) => withBranding(message, await branding.current(), pageUrl);
+  const transports = deps.messageTransports ?? {};
+  const messages = createMessages({ ...deps, storedMailServer, transports, outbox, addBranding });
   const attempts = createAttempts({ masters, timers, random });
   const uses = new CredentialUses({ masters, clock, random, logger });
   const sessionsDeps = { masters, hasher, attempts, pace, encryptor, messages, cache, uses, readiness, clock, random };
@@ -233,6 +239,7 @@ function createSignIn(
       signInProvider === undefined ? undefined : createSingleSignOn({ ...sessionsDeps, logger }, signInProvider),
     messages,
     storedMailServer,
+    branding,
     outbox,
     encryptor,
   };

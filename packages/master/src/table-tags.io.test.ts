@@ -44,6 +44,7 @@ test("recovery records hold every table about accounts, shares and links, except
   // Add a new table to `domain/recorded-rows.ts` if a restore could otherwise bring back access that has been revoked.
   expect(unrecorded.map(({ name }) => name).toSorted((one = "", other = "") => one.localeCompare(other))).toEqual([
     "attempts",
+    "branding",
     "hiddenShares",
     "keptMessage",
     "linkVisits",

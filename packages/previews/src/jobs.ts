@@ -4,8 +4,9 @@ import type { DocumentText } from "./core/document-text.ts";
  * The jobs that produce results which are cached on disk.
  * - `small`, `large`: a WebP thumbnail of at most 512 or 2048 px.
  * - `tags`: the file's metadata as JSON, such as its dimensions, duration, camera or artist.
+ * - `logo`: a PNG for the organisation's logo, which is legible on any background.
  */
-export type PictureJob = "small" | "large" | "tags";
+export type PictureJob = "small" | "large" | "tags" | "logo";
 
 /**
  * The jobs that read a document's content. Their results are never written to disk.
@@ -21,7 +22,7 @@ export type Wanted = PictureJob | DocumentJob;
 
 /** Whether a job reads a document's content. */
 export function isDocumentJob(wanted: Wanted): wanted is DocumentJob {
-  return wanted !== "small" && wanted !== "large" && wanted !== "tags";
+  return wanted !== "small" && wanted !== "large" && wanted !== "tags" && wanted !== "logo";
 }
 
 /** Parses the result of a "text" or "ocr" job. Throws if it is not JSON. */

@@ -1,5 +1,5 @@
 import { activeLocks, formatBytes, must, roleName, toHex } from "@holdfast/base";
-import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { Author, Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime, isoTime } from "../output.ts";
@@ -31,6 +31,7 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
     modifiedAt: isoTime(entry.modifiedAtMs),
     arrivedAt: isoTime(entry.arrivedAtMs),
     createdAt: isoTime(entry.createdAtMs),
+    ...(entry.changedBy && { changedBy: authorLabel(entry.changedBy) }),
     ...(isFolder(entry)
       ? { childCount: entry.childCount }
       : { versionId: String(entry.versionId), sha256: toHex(entry.sha256), ...unreadableField(entry) }),
@@ -39,6 +40,11 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
     ...(entry.hasLink === true ? { hasLink: true } : {}),
     ...(isLocked(entry) ? { isLocked: true } : {}),
   };
+}
+
+/** Returns the e-mail address of the person who last changed a file, or a word for somebody who has none. */
+function authorLabel({ email, isVisitor }: Author): string {
+  return isVisitor ? "visitor" : email || "deleted";
 }
 
 const isLocked = (entry: Entry): boolean => activeLocks(entry, []).length > 0;
@@ -92,6 +98,7 @@ export const ls = defineCommand({
   arguments: { path: { value: remoteEntry, default: "/", help: "a folder or a file" } },
   options: {
     long: { short: "l", help: "show sizes and dates" },
+    changedBy: { help: "like -l, and also show who last changed each shared file, and when" },
     recursive: { short: "R", help: "include the contents of subfolders" },
     starred: { help: "list your starred items inside PATH" },
     recent: { help: "list your recently used files inside PATH" },
@@ -105,13 +112,23 @@ export const ls = defineCommand({
       ? rowsOfList(session, path, mode)
       : rowsAt(session, path, mode === "recursive"));
     output.document({ path, entries: rows.map(rowDocument) });
-    if (given.long && rows.length > 0) {
+    // A person who is reading the list gets the additional columns without asking. Scripts keep the columns they expect.
+    const showsAuthors = given.changedBy || (process.stdout.isTTY && rows.some(({ entry }) => entry.changedBy));
+    if ((given.long || given.changedBy) && rows.length > 0) {
       output.line(
         formatTable(
-          ["SIZE", ...(mode === "recent" ? ["WHEN", "WHY"] : ["MODIFIED"]), "NAME"],
+          [
+            "SIZE",
+            ...(mode === "recent" ? ["WHEN", "WHY"] : ["MODIFIED"]),
+            ...(showsAuthors ? ["CHANGED", "BY"] : []),
+            "NAME",
+          ],
           rows.map(({ path: name, entry, recent }) => [
             isFolder(entry) ? "-" : formatBytes(Number(entry.sizeBytes)),
             ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(entry.modifiedAtMs)]),
+            ...(showsAuthors
+              ? [formatTime(entry.arrivedAtMs), entry.changedBy ? authorLabel(entry.changedBy) : "-"]
+              : []),
             withUnreadableLabel(markFolder(entry, name), entry) + (isLocked(entry) ? " (locked)" : ""),
           ]),
         ),

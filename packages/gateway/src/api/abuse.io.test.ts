@@ -1,5 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { must, toHex } from "@holdfast/base";
+import { RequestAccessSchema } from "@holdfast/proto/master/v1/access_requests";
+import { PrincipalSchema } from "@holdfast/proto/master/v1/principal";
 import { StartSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
@@ -16,6 +18,8 @@ import { apiOf } from "../testing/calls.ts";
 
 const mallory = { email: "mallory@example.org", password: "battery staple" };
 const eve = { email: "eve@example.org", password: "battery staple" };
+/** The id of the second account. */
+const malloryId = 2;
 
 /** The events that a commenter may cause, even on a locked file. Editing or deleting the victim's comment is not one. */
 const commentEvents = ["commentAdded", "threadResolved"];
@@ -92,6 +96,14 @@ beforeAll(async () => {
   ended.ticket = await signIn(eve);
   victim = await createVictim(edge, [ended.session, ended.ticket]);
   targets = everyTarget(victim);
+  // Eve's pending request must be visible and answerable only for the victim.
+  const request = { entryId: must(victim.entryIds[0], "the victim has a folder"), role: Role.MANAGER };
+  const requested = create(RequestAccessSchema, { ...request, userId: 3n, message: "canary of the request" });
+  const principal = create(PrincipalSchema, { kind: { case: "account", value: { userId: 3n } } });
+  await edge.masters.execute(
+    { case: "requestAccess", value: requested },
+    { ...edge.scope(), actor: "test", principal },
+  );
   edge.cluster.onApplied((batch) => void batches.push(batch));
 });
 afterAll(async () => edge.stop());
@@ -164,7 +176,7 @@ async function attack(intruder: Intruder, chosen = targets): Promise<readonly st
     // Anybody can make a gateway count sign-in attempts, or send a password reset link to the owner.
     const changes = batches.filter(({ actor }) => actor !== "sign-in");
     for (const event of changes.flatMap(({ events }) => events))
-      if (touches(event, intruder) && !isOfCollaborator(event, intruder))
+      if (touches(event, intruder) && !isOfCollaborator(event, intruder) && !isOwnAccessRequest(event))
         successes.push(`${name} led to ${JSON.stringify(event)}`);
   }
   console.log(`${intruder.name}: ${requestCount} requests, ${successes.length} successes`);
@@ -180,6 +192,10 @@ async function isServedBelow(origin: string, requests: Target["requests"]): Prom
 const isHarmless = (event: object): boolean =>
   "kind" in event && ["appPasswordUsed", "archiveKept", "archiveEnded"].includes(String(event.kind));
 
+/** Whether an event stores the attacker's request for access, which any account may send. It changes no data. */
+const isOwnAccessRequest = (event: object): boolean =>
+  "kind" in event && event.kind === "accessRequested" && "requesterId" in event && event.requesterId === malloryId;
+
 /** Whether an event concerns the victim's data, judging by the names of its fields. */
 function touches(event: object, { hasFolder = false }: Pick<Intruder, "hasFolder">): boolean {
   if (isHarmless(event)) return false;
@@ -189,7 +205,7 @@ function touches(event: object, { hasFolder = false }: Pick<Intruder, "hasFolder
     if (typeof value === "number") {
       if (name === "linkId") return BigInt(value) === victim.linkId;
       if (/(entry|folder|parent)Id$/i.test(name)) return victim.entryIds.includes(BigInt(value));
-      return /^(user|heir|owner)Id$/.test(name) && BigInt(value) === victim.userId && !isInFolder;
+      return /^(user|heir|owner|requester)Id$/.test(name) && BigInt(value) === victim.userId && !isInFolder;
     }
     if (value instanceof Uint8Array) return victim.tokenHashes.has(toHex(value));
     return value === victim.uploadId;
@@ -336,7 +352,7 @@ test(
     const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
     const entryId = must(victim.entryIds[0], "the victim has a folder");
     const collaborator = { credential: async () => signIn(mallory), isSomebody: true };
-    const secrets = [...victim.secrets.slice(2), "canary in the trash", "canary by link"];
+    const secrets = [...victim.secrets.slice(2), "canary in the trash", "canary by link", "canary of the request"];
     const ofViewers = ["starChanged", "fileOpened", "shareHidden"];
     const ofCommenters = [...ofViewers, ...commentEvents];
     const ofEditors = ["folderCreated", "fileCreated", "versionCommitted", "versionResaved", "uploadStarted"];

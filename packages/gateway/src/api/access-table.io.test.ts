@@ -16,7 +16,7 @@
  *     r  read: details, listing, bytes, thumbnails, zip      a  add to a folder
  *     v  versions, activity, locks, search, live changes     e  edit a file: replace it, restore or pin a version
  *     w  see who has access                                  m  rename, move, trash, restore
- *     c  copy a file, star it, add it to Recent              s  share, revoke, make and see links
+ *     c  copy a file, star it, add it to Recent              s  share, revoke, make and see links, answer requests
  *     b  break a lock that the owner holds                   p  delete permanently, also a version
  *     h  read earlier versions of a file                     d  delete the owner's comment
  *     n  read and find the comments of accounts              k  write, edit, resolve and delete one's own comments
@@ -165,8 +165,21 @@ test.each(rows)("%s", async (who, row) => {
     wrong.push(...(await checkWay(way, { scene, asker }, cells)));
     checkTold(way.name);
   }
+  wrong.push(...(await checkAccessRequests(asker, cells)));
+  checkTold("RequestAccess");
   expect(wrong).toEqual([]);
 });
+
+/** Checks that a request for access gets the same response for every entry as for an entry that never existed. */
+async function checkAccessRequests(asker: Asker, cells: readonly Cell[]): Promise<readonly string[]> {
+  const request = async (entryId: bigint) =>
+    wordsOf(await asker.call("RequestAccess", { entryId, role: "ROLE_MANAGER" }, "accessRequest"));
+  const unknown = await request(999_999n);
+  const wrong: string[] = [];
+  for (const { entryId, name } of cells)
+    if ((await request(entryId)) !== unknown) wrong.push(`a request for access to ${name} tells that it exists`);
+  return wrong;
+}
 
 /** The methods that list entries without being given an entry id. */
 const lists = [
@@ -175,14 +188,22 @@ const lists = [
   ),
   ["ListSharedWithMe", "share"],
   ["ListSharedByMe", "share"],
+  ["ListAccessRequests", "accessRequest"],
   ["ListNotifications", "activity"],
 ] as const;
 
 /**
  * The events that do not count as changes. They only record a use, affect the user's own "Shared with me", or belong to
- * the lock that the test tries to break.
+ * the lock that the test tries to break or the access request that it tries to answer.
  */
-const harmlessEvents = new Set(["appPasswordUsed", "linkVisited", "shareHidden", "lockSet", "unlocked"]);
+const harmlessEvents = new Set([
+  "appPasswordUsed",
+  "linkVisited",
+  "shareHidden",
+  "lockSet",
+  "unlocked",
+  "accessRequested",
+]);
 
 async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: Asker }, cells: readonly Cell[]) {
   const nothing = { entryId: 999_999n, parentId: 999_998n, olderVersionId: 999_997n, name: "nosuchname" };

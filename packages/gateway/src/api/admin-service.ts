@@ -68,6 +68,18 @@ export const adminHandlers: Handlers<typeof AdminService> = {
   createPasswordLink: { requires: "confirmedAdministrator", handle: createPasswordLink },
 
   sendTestMessage: { requires: "administrator", handle: sendTestMessage },
+  getBranding: {
+    requires: "administrator",
+    handle: (_request, { gateway, scope }) => gateway.branding.read(scope.signal),
+  },
+  setBranding: {
+    requires: "administrator",
+    async handle({ name, logo }, { gateway: { branding }, scope, execute }) {
+      const logoPng = logo === undefined || logo.length === 0 ? logo : await branding.renderLogo(logo, scope.signal);
+      await execute("setBranding", { name, logoPng });
+      branding.markOutdated();
+    },
+  },
   getMailSettings: {
     requires: "administrator",
     async handle(_request, { gateway, scope }) {

@@ -11,12 +11,14 @@ import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { GuestAdminService, GuestService } from "@holdfast/proto/sharing/v1/guests";
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
+import { AccessRequestService } from "@holdfast/proto/sharing/v1/access_requests";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import type { Permission } from "../auth/policy.ts";
+import { accessRequestHandlers } from "./access-request-service.ts";
 import { activityHandlers } from "./activity-service.ts";
 import { adminHandlers } from "./admin-service.ts";
 import type { Call, Handlers } from "./call.ts";
@@ -72,6 +74,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(ShareService, shareHandlers),
   ...methodsOf(GuestService, guestHandlers),
   ...methodsOf(GuestAdminService, guestAdminHandlers),
+  ...methodsOf(AccessRequestService, accessRequestHandlers),
   ...methodsOf(LinkService, linkHandlers),
   ...methodsOf(LinkAdminService, linkAdminHandlers),
   ...methodsOf(ActivityService, activityHandlers),

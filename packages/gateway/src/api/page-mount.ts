@@ -7,6 +7,7 @@ import { passkeyDocuments, sendDocument } from "../http/public-documents.ts";
 import { isHealthCheck } from "../http/request-log.ts";
 import { StaticRoute } from "../http/static-route.ts";
 import { trustDocuments } from "../http/tls/trust-page.ts";
+import { brandingOfPage } from "./routes/branding-routes.ts";
 import { serveHealth } from "./routes/health-routes.ts";
 
 /**
@@ -29,7 +30,8 @@ export function createPageMount(gateway: Gateway, config: HttpConfig, { clock, m
         return void response.writeHead(308, { Location: `${path}/`, "Content-Length": 0 }).end();
       if (isHealthCheck(path)) return serveHealth(gateway, metrics, { path, response });
       const document = documents.get(path);
-      return document === undefined ? page.serve(exchange) : sendDocument(request, response, document);
+      if (document !== undefined) return sendDocument(request, response, document);
+      return page.serve(exchange, () => brandingOfPage(gateway));
     },
 
     sendError,

@@ -20,6 +20,7 @@ interface ThumbnailAnswer {
 const contentTypes: Readonly<Record<Wanted, string>> = {
   small: "image/webp",
   large: "image/webp",
+  logo: "image/png",
   tags: "application/json",
   text: "application/json",
   ocr: "application/json",

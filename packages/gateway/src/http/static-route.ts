@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { crc32 } from "node:zlib";
 import { HoldfastError, isPagePath } from "@holdfast/base";
 import { chooseLanguage } from "@holdfast/i18n";
 import type { Clock } from "@holdfast/runtime";
@@ -14,6 +15,18 @@ import { setFrameHeaders, setPageHeaders } from "./security-headers.ts";
 
 const relistAfterMs = 1000;
 const helpNotFoundPath = "/help/not-found.html";
+
+/** The HTML that a gateway adds to a page of the web app. */
+export interface PageAdditions {
+  /** Inserted at the end of the `<head>` element. */
+  readonly head: string;
+  /** Replaces the content of the `<title>` element. */
+  readonly titleHtml?: string;
+}
+
+type PageResponse = PageAdditions & { readonly status: 200 | 404 };
+
+const noAdditions: PageAdditions = { head: "" };
 
 /**
  * Serves the files of the built web app. Every route of the app returns `index.html`. For an unknown URL, a browser
@@ -31,8 +44,11 @@ export class StaticRoute {
     this.#clock = clock;
   }
 
-  /** Answers a `GET` or `HEAD`. Errors: notFound, unavailable (the web app is not built). */
-  async serve(exchange: Exchange): Promise<void> {
+  /**
+   * Answers a `GET` or `HEAD`. `additionsOf` is called if the response is the web app's page. Errors: notFound,
+   * unavailable (the web app is not built).
+   */
+  async serve(exchange: Exchange, additionsOf?: () => Promise<PageAdditions>): Promise<void> {
     const { request, url } = exchange;
     const files = await this.#list();
     const path = decodedPath(url.pathname);
@@ -48,20 +64,19 @@ export class StaticRoute {
     const file = named ?? (isPageWanted ? await findHtml(exchange, files, fallback) : undefined);
     if (file === undefined && files.size === 0) throw notBuilt();
     if (file === undefined) throw unknownUrl();
-    if (file.contentType.startsWith("text/html")) await sendPage(exchange, file, isKnown ? 200 : 404);
-    else await sendFile(exchange, file);
+    if (!file.contentType.startsWith("text/html")) return sendFile(exchange, file);
+    const isApp = named === undefined && fallback !== helpNotFoundPath;
+    const additions = (isApp ? await additionsOf?.() : undefined) ?? noAdditions;
+    await sendPage(exchange, file, { ...additions, status: isKnown ? 200 : 404 });
   }
 
-  /** Serves an HTML page of the web app, and inserts `head` at the end of its `<head>` element. Errors: unavailable. */
-  async serveWithHead(
-    exchange: Exchange,
-    { path, head, status }: { readonly path: string; readonly head: string; readonly status: 200 | 404 },
-  ): Promise<void> {
+  /** Serves an HTML page of the web app, with additions, and forbids caching it. Errors: unavailable. */
+  async serveWithHead(exchange: Exchange, { path, ...page }: PageResponse & { readonly path: string }): Promise<void> {
     const file = await findHtml(exchange, await this.#list(), path);
     if (file === undefined) throw notBuilt();
     setPageHeaders(exchange.request, exchange.response);
     exchange.response.setHeader("Cache-Control", "no-store");
-    await sendHtml(exchange, file, { status, head });
+    await sendHtml(exchange, file, page);
   }
 
   /** Returns the web app's files. The list is refreshed regularly, so that a build that finishes later is found. */
@@ -118,15 +133,16 @@ function decodedPath(path: string): string {
   }
 }
 
-async function sendPage(exchange: Exchange, file: PageFile, status: 200 | 404): Promise<void> {
+async function sendPage(exchange: Exchange, file: PageFile, page: PageResponse): Promise<void> {
   const { request, response } = exchange;
   if (basename(file.diskPath) === "frame.html") setFrameHeaders(response);
   else setPageHeaders(request, response);
   response.setHeader("Cache-Control", "no-cache");
-  response.setHeader("ETag", file.tag);
-  const isCached = status === 200 && isNotModified(header(request, "if-none-match"), file.tag);
+  const tag = page.head === "" ? file.tag : file.tag.replace('"', `"${crc32(page.head).toString(36)}-`);
+  response.setHeader("ETag", tag);
+  const isCached = page.status === 200 && isNotModified(header(request, "if-none-match"), tag);
   if (isCached) return void response.writeHead(304).end();
-  await sendHtml(exchange, file, { status, head: "" });
+  await sendHtml(exchange, file, page);
 }
 
 /**
@@ -136,13 +152,14 @@ async function sendPage(exchange: Exchange, file: PageFile, status: 200 | 404): 
 async function sendHtml(
   { request, response, url }: Exchange,
   file: PageFile,
-  { status, head }: { readonly status: number; readonly head: string },
+  { status, head, titleHtml }: PageResponse,
 ): Promise<void> {
   const levels = url.pathname.split("/").length - 2;
   const top = levels === 0 ? "./" : "../".repeat(levels);
   const built = await readFile(file.diskPath, "utf8");
   const relative = built.replaceAll(/\b(src|href)="\/(?!\/)/g, `$1="${top}`);
-  const text = Buffer.from(relative.replace("</head>", (end) => head + end));
+  const titled = relative.replace(/(?<=<title>)[^<]*/, (title) => titleHtml ?? title);
+  const text = Buffer.from(titled.replace("</head>", (end) => head + end));
   response.writeHead(status, { "Content-Type": file.contentType, "Content-Length": text.length });
   response.end(request.method === "HEAD" ? undefined : text);
 }

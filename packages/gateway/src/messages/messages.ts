@@ -10,6 +10,12 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import { FairSemaphore, linkAbort, type Clock, type LinkedAbort, type Timers } from "@holdfast/runtime";
 import { retryDelayMs } from "./policy.ts";
 
+/** The organisation's name and logo. An empty field is not set. */
+export interface Branding {
+  readonly name: string;
+  readonly logoPng: Uint8Array;
+}
+
 /** A message to one person. */
 export interface Message {
   readonly channel: ContactChannel;
@@ -20,6 +26,8 @@ export interface Message {
   readonly text: string;
   /** The Unix time after which the message is useless and is no longer retried. */
   readonly expiresAtMs: number;
+  /** The sender's name, the logo and the HTML part of an e-mail. `Messages` adds them, so callers leave this unset. */
+  readonly branded?: Branding & { readonly html: string };
 }
 
 /** Sends the messages of one channel. */
@@ -59,6 +67,8 @@ export interface MessagesDeps {
   readonly transports: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
   /** Used for e-mail if no startup flags configure a mail server. */
   readonly storedMailServer?: { findTransport(signal: AbortSignal): Promise<MessageTransport | undefined> };
+  /** Adds the organisation's name and logo to a message. */
+  readonly addBranding?: (message: Message) => Promise<Message>;
   /** Receives the messages that have no transport, or that could not be sent. */
   readonly outbox: MessageTransport;
   readonly clock: Clock;
@@ -88,7 +98,7 @@ export function createMessages(deps: MessagesDeps): Messages {
     transports[channel] ?? (channel === "email" ? storedMailServer?.findTransport(stopping.signal) : undefined);
   const sendNow: Messages["sendNow"] = async (message) => {
     const transport = await findTransport(message.channel);
-    await (transport ?? outbox).send(message);
+    await (transport ?? outbox).send((await deps.addBranding?.(message)) ?? message);
     return transport === undefined ? "kept" : "sent";
   };
   const deliver = async (message: Message, client: ClientId, signal: AbortSignal): Promise<void> => {

@@ -1,5 +1,6 @@
 import { handledElsewhere, HoldfastError } from "@holdfast/base";
-import type { MessageTransport } from "./messages.ts";
+import { logoContentId } from "./branded-email.ts";
+import type { Message, MessageTransport } from "./messages.ts";
 
 export interface SmtpSettings {
   readonly host: string;
@@ -29,16 +30,17 @@ export function createSmtpTransport(settings: SmtpSettings): MessageTransport {
   const { host, port, from } = settings;
   let pool: ReturnType<typeof openPool> | undefined;
   return {
-    async send({ to, subject, text }) {
+    async send({ to, subject, text, branded }) {
       const transport = await (pool ??= openPool(settings));
       try {
         await transport.sendMail({
-          from: senderOf(from),
+          from: brandedSender(senderOf(from), branded?.name ?? ""),
           // Pass the recipient as an object, because nodemailer would treat a comma in a string as the start of another
           // recipient.
           to: { name: "", address: to },
           subject,
           text,
+          ...(branded && htmlPartOf(branded)),
           headers: { "Auto-Submitted": "auto-generated" },
         });
       } catch (thrown) {
@@ -90,6 +92,18 @@ function senderOf(from: string): string | { name: string; address: string } {
   // Quotes around the whole name are syntax. Any other quotes are part of the name.
   const quoted = /^"((?:[^"\\]|\\.)*)"$/.exec(name.trim())?.[1];
   return { name: quoted?.replaceAll(/\\(.)/g, "$1") ?? name.trim(), address };
+}
+
+/** Gives the sender the organisation's name, unless the administrator has configured another name than "Holdfast". */
+function brandedSender(sender: ReturnType<typeof senderOf>, organisation: string): ReturnType<typeof senderOf> {
+  const { name, address } = typeof sender === "string" ? { name: "", address: sender } : sender;
+  return organisation !== "" && (name === "" || name === "Holdfast") ? { name: organisation, address } : sender;
+}
+
+/** Returns nodemailer's options for the HTML part. The logo is embedded, so that opening the e-mail loads nothing. */
+function htmlPartOf({ html, logoPng }: NonNullable<Message["branded"]>) {
+  const logo = { filename: "logo.png", contentType: "image/png", cid: logoContentId, content: Buffer.from(logoPng) };
+  return { html, attachments: logoPng.length === 0 ? [] : [logo] };
 }
 
 /** An error with the fields that nodemailer adds. */

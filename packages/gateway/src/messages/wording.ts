@@ -1,5 +1,5 @@
 /** The wording of e-mails and SMS. Each paragraph is translated separately, and links are added between them. */
-import { must, phrase, type Phrase } from "@holdfast/base";
+import { itemPath, must, phrase, type Phrase } from "@holdfast/base";
 import { defaultLanguage, isLanguage, translatePhrase, type Language } from "@holdfast/i18n";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import type { User } from "@holdfast/proto/master/v1/users";
@@ -108,6 +108,7 @@ export function notificationMessage(
 function pathOf({ kind, folderId, entryId, threadId }: Notification): string {
   if (kind === "accessSuspended") return "/security";
   if (threadId !== 0n) return `/f/${folderId}?preview=${entryId}&comment=${threadId}`;
+  if (kind === "accessRequested") return `/${itemPath(entryId)}?share=true`;
   return folderId === entryId ? `/f/${folderId}` : `/f/${folderId}?preview=${entryId}`;
 }
 

@@ -1,5 +1,6 @@
 import { assert, featureLevels, must, ok, refused, type Principal } from "@holdfast/base";
 import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
+import { brandingFeature } from "./accounts/branding/feature.ts";
 import { groupsFeature } from "./accounts/groups/feature.ts";
 import { guestsFeature } from "./accounts/guests/feature.ts";
 import { checkGuestLimits } from "./accounts/guests/limits.ts";
@@ -17,6 +18,7 @@ import { offsiteFeature } from "./cluster/offsite/feature.ts";
 import { operationsFeature } from "./cluster/operations/feature.ts";
 import { clusterRestoreFeature } from "./cluster/restore/feature.ts";
 import { setupFeature } from "./cluster/setup/feature.ts";
+import { accessRequestsFeature } from "./files/access-requests/feature.ts";
 import { activityFeature } from "./files/activity/feature.ts";
 import { recordActivity } from "./files/activity/record.ts";
 import { attributesFeature } from "./files/attributes/feature.ts";
@@ -92,6 +94,7 @@ const features = [
   ...uploadsFeature,
   ...copyFeature,
   ...sharesFeature,
+  ...accessRequestsFeature,
   ...linksFeature,
   ...locksFeature,
   ...commentsFeature,
@@ -112,6 +115,7 @@ const features = [
   ...appPasswordsFeature,
   ...outboxFeature,
   ...mailServerFeature,
+  ...brandingFeature,
   ...suspensionFeature,
   ...recordedRowsFeature,
 ];

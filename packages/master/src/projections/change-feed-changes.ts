@@ -3,6 +3,7 @@ import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/watch";
 import type { Entry, Node } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import { changesOfEvent } from "../domain/features.ts";
+import { authorSetter } from "../domain/files/tree/authors.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
 import { readWireEntry } from "../domain/files/tree/entry-message.ts";
 import { locate } from "../domain/files/tree/locate.ts";
@@ -39,10 +40,13 @@ export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node 
       } else others.set(JSON.stringify(change), change);
     }
   const sharedIdsOf = sharedIdsIn(batch.tables);
+  const setAuthor = authorSetter(batch.tables);
   const changes: Change[] = [];
   for (const [entryId, sourceParentId] of entries) {
     const entry = readWireEntry(batch.tables, entryId);
-    if (entry !== undefined) changes.push(entryChange(entry, BigInt(sourceParentId ?? entry.parentId), sharedIdsOf));
+    if (entry === undefined) continue;
+    if (entry.isShared === true || sharedIdsOf(entry.parentId).length > 0) setAuthor(entry);
+    changes.push(entryChange(entry, BigInt(sourceParentId ?? entry.parentId), sharedIdsOf));
   }
   for (const change of others.values()) {
     if (change.kind === "node") {

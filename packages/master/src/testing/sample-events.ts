@@ -371,6 +371,10 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "guestConverted", userId: 2 },
   { kind: "guestPolicySet", isOff: true },
   ...commentSampleEvents,
+  { kind: "accessRequested", requesterId: 1, entryId: 2, role: 2, message: "Please", expiresAtMs: 9, isPending: true },
+  { kind: "accessRequestDeclined", requesterId: 1, entryId: 2 },
+  { kind: "accessRequestRemoved", requesterId: 1, entryId: 2, raisedRole: 0 },
+  { kind: "brandingSet", name: "Harbour Studio", logoPng: Uint8Array.of(1, 2, 3) },
 ];
 
 /** Name of the file with the encoded event. */

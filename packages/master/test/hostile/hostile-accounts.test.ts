@@ -12,4 +12,5 @@ test("no sequence of commands breaks a limit, stops a restarted master, gains ac
   expect(coverage.size).toBeGreaterThan(45);
   for (const kind of ["addComment", "addComment by a visitor", "editComment", "deleteComment", "resolveThread"])
     expect(coverage.keys()).toContain(kind);
+  expect([...coverage.keys()]).toEqual(expect.arrayContaining(["grantAccessRequest", "declineAccessRequest"]));
 });

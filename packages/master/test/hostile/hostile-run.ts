@@ -27,6 +27,7 @@ const frequentKinds = [
   ...Array.from({ length: 4 }, () => "moveEntry"),
   ...["createFolder", "createFolder", "trashEntry", "restoreEntry", "copyEntry", "setShares", "createLink"],
   ...["deleteObjects", "copyObject", "setObjectLock", "acceptTransfer", "addComment"],
+  ...["requestAccess", "grantAccessRequest", "declineAccessRequest"],
 ];
 
 /** The gateway sends these only for administrators, or as part of its own work. */
@@ -54,7 +55,10 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
       coverage.set(command.kind, (coverage.get(command.kind) ?? 0) + 1);
       if (sender.principal.kind === "link" && command.kind === "addComment") coverage.set("addComment by a visitor", 1);
       if (sender.isAdministrator !== true)
-        accepted.set(command.kind, { sender, identifiers: identifiersOf(command, decided.value.outcome) });
+        accepted.set(command.kind, {
+          sender,
+          identifiers: identifiersOf(command, decided.value.outcome, requesterOf(command, sender)),
+        });
       world.actor = `user:${sender.userId}`;
       commit(world, decided.value.events);
       runControllers(world);
@@ -67,6 +71,11 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
       throw new Error(`Seed ${seed}, command ${number}: ${String(cause)}\n${request}`, { cause });
     }
   }
+}
+
+/** Returns the value by which a later command can answer a request for access. */
+function requesterOf({ kind }: DomainCommand, { userId }: Sender): object {
+  return kind === "requestAccess" ? { requesterId: userId } : {};
 }
 
 function shorten(_key: string, value: unknown): unknown {
@@ -130,8 +139,8 @@ function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted
     const related = subject === undefined ? [] : [...accepted].filter(([other]) => subjectOf(other) === subject);
     const earlier = related.length > 0 && random.chance(0.8) ? random.pick(related)[1] : undefined;
     const sender =
-      (random.chance(kind === "acceptTransfer" ? 0 : 0.7) ? earlier?.sender : undefined) ??
-      drawSender(random, world, census, subject === commentSubject ? 1 : 0.2);
+      (random.chance(/^acceptTransfer$|AccessRequest$/.test(kind) ? 0 : 0.7) ? earlier?.sender : undefined) ??
+      drawSender(random, world, census, subject === commentSubject ? 0.4 : 0.05);
     const { userId } = sender;
     // The gateway does not let disabled or deleted accounts sign in.
     if (userId !== 0 && world.tables.get(usersTable, [userId])?.isDisabled !== false) continue;
@@ -149,6 +158,7 @@ function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted
 const commentSubject = /Comment|Thread/;
 const subjects = [
   commentSubject,
+  /requestAccess|AccessRequest/,
   /Multipart/,
   /Named|Piece/,
   /Upload/,
@@ -167,7 +177,9 @@ function subjectOf(kind: string): RegExp | undefined {
 /** Draws a sender: a session, a restricted app password (which may also be limited to a folder), or a link visitor. */
 function drawSender(random: SeededRandom, world: DomainWorld, census: Census, linkChance: number): Sender {
   const userId = random.pick([1, 1, ...userIds]);
-  const linkId = 1 + random.integer(readCounter(world.tables, "id:user"));
+  const ids = Array.from({ length: readCounter(world.tables, "id:user") }, (_, position) => position + 1);
+  const linkIds = ids.filter((id) => readLink(world.tables, id) !== undefined);
+  const linkId = random.pick(linkIds.length > 0 ? linkIds : ids);
   const link = random.chance(linkChance) ? readLink(world.tables, linkId) : undefined;
   if (link !== undefined) {
     const { entryId, passwordRevision, isUploadOnly } = link;

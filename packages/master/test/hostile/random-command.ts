@@ -46,7 +46,8 @@ export interface Source {
   readonly identifiers: Fields;
 }
 
-const identifierName = /^(entryId|commentId|linkId|uploadId|token|tokenSha256|bucket|key|number|writeId|sizeBytes)$/;
+const identifierName =
+  /^(entryId|commentId|requesterId|linkId|uploadId|token|tokenSha256|bucket|key|number|writeId|sizeBytes)$/;
 
 /** The values by which a later command can continue an earlier one, such as the id of an upload. */
 export function identifiersOf(...messages: readonly object[]): Fields {
@@ -159,6 +160,7 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
     groupId: accountId,
     teamId: accountId,
     heirId: accountId,
+    requesterId: accountId,
     accountId,
     addedIds: accountId,
     removedIds: accountId,

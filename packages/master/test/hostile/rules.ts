@@ -2,8 +2,9 @@
  * The invariants that must hold after every command, whoever sent it. Each function yields the violations that it
  * finds.
  */
-import { asAccount, includesRole, roles, type Principal } from "@holdfast/base";
+import { accessRequestLimits, asAccount, includesRole, roles, type Principal } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
+import { requestsBy } from "../../src/domain/files/access-requests/state.ts";
 import { folderDepthMax, inheritedDepthMax } from "../../src/domain/files/changes/depth.ts";
 import { readLink, stateOf } from "../../src/domain/files/changes/link-access.ts";
 import { entriesMaxOf, uploadsMaxOf } from "../../src/domain/files/tree/account-limits.ts";
@@ -47,6 +48,8 @@ export function* checkLimits({ world, sender, before, after }: Step): Generator<
     if (isFolder && isDeeper && depth > (isAdministrator ? inheritedDepthMax : folderDepthMax))
       yield `folder ${entryId} is nested too deeply, at depth ${depth}`;
   }
+  if (requestsBy(world.tables, sender.userId).length > accessRequestLimits.perAccountMax)
+    yield `account ${sender.userId} has too many access requests`;
   if (isAdministrator) return;
   for (const ownerId of new Set(after.all.map((entry) => entry.ownerId))) {
     const owner = world.tables.get(usersTable, [ownerId]);

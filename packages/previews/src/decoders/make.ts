@@ -63,6 +63,7 @@ const sidePxBySize = { small: 512, large: 2048 } as const;
 export async function make(file: SourceFile, wanted: PictureJob): Promise<Uint8Array | undefined> {
   const kind = recognise(file.head, file.name);
   if (kind === undefined) return undefined;
+  if (wanted === "logo") return (await import("./logo.ts")).renderLogo(file, kind);
   if (wanted !== "tags") return decode(file, kind, sidePxBySize[wanted]);
   const { readTags } = await import("./tags.ts");
   const tags = await readTags(file, kind);

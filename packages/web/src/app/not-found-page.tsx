@@ -1,5 +1,6 @@
 import { useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
+import { pageTitle } from "../ui/brand.tsx";
 import { Button } from "../ui/button.tsx";
 import { EmptyNote } from "../ui/empty-note.tsx";
 import { Sheet, SheetTitle } from "../ui/sheet.tsx";
@@ -10,7 +11,7 @@ import styles from "./not-found-page.module.css";
 export function NotFoundPage(): ReactNode {
   const navigate = useNavigate();
   return (
-    <Sheet title={`${t("Page not found")} · Holdfast`} lead={<SheetTitle>{t("Page not found")}</SheetTitle>}>
+    <Sheet title={pageTitle(t("Page not found"))} lead={<SheetTitle>{t("Page not found")}</SheetTitle>}>
       <div className={styles["page"]}>
         <EmptyNote title={t("This page does not exist")} text={t("Check that the URL is correct and complete.")}>
           <Button look="primary" onClick={() => void navigate({ to: "/" })}>

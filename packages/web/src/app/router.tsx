@@ -24,6 +24,7 @@ const StarredPage = lazyRouteComponent(() => import("../features/files/starred-p
 const SharedWithMePage = lazyRouteComponent(loadShared, "SharedWithMePage");
 const MyTeamFoldersPage = lazyRouteComponent(loadShared, "MyTeamFoldersPage");
 const SharedByMePage = lazyRouteComponent(loadShared, "SharedByMePage");
+const OpenPage = lazyRouteComponent(() => import("../features/sharing/open-page.tsx"), "OpenPage");
 const StoragePage = lazyRouteComponent(() => import("../features/storage/storage-page.tsx"), "StoragePage");
 const ProfilePage = lazyRouteComponent(() => import("../features/security/profile-page.tsx"), "ProfilePage");
 const NotFoundPage = lazyRouteComponent(() => import("./not-found-page.tsx"), "NotFoundPage");
@@ -160,6 +161,7 @@ export const router = createRouter({
     inside.addChildren([
       page("/", HomeView),
       page("/f/$folderId", FolderView),
+      page("/open/$entryId", OpenPage),
       page("/recent", RecentPage),
       page("/starred", StarredPage),
       page("/teams", MyTeamFoldersPage),

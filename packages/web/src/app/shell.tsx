@@ -10,8 +10,8 @@ import { WindowDrop } from "../features/files/window-drop.tsx";
 import { SearchField } from "../features/search/search-field.tsx";
 import { whenIdle } from "../lib/time.ts";
 import { onUploadOffered, type UploadOffer } from "../lib/upload-port.ts";
+import { Brand } from "../ui/brand.tsx";
 import { setDrawerOpen, useChrome } from "../ui/chrome-store.ts";
-import { Logo } from "../ui/logo.tsx";
 import { TopBar } from "../ui/top-bar.tsx";
 import { openMenu, useOverlays } from "../ui/overlay-store.ts";
 import { useToasts } from "../ui/toast-store.ts";
@@ -61,8 +61,7 @@ export function Shell(): ReactNode {
       <div className={`${styles["sidebar"]} ${isDrawerOpen ? styles["drawerOpen"] : ""}`}>
         <nav className={styles["nav"]} aria-label={isAdminPage ? t("Admin") : t("Places")}>
           <Link to="/" className={styles["brand"]}>
-            <Logo size={28} />
-            Holdfast
+            <Brand size={28} />
           </Link>
           <Suspense>{isAdminPage ? <AdminSidebar /> : <Sidebar rootId={rootId} />}</Suspense>
         </nav>

@@ -1,6 +1,6 @@
 /** The routes that exist only for public links. See docs/reference/http-api.md. */
 import { create, fromJsonString, toJson } from "@bufbuild/protobuf";
-import { formatBytes, HoldfastError, isHoldfastError, must, phrase, type Phrase } from "@holdfast/base";
+import { escapeHtml, formatBytes, HoldfastError, isHoldfastError, must, phrase, type Phrase } from "@holdfast/base";
 import { translatePhrase, type Language } from "@holdfast/i18n";
 import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
@@ -15,6 +15,7 @@ import { header, readBodyText, type Exchange } from "../../http/exchange.ts";
 import { languageOf } from "../../http/language.ts";
 import type { StaticRoute } from "../../http/static-route.ts";
 import { sendArchive } from "./archive-routes.ts";
+import { brandingOfPage } from "./branding-routes.ts";
 import { getContent } from "./download-route.ts";
 import { getThumbnail } from "./thumbnail-route.ts";
 
@@ -135,7 +136,9 @@ export async function getLinkPage(
   exchange: Exchange,
   { page, token }: { readonly page: StaticRoute; readonly token: string },
 ): Promise<void> {
-  const serve = (status: 200 | 404, head = "") => page.serveWithHead(exchange, { path: "/link.html", head, status });
+  const branding = await brandingOfPage(gateway);
+  const serve = (status: 200 | 404, tags = "") =>
+    page.serveWithHead(exchange, { ...branding, path: "/link.html", head: branding.head + tags, status });
   let head: string;
   try {
     head = await previewTagsOf(gateway, exchange, token);
@@ -147,13 +150,18 @@ export async function getLinkPage(
   return serve(200, head);
 }
 
-/** Returns the HTML tags from which chat apps build a preview. Links with a password or a visitor limit get no tags. */
+/**
+ * Returns the HTML tags from which chat apps build a preview. Links with a password or a visitor limit get only the
+ * organisation's name.
+ */
 async function previewTagsOf(gateway: Gateway, exchange: Exchange, token: string): Promise<string> {
   const visit = await gateway.linkVisits.open({ ...visitorRequestOf(exchange, token), password: "" }, exchange.scope);
-  if (!isPublic(visit.link)) return "";
+  const { name } = await gateway.branding.current();
+  if (!isPublic(visit.link)) return name === "" ? "" : metaTagsOf({ site_name: name });
   const hasPicture = (await findPicture(gateway, exchange, visit)) !== undefined;
   return openGraphOf(visit.link, {
     address: `${exchange.info.webAppUrl}s/${token}`,
+    siteName: name || "Holdfast",
     hasPicture,
     language: languageOf(exchange.request),
   });
@@ -181,19 +189,26 @@ async function findPicture(gateway: Gateway, { scope }: Exchange, visit: Visit):
 /** Renders the Open Graph tags of a link. Source: https://ogp.me. */
 function openGraphOf(
   link: ResolveLinkResponse,
-  page: { readonly address: string; readonly hasPicture: boolean; readonly language: Language },
+  page: {
+    readonly address: string;
+    readonly siteName: string;
+    readonly hasPicture: boolean;
+    readonly language: Language;
+  },
 ): string {
-  const properties = {
+  return metaTagsOf({
     type: "website",
-    site_name: "Holdfast",
+    site_name: page.siteName,
     url: page.address,
     title: entryOf(link).name,
     description: translatePhrase(descriptionOf(link), page.language),
     ...(page.hasPicture && { image: `${page.address}/preview` }),
-  };
-  const escaped = (text: string) => text.replaceAll(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  });
+}
+
+function metaTagsOf(properties: Readonly<Record<string, string>>): string {
   return Object.entries(properties)
-    .map(([property, text]) => `<meta property="og:${property}" content="${escaped(text)}" />`)
+    .map(([property, text]) => `<meta property="og:${property}" content="${escapeHtml(text)}" />`)
     .join("");
 }
 

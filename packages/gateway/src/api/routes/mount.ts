@@ -5,6 +5,7 @@ import { refuseMethod, type Exchange } from "../../http/exchange.ts";
 import type { Mount } from "../../http/http-handler.ts";
 import { getArchive, postArchive } from "./archive-routes.ts";
 import { postBackup } from "./backup-route.ts";
+import { getLogo } from "./branding-routes.ts";
 import { getContent, getContentByPath } from "./download-route.ts";
 import { getClusterMetrics, getMetricsToken } from "./health-routes.ts";
 import { beginSingleSignOn, endProviderSessions, finishSingleSignOn } from "./single-sign-on-routes.ts";
@@ -76,6 +77,7 @@ export const apiRoutes: readonly Route[] = [
   fileRoute("GetText", "text", documentRoute("text")),
   fileRoute("GetPages", "pages", documentRoute("pages")),
   fileRoute("GetZipContents", "contents", documentRoute("contents")),
+  { name: "GetLogo", requires: "nobody", methods: ["GET", "HEAD"], pattern: /^\/api\/v1\/logo$/, serve: getLogo },
   {
     name: "BeginSingleSignOn",
     requires: "nobody",

@@ -121,6 +121,7 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
     case "sessionGone":
     case "upload":
     case "account":
+    case "branding":
     case "placement":
     case "offsiteJobs":
     case undefined:

@@ -37,7 +37,7 @@ const ownValues: FieldValues = [
   [/^upload_id$/, ["ef".repeat(16)]],
   [/^email$/, ["mallory@example.org"]],
   // Use the third account's id, so that a sharing request can fail only because it is not allowed.
-  [/^grantee_ids?$/, ["3"]],
+  [/^(grantee_ids?|requester_id)$/, ["3"]],
   [/^grantee_names?$/, ["eve@example.org"]],
   [/password$/, ["battery staple"]],
   [/^channel$/, ["cli"]],

@@ -6,6 +6,7 @@ import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import type { AppPasswordRequest } from "../../auth/app-passwords.ts";
 import { once } from "../../fs/incoming-bytes.ts";
+import { Requester } from "../../fs/requester.ts";
 import type { Caller } from "../../fs/caller.ts";
 import { apiOf } from "../calls.ts";
 import { clientOf } from "../connect-clients.ts";
@@ -67,6 +68,8 @@ export class Scene {
   /** The owner's root folder, or the team folder. */
   readonly rootId: bigint;
   readonly #places = new Map<PlaceName, Place>();
+  /** The users who request access. One is granted access, and the other is declined. */
+  readonly #requesters = new Map<"granted" | "declined", Person>();
 
   private constructor(
     edge: HttpGateway,
@@ -92,6 +95,7 @@ export class Scene {
 
   async #fill(): Promise<void> {
     const { collaborator, bystander } = this;
+    for (const who of ["granted", "declined"] as const) this.#requesters.set(who, await newPerson(this.edge));
     const aboveId = await this.#add("above", "folder", this.rootId);
     const folderId = await this.#add("folder", "folder", aboveId);
     await this.#add("file", "file", await this.#add("subfolder", "folder", folderId));
@@ -149,6 +153,14 @@ export class Scene {
   async unshare(granteeId: bigint): Promise<void> {
     for (const { entryId } of [this.place("folder"), this.place("alone")])
       await this.api().removeShare({ entryId, granteeId });
+  }
+
+  /** Requests the editor role as one of the requesters, and returns that user's id. */
+  async requestAccess(who: "granted" | "declined", entryId: bigint): Promise<bigint> {
+    const requester = must(this.#requesters.get(who), "the requesters are created first");
+    const { execute } = new Requester(this.edge.masters, requester.caller, this.edge.scope());
+    await execute("requestAccess", { entryId, role: Role.EDITOR });
+    return requester.caller.userId;
   }
 
   /** Creates a group with the collaborator as its member. */

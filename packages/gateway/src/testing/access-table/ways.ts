@@ -7,6 +7,7 @@ import { newName, type Entrance, type Place, type Scene } from "./scene.ts";
 const services = {
   drive: "holdfast.drive.v1.DriveService",
   share: "holdfast.sharing.v1.ShareService",
+  accessRequest: "holdfast.sharing.v1.AccessRequestService",
   link: "holdfast.sharing.v1.LinkService",
   activity: "holdfast.sharing.v1.ActivityService",
   lock: "holdfast.sharing.v1.LockService",
@@ -192,6 +193,9 @@ export const ways: readonly Way[] = [
   }),
   way("s", "make a link", alive, about("CreateLink", undefined, "link")),
   way("s", "see links", alive, about("ListLinks", undefined, "link")),
+  way("s", "see access requests", alive, about("ListAccessRequests", undefined, "accessRequest")),
+  way("s", "grant an access request", alive, answerRequest("GrantAccessRequest")),
+  way("s", "decline an access request", alive, answerRequest("DeclineAccessRequest")),
 
   way("b", "break a lock", alive, breakOwnersLock),
 
@@ -206,6 +210,14 @@ async function search({ asker, entryId, name }: Attempt): Promise<RawAnswer> {
   const isTop = entryId === asker.entrance.topId && (await asker.call("GetEntry", { entryId })).isServed;
   const isFound = isTop || answer.body.includes(`"entryId":"${entryId}"`);
   return { ...answer, isServed: answer.isServed && isFound };
+}
+
+/** Returns a request that answers an access request. A user without access sends that request first. */
+function answerRequest(method: "GrantAccessRequest" | "DeclineAccessRequest"): Way["ask"] {
+  return async ({ asker, scene, entryId }) => {
+    const requesterId = await scene.requestAccess(method === "GrantAccessRequest" ? "granted" : "declined", entryId);
+    return asker.call(method, { entryId, requesterId, role: "ROLE_VIEWER" }, "accessRequest");
+  };
 }
 
 async function breakOwnersLock({ asker, scene, entryId }: Attempt): Promise<RawAnswer> {

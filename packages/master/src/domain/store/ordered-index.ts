@@ -77,6 +77,7 @@ export const orderedFamily = {
   teams: 52,
   offersBy: 53,
   offersTo: 54,
+  accessRequests: 160,
   transferring: 55,
   formerlyNamed: 100,
   formerlyReceived: 101,

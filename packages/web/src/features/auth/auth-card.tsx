@@ -1,7 +1,7 @@
 import { CircleAlert } from "lucide-react";
 import type { ReactNode } from "react";
+import { Brand, pageTitle } from "../../ui/brand.tsx";
 import type { Failure } from "../../lib/failure.ts";
-import { Logo } from "../../ui/logo.tsx";
 import { AuthPicture } from "./auth-picture.tsx";
 import styles from "./auth.module.css";
 
@@ -15,10 +15,9 @@ interface AuthCardProps {
 export function AuthCard({ title, lead, children }: AuthCardProps): ReactNode {
   return (
     <main className={styles["page"]}>
-      <title>{`${title} · Holdfast`}</title>
+      <title>{pageTitle(title)}</title>
       <div className={styles["brand"]}>
-        <Logo size={28} />
-        Holdfast
+        <Brand size={28} />
       </div>
       <div className={styles["card"]}>
         <h1 className={styles["title"]}>{title}</h1>

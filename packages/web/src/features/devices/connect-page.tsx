@@ -13,6 +13,7 @@ import {
 import { useState, type ReactNode } from "react";
 import { t, tRich } from "../../lib/i18n.ts";
 import { problemOf, useQuery } from "../../lib/query.ts";
+import { pageTitle } from "../../ui/brand.tsx";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
@@ -49,7 +50,7 @@ export function ConnectPage(): ReactNode {
   const isWaiting = isWaitingFor(kindId, { ...created, ...(s3Key && { s3: s3Key }) }, arrivals.arrived);
   const status = <ArrivalStatus {...arrivals} isWaiting={isWaiting} />;
   return (
-    <Sheet title={`${t("Connect a device")} · Holdfast`} lead={<SheetTitle>{t("Connect a device")}</SheetTitle>}>
+    <Sheet title={pageTitle(t("Connect a device"))} lead={<SheetTitle>{t("Connect a device")}</SheetTitle>}>
       <div className={styles["page"]}>
         <fieldset className={styles["kinds"]}>
           <legend>{t("What do you want to connect?")}</legend>

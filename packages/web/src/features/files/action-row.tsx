@@ -8,8 +8,8 @@ import { openMenu } from "../../ui/overlay-store.ts";
 import styles from "./action-row.module.css";
 import { clearClipboard, paste, useClipboard } from "./clipboard.ts";
 import { useDrive } from "./drive-store.ts";
-import { orderTitle } from "./grid/column-headers.tsx";
-import { orderAfterClick, sortProperties } from "./model/entry-order.ts";
+import { orderTitle, sortPropertiesOf } from "./grid/column-headers.tsx";
+import { orderAfterClick } from "./model/entry-order.ts";
 import { loadedIds } from "./model/rows.ts";
 import { clear, isSelected, selectedCount } from "./model/selection.ts";
 import { useMay } from "./permissions.ts";
@@ -73,7 +73,7 @@ function OrderButton({ source }: { readonly source: RowSource }): ReactNode {
       align: "end",
       items: [
         ...(ownOrder === undefined ? [] : [{ label: ownOrder.title, onSelect: ownOrder.restore }]),
-        ...sortProperties.map((by) => ({
+        ...sortPropertiesOf(source).map((by) => ({
           label: orderTitle(source, by),
           ...(by === order?.by ? { shortcut: order.isDescending ? "↓" : "↑" } : {}),
           onSelect: () => sortBy(orderAfterClick(order, by)),

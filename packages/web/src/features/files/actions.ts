@@ -14,6 +14,7 @@ import {
   FolderSearch,
   History,
   Info,
+  Link2,
   Lock,
   PencilLine,
   Scissors,
@@ -113,6 +114,12 @@ export const entryActions: readonly EntryAction[] = [
     label: t("Who has access"),
     icon: Users,
     appliesTo: (single) => single !== undefined && !may("share", single.id),
+  },
+  {
+    label: t("Copy link"),
+    icon: Link2,
+    appliesTo: isOneEntry,
+    run: async ([id]) => (await import("../sharing/copy-link.tsx")).copyItemLink(id),
   },
   {
     label: t("Rename"),

@@ -1,6 +1,6 @@
 /** Applies a single entry's change to the drive store, including the rows of the affected folders. */
 import { useDrive } from "./drive-store.ts";
-import { compareEntries, isTrashed, noParentId, withNewerTotals, type DriveEntry } from "./model/entry.ts";
+import { compareEntries, isTrashed, noParentId, mergeEntry, type DriveEntry } from "./model/entry.ts";
 import { withChangeAt, withInsertedId, withoutId } from "./model/folder-pages.ts";
 
 /** The `atIndex` of an optimistic change, which is shown before its log index is known. */
@@ -19,10 +19,7 @@ export function applyEntry(
   if (before !== undefined && before.revision > entry.revision) return;
   // The change feed does not say whether a file is unreadable, so the file keeps that mark until its version changes.
   const isStillUnreadable = before?.unreadable !== undefined && before.versionId === entry.versionId;
-  entries.set(
-    entry.id,
-    isStillUnreadable ? { ...entry, unreadable: before.unreadable } : withNewerTotals(entry, before),
-  );
+  entries.set(entry.id, isStillUnreadable ? { ...entry, unreadable: before.unreadable } : mergeEntry(entry, before));
   const isInTrash = isTrashed(entry);
   // The entry can be in the store but missing from its folder's rows. This happens if this tab listed the folder while
   // the entry was in another folder.

@@ -2,6 +2,7 @@ import { Navigate, useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense, useEffect, useState, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
+import { pageTitle } from "../../ui/brand.tsx";
 import { Sheet } from "../../ui/sheet.tsx";
 import { Breadcrumbs } from "./breadcrumbs.tsx";
 import { useDrive } from "./drive-store.ts";
@@ -37,7 +38,7 @@ export function DrivePage({ folderId: wantedId, rootId }: DrivePageProps): React
   if (isInTrash) return <Navigate to="/trash/$folderId" params={{ folderId: String(wantedId) }} search replace />;
   return (
     <Sheet
-      title={`${name} · Holdfast`}
+      title={pageTitle(name)}
       lead={<Breadcrumbs folderId={folderId} rootId={rootId} />}
       actions={
         <>

@@ -1,7 +1,7 @@
 import { sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import { create } from "zustand";
 import { t } from "../../lib/i18n.ts";
-import { withNewerTotals, type DriveEntry } from "./model/entry.ts";
+import { mergeEntry, type DriveEntry } from "./model/entry.ts";
 import { emptyFolderPages, type FolderPages } from "./model/folder-pages.ts";
 import type { Failure } from "../../lib/failure.ts";
 
@@ -105,7 +105,7 @@ export function storeEntries(entries: readonly DriveEntry[]): void {
   const known = useDrive.getState().entries;
   for (const entry of entries) {
     const before = known.get(entry.id);
-    if (before === undefined || before.revision <= entry.revision) known.set(entry.id, withNewerTotals(entry, before));
+    if (before === undefined || before.revision <= entry.revision) known.set(entry.id, mergeEntry(entry, before));
   }
   useDrive.setState((state) => ({ tick: state.tick + 1 }));
 }
@@ -115,7 +115,7 @@ export function storeEntries(entries: readonly DriveEntry[]): void {
  * feed, because the feed's handler also moves the folder's row.
  */
 export function storeTotals(folders: readonly DriveEntry[]): void {
-  storeEntries(folders.flatMap((folder) => entriesOf([folder.id]).map((known) => withNewerTotals(known, folder))));
+  storeEntries(folders.flatMap((folder) => entriesOf([folder.id]).map((known) => mergeEntry(known, folder))));
 }
 
 /** Makes all listings and access lists reload. */

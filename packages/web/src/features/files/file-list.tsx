@@ -51,7 +51,7 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
           {source.rows.count !== undefined ? (
             <FileGrid list={list} isViewing={isViewing} />
           ) : source.failure !== undefined ? (
-            <ListFailure failure={source.failure} onRetry={source.retry} />
+            <ListFailure failure={source.failure} onRetry={source.retry} entryId={source.folderId} />
           ) : (
             <ListSkeleton />
           )}

@@ -9,10 +9,12 @@ interface FilterChipsProps {
   readonly chosen: ChosenFilters;
   /** Receives only the filters that have changed. */
   readonly onChange: (change: ChosenFilters) => void;
+  /** Additional filters. */
+  readonly children?: ReactNode;
 }
 
 /** Shows a menu button for each filter. The button of an active filter shows the chosen value. */
-export function FilterChips({ chosen, onChange }: FilterChipsProps): ReactNode {
+export function FilterChips({ chosen, onChange, children }: FilterChipsProps): ReactNode {
   const open = (filter: Filter, event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
       label: filter.label,
@@ -42,7 +44,8 @@ export function FilterChips({ chosen, onChange }: FilterChipsProps): ReactNode {
           </button>
         );
       })}
-      {filters.some((filter) => choiceOf(filter, chosen) !== undefined) && (
+      {children}
+      {(chosen.person !== undefined || filters.some((filter) => choiceOf(filter, chosen) !== undefined)) && (
         <button type="button" className={styles["clear"]} onClick={() => onChange(noFilters)}>
           {t("Clear filters")}
         </button>

@@ -1,5 +1,5 @@
 import { useNavigate, useSearch } from "@tanstack/react-router";
-import { lazy, useCallback, useEffect, useLayoutEffect, useMemo } from "react";
+import { lazy, Suspense, useCallback, useEffect, useLayoutEffect, useMemo } from "react";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
 import { nowMs } from "../../lib/time.ts";
@@ -8,8 +8,9 @@ import { entryActions } from "./actions.ts";
 import { entriesOf, folderName, useDrive } from "./drive-store.ts";
 import { FilterChips } from "./filter-chips.tsx";
 import { ensureRows, loadAllRows, loadIds, retryFolder } from "./load-folder.ts";
+import type { DriveEntry } from "./model/entry.ts";
 import { comparisonOf, isServerOrder, type EntryOrder } from "./model/entry-order.ts";
-import { conditionsOf, fits, noFilters, type ChosenFilters, type Conditions } from "./model/filters.ts";
+import { authorIdOf, conditionsOf, fits, noFilters, type ChosenFilters } from "./model/filters.ts";
 import { emptyFolderPages, hasAllRows, idsOf, type FolderPages } from "./model/folder-pages.ts";
 import { formatItemCount } from "./model/item-text.ts";
 import { idsInRange, rowsOfIds, rowsOfPages, type Rows } from "./model/rows.ts";
@@ -18,6 +19,7 @@ import { changeView, noteContents, useView } from "./view-store.ts";
 
 const EmptyFolder = lazy(() => import("./empty-folder.tsx").then((module) => ({ default: module.EmptyFolder })));
 const NothingMatches = lazy(() => import("./empty-folder.tsx").then((module) => ({ default: module.NothingMatches })));
+const PeopleFilter = lazy(() => import("./authors.tsx").then((module) => ({ default: module.PeopleFilter })));
 
 /** A folder with more entries than this is re-sorted at most once every `largeEveryMs`. */
 const largeRows = 2000;
@@ -39,8 +41,15 @@ export function useFolderSource(folderId: number): RowSource {
   const chosen: ChosenFilters = useSearch({ strict: false });
   const choose = (change: ChosenFilters) =>
     void navigate({ to: ".", search: (before) => ({ ...before, ...change }), replace: true });
-  const conditions = useMemo(() => conditionsOf(chosen, nowMs()), [chosen.type, chosen.modified, chosen.size]);
-  const arranged = useArrangedRows(folderId, pages, order, conditions);
+  const showsAuthors = useDrive(({ ancestors }) =>
+    entriesOf([folderId, ...(ancestors.get(folderId) ?? [])]).some(({ role, isShared }) => role ?? isShared),
+  );
+  const filter = useMemo(
+    () => filterOf(chosen, showsAuthors),
+    [chosen.type, chosen.modified, chosen.size, chosen.person, showsAuthors],
+  );
+  const { isFiltered } = filter;
+  const arranged = useArrangedRows(folderId, pages, order, filter);
   const rows = useMemo(() => arranged ?? rowsOfPages(pages), [arranged, pages]);
   const firstPage = pages.pages.get(0);
   useLayoutEffect(() => firstPage && noteContents(folderId, entriesOf(firstPage.ids)), [folderId, firstPage]);
@@ -50,21 +59,26 @@ export function useFolderSource(folderId: number): RowSource {
     [folderId, pages, connection],
   );
   const total = pages.totalCount ?? 0;
-  const isFiltering = conditions !== undefined && !hasAllRows(pages);
+  const isFiltering = isFiltered && !hasAllRows(pages);
   return {
     viewKey: folderId,
     folderId,
     label,
     rows,
-    has: (id) => entriesOf([id]).some((entry) => entry.parentId === folderId && fits(entry, conditions)),
+    has: (id) => filter.select(entriesOf([id]))[0]?.parentId === folderId,
     loadIds: async (firstRow, lastRow) =>
       arranged === undefined ? loadIds(folderId, firstRow, lastRow) : idsInRange(arranged, firstRow, lastRow),
     onVisible,
     order,
     sortBy: (next) => changeView(folderId, { order: next }),
     actions,
-    filters: (total > 0 || conditions !== undefined) && <FilterChips chosen={chosen} onChange={choose} />,
-    summary: total === 0 ? "" : summaryOf(total, conditions && (rows.count ?? 0), isFiltering),
+    showsAuthors,
+    filters: (total > 0 || isFiltered) && (
+      <FilterChips chosen={chosen} onChange={choose}>
+        <Suspense>{showsAuthors && <PeopleFilter folderId={folderId} chosen={chosen} onChange={choose} />}</Suspense>
+      </FilterChips>
+    ),
+    summary: total === 0 ? "" : summaryOf(total, isFiltered ? (rows.count ?? 0) : undefined, isFiltering),
     empty:
       total === 0 ? (
         <EmptyFolder folderId={folderId} folderName={label} />
@@ -73,6 +87,25 @@ export function useFolderSource(folderId: number): RowSource {
       ),
     failure,
     retry: () => retryFolder(folderId),
+  };
+}
+
+/** The filters of a folder. */
+interface FolderFilter {
+  readonly isFiltered: boolean;
+  /** Returns the entries that match, each with the date that the list shows as its `modifiedAtMs`. */
+  readonly select: (entries: DriveEntry[]) => DriveEntry[];
+}
+
+function filterOf(chosen: ChosenFilters, showsAuthors: boolean): FolderFilter {
+  const conditions = conditionsOf(chosen, nowMs());
+  const { person } = chosen;
+  return {
+    isFiltered: (conditions ?? person) !== undefined,
+    select: (entries) =>
+      entries
+        .map((entry) => (showsAuthors ? { ...entry, modifiedAtMs: entry.arrivedAtMs } : entry))
+        .filter((entry) => fits(entry, conditions) && (person === undefined || authorIdOf(entry) === person)),
   };
 }
 
@@ -93,9 +126,9 @@ function useArrangedRows(
   folderId: number,
   pages: FolderPages,
   order: EntryOrder,
-  conditions: Conditions | undefined,
+  { isFiltered, select }: FolderFilter,
 ): Rows | undefined {
-  const isArranged = !isServerOrder(order) || conditions !== undefined;
+  const isArranged = !isServerOrder(order) || isFiltered;
   const tick = useDrive((state) => (isArranged ? state.tick : 0));
   const total = pages.totalCount ?? 0;
   useEffect(() => {
@@ -104,10 +137,10 @@ function useArrangedRows(
   const now = useMemo(() => ({ pages, tick }), [pages, tick]);
   const known = useThrottled(now, isArranged && total > largeRows ? largeEveryMs : 0);
   return useMemo(() => {
-    const isReady = conditions === undefined ? hasAllRows(known.pages) : known.pages.totalCount !== undefined;
+    const isReady = isFiltered ? known.pages.totalCount !== undefined : hasAllRows(known.pages);
     if (!isArranged || !isReady) return undefined;
-    const shown = entriesOf(idsOf(known.pages)).filter((entry) => fits(entry, conditions));
+    const shown = select(entriesOf(idsOf(known.pages)));
     if (!isServerOrder(order)) shown.sort(comparisonOf(order));
     return rowsOfIds(shown.map(({ id }) => id));
-  }, [isArranged, known, order, conditions]);
+  }, [isArranged, known, order, select]);
 }

@@ -1,3 +1,4 @@
+import { itemPath } from "@holdfast/base";
 import { CloudAlert } from "lucide-react";
 import { useEffect, useState, useTransition, type ReactNode } from "react";
 import { basePath, isLinkPage } from "../../lib/base-path.ts";
@@ -5,6 +6,7 @@ import { failureText, type Failure } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
+import { isGuest } from "../auth/session.ts";
 import gridStyles from "./grid/file-grid.module.css";
 import { accessLost } from "./load-folder.ts";
 import styles from "./state-note.module.css";
@@ -28,10 +30,12 @@ const absent: Failure = {
 interface ListFailureProps {
   readonly failure: Failure;
   readonly onRetry: () => Promise<unknown>;
+  /** The item that could not be loaded. If it is set, the user can go on to request access. */
+  readonly entryId?: number | undefined;
 }
 
 /** Explains why a list or a file cannot be shown, and offers a retry if that could help. */
-export function ListFailure({ failure: given, onRetry }: ListFailureProps): ReactNode {
+export function ListFailure({ failure: given, onRetry, entryId }: ListFailureProps): ReactNode {
   const failure = given.kind === "notFound" && given !== accessLost ? absent : given;
   return (
     <div className={styles["note"]} role="alert">
@@ -42,6 +46,9 @@ export function ListFailure({ failure: given, onRetry }: ListFailureProps): Reac
         {failure.kind !== "notFound" && <RetryButton onRetry={onRetry} />}
         {failure.kind === "notFound" && isLinkPage && (
           <Button onClick={() => location.assign(basePath)}>{t("Back to the shared item")}</Button>
+        )}
+        {failure.kind === "notFound" && !isLinkPage && !isGuest() && entryId !== undefined && (
+          <Button onClick={() => location.assign(basePath + itemPath(entryId))}>{t("Request access")}</Button>
         )}
         {failure.requestId !== "" && (
           <p className={styles["request"]}>{t("Request ID: {id}", { id: failure.requestId })}</p>

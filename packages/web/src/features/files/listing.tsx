@@ -5,6 +5,7 @@ import { useCallback, useMemo, useState, type ReactNode } from "react";
 import { isRetryable } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { failureOf, useInfiniteQuery, useQuery, useRefetchOnChange } from "../../lib/query.ts";
+import { pageTitle } from "../../ui/brand.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { useThrottled } from "../../ui/use-throttled.ts";
 import { entryActions } from "./actions.ts";
@@ -64,7 +65,14 @@ export interface Listing extends RowSource {
 
 const reloadEveryMs = 400;
 const askAgainMs = 2000;
-const sortKeys = { name: SortKey.NAME, modified: SortKey.DATE, size: SortKey.SIZE, kind: SortKey.KIND };
+// Only folders can be sorted by author, so that key is never used.
+const sortKeys = {
+  name: SortKey.NAME,
+  author: SortKey.NAME,
+  modified: SortKey.DATE,
+  size: SortKey.SIZE,
+  kind: SortKey.KIND,
+};
 const unknownRows: Rows = { ...rowsOfIds([]), count: undefined };
 
 /** Loads the pages of a listing, retries after temporary errors, and reloads them after files have changed. */
@@ -224,7 +232,7 @@ interface ListingSheetProps {
 export function ListingSheet({ title, lead, source, listKey, buttons }: ListingSheetProps): ReactNode {
   return (
     <Sheet
-      title={`${title} · Holdfast`}
+      title={pageTitle(title)}
       lead={lead ?? <SheetTitle>{title}</SheetTitle>}
       actions={
         <>

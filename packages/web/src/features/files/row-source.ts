@@ -53,6 +53,8 @@ export interface RowSource {
   readonly infoOf?: (id: number) => RowInfo | undefined;
   /** The title of the date column. The default is "Modified". */
   readonly dateTitle?: string;
+  /** Whether the list shows who last changed each file, and when the file was uploaded instead of its own date. */
+  readonly showsAuthors?: boolean;
   /** Whether the rows still belong to an earlier request. */
   readonly isOutdated?: boolean;
   /** Whether the list is embedded in a larger page. The details panel then floats over that page. */

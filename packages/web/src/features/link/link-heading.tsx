@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { formatLastMinute, formatSize } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { initialsOf } from "../../lib/initials.ts";
+import { pageTitle } from "../../ui/brand.tsx";
 import { Button } from "../../ui/button.tsx";
 import { downloadEntries } from "../files/download.ts";
 import styles from "./link.module.css";
@@ -22,7 +23,7 @@ export function LinkHeading({ link, facts, children }: LinkHeadingProps): ReactN
   const expiry = expiresAtMs !== undefined && t("Available until {date}", { date: formatLastMinute(expiresAtMs) });
   return (
     <div className={styles["heading"]}>
-      <title>{`${link.name} · Holdfast`}</title>
+      <title>{pageTitle(link.name)}</title>
       {name !== "" && (
         <p className={styles["sharer"]} data-initials={initialsOf({ name, email: "" })}>
           {isUploadOnly

@@ -1,6 +1,6 @@
 import { lazy, Suspense, useEffect, useState, type ReactNode } from "react";
 import { whenIdle } from "../../lib/time.ts";
-import { Logo } from "../../ui/logo.tsx";
+import { Brand } from "../../ui/brand.tsx";
 import { useOverlays } from "../../ui/overlay-store.ts";
 import { useToasts } from "../../ui/toast-store.ts";
 import { ThemeButton } from "../../ui/top-bar.tsx";
@@ -20,8 +20,7 @@ export function LinkPage(): ReactNode {
   return (
     <div className={styles["frame"]}>
       <header className={styles["top"]}>
-        <Logo size={24} />
-        Holdfast
+        <Brand size={24} />
         <ThemeButton />
       </header>
       {visit.step === "password" && <PasswordStep />}

@@ -5,6 +5,7 @@ import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "rea
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { every } from "../../lib/time.ts";
+import { pageTitle } from "../../ui/brand.tsx";
 import { Button } from "../../ui/button.tsx";
 import { PasswordInput } from "../../ui/password-input.tsx";
 import form from "../auth/auth.module.css";
@@ -20,7 +21,7 @@ function Step({ icon: Icon, title, children }: { icon: LucideIcon; title: string
   useEffect(() => void (document.activeElement === document.body && heading.current?.focus()), []);
   return (
     <main className={styles["step"]}>
-      <title>{`${title} · Holdfast`}</title>
+      <title>{pageTitle(title)}</title>
       <div className={styles["card"]}>
         <span className={styles["symbol"]}>
           <Icon size={24} strokeWidth={1.75} aria-hidden />

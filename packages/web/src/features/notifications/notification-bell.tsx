@@ -100,6 +100,9 @@ function badgeOf(unreadCount: number): string | undefined {
   return unreadCount > 9 ? "9+" : String(unreadCount);
 }
 
+/** The URL parameters with which `OpenPage` opens the share dialog. */
+const openShareDialog: object = { share: true };
+
 interface ItemProps {
   readonly notification: Notification;
   readonly isNew: boolean;
@@ -112,11 +115,13 @@ function Item({ notification: { who, text, entryId, folderId, ...rest }, isNew, 
   const target =
     rest.kind === "accessSuspended"
       ? linkOptions({ to: "/security" })
-      : linkOptions({
-          to: "/f/$folderId",
-          params: { folderId: String(folderId) },
-          search: entryId === folderId ? {} : { preview: safeInteger(entryId) },
-        });
+      : rest.kind === "accessRequested"
+        ? linkOptions({ to: "/open/$entryId", params: { entryId: String(entryId) }, search: openShareDialog })
+        : linkOptions({
+            to: "/f/$folderId",
+            params: { folderId: String(folderId) },
+            search: entryId === folderId ? {} : { preview: safeInteger(entryId) },
+          });
   return (
     <Link {...target} className={styles["item"]} onClick={onFollow}>
       <Avatar profile={rest.actor ?? { id: 0n, kind: ProfileKind.PERSON, name: "", email: who }} sizePx={32} />

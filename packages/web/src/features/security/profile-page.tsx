@@ -4,6 +4,7 @@ import { submitHandler } from "../../lib/form-text.ts";
 import { t, tRich } from "../../lib/i18n.ts";
 import { initialsOf } from "../../lib/initials.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
+import { pageTitle } from "../../ui/brand.tsx";
 import { Button } from "../../ui/button.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { showToast } from "../../ui/toast-store.ts";
@@ -16,7 +17,7 @@ import styles from "./profile-page.module.css";
 export function ProfilePage(): ReactNode {
   const account = useSession((state) => state.signedIn);
   return (
-    <Sheet title={`${t("Profile")} · Holdfast`} lead={<SheetTitle>{t("Profile")}</SheetTitle>}>
+    <Sheet title={pageTitle(t("Profile"))} lead={<SheetTitle>{t("Profile")}</SheetTitle>}>
       {account !== undefined && <Profile account={account} />}
     </Sheet>
   );

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
+import { pageTitle } from "../../ui/brand.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { AppPasswords } from "./app-passwords.tsx";
 import { Devices } from "./devices.tsx";
@@ -12,7 +13,7 @@ import styles from "./security-page.module.css";
 /** `/security`: the account's signed-in devices, app passwords, S3 keys, sign-in methods and recent activity. */
 export function SecurityPage(): ReactNode {
   return (
-    <Sheet title={`${t("Security")} · Holdfast`} lead={<SheetTitle>{t("Security")}</SheetTitle>}>
+    <Sheet title={pageTitle(t("Security"))} lead={<SheetTitle>{t("Security")}</SheetTitle>}>
       <div className={styles["page"]} tabIndex={0} role="region" aria-label={t("Security")}>
         <ProtectionSummary />
         <div className={styles["columns"]}>

@@ -17,8 +17,10 @@ import { isGuest } from "../auth/session.ts";
 import { entriesOf } from "../files/drive-store.ts";
 import { entryFromWire, formatEntrySize, type DriveEntry } from "../files/model/entry.ts";
 import { AccessList } from "./access-list.tsx";
+import { AccessRequests } from "./access-requests.tsx";
 import { AccessReview } from "./access-review.tsx";
 import { AddForm, setShares } from "./add-form.tsx";
+import { CopyLinkRow } from "./copy-link.tsx";
 import { CarriedLinks, LinkSection } from "./link-section.tsx";
 import { noRole, type Access } from "./model/access.ts";
 import styles from "./share-dialog.module.css";
@@ -51,6 +53,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
           <div className={styles["body"]} aria-busy={data === undefined && error === null}>
             {mayShare && <AddForm entryId={entryId} input={input} popup={popup} onShared={showOutcome} />}
             {outcome}
+            {mayShare && <AccessRequests entryId={entryId} onAnswered={showOutcome} />}
             {mayShare && <AccessReview entryId={entryId} formerManager={formerManager} />}
             {error !== null && (
               <p role="alert" className={styles["problem"]}>
@@ -66,6 +69,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
             {access !== undefined && !mayShare && (
               <p className={styles["status"]}>{t("Only the owner and managers can share this item.")}</p>
             )}
+            {access !== undefined && <CopyLinkRow entryId={entryId} />}
           </div>
           {mayShare && entry !== undefined && <LinkSection entry={entry} />}
           {!mayShare && access?.hasCarriedLinks === true && <CarriedLinks entryId={entryId} popup={popup} />}

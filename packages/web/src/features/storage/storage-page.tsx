@@ -7,6 +7,7 @@ import { formatFolderPath, formatSize } from "../../lib/format.ts";
 import { t, tRich } from "../../lib/i18n.ts";
 import { problemOf } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
+import { pageTitle } from "../../ui/brand.tsx";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { Switch } from "../../ui/switch.tsx";
 import { FileList, ViewButtons } from "../files/file-list.tsx";
@@ -26,7 +27,7 @@ export function StoragePage(): ReactNode {
   const problem = problemOf(error ?? breakdownError);
   const page = useRef<HTMLDivElement>(null);
   return (
-    <Sheet title={`${t("Storage")} · Holdfast`} lead={<SheetTitle>{t("Storage")}</SheetTitle>}>
+    <Sheet title={pageTitle(t("Storage"))} lead={<SheetTitle>{t("Storage")}</SheetTitle>}>
       <div ref={page} className={styles["page"]} tabIndex={0} role="region" aria-label={t("Storage")}>
         {problem !== "" && <p role="alert">{problem}</p>}
         {usage !== undefined && <UsageBar usage={usage} breakdown={breakdown} />}

@@ -1,5 +1,6 @@
 import { must, ok, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { forgetAccessRequests } from "../../files/access-requests/state.ts";
 import { checkInheritedDepth } from "../../files/changes/depth.ts";
 import { chooseName } from "../../files/changes/new-entries.ts";
 import { trashCount } from "../../files/changes/purge.ts";
@@ -123,6 +124,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   tables.delete(authenticatorTable, [userId]);
   forgetLanguages(tables, userId);
   forgetStars(tables, userId);
+  forgetAccessRequests(tables, userId);
   forgetRecent(tables, userId);
   forgetVacatedNames(tables, userId);
   forgetRecipient(tables, userId);

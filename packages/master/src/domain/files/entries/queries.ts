@@ -13,6 +13,7 @@ import { orderedIds, orderedOffsetAfter, orderedPage, type OrderedSet } from "..
 import type { TableReader } from "../../store/tables.ts";
 import type { View } from "../tree/access.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
+import { showAuthors } from "../tree/authors.ts";
 import { readWireEntry } from "../tree/entry-message.ts";
 import { clusterEtagSuffix } from "../tree/etags.ts";
 import { holderOf } from "../tree/held-shares.ts";
@@ -64,6 +65,7 @@ export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<
     return { entry: virtualEntry(tables, found, all), ancestors: [rootOf(tables, found.account.userId)] };
   }
   const place = entryWithAncestors(tables, { found, view });
+  showAuthors(tables, view.principal, found, [place.entry]);
   const { principal } = view;
   const isRoot = found.entry.parentId === 0 && !found.isInTrash;
   if (!isRoot || principal.kind !== "account" || principal.userId !== found.ownerId) return place;
@@ -90,6 +92,7 @@ export function* listFolder(
   const { entry: folder, ancestors } = yield* getEntry(tables, { found, view });
   const page = yield* readPage(tables, childrenSet(entryId), { ...request, markAbove: found.restoreMark }, limit);
   showChildren(tables, { found, view }, page.entries);
+  showAuthors(tables, view.principal, found, page.entries);
   return create(ListFolderResponseSchema, { ...page, totalCount: entry.childCount, folder, ancestors, index });
 }
 

@@ -11,6 +11,7 @@ import { AdminSheet } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { notKnown, Properties, type Property } from "../parts/properties.tsx";
 import { useAdmin } from "../use-admin.ts";
+import { BrandingSetting } from "./branding-setting.tsx";
 import { ReplicationSetting, TrashSetting, TuningSetting, RetentionLimitSetting } from "./changeable.tsx";
 import { MailSetting } from "./mail-setting.tsx";
 import { Setting } from "./setting.tsx";
@@ -42,6 +43,7 @@ export function SettingsPage(): ReactNode {
       >
         <ByMachine machines={supervised} textOf={(condition) => backupText(condition, nowMs())} />
       </Setting>
+      <BrandingSetting />
       <MailSetting />
       <Setting
         title="Gateway startup flags"

@@ -2,14 +2,17 @@ import { ArrowDown, ArrowUp } from "lucide-react";
 import type { ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import styles from "./file-grid.module.css";
-import { orderAfterClick, type EntryOrder } from "../model/entry-order.ts";
+import { orderAfterClick, sortProperties, type EntryOrder } from "../model/entry-order.ts";
 import type { RowSource } from "../row-source.ts";
 
-const columns = ["name", "modified", "size"] as const;
+/** Returns the properties by which a list can be sorted, in menu order. */
+export function sortPropertiesOf({ showsAuthors }: RowSource): EntryOrder["by"][] {
+  return sortProperties.filter((by) => by !== "author" || showsAuthors);
+}
 
 /** Returns the title of a sort order and of its column. */
 export function orderTitle({ dateTitle = t("Modified") }: RowSource, by: EntryOrder["by"]): string {
-  return { name: t("Name"), modified: dateTitle, size: t("Size"), kind: t("Type") }[by];
+  return { name: t("Name"), author: t("Changed by"), modified: dateTitle, size: t("Size"), kind: t("Type") }[by];
 }
 
 /** The column headers. Clicking a header sorts by that column. */
@@ -19,19 +22,21 @@ export function ColumnHeaders({ source }: { readonly source: RowSource }): React
   return (
     <div role="rowgroup" className={styles["head"]}>
       <div role="row" aria-rowindex={1} className={styles["headRow"]}>
-        {columns.map((by) => (
-          <div
-            key={by}
-            role="columnheader"
-            data-column={by}
-            {...(order?.by === by ? { "aria-sort": order.isDescending ? "descending" : "ascending" } : {})}
-          >
-            <button type="button" onClick={() => sortBy(orderAfterClick(order, by))}>
-              {orderTitle(source, by)}
-              {order?.by === by && <Arrow size={14} aria-hidden />}
-            </button>
-          </div>
-        ))}
+        {sortPropertiesOf(source)
+          .filter((by) => by !== "kind")
+          .map((by) => (
+            <div
+              key={by}
+              role="columnheader"
+              data-column={by}
+              {...(order?.by === by ? { "aria-sort": order.isDescending ? "descending" : "ascending" } : {})}
+            >
+              <button type="button" onClick={() => sortBy(orderAfterClick(order, by))}>
+                {orderTitle(source, by)}
+                {order?.by === by && <Arrow size={14} aria-hidden />}
+              </button>
+            </div>
+          ))}
       </div>
     </div>
   );

@@ -30,7 +30,7 @@ const nearRows = 20;
  */
 export function FileGrid({ list, isViewing }: { readonly list: List; readonly isViewing: boolean }): ReactNode {
   const { source } = list;
-  const { rows, onVisible, actions } = source;
+  const { rows, onVisible, actions, showsAuthors = false } = source;
   const { layout } = useView(source.viewKey);
   const hasNotes = source.infoOf !== undefined;
   const selection = useSelection((state) => state.selection);
@@ -87,6 +87,7 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
       className={[
         styles["grid"],
         hasNotes ? styles["noted"] : "",
+        showsAuthors ? styles["authored"] : "",
         source.dateTitle === undefined ? "" : styles["dated"],
         actions.some(({ rowLabel }) => rowLabel) ? styles["withButtons"] : "",
       ].join(" ")}
@@ -97,7 +98,7 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
       aria-busy={source.isOutdated}
       aria-multiselectable
       aria-rowcount={lines + (layout === "list" ? 1 : 0)}
-      aria-colcount={layout === "list" ? 3 : columns}
+      aria-colcount={layout === "list" ? 3 + Number(showsAuthors) : columns}
     >
       {layout === "list" && count > 0 && <ColumnHeaders source={source} />}
       <div
@@ -114,6 +115,7 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
                   key={rows.idAt(row) ?? `row ${row}`}
                   top={row * lineHeightPx}
                   actions={actions}
+                  showsAuthor={showsAuthors}
                   {...itemAt(row)}
                 />
               ))

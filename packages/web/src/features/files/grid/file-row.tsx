@@ -1,6 +1,6 @@
 import { kindOf } from "@holdfast/base";
 import { Check } from "lucide-react";
-import { memo, type ReactNode } from "react";
+import { lazy, memo, Suspense, type ReactNode } from "react";
 import { formatMoment, formatWhen } from "../../../lib/format.ts";
 import { kindColour } from "../../../ui/type-tile.tsx";
 import { useNow } from "../../../ui/use-now.ts";
@@ -15,14 +15,18 @@ import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
 import { MoreButton, sizeText, useItemState, type GridItem } from "./grid-item.tsx";
 
+const AuthorName = lazy(() => import("../authors.tsx").then((module) => ({ default: module.AuthorName })));
+
 interface FileRowProps extends GridItem {
   /** The distance from the top of the list in pixels. */
   readonly top: number;
   readonly actions: readonly EntryAction[];
+  readonly showsAuthor: boolean;
 }
 
 /** An entry in the list view. */
-export const FileRow = memo(function FileRow({ id, row, info, top, actions, isSelected, isTabStop }: FileRowProps) {
+export const FileRow = memo(function FileRow(props: FileRowProps) {
+  const { id, row, info, top, actions, showsAuthor, isSelected, isTabStop } = props;
   const { entry, isFresh, isCut, isRenaming, isDraggable, drop } = useItemState(id);
   const classes = [
     styles["row"],
@@ -62,7 +66,12 @@ export const FileRow = memo(function FileRow({ id, row, info, top, actions, isSe
           </small>
         )}
       </div>
-      <WhenCell entry={entry} atMs={info?.atMs ?? entry.modifiedAtMs} />
+      {showsAuthor && (
+        <div role="gridcell" className={styles["who"]}>
+          <Suspense>{entry.changedBy && <AuthorName author={entry.changedBy} />}</Suspense>
+        </div>
+      )}
+      <WhenCell entry={entry} atMs={info?.atMs ?? (showsAuthor ? entry.arrivedAtMs : entry.modifiedAtMs)} />
       <div role="gridcell" className={styles["size"]}>
         {sizeText(entry, info)}
         {info?.share !== undefined && <i style={{ width: `${info.share * 100}%`, ...kindColour(kindOf(entry)) }} />}

@@ -2,7 +2,7 @@ import { kindOf } from "@holdfast/base";
 import { compareEntries, type DriveEntry } from "./entry.ts";
 
 /** The properties by which a list can be sorted, in menu order. */
-export const sortProperties = ["name", "modified", "size", "kind"] as const;
+export const sortProperties = ["name", "author", "modified", "size", "kind"] as const;
 
 /** How a list is sorted. Folders always come before files. */
 export interface EntryOrder {
@@ -31,6 +31,7 @@ export function comparisonOf({ by, isDescending }: EntryOrder): (left: DriveEntr
   const difference = (left: DriveEntry, right: DriveEntry): number => {
     if (by === "modified") return left.modifiedAtMs - right.modifiedAtMs;
     if (by === "size") return left.sizeBytes - right.sizeBytes;
+    if (by === "author") return authorKey(left).localeCompare(authorKey(right));
     if (by === "kind") return kindOf(left).localeCompare(kindOf(right), "en");
     return compareEntries(left, right);
   };
@@ -38,4 +39,8 @@ export function comparisonOf({ by, isDescending }: EntryOrder): (left: DriveEntr
     left.kind === right.kind
       ? sign * difference(left, right) || compareEntries(left, right)
       : compareEntries(left, right);
+}
+
+function authorKey({ changedBy }: DriveEntry): string {
+  return changedBy ? changedBy.name + changedBy.email : "";
 }

@@ -2,7 +2,7 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { EntryKind, EntrySchema } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { comparisonOf } from "./entry-order.ts";
-import { entryFromWire, formatEntrySize, withNewerTotals } from "./entry.ts";
+import { entryFromWire, formatEntrySize, mergeEntry } from "./entry.ts";
 
 const folder = (fields: Omit<MessageInitShape<typeof EntrySchema>, "$typeName">) =>
   entryFromWire(create(EntrySchema, { kind: EntryKind.FOLDER, treeFolderCount: 0n, ...fields }));
@@ -20,6 +20,6 @@ test("an empty folder, a folder of empty files and an unknown size are formatted
 test("a late response does not replace a newer folder size", () => {
   const known = folder({ name: "old", treeBytes: 9n, treeRevision: 7n });
   const late = folder({ name: "new", treeBytes: 1n, treeRevision: 6n });
-  expect(withNewerTotals(late, known)).toMatchObject({ name: "new", sizeBytes: 9 });
-  expect(withNewerTotals(known, late)).toBe(known);
+  expect(mergeEntry(late, known)).toMatchObject({ name: "new", sizeBytes: 9 });
+  expect(mergeEntry(known, late)).toBe(known);
 });

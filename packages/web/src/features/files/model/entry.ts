@@ -1,5 +1,5 @@
 import { safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
-import { EntryKind, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
+import { EntryKind, type Author, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
 import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 
@@ -24,6 +24,8 @@ export interface DriveEntry {
   readonly modifiedAtMs: number;
   /** When the current content was uploaded. */
   readonly arrivedAtMs: number;
+  /** Who uploaded the current content. The server reports it only for shared files. */
+  readonly changedBy?: Author | undefined;
   /** The log index of the entry's last change. */
   readonly revision: number;
   readonly childCount: number;
@@ -76,6 +78,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
     createdAtMs: safeInteger(wire.createdAtMs),
     modifiedAtMs: safeInteger(wire.modifiedAtMs),
     arrivedAtMs: safeInteger(wire.arrivedAtMs),
+    changedBy: wire.changedBy,
     revision: safeInteger(wire.revision),
     childCount: wire.childCount,
     trashedAtMs: safeInteger(wire.trashedAtMs),
@@ -96,9 +99,12 @@ export function isTrashed({ trashedAtMs }: DriveEntry): boolean {
 }
 
 /**
- * Returns `entry` with the newer of two sets of folder totals. `other` is the same entry, loaded at a different time.
+ * Returns `entry` with the newer of two sets of folder totals, or with the author that only some responses include.
+ * `other` is the same entry, loaded at a different time.
  */
-export function withNewerTotals(entry: DriveEntry, other: DriveEntry | undefined): DriveEntry {
+export function mergeEntry(entry: DriveEntry, other: DriveEntry | undefined): DriveEntry {
+  if (other?.changedBy && other.versionId === entry.versionId)
+    return { ...entry, changedBy: entry.changedBy ?? other.changedBy };
   const isNewer = other?.below !== undefined && other.below.revision > (entry.below?.revision ?? -1);
   return isNewer ? { ...entry, sizeBytes: other.sizeBytes, below: other.below } : entry;
 }

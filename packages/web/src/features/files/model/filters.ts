@@ -22,7 +22,10 @@ export interface Filter {
 }
 
 /** The filters in a URL. Unknown values are ignored. */
-export type ChosenFilters = { readonly [Key in Filter["key"]]?: string | undefined };
+export type ChosenFilters = { readonly [Key in Filter["key"]]?: string | undefined } & {
+  /** In a shared folder, the value that `authorIdOf` returns for the files to show. */
+  readonly person?: number | undefined;
+};
 
 function type(value: FileKind, label: string): Choice {
   return { value, label, conditions: () => ({ kinds: [value] }) };
@@ -111,10 +114,15 @@ export const filters: readonly Filter[] = [
   },
 ];
 
-export const noFilters: ChosenFilters = { type: undefined, modified: undefined, size: undefined };
+export const noFilters: ChosenFilters = { type: undefined, modified: undefined, size: undefined, person: undefined };
 
 export function choiceOf({ key, choices }: Filter, chosen: ChosenFilters): Choice | undefined {
   return choices.find(({ value }) => value === chosen[key]);
+}
+
+/** Identifies who last changed a file: a user's id, 0 for a deleted account, -1 for a link's visitor, or NaN if unknown. */
+export function authorIdOf({ changedBy }: DriveEntry): number {
+  return changedBy?.isVisitor === true ? -1 : Number(changedBy?.userId);
 }
 
 /** Converts the chosen filters to search conditions. Returns undefined if no filter is chosen. */

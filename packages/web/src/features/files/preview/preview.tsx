@@ -117,7 +117,7 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
               <Suspense fallback={null}>
                 {entry !== undefined && <Content key={openId} entry={entry} sought={source.infoOf?.(openId)?.sought} />}
               </Suspense>
-              {failure !== undefined && <ListFailure failure={failure} onRetry={retry} />}
+              {failure !== undefined && <ListFailure failure={failure} onRetry={retry} entryId={openId} />}
               <SideButton side="previous" id={neighbours.previousId} onOpen={onOpen} />
               <SideButton side="next" id={neighbours.nextId} onOpen={onOpen} />
             </div>

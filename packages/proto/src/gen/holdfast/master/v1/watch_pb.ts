@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/watch.proto.
  */
 export const file_holdfast_master_v1_watch: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIrYFCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEj8KDG9mZnNpdGVfam9icxjADCABKAsyJi5ob2xkZmFzdC5tYXN0ZXIudjEuT2Zmc2l0ZUpvYnNDaGFuZ2VkSAASOAoIY29tbWVudHMYpA0gASgLMiMuaG9sZGZhc3QubWFzdGVyLnYxLkNvbW1lbnRzQ2hhbmdlZEgAQggKBmNoYW5nZSI0ChNQZXJzb25hbExpc3RDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDAoEbGlzdBgCIAEoCSKIAQoPQ29tbWVudHNDaGFuZ2VkEhAKCGVudHJ5X2lkGAEgASgEEhkKEW9wZW5fdGhyZWFkX2NvdW50GAIgASgNEhAKCG93bmVyX2lkGAMgASgEEhEKCXBhcmVudF9pZBgEIAEoBBISCgpzaGFyZWRfaWRzGAUgAygEEg8KB2xpbmtfaWQYBiABKAQiEgoQUGxhY2VtZW50Q2hhbmdlZCIUChJPZmZzaXRlSm9ic0NoYW5nZWQigAEKDEVudHJ5Q2hhbmdlZBInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhgKEHNvdXJjZV9wYXJlbnRfaWQYAiABKAQSEgoKc2hhcmVkX2lkcxgDIAMoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCJdCglFbnRyeUdvbmUSEAoIZW50cnlfaWQYASABKAQSEQoJcGFyZW50X2lkGAIgASgEEhAKCG93bmVyX2lkGAMgASgEEhkKEXNvdXJjZV9zaGFyZWRfaWRzGAQgAygEIh0KCVRyYXNoR29uZRIQCghvd25lcl9pZBgBIAEoBCI0CgtOb2RlQ2hhbmdlZBIlCgRub2RlGAEgASgLMhcuaG9sZGZhc3QubW9kZWwudjEuTm9kZSIjCgtTZXNzaW9uR29uZRIUCgx0b2tlbl9zaGEyNTYYASABKAwiIQoOQWNjb3VudENoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBCIiCg1VcGxvYWRDaGFuZ2VkEhEKCXVwbG9hZF9pZBgBIAEoCSIjCg1BY2Nlc3NDaGFuZ2VkEhIKCmdyYW50ZWVfaWQYASABKAQyXgoMV2F0Y2hTZXJ2aWNlEk4KBVdhdGNoEiAuaG9sZGZhc3QubWFzdGVyLnYxLldhdGNoUmVxdWVzdBohLmhvbGRmYXN0Lm1hc3Rlci52MS5XYXRjaFJlc3BvbnNlMAFiBnByb3RvMw", [file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIvAFCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEjgKCGJyYW5kaW5nGPQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5CcmFuZGluZ0NoYW5nZWRIABI/CgxvZmZzaXRlX2pvYnMYwAwgASgLMiYuaG9sZGZhc3QubWFzdGVyLnYxLk9mZnNpdGVKb2JzQ2hhbmdlZEgAEjgKCGNvbW1lbnRzGKQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5Db21tZW50c0NoYW5nZWRIAEIICgZjaGFuZ2UiNAoTUGVyc29uYWxMaXN0Q2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEEgwKBGxpc3QYAiABKAkiiAEKD0NvbW1lbnRzQ2hhbmdlZBIQCghlbnRyeV9pZBgBIAEoBBIZChFvcGVuX3RocmVhZF9jb3VudBgCIAEoDRIQCghvd25lcl9pZBgDIAEoBBIRCglwYXJlbnRfaWQYBCABKAQSEgoKc2hhcmVkX2lkcxgFIAMoBBIPCgdsaW5rX2lkGAYgASgEIhEKD0JyYW5kaW5nQ2hhbmdlZCISChBQbGFjZW1lbnRDaGFuZ2VkIhQKEk9mZnNpdGVKb2JzQ2hhbmdlZCKAAQoMRW50cnlDaGFuZ2VkEicKBWVudHJ5GAEgASgLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnkSGAoQc291cmNlX3BhcmVudF9pZBgCIAEoBBISCgpzaGFyZWRfaWRzGAMgAygEEhkKEXNvdXJjZV9zaGFyZWRfaWRzGAQgAygEIl0KCUVudHJ5R29uZRIQCghlbnRyeV9pZBgBIAEoBBIRCglwYXJlbnRfaWQYAiABKAQSEAoIb3duZXJfaWQYAyABKAQSGQoRc291cmNlX3NoYXJlZF9pZHMYBCADKAQiHQoJVHJhc2hHb25lEhAKCG93bmVyX2lkGAEgASgEIjQKC05vZGVDaGFuZ2VkEiUKBG5vZGUYASABKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5Ob2RlIiMKC1Nlc3Npb25Hb25lEhQKDHRva2VuX3NoYTI1NhgBIAEoDCIhCg5BY2NvdW50Q2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEIiIKDVVwbG9hZENoYW5nZWQSEQoJdXBsb2FkX2lkGAEgASgJIiMKDUFjY2Vzc0NoYW5nZWQSEgoKZ3JhbnRlZV9pZBgBIAEoBDJeCgxXYXRjaFNlcnZpY2USTgoFV2F0Y2gSIC5ob2xkZmFzdC5tYXN0ZXIudjEuV2F0Y2hSZXF1ZXN0GiEuaG9sZGZhc3QubWFzdGVyLnYxLldhdGNoUmVzcG9uc2UwAWIGcHJvdG8z", [file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.master.v1.WatchRequest
@@ -147,6 +147,12 @@ export type Change = Message<"holdfast.master.v1.Change"> & {
     case: "access";
   } | {
     /**
+     * @generated from field: holdfast.master.v1.BrandingChanged branding = 1780;
+     */
+    value: BrandingChanged;
+    case: "branding";
+  } | {
+    /**
      * @generated from field: holdfast.master.v1.OffsiteJobsChanged offsite_jobs = 1600;
      */
     value: OffsiteJobsChanged;
@@ -249,6 +255,21 @@ export const CommentsChangedSchema: GenMessage<CommentsChanged> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_watch, 4);
 
 /**
+ * The organisation's name or logo has changed. For gateways only.
+ *
+ * @generated from message holdfast.master.v1.BrandingChanged
+ */
+export type BrandingChanged = Message<"holdfast.master.v1.BrandingChanged"> & {
+};
+
+/**
+ * Describes the message holdfast.master.v1.BrandingChanged.
+ * Use `create(BrandingChangedSchema)` to create a new message.
+ */
+export const BrandingChangedSchema: GenMessage<BrandingChanged> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_watch, 5);
+
+/**
  * New chunks will be placed on different nodes than before. For gateways only.
  *
  * @generated from message holdfast.master.v1.PlacementChanged
@@ -261,7 +282,7 @@ export type PlacementChanged = Message<"holdfast.master.v1.PlacementChanged"> & 
  * Use `create(PlacementChangedSchema)` to create a new message.
  */
 export const PlacementChangedSchema: GenMessage<PlacementChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 5);
+  messageDesc(file_holdfast_master_v1_watch, 6);
 
 /**
  * A job for an off-site target may be waiting for a machine, or has ended. For gateways only.
@@ -276,7 +297,7 @@ export type OffsiteJobsChanged = Message<"holdfast.master.v1.OffsiteJobsChanged"
  * Use `create(OffsiteJobsChangedSchema)` to create a new message.
  */
 export const OffsiteJobsChangedSchema: GenMessage<OffsiteJobsChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 6);
+  messageDesc(file_holdfast_master_v1_watch, 7);
 
 /**
  * An entry was created or changed.
@@ -315,7 +336,7 @@ export type EntryChanged = Message<"holdfast.master.v1.EntryChanged"> & {
  * Use `create(EntryChangedSchema)` to create a new message.
  */
 export const EntryChangedSchema: GenMessage<EntryChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 7);
+  messageDesc(file_holdfast_master_v1_watch, 8);
 
 /**
  * An entry was deleted or moved to the trash.
@@ -353,7 +374,7 @@ export type EntryGone = Message<"holdfast.master.v1.EntryGone"> & {
  * Use `create(EntryGoneSchema)` to create a new message.
  */
 export const EntryGoneSchema: GenMessage<EntryGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 8);
+  messageDesc(file_holdfast_master_v1_watch, 9);
 
 /**
  * A user's trash was emptied.
@@ -372,7 +393,7 @@ export type TrashGone = Message<"holdfast.master.v1.TrashGone"> & {
  * Use `create(TrashGoneSchema)` to create a new message.
  */
 export const TrashGoneSchema: GenMessage<TrashGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 9);
+  messageDesc(file_holdfast_master_v1_watch, 10);
 
 /**
  * A node was added or changed.
@@ -391,7 +412,7 @@ export type NodeChanged = Message<"holdfast.master.v1.NodeChanged"> & {
  * Use `create(NodeChangedSchema)` to create a new message.
  */
 export const NodeChangedSchema: GenMessage<NodeChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 10);
+  messageDesc(file_holdfast_master_v1_watch, 11);
 
 /**
  * A session was signed out or an app password was revoked. Gateways remove it from their caches.
@@ -412,7 +433,7 @@ export type SessionGone = Message<"holdfast.master.v1.SessionGone"> & {
  * Use `create(SessionGoneSchema)` to create a new message.
  */
 export const SessionGoneSchema: GenMessage<SessionGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 11);
+  messageDesc(file_holdfast_master_v1_watch, 12);
 
 /**
  * An account was created or disabled, or its permissions changed. Gateways remove its sessions and app passwords from
@@ -432,7 +453,7 @@ export type AccountChanged = Message<"holdfast.master.v1.AccountChanged"> & {
  * Use `create(AccountChangedSchema)` to create a new message.
  */
 export const AccountChangedSchema: GenMessage<AccountChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 12);
+  messageDesc(file_holdfast_master_v1_watch, 13);
 
 /**
  * No longer sent.
@@ -451,7 +472,7 @@ export type UploadChanged = Message<"holdfast.master.v1.UploadChanged"> & {
  * Use `create(UploadChangedSchema)` to create a new message.
  */
 export const UploadChangedSchema: GenMessage<UploadChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 13);
+  messageDesc(file_holdfast_master_v1_watch, 14);
 
 /**
  * The shares of a person or group have changed. Gateways reset the affected watches.
@@ -472,7 +493,7 @@ export type AccessChanged = Message<"holdfast.master.v1.AccessChanged"> & {
  * Use `create(AccessChangedSchema)` to create a new message.
  */
 export const AccessChangedSchema: GenMessage<AccessChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 14);
+  messageDesc(file_holdfast_master_v1_watch, 15);
 
 /**
  * Streams changes.

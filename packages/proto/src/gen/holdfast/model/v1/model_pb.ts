@@ -12,7 +12,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/model.proto.
  */
 export const file_holdfast_model_v1_model: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9tb2RlbC92MS9tb2RlbC5wcm90bxIRaG9sZGZhc3QubW9kZWwudjEilAcKBUVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEioKBGtpbmQYBCABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeUtpbmQSEAoIb3duZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIWCg5tb2RpZmllZF9hdF9tcxgHIAEoBBISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBISCgp2ZXJzaW9uX2lkGAogASgEEhAKCHJldmlzaW9uGAsgASgEEhMKC2NoaWxkX2NvdW50GAwgASgNEhUKDXRyYXNoZWRfYXRfbXMYDSABKAQSGAoQb3JpZ2luX3BhcmVudF9pZBgOIAEoBBIVCg1hcnJpdmVkX2F0X21zGA8gASgEEhcKD3RyZWVfZmlsZV9jb3VudBgRIAEoBBISCgp0cmVlX2J5dGVzGBIgASgEEgsKA3RhZxgjIAEoCRIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSACIAQESMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEh8KEXRyZWVfZm9sZGVyX2NvdW50GNQCIAEoBEgBiAEBEhsKDXRyZWVfcmV2aXNpb24Y1QIgASgESAKIAQESKwoEcm9sZRiQAyABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlSAOIAQESFwoJaXNfc2hhcmVkGJEDIAEoCEgEiAEBEhYKCGhhc19saW5rGJIDIAEoCEgFiAEBEicKBWxvY2tzGIgEIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkxvY2sSGQoLYmlydGhfYXRfbXMY9AMgASgESAaIAQESHAoOaGFzX3Byb3BlcnRpZXMY9QMgASgISAeIAQESHwoRb3Blbl90aHJlYWRfY291bnQYpA0gASgNSAiIAQFCEwoRX2NsaWVudF9jaGVja3N1bXNCFAoSX3RyZWVfZm9sZGVyX2NvdW50QhAKDl90cmVlX3JldmlzaW9uQgcKBV9yb2xlQgwKCl9pc19zaGFyZWRCCwoJX2hhc19saW5rQg4KDF9iaXJ0aF9hdF9tc0IRCg9faGFzX3Byb3BlcnRpZXNCFAoSX29wZW5fdGhyZWFkX2NvdW50IvIBCgRMb2NrEg0KBXRva2VuGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhEKCWlzX3NoYXJlZBgDIAEoCBIPCgdpc19kZWVwGAQgASgIEhEKCW93bmVyX3htbBgFIAEoCRIRCglob2xkZXJfaWQYBiABKAQSEwoLaG9sZGVyX25hbWUYByABKAkSEwoLZGV2aWNlX25hbWUYCCABKAkSFQoNY3JlYXRlZF9hdF9tcxgJIAEoBBIVCg1leHBpcmVzX2F0X21zGAogASgEEhEKCWlzX2xhcHNlZBgLIAEoCBIUCgxob2xkZXJfZW1haWwYDCABKAkilAIKDEZpbGVSZXBsaWNhcxITCgtjaHVua19jb3VudBgBIAEoDRIRCglpc19wYWNrZWQYAiABKAgSFQoNcmVwbGljYV9jb3VudBgDIAEoDRIcChR3YW50ZWRfcmVwbGljYV9jb3VudBgEIAEoDRIZChFzaG9ydF9jaHVua19jb3VudBgFIAEoDRIxCgp1bnJlYWRhYmxlGAYgASgOMh0uaG9sZGZhc3QubW9kZWwudjEuVW5yZWFkYWJsZRIWCg52ZXJpZmllZF9hdF9tcxgHIAEoBBItCgVub2RlcxgIIAMoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLlJlcGxpY2FOb2RlEhIKCm5vZGVfY291bnQYCSABKA0iZwoLUmVwbGljYU5vZGUSDAoEbmFtZRgBIAEoCRIMCgR6b25lGAIgASgJEhMKC2NodW5rX2NvdW50GAMgASgNEg8KB2lzX2F3YXkYBCABKAgSFgoOdmVyaWZpZWRfYXRfbXMYBSABKAQipwEKBERpc2sSDAoEcGF0aBgBIAEoCRINCgVzdGF0ZRgCIAEoCRIWCg5jYXBhY2l0eV9ieXRlcxgDIAEoBBISCgp1c2VkX2J5dGVzGAQgASgEEhUKDXdhaXRpbmdfYnl0ZXMYBSABKAQSEgoKZnJlZV9ieXRlcxgGIAEoBBIWCg5maWxlX3N5c3RlbV9pZBgHIAEoCRITCgpzaXplX2J5dGVzGKwCIAEoBCKGBgoETm9kZRIPCgdub2RlX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDwoHYWRkcmVzcxgDIAEoCRItCghsaXZlbmVzcxgEIAEoDjIbLmhvbGRmYXN0Lm1vZGVsLnYxLkxpdmVuZXNzEikKBmludGVudBgFIAEoDjIZLmhvbGRmYXN0Lm1vZGVsLnYxLkludGVudBITCgtjaHVua19jb3VudBgGIAEoBBISCgp1c2VkX2J5dGVzGAcgASgEEhYKDmNhcGFjaXR5X2J5dGVzGAggASgEEhIKCmZyZWVfYnl0ZXMYCSABKAQSCgoCaXAYCiABKAkSCwoDbWFjGAsgASgJEhgKEGhlYXJ0YmVhdF9hZ2VfbXMYDCABKAQSDAoEem9uZRgNIAEoCRITCgtpbmNhcm5hdGlvbhgOIAEoCRIMCgRyYWNrGA8gASgJEiYKBWRpc2tzGBAgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuRGlzaxIPCgdpc19ncmF5GBEgASgIEg8KB2NhdXRpb24YEiABKAkSGgoSd3JpdGVfcDk1X3RlbnRoX21zGBMgASgNEhkKEXJlYWRfcDk1X3RlbnRoX21zGBQgASgNEh4KFndyaXRlX2J5dGVzX3Blcl9zZWNvbmQYFSABKAQSHQoVcmVhZF9ieXRlc19wZXJfc2Vjb25kGBYgASgEEhEKCWRyaWxsX2lkcxgXIAMoBBISCgpkaXNrX3N0YXRlGBggASgJEhUKDXdhaXRpbmdfYnl0ZXMYGSABKAQSEgoKZGlza19ncm91cBgaIAEoDRIWCg5jbG9ja19haGVhZF9tcxgbIAEoEhIuCgVzY3J1YhjAAiABKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5TY3J1YlN0YXR1cxISCglpc19zaWxlbnQYrAIgASgIEhYKDWRlYWRfc2luY2VfbXMYrQIgASgEEjUKDHdyb25nX3NoYTI1NhiIBCABKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5Xcm9uZ1NoYTI1NiI0CgtXcm9uZ1NoYTI1NhIQCghjaHVua19pZBgBIAEoBBITCgtmb3VuZF9hdF9tcxgCIAEoBCKRAQoLU2NydWJTdGF0dXMSEQoJcGVyaW9kX21zGAEgASgEEhoKEnZlcmlmaWVkX3Blcl9taWxsZRgCIAEoDRIdChVvbGRlc3RfdmVyaWZpZWRfYXRfbXMYAyABKAQSFwoPcmVxdWVzdGVkX2F0X21zGAQgASgEEhsKE3JlcXVlc3RlZF9wZXJfbWlsbGUYBSABKA0iRAoIRWxlY3Rpb24SDQoFY2F1c2UYASABKAkSGgoScHJldmlvdXNfbGVhZGVyX2lkGAIgASgNEg0KBWF0X21zGAMgASgEIsUECgZNYXN0ZXISEQoJbWFzdGVyX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDAoEcm9sZRgDIAEoCRIMCgR0ZXJtGAQgASgEEhUKDWFwcGxpZWRfaW5kZXgYBSABKAQSFAoMY29tbWl0X2luZGV4GAYgASgEEg8KB2FkZHJlc3MYByABKAkSFwoPZmlyc3RfbG9nX2luZGV4GAggASgEEhYKDnNuYXBzaG90X2luZGV4GAkgASgEEhgKEHNuYXBzaG90X3BlcmNlbnQYCiABKA0SHQoVaXNfcmVjZWl2aW5nX3NuYXBzaG90GAsgASgIEhIKCmlzX2xlYXJuZXIYDCABKAgSEAoIc3RhbmRpbmcYDSABKAkSFgoObGFzdF9sb2dfaW5kZXgYDiABKAQSDwoHY2F1dGlvbhgPIAEoCRIWCg5jbG9ja19haGVhZF9tcxgQIAEoEhIWCg5maWxlX3N5c3RlbV9pZBgRIAEoCRIVCg1mZWF0dXJlX2xldmVsGC0gASgNEhcKDnJlcGFpcmVkX2F0X21zGKICIAEoBBIYCg9yZXBhaXJlZF9kYW1hZ2UYowIgASgJEhoKEWlzX3N0YXRlX2Rpc3B1dGVkGKQCIAEoCBIuCghlbGVjdGlvbhjAAiABKAsyGy5ob2xkZmFzdC5tb2RlbC52MS5FbGVjdGlvbhIZCgtsYWdfZW50cmllcxjBAiABKARIAIgBARIWCg1oYXNfZGlza19yb29tGMICIAEoCEIOCgxfbGFnX2VudHJpZXMi9QMKB1ZlcnNpb24SEgoKdmVyc2lvbl9pZBgBIAEoBBISCgpzaXplX2J5dGVzGAIgASgEEg4KBnNoYTI1NhgDIAEoDBIWCg5tb2RpZmllZF9hdF9tcxgEIAEoBBIVCg1hcnJpdmVkX2F0X21zGAUgASgEEhQKDGF1dGhvcl9lbWFpbBgGIAEoCRISCgppc19jdXJyZW50GAcgASgIEg8KB2lzX2tlcHQYCCABKAgSDAoEbmFtZRgJIAEoCRIRCglpc19zaGFyZWQYCiABKAgSMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEh8KEW9yaWdpbl92ZXJzaW9uX2lkGNQCIAEoBEgAiAEBEhoKDGlzX2Zyb21fbGluaxiaAyABKAhIAYgBARIdCg9yZXRhaW5fdW50aWxfbXMYlAUgASgESAKIAQESHAoOaGFzX2xlZ2FsX2hvbGQYlQUgASgISAOIAQESGgoMaXNfdmVyc2lvbmVkGNIGIAEoCEgEiAEBQhQKEl9vcmlnaW5fdmVyc2lvbl9pZEIPCg1faXNfZnJvbV9saW5rQhIKEF9yZXRhaW5fdW50aWxfbXNCEQoPX2hhc19sZWdhbF9ob2xkQg8KDV9pc192ZXJzaW9uZWQisAEKB1Byb2ZpbGUSCgoCaWQYASABKAQSLAoEa2luZBgCIAEoDjIeLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGVLaW5kEgwKBG5hbWUYAyABKAkSDQoFZW1haWwYBCABKAkSFAoMbWVtYmVyX2NvdW50GAUgASgNEhMKC2lzX2Rpc2FibGVkGAYgASgIEhYKCGlzX2d1ZXN0GMwNIAEoCEgAiAEBQgsKCV9pc19ndWVzdCpTCglFbnRyeUtpbmQSGgoWRU5UUllfS0lORF9VTlNQRUNJRklFRBAAEhUKEUVOVFJZX0tJTkRfRk9MREVSEAESEwoPRU5UUllfS0lORF9GSUxFEAIqbAoKVW5yZWFkYWJsZRIaChZVTlJFQURBQkxFX1VOU1BFQ0lGSUVEEAASEwoPVU5SRUFEQUJMRV9BV0FZEAESEwoPVU5SRUFEQUJMRV9MT1NUEAISGAoUVU5SRUFEQUJMRV9SRVNUT1JJTkcQAypgCghMaXZlbmVzcxIYChRMSVZFTkVTU19VTlNQRUNJRklFRBAAEhEKDUxJVkVORVNTX0xJVkUQARIUChBMSVZFTkVTU19TVVNQRUNUEAISEQoNTElWRU5FU1NfREVBRBADKpsBCgZJbnRlbnQSFgoSSU5URU5UX1VOU1BFQ0lGSUVEEAASEQoNSU5URU5UX0FDVElWRRABEhMKD0lOVEVOVF9EUkFJTklORxACEhIKDklOVEVOVF9EUkFJTkVEEAMSFgoSSU5URU5UX01BSU5URU5BTkNFEAQSEgoOSU5URU5UX1JFTU9WRUQQBRIRCg1JTlRFTlRfRkFJTEVEEAYqdAoEUm9sZRIUChBST0xFX1VOU1BFQ0lGSUVEEAASDwoLUk9MRV9WSUVXRVIQARIPCgtST0xFX0VESVRPUhACEhAKDFJPTEVfTUFOQUdFUhADEg4KClJPTEVfT1dORVIQBBISCg5ST0xFX0NPTU1FTlRFUhAFKnMKC1Byb2ZpbGVLaW5kEhwKGFBST0ZJTEVfS0lORF9VTlNQRUNJRklFRBAAEhcKE1BST0ZJTEVfS0lORF9QRVJTT04QARIWChJQUk9GSUxFX0tJTkRfR1JPVVAQAhIVChFQUk9GSUxFX0tJTkRfVEVBTRADYgZwcm90bzM");
+  fileDesc("Ch1ob2xkZmFzdC9tb2RlbC92MS9tb2RlbC5wcm90bxIRaG9sZGZhc3QubW9kZWwudjEixAcKBUVudHJ5EhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEioKBGtpbmQYBCABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeUtpbmQSEAoIb3duZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIWCg5tb2RpZmllZF9hdF9tcxgHIAEoBBISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBISCgp2ZXJzaW9uX2lkGAogASgEEhAKCHJldmlzaW9uGAsgASgEEhMKC2NoaWxkX2NvdW50GAwgASgNEhUKDXRyYXNoZWRfYXRfbXMYDSABKAQSGAoQb3JpZ2luX3BhcmVudF9pZBgOIAEoBBIVCg1hcnJpdmVkX2F0X21zGA8gASgEEhcKD3RyZWVfZmlsZV9jb3VudBgRIAEoBBISCgp0cmVlX2J5dGVzGBIgASgEEgsKA3RhZxgjIAEoCRIdChBjbGllbnRfY2hlY2tzdW1zGCQgASgJSACIAQESMgoKdW5yZWFkYWJsZRiOAiABKA4yHS5ob2xkZmFzdC5tb2RlbC52MS5VbnJlYWRhYmxlEh8KEXRyZWVfZm9sZGVyX2NvdW50GNQCIAEoBEgBiAEBEhsKDXRyZWVfcmV2aXNpb24Y1QIgASgESAKIAQESKwoEcm9sZRiQAyABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlSAOIAQESFwoJaXNfc2hhcmVkGJEDIAEoCEgEiAEBEhYKCGhhc19saW5rGJIDIAEoCEgFiAEBEicKBWxvY2tzGIgEIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkxvY2sSGQoLYmlydGhfYXRfbXMY9AMgASgESAaIAQESHAoOaGFzX3Byb3BlcnRpZXMY9QMgASgISAeIAQESLgoKY2hhbmdlZF9ieRj0DSABKAsyGS5ob2xkZmFzdC5tb2RlbC52MS5BdXRob3ISHwoRb3Blbl90aHJlYWRfY291bnQYpA0gASgNSAiIAQFCEwoRX2NsaWVudF9jaGVja3N1bXNCFAoSX3RyZWVfZm9sZGVyX2NvdW50QhAKDl90cmVlX3JldmlzaW9uQgcKBV9yb2xlQgwKCl9pc19zaGFyZWRCCwoJX2hhc19saW5rQg4KDF9iaXJ0aF9hdF9tc0IRCg9faGFzX3Byb3BlcnRpZXNCFAoSX29wZW5fdGhyZWFkX2NvdW50IlwKBkF1dGhvchIPCgd1c2VyX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDQoFZW1haWwYAyABKAkSEgoKaXNfdmlzaXRvchgEIAEoCBIQCghpc19ndWVzdBgFIAEoCCLyAQoETG9jaxINCgV0b2tlbhgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIRCglpc19zaGFyZWQYAyABKAgSDwoHaXNfZGVlcBgEIAEoCBIRCglvd25lcl94bWwYBSABKAkSEQoJaG9sZGVyX2lkGAYgASgEEhMKC2hvbGRlcl9uYW1lGAcgASgJEhMKC2RldmljZV9uYW1lGAggASgJEhUKDWNyZWF0ZWRfYXRfbXMYCSABKAQSFQoNZXhwaXJlc19hdF9tcxgKIAEoBBIRCglpc19sYXBzZWQYCyABKAgSFAoMaG9sZGVyX2VtYWlsGAwgASgJIpQCCgxGaWxlUmVwbGljYXMSEwoLY2h1bmtfY291bnQYASABKA0SEQoJaXNfcGFja2VkGAIgASgIEhUKDXJlcGxpY2FfY291bnQYAyABKA0SHAoUd2FudGVkX3JlcGxpY2FfY291bnQYBCABKA0SGQoRc2hvcnRfY2h1bmtfY291bnQYBSABKA0SMQoKdW5yZWFkYWJsZRgGIAEoDjIdLmhvbGRmYXN0Lm1vZGVsLnYxLlVucmVhZGFibGUSFgoOdmVyaWZpZWRfYXRfbXMYByABKAQSLQoFbm9kZXMYCCADKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5SZXBsaWNhTm9kZRISCgpub2RlX2NvdW50GAkgASgNImcKC1JlcGxpY2FOb2RlEgwKBG5hbWUYASABKAkSDAoEem9uZRgCIAEoCRITCgtjaHVua19jb3VudBgDIAEoDRIPCgdpc19hd2F5GAQgASgIEhYKDnZlcmlmaWVkX2F0X21zGAUgASgEIqcBCgREaXNrEgwKBHBhdGgYASABKAkSDQoFc3RhdGUYAiABKAkSFgoOY2FwYWNpdHlfYnl0ZXMYAyABKAQSEgoKdXNlZF9ieXRlcxgEIAEoBBIVCg13YWl0aW5nX2J5dGVzGAUgASgEEhIKCmZyZWVfYnl0ZXMYBiABKAQSFgoOZmlsZV9zeXN0ZW1faWQYByABKAkSEwoKc2l6ZV9ieXRlcxisAiABKAQihgYKBE5vZGUSDwoHbm9kZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEg8KB2FkZHJlc3MYAyABKAkSLQoIbGl2ZW5lc3MYBCABKA4yGy5ob2xkZmFzdC5tb2RlbC52MS5MaXZlbmVzcxIpCgZpbnRlbnQYBSABKA4yGS5ob2xkZmFzdC5tb2RlbC52MS5JbnRlbnQSEwoLY2h1bmtfY291bnQYBiABKAQSEgoKdXNlZF9ieXRlcxgHIAEoBBIWCg5jYXBhY2l0eV9ieXRlcxgIIAEoBBISCgpmcmVlX2J5dGVzGAkgASgEEgoKAmlwGAogASgJEgsKA21hYxgLIAEoCRIYChBoZWFydGJlYXRfYWdlX21zGAwgASgEEgwKBHpvbmUYDSABKAkSEwoLaW5jYXJuYXRpb24YDiABKAkSDAoEcmFjaxgPIAEoCRImCgVkaXNrcxgQIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkRpc2sSDwoHaXNfZ3JheRgRIAEoCBIPCgdjYXV0aW9uGBIgASgJEhoKEndyaXRlX3A5NV90ZW50aF9tcxgTIAEoDRIZChFyZWFkX3A5NV90ZW50aF9tcxgUIAEoDRIeChZ3cml0ZV9ieXRlc19wZXJfc2Vjb25kGBUgASgEEh0KFXJlYWRfYnl0ZXNfcGVyX3NlY29uZBgWIAEoBBIRCglkcmlsbF9pZHMYFyADKAQSEgoKZGlza19zdGF0ZRgYIAEoCRIVCg13YWl0aW5nX2J5dGVzGBkgASgEEhIKCmRpc2tfZ3JvdXAYGiABKA0SFgoOY2xvY2tfYWhlYWRfbXMYGyABKBISLgoFc2NydWIYwAIgASgLMh4uaG9sZGZhc3QubW9kZWwudjEuU2NydWJTdGF0dXMSEgoJaXNfc2lsZW50GKwCIAEoCBIWCg1kZWFkX3NpbmNlX21zGK0CIAEoBBI1Cgx3cm9uZ19zaGEyNTYYiAQgASgLMh4uaG9sZGZhc3QubW9kZWwudjEuV3JvbmdTaGEyNTYiNAoLV3JvbmdTaGEyNTYSEAoIY2h1bmtfaWQYASABKAQSEwoLZm91bmRfYXRfbXMYAiABKAQikQEKC1NjcnViU3RhdHVzEhEKCXBlcmlvZF9tcxgBIAEoBBIaChJ2ZXJpZmllZF9wZXJfbWlsbGUYAiABKA0SHQoVb2xkZXN0X3ZlcmlmaWVkX2F0X21zGAMgASgEEhcKD3JlcXVlc3RlZF9hdF9tcxgEIAEoBBIbChNyZXF1ZXN0ZWRfcGVyX21pbGxlGAUgASgNIkQKCEVsZWN0aW9uEg0KBWNhdXNlGAEgASgJEhoKEnByZXZpb3VzX2xlYWRlcl9pZBgCIAEoDRINCgVhdF9tcxgDIAEoBCLFBAoGTWFzdGVyEhEKCW1hc3Rlcl9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBHJvbGUYAyABKAkSDAoEdGVybRgEIAEoBBIVCg1hcHBsaWVkX2luZGV4GAUgASgEEhQKDGNvbW1pdF9pbmRleBgGIAEoBBIPCgdhZGRyZXNzGAcgASgJEhcKD2ZpcnN0X2xvZ19pbmRleBgIIAEoBBIWCg5zbmFwc2hvdF9pbmRleBgJIAEoBBIYChBzbmFwc2hvdF9wZXJjZW50GAogASgNEh0KFWlzX3JlY2VpdmluZ19zbmFwc2hvdBgLIAEoCBISCgppc19sZWFybmVyGAwgASgIEhAKCHN0YW5kaW5nGA0gASgJEhYKDmxhc3RfbG9nX2luZGV4GA4gASgEEg8KB2NhdXRpb24YDyABKAkSFgoOY2xvY2tfYWhlYWRfbXMYECABKBISFgoOZmlsZV9zeXN0ZW1faWQYESABKAkSFQoNZmVhdHVyZV9sZXZlbBgtIAEoDRIXCg5yZXBhaXJlZF9hdF9tcxiiAiABKAQSGAoPcmVwYWlyZWRfZGFtYWdlGKMCIAEoCRIaChFpc19zdGF0ZV9kaXNwdXRlZBikAiABKAgSLgoIZWxlY3Rpb24YwAIgASgLMhsuaG9sZGZhc3QubW9kZWwudjEuRWxlY3Rpb24SGQoLbGFnX2VudHJpZXMYwQIgASgESACIAQESFgoNaGFzX2Rpc2tfcm9vbRjCAiABKAhCDgoMX2xhZ19lbnRyaWVzIvUDCgdWZXJzaW9uEhIKCnZlcnNpb25faWQYASABKAQSEgoKc2l6ZV9ieXRlcxgCIAEoBBIOCgZzaGEyNTYYAyABKAwSFgoObW9kaWZpZWRfYXRfbXMYBCABKAQSFQoNYXJyaXZlZF9hdF9tcxgFIAEoBBIUCgxhdXRob3JfZW1haWwYBiABKAkSEgoKaXNfY3VycmVudBgHIAEoCBIPCgdpc19rZXB0GAggASgIEgwKBG5hbWUYCSABKAkSEQoJaXNfc2hhcmVkGAogASgIEjIKCnVucmVhZGFibGUYjgIgASgOMh0uaG9sZGZhc3QubW9kZWwudjEuVW5yZWFkYWJsZRIfChFvcmlnaW5fdmVyc2lvbl9pZBjUAiABKARIAIgBARIaCgxpc19mcm9tX2xpbmsYmgMgASgISAGIAQESHQoPcmV0YWluX3VudGlsX21zGJQFIAEoBEgCiAEBEhwKDmhhc19sZWdhbF9ob2xkGJUFIAEoCEgDiAEBEhoKDGlzX3ZlcnNpb25lZBjSBiABKAhIBIgBAUIUChJfb3JpZ2luX3ZlcnNpb25faWRCDwoNX2lzX2Zyb21fbGlua0ISChBfcmV0YWluX3VudGlsX21zQhEKD19oYXNfbGVnYWxfaG9sZEIPCg1faXNfdmVyc2lvbmVkIrABCgdQcm9maWxlEgoKAmlkGAEgASgEEiwKBGtpbmQYAiABKA4yHi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlS2luZBIMCgRuYW1lGAMgASgJEg0KBWVtYWlsGAQgASgJEhQKDG1lbWJlcl9jb3VudBgFIAEoDRITCgtpc19kaXNhYmxlZBgGIAEoCBIWCghpc19ndWVzdBjMDSABKAhIAIgBAUILCglfaXNfZ3Vlc3QqUwoJRW50cnlLaW5kEhoKFkVOVFJZX0tJTkRfVU5TUEVDSUZJRUQQABIVChFFTlRSWV9LSU5EX0ZPTERFUhABEhMKD0VOVFJZX0tJTkRfRklMRRACKmwKClVucmVhZGFibGUSGgoWVU5SRUFEQUJMRV9VTlNQRUNJRklFRBAAEhMKD1VOUkVBREFCTEVfQVdBWRABEhMKD1VOUkVBREFCTEVfTE9TVBACEhgKFFVOUkVBREFCTEVfUkVTVE9SSU5HEAMqYAoITGl2ZW5lc3MSGAoUTElWRU5FU1NfVU5TUEVDSUZJRUQQABIRCg1MSVZFTkVTU19MSVZFEAESFAoQTElWRU5FU1NfU1VTUEVDVBACEhEKDUxJVkVORVNTX0RFQUQQAyqbAQoGSW50ZW50EhYKEklOVEVOVF9VTlNQRUNJRklFRBAAEhEKDUlOVEVOVF9BQ1RJVkUQARITCg9JTlRFTlRfRFJBSU5JTkcQAhISCg5JTlRFTlRfRFJBSU5FRBADEhYKEklOVEVOVF9NQUlOVEVOQU5DRRAEEhIKDklOVEVOVF9SRU1PVkVEEAUSEQoNSU5URU5UX0ZBSUxFRBAGKnQKBFJvbGUSFAoQUk9MRV9VTlNQRUNJRklFRBAAEg8KC1JPTEVfVklFV0VSEAESDwoLUk9MRV9FRElUT1IQAhIQCgxST0xFX01BTkFHRVIQAxIOCgpST0xFX09XTkVSEAQSEgoOUk9MRV9DT01NRU5URVIQBSpzCgtQcm9maWxlS2luZBIcChhQUk9GSUxFX0tJTkRfVU5TUEVDSUZJRUQQABIXChNQUk9GSUxFX0tJTkRfUEVSU09OEAESFgoSUFJPRklMRV9LSU5EX0dST1VQEAISFQoRUFJPRklMRV9LSU5EX1RFQU0QA2IGcHJvdG8z");
 
 /**
  * A file or folder.
@@ -223,6 +223,15 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   hasProperties?: boolean | undefined;
 
   /**
+   * Who stored the current version, at `arrived_at_ms`. It is set by GetEntry, ListFolder and the change feed for a file
+   * that is shared or is inside a shared folder. It is never set for the visitors of a link, or for the files at the top
+   * of a listing of "Shared with me".
+   *
+   * @generated from field: holdfast.model.v1.Author changed_by = 1780;
+   */
+  changedBy?: Author | undefined;
+
+  /**
    * The number of unresolved comment threads on a file. Absent if there are none, for viewers and for link visitors.
    *
    * @generated from field: optional uint32 open_thread_count = 1700;
@@ -236,6 +245,51 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
  */
 export const EntrySchema: GenMessage<Entry> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_model, 0);
+
+/**
+ * Who stored a version of a file. All fields are unset if the account has been deleted.
+ *
+ * @generated from message holdfast.model.v1.Author
+ */
+export type Author = Message<"holdfast.model.v1.Author"> & {
+  /**
+   * @generated from field: uint64 user_id = 1;
+   */
+  userId: bigint;
+
+  /**
+   * Can be empty.
+   *
+   * @generated from field: string name = 2;
+   */
+  name: string;
+
+  /**
+   * @generated from field: string email = 3;
+   */
+  email: string;
+
+  /**
+   * Whether a visitor stored the version through an upload-only link. If so, the other fields are unset.
+   *
+   * @generated from field: bool is_visitor = 4;
+   */
+  isVisitor: boolean;
+
+  /**
+   * Whether the account is a guest. Guests choose their own names, so label them wherever you show the name.
+   *
+   * @generated from field: bool is_guest = 5;
+   */
+  isGuest: boolean;
+};
+
+/**
+ * Describes the message holdfast.model.v1.Author.
+ * Use `create(AuthorSchema)` to create a new message.
+ */
+export const AuthorSchema: GenMessage<Author> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_model, 1);
 
 /**
  * A WebDAV write lock (RFC 4918, section 7). The locked entries can only be changed by requests from the lock's holder
@@ -331,7 +385,7 @@ export type Lock = Message<"holdfast.model.v1.Lock"> & {
  * Use `create(LockSchema)` to create a new message.
  */
 export const LockSchema: GenMessage<Lock> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 1);
+  messageDesc(file_holdfast_model_v1_model, 2);
 
 /**
  * Describes where a file's content is stored and how well it is protected. A replica counts if its node has confirmed
@@ -409,7 +463,7 @@ export type FileReplicas = Message<"holdfast.model.v1.FileReplicas"> & {
  * Use `create(FileReplicasSchema)` to create a new message.
  */
 export const FileReplicasSchema: GenMessage<FileReplicas> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 2);
+  messageDesc(file_holdfast_model_v1_model, 3);
 
 /**
  * A node with confirmed replicas of a file's chunks.
@@ -454,7 +508,7 @@ export type ReplicaNode = Message<"holdfast.model.v1.ReplicaNode"> & {
  * Use `create(ReplicaNodeSchema)` to create a new message.
  */
 export const ReplicaNodeSchema: GenMessage<ReplicaNode> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 3);
+  messageDesc(file_holdfast_model_v1_model, 4);
 
 /**
  * @generated from message holdfast.model.v1.Disk
@@ -524,7 +578,7 @@ export type Disk = Message<"holdfast.model.v1.Disk"> & {
  * Use `create(DiskSchema)` to create a new message.
  */
 export const DiskSchema: GenMessage<Disk> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 4);
+  messageDesc(file_holdfast_model_v1_model, 5);
 
 /**
  * A chunkserver.
@@ -746,7 +800,7 @@ export type Node = Message<"holdfast.model.v1.Node"> & {
  * Use `create(NodeSchema)` to create a new message.
  */
 export const NodeSchema: GenMessage<Node> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 5);
+  messageDesc(file_holdfast_model_v1_model, 6);
 
 /**
  * A chunk whose replicas all had the same data and the recorded CRC-32, but not the recorded SHA-256.
@@ -772,7 +826,7 @@ export type WrongSha256 = Message<"holdfast.model.v1.WrongSha256"> & {
  * Use `create(WrongSha256Schema)` to create a new message.
  */
 export const WrongSha256Schema: GenMessage<WrongSha256> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 6);
+  messageDesc(file_holdfast_model_v1_model, 7);
 
 /**
  * A node's progress in verifying its replicas. Progress is measured in thousandths of its inventory buckets, and times
@@ -822,7 +876,7 @@ export type ScrubStatus = Message<"holdfast.model.v1.ScrubStatus"> & {
  * Use `create(ScrubStatusSchema)` to create a new message.
  */
 export const ScrubStatusSchema: GenMessage<ScrubStatus> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 7);
+  messageDesc(file_holdfast_model_v1_model, 8);
 
 /**
  * Describes how the leader was elected.
@@ -858,7 +912,7 @@ export type Election = Message<"holdfast.model.v1.Election"> & {
  * Use `create(ElectionSchema)` to create a new message.
  */
 export const ElectionSchema: GenMessage<Election> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 8);
+  messageDesc(file_holdfast_model_v1_model, 9);
 
 /**
  * @generated from message holdfast.model.v1.Master
@@ -1041,7 +1095,7 @@ export type Master = Message<"holdfast.model.v1.Master"> & {
  * Use `create(MasterSchema)` to create a new message.
  */
 export const MasterSchema: GenMessage<Master> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 9);
+  messageDesc(file_holdfast_model_v1_model, 10);
 
 /**
  * One version of a file's content.
@@ -1162,7 +1216,7 @@ export type Version = Message<"holdfast.model.v1.Version"> & {
  * Use `create(VersionSchema)` to create a new message.
  */
 export const VersionSchema: GenMessage<Version> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 10);
+  messageDesc(file_holdfast_model_v1_model, 11);
 
 /**
  * The information about a person, a group or a team folder that every signed-in user may see.
@@ -1223,7 +1277,7 @@ export type Profile = Message<"holdfast.model.v1.Profile"> & {
  * Use `create(ProfileSchema)` to create a new message.
  */
 export const ProfileSchema: GenMessage<Profile> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_model, 11);
+  messageDesc(file_holdfast_model_v1_model, 12);
 
 /**
  * @generated from enum holdfast.model.v1.EntryKind
