@@ -341,7 +341,7 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await page.getByRole("menuitem", { name: "Star" }).tap();
     await expect.poll(() => page.getByRole("row", { selected: true }).count()).toBe(0);
     await rowOf(page, "a.txt").locator("[data-part=more]").tap();
-    await page.getByRole("menuitem", { name: /^Copy(?! to)/ }).tap();
+    await page.getByRole("menuitem", { name: /^Copy(?! to| link)/ }).tap();
     await page.getByRole("button", { name: "Paste 1 item" }).waitFor();
     await rowOf(page, "inner").tap();
     await page.getByRole("heading", { name: "inner" }).waitFor();

@@ -3,6 +3,8 @@ import { asAccount, must, roles } from "@holdfast/base";
 import { createSeededRandom, type SeededRandom } from "@holdfast/runtime/sim";
 import { WriteBuffer } from "../../src/application/write-buffer.ts";
 import { controllerRules, decide, decideStep, evolveBatch, rulesOfCommand } from "../../src/domain/features.ts";
+import { pendingRequest } from "../../src/domain/files/access-requests/pending.ts";
+import { requestsBy } from "../../src/domain/files/access-requests/state.ts";
 import { readLink } from "../../src/domain/files/changes/link-access.ts";
 import type { DomainCommand } from "../../src/domain/kernel/commands.ts";
 import type { DomainEvent } from "../../src/domain/kernel/events.ts";
@@ -21,13 +23,14 @@ const stackFramesMax = 60;
 /** Rows that one log entry may change. */
 const batchRowsMax = 3000;
 
-/** Two in five commands are of these kinds, which create the state that the other commands attack. */
+/** Half of the commands are of these kinds, which create the state that the other commands attack. */
 const frequentKinds = [
   ...Array.from({ length: 5 }, () => "commitFile"),
   ...Array.from({ length: 4 }, () => "moveEntry"),
   ...["createFolder", "createFolder", "trashEntry", "restoreEntry", "copyEntry", "setShares", "createLink"],
   ...["deleteObjects", "copyObject", "setObjectLock", "acceptTransfer", "addComment"],
   ...["requestAccess", "grantAccessRequest", "declineAccessRequest"],
+  ...["addComment", "editComment", "deleteComment", "resolveThread"],
 ];
 
 /** The gateway sends these only for administrators, or as part of its own work. */
@@ -55,10 +58,7 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
       coverage.set(command.kind, (coverage.get(command.kind) ?? 0) + 1);
       if (sender.principal.kind === "link" && command.kind === "addComment") coverage.set("addComment by a visitor", 1);
       if (sender.isAdministrator !== true)
-        accepted.set(command.kind, {
-          sender,
-          identifiers: identifiersOf(command, decided.value.outcome, requesterOf(command, sender)),
-        });
+        accepted.set(command.kind, { sender, identifiers: identifiersOf(command, decided.value.outcome) });
       world.actor = `user:${sender.userId}`;
       commit(world, decided.value.events);
       runControllers(world);
@@ -71,11 +71,6 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
       throw new Error(`Seed ${seed}, command ${number}: ${String(cause)}\n${request}`, { cause });
     }
   }
-}
-
-/** Returns the value by which a later command can answer a request for access. */
-function requesterOf({ kind }: DomainCommand, { userId }: Sender): object {
-  return kind === "requestAccess" ? { requesterId: userId } : {};
 }
 
 function shorten(_key: string, value: unknown): unknown {
@@ -134,18 +129,18 @@ interface Accepted {
  */
 function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted: ReadonlyMap<string, Accepted>) {
   for (;;) {
-    const kind = random.pick(random.chance(0.4) ? frequentKinds : commandKinds);
+    const kind = random.pick(random.chance(0.5) ? frequentKinds : commandKinds);
     const subject = subjectOf(kind);
     const related = subject === undefined ? [] : [...accepted].filter(([other]) => subjectOf(other) === subject);
     const earlier = related.length > 0 && random.chance(0.8) ? random.pick(related)[1] : undefined;
     const sender =
-      (random.chance(/^acceptTransfer$|AccessRequest$/.test(kind) ? 0 : 0.7) ? earlier?.sender : undefined) ??
+      (random.chance(kind === "acceptTransfer" ? 0 : 0.7) ? earlier?.sender : undefined) ??
       drawSender(random, world, census, subject === commentSubject ? 0.4 : 0.05);
     const { userId } = sender;
     // The gateway does not let disabled or deleted accounts sign in.
     if (userId !== 0 && world.tables.get(usersTable, [userId])?.isDisabled !== false) continue;
     const visible = census.all.filter((entry) => userId === 0 || roleOn(entry, userId) > 0 || entry.isInTrash);
-    const identifiers = earlier?.identifiers ?? {};
+    const identifiers = kind.endsWith("AccessRequest") ? drawRequest(random, world) : (earlier?.identifiers ?? {});
     const command = randomCommand(kind, { random, world, census, userId, visible, identifiers });
     if (!isAdministrative(command, world)) return { command, sender };
     // Administrators are not hostile. They leave the limits alone, and always leave Ann's account in place.
@@ -155,10 +150,17 @@ function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted
   }
 }
 
+/** Returns the values that identify a pending access request, if there is one. */
+function drawRequest(random: SeededRandom, { tables }: DomainWorld): Record<string, unknown> {
+  const keys = userIds
+    .flatMap((requesterId) => requestsBy(tables, requesterId).map(({ entryId }) => ({ requesterId, entryId })))
+    .filter((key) => pendingRequest(tables, key) !== undefined);
+  return keys.length > 0 ? random.pick(keys) : {};
+}
+
 const commentSubject = /Comment|Thread/;
 const subjects = [
   commentSubject,
-  /requestAccess|AccessRequest/,
   /Multipart/,
   /Named|Piece/,
   /Upload/,

@@ -46,8 +46,7 @@ export interface Source {
   readonly identifiers: Fields;
 }
 
-const identifierName =
-  /^(entryId|commentId|requesterId|linkId|uploadId|token|tokenSha256|bucket|key|number|writeId|sizeBytes)$/;
+const identifierName = /^(entryId|commentId|linkId|uploadId|token|tokenSha256|bucket|key|number|writeId|sizeBytes)$/;
 
 /** The values by which a later command can continue an earlier one, such as the id of an upload. */
 export function identifiersOf(...messages: readonly object[]): Fields {
