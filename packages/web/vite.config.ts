@@ -92,6 +92,7 @@ export default defineConfig(({ command }) => {
           "holdfast.sharing.v1.ActivityService",
           "holdfast.sharing.v1.GuestService",
           "holdfast.sharing.v1.GuestAdminService",
+          "holdfast.sharing.v1.CommentService",
           "holdfast.sharing.v1.LockService",
           "holdfast.sharing.v1.LinkService",
           "holdfast.sharing.v1.LinkAdminService",
@@ -99,7 +100,8 @@ export default defineConfig(({ command }) => {
           "holdfast.sharing.v1.TeamAdminService",
         ],
         messages: ["holdfast.errors.v1.ErrorDetail", "holdfast.offsite.v1.SnapshotListing"],
-        driveServices: /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Link|Lock|Drive)Service$/,
+        driveServices:
+          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Link|Lock|Drive)Service$/,
       }),
       translations(),
       withoutJson(),

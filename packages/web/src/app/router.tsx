@@ -73,8 +73,10 @@ const inside = createRoute({
   id: "inside",
   component: Shell,
   errorComponent: StartFailure,
-  // `?preview=ID` opens a preview of that file on top of any list.
-  validateSearch: (search: Record<string, unknown>): { readonly preview?: number } =>
+  // `?preview=ID` opens a preview of that file on top of any list, and `&comment=ID` opens its comments.
+  validateSearch: (
+    search: Record<string, unknown>,
+  ): { readonly preview?: number; readonly comment?: number | undefined } =>
     Number.isSafeInteger(search["preview"]) ? { preview: Number(search["preview"]) } : {},
   beforeLoad: async ({ location }) => {
     try {

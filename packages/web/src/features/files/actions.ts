@@ -16,6 +16,7 @@ import {
   Info,
   Link2,
   Lock,
+  MessageSquare,
   PencilLine,
   Scissors,
   Star,
@@ -38,6 +39,7 @@ import { clear } from "./model/selection.ts";
 import { may } from "./permissions.ts";
 import type { EntryAction } from "./row-source.ts";
 import { changeSelection, showVersions, toggleDetails, useSelection } from "./selection-store.ts";
+import { noThreadId } from "./use-preview-address.ts";
 
 const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? noParentId;
 
@@ -195,6 +197,15 @@ export const entryActions: readonly EntryAction[] = [
   },
   details(t("Show details"), false),
   details(t("Hide details"), true),
+  {
+    label: t("Comments"),
+    icon: MessageSquare,
+    needs: "comment",
+    isForVisitors: true,
+    isListOnly: true,
+    appliesTo: isOneFile,
+    run: ([id], list) => list.open(id, noThreadId),
+  },
   { label: t("Version history"), icon: History, appliesTo: isOneFile, run: showVersions },
   {
     label: t("Upload a new version…"),

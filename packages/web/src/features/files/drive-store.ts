@@ -36,6 +36,10 @@ interface DriveState {
   readonly sharingCount: number;
   /** Increases with changes that may affect the notifications. */
   readonly notificationChangeCount: number;
+  /** Increases whenever the comments on any file change. */
+  readonly commentChangeCount: number;
+  /** Whether the public link allows comments. It is set only on the page of a public link. */
+  readonly canVisitorComment?: boolean;
 }
 
 function initialState(): DriveState {
@@ -53,6 +57,7 @@ function initialState(): DriveState {
     changeCount: 0,
     sharingCount: 0,
     notificationChangeCount: 0,
+    commentChangeCount: 0,
   };
 }
 

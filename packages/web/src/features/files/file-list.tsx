@@ -35,9 +35,9 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
     if (hasFailed) resetSelection();
   }, [hasFailed]);
   const openFolder = (id: number) => void navigate({ to: "/f/$folderId", params: { folderId: String(id) } });
-  const open = (id: number) => {
+  const open = (id: number, threadId = source.infoOf?.(id)?.threadId) => {
     const entry = useDrive.getState().entries.get(id);
-    if (entry?.kind !== "folder") openPreview(id);
+    if (entry?.kind !== "folder") openPreview(id, threadId);
     else if (isTrashed(entry)) void navigate({ to: "/trash/$folderId", params: { folderId: String(id) } });
     else openFolder(id);
   };
@@ -57,7 +57,9 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
           )}
         </div>
         <Suspense fallback={null}>
-          {isDetailsOpen && !isViewing && <DetailsPanel source={source} isFloating={source.isEmbedded === true} />}
+          {isDetailsOpen && !isViewing && (
+            <DetailsPanel source={source} onOpen={open} isFloating={source.isEmbedded === true} />
+          )}
         </Suspense>
         <Suspense fallback={null}>
           {previewId !== undefined && (

@@ -9,6 +9,7 @@ import {
   noteChange,
   noteSharingChange,
   setFolderPages,
+  storeEntries,
   unmarkFresh,
   useDrive,
 } from "./drive-store.ts";
@@ -74,6 +75,10 @@ function applyChanges(changes: readonly Change[], atIndex: number): void {
     } else if (change.case === "entryGone") {
       outdateSharedBelow(safeInteger(change.value.entryId));
       applyGone({ id: safeInteger(change.value.entryId), parentId: safeInteger(change.value.parentId), atIndex });
+    } else if (change.case === "comments") {
+      const { entryId, openThreadCount } = change.value;
+      storeEntries(entriesOf([safeInteger(entryId)]).map((entry) => ({ ...entry, openThreadCount })));
+      useDrive.setState((state) => ({ commentChangeCount: state.commentChangeCount + 1 }));
     }
   }
   if (changes.length > 0) noteChange();

@@ -9,7 +9,8 @@ import { noParentId } from "./model/entry.ts";
 
 /** Whether the user's role allows an action on an entry. */
 export function may(action: Action, entryId: number): boolean {
-  const { entries, failures } = useDrive.getState();
+  const { entries, failures, canVisitorComment } = useDrive.getState();
+  if (action === "comment" && canVisitorComment !== undefined) return canVisitorComment;
   if (failures.get(entryId)?.kind === "notFound") return false;
   const { role, parentId = noParentId } = entries.get(entryId) ?? {};
   // A guest owns nothing, so an entry without a role is either their empty root folder or not loaded yet.

@@ -80,6 +80,8 @@ export interface RowInfo {
   readonly place?: string;
   /** The text that matched a search. The viewer opens a document at this text. */
   readonly sought?: Sought | undefined;
+  /** The comment thread that matched a search. The viewer opens at this thread. */
+  readonly threadId?: number | undefined;
   /** Replaces the modification time for display and sorting. */
   readonly atMs?: number;
   /** Replaces the entry's size for display and sorting. */
@@ -91,8 +93,8 @@ export interface RowInfo {
 /** A displayed list, with the functions that its actions can call. */
 export interface List {
   readonly source: RowSource;
-  /** Opens a file in the viewer, or navigates to a folder. */
-  readonly open: (id: number) => void;
+  /** Opens a file in the viewer, or navigates to a folder. With `threadId`, it also opens the file's comments. */
+  readonly open: (id: number, threadId?: number) => void;
   readonly openFolder: (id: number) => void;
   /** Asks for a new name. */
   readonly rename: (id: number) => void;

@@ -1,9 +1,13 @@
 import { useNavigate, useRouter, useSearch } from "@tanstack/react-router";
 import { useCallback, useEffect, useRef } from "react";
 
+/** The value of the URL's `comment` parameter that opens the comments panel without selecting a thread. */
+export const noThreadId = 0;
+
 interface PreviewAddress {
   readonly previewId: number | undefined;
-  readonly openPreview: (id: number) => void;
+  /** Opens a file. With `threadId`, it also opens the file's comments at that thread. */
+  readonly openPreview: (id: number, threadId?: number) => void;
   readonly closePreview: () => void;
 }
 
@@ -19,24 +23,30 @@ export function usePreviewAddress(): PreviewAddress {
   // step may not reach the list, because links in a document add history entries.
   const listState = useRef<{ readonly __TSR_index: number }>(undefined);
   const isClosing = useRef(false);
-  const wantedNext = useRef<number | undefined>(undefined);
+  const wantedNext = useRef<[id: number, threadId: number | undefined]>(undefined);
   const isOpen = previewId !== undefined;
   const openPreview = useCallback(
-    (id: number) => {
+    (id: number, threadId?: number) => {
       // Going back in the history is asynchronous, so the file is opened after the viewer has closed.
       if (isClosing.current) {
-        wantedNext.current = id;
+        wantedNext.current = [id, threadId];
         return;
       }
       if (!isOpen) listState.current = history.location.state;
-      void navigate({ to: ".", search: (before) => ({ ...before, preview: id }), replace: isOpen });
+      void navigate({
+        to: ".",
+        // An open comments panel stays open for the next file.
+        search: (before) => ({ ...before, preview: id, comment: threadId ?? (before.comment && noThreadId) }),
+        replace: isOpen,
+      });
     },
     [history, navigate, isOpen],
   );
   const closePreview = useCallback(() => {
     isClosing.current = true;
     if (listState.current) history.go(listState.current.__TSR_index - history.location.state.__TSR_index || -1);
-    else void navigate({ to: ".", search: ({ preview: _closed, ...rest }) => rest, replace: true });
+    else
+      void navigate({ to: ".", search: ({ preview: _closed, comment: _alsoClosed, ...rest }) => rest, replace: true });
   }, [history, navigate]);
   useEffect(() => {
     if (isOpen) return;
@@ -44,7 +54,7 @@ export function usePreviewAddress(): PreviewAddress {
     listState.current = undefined;
     const next = wantedNext.current;
     wantedNext.current = undefined;
-    if (next !== undefined) openPreview(next);
+    if (next !== undefined) openPreview(...next);
   }, [isOpen, openPreview]);
   return { previewId, openPreview, closePreview };
 }

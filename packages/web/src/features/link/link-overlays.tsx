@@ -3,9 +3,10 @@ import { MenuHost } from "../../ui/menu-host.tsx";
 import { useOverlays } from "../../ui/overlay-store.ts";
 import { Toasts } from "../../ui/toasts.tsx";
 import { TooltipHost } from "../../ui/tooltip-host.tsx";
+import { ConfirmDialog } from "../files/dialogs/drive-overlays.tsx";
 import { ShortcutsDialog } from "../files/dialogs/shortcuts-dialog.tsx";
 
-/** The menus, tooltips, toasts and keyboard shortcuts dialog of the public link page. */
+/** The menus, tooltips, toasts and dialogs of the public link page. */
 export function LinkOverlays(): ReactNode {
   const dialog = useOverlays((state) => state.dialog);
   return (
@@ -13,6 +14,7 @@ export function LinkOverlays(): ReactNode {
       <MenuHost />
       <TooltipHost />
       <Toasts />
+      {dialog?.kind === "confirm" && <ConfirmDialog dialog={dialog} />}
       {dialog?.kind === "shortcuts" && <ShortcutsDialog />}
     </>
   );

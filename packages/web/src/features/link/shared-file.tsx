@@ -1,5 +1,7 @@
-import { Suspense, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
+import { CommentedFile } from "../comments/commented-file.tsx";
+import { CommentsButton } from "../comments/comments-button.tsx";
 import { ListFailure } from "../files/list-states.tsx";
 import { Content } from "../files/preview/preview.tsx";
 import { useEntry } from "../files/preview/use-entry.ts";
@@ -17,10 +19,16 @@ export function SharedFile({ link }: { readonly link: OpenLink }): ReactNode {
       <LinkHeading link={link} facts={sizeWords(link)}>
         <h1 title={link.name}>{link.name}</h1>
       </LinkHeading>
+      {link.allowsComments && (
+        <div className={styles["view"]}>
+          <CommentsButton entry={entry} hasText />
+        </div>
+      )}
       {entry !== undefined && <DownloadButton id={entry.id} label={t("Download")} />}
       <div className={`${styles["stage"]} ${isDark ? styles["dark"] : ""}`}>
-        <Suspense>{entry !== undefined && <Content entry={entry} />}</Suspense>
-        {failure !== undefined && <ListFailure failure={failure} onRetry={retry} />}
+        <CommentedFile entry={entry} renderContent={(shown) => <Content entry={shown} />}>
+          {failure !== undefined && <ListFailure failure={failure} onRetry={retry} />}
+        </CommentedFile>
       </div>
     </main>
   );

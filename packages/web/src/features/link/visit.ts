@@ -31,6 +31,7 @@ export interface OpenLink {
   readonly placesLeft: number | undefined;
   readonly uploadBytesLeft: number;
   readonly senderName: string;
+  readonly allowsComments: boolean;
 }
 
 /**
@@ -56,6 +57,7 @@ interface VisitAnswer {
   readonly placesLeft?: number;
   readonly uploadBytesLeft?: string;
   readonly senderName?: string;
+  readonly allowsComments?: boolean;
 }
 
 const checkEveryMs = 30_000;
@@ -110,6 +112,7 @@ function show(visit: Visit): void {
     closeDialog();
     useToasts.setState({ toasts: [] });
   }
+  useDrive.setState({ canVisitorComment: visit.step === "open" && visit.link.allowsComments });
   useVisit.setState({ visit });
 }
 
@@ -138,5 +141,6 @@ function linkOf({ entry = {}, ...answer }: VisitAnswer): OpenLink {
     placesLeft: answer.needsPlace === true ? (answer.placesLeft ?? 0) : undefined,
     uploadBytesLeft: Number(answer.uploadBytesLeft ?? 0),
     senderName: answer.senderName ?? "",
+    allowsComments: answer.allowsComments === true,
   };
 }

@@ -120,7 +120,10 @@ function Item({ notification: { who, text, entryId, folderId, ...rest }, isNew, 
         : linkOptions({
             to: "/f/$folderId",
             params: { folderId: String(folderId) },
-            search: entryId === folderId ? {} : { preview: safeInteger(entryId) },
+            search:
+              entryId === folderId
+                ? {}
+                : { preview: safeInteger(entryId), comment: safeInteger(rest.threadId) || undefined },
           });
   return (
     <Link {...target} className={styles["item"]} onClick={onFollow}>

@@ -101,7 +101,8 @@ export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
   );
 }
 
-function titleOf({ isUploadOnly }: Link): string {
+function titleOf({ isUploadOnly, allowsComments }: Link): string {
+  if (allowsComments) return t("Anyone with the link can view, download and comment");
   return isUploadOnly ? t("Anyone with the link can upload files") : t("Anyone with the link can view and download");
 }
 

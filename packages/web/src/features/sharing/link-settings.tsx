@@ -2,13 +2,14 @@
 import { must } from "@holdfast/base";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { UpdateLinkRequest } from "@holdfast/proto/sharing/v1/links";
-import { CalendarDays, HardDrive, LockKeyhole, Users } from "lucide-react";
+import { CalendarDays, Check, HardDrive, LockKeyhole, MessageSquare, Users } from "lucide-react";
 import { useRef, useState, type ReactNode, type Ref } from "react";
 import { formatAmount, parseAmount } from "../../lib/amount.ts";
 import { formatDay, formatLastMinute, formatSize } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { placesOf } from "../../lib/link-words.ts";
 import { nowMs } from "../../lib/time.ts";
+import { showFailure } from "../../ui/failure-toast.ts";
 import { links, useLinkChange } from "./link-client.ts";
 import styles from "./link-section.module.css";
 import { dayAfter, endOfDayMs, lastDayOf } from "./model/end-date.ts";
@@ -83,11 +84,34 @@ export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "poli
             {value || label}
           </button>
         ))}
+        {!link.isUploadOnly && <CommentsSetting link={link} />}
       </div>
+      {link.allowsComments && (
+        <p className={styles["note"]}>
+          {t(
+            "Visitors who give a name can comment. They see the comments written through this link and the replies to them, but no other comments.",
+          )}
+        </p>
+      )}
       {OpenForm !== undefined && (
         <OpenForm link={link} policy={policy} save={update.mutateAsync} leave={leave} onClose={close} />
       )}
     </>
+  );
+}
+
+function CommentsSetting({ link: { linkId, allowsComments } }: Pick<SettingProps, "link">): ReactNode {
+  const update = useLinkChange((requestId) => links.updateLink({ requestId, linkId, allowsComments: !allowsComments }));
+  return (
+    <button
+      type="button"
+      data-on={allowsComments}
+      aria-pressed={allowsComments}
+      onClick={() => update.isPending || update.mutate(undefined, { onError: showFailure })}
+    >
+      {allowsComments ? <Check size={16} aria-hidden /> : <MessageSquare size={16} aria-hidden />}
+      {t("Allow comments")}
+    </button>
   );
 }
 

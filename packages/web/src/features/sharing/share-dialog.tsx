@@ -63,7 +63,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
             {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
             {access !== undefined && mayShare && (
               <p className={styles["status"]}>
-                {t("Editors and managers can see the version history. Viewers see only the current version.")}
+                {t("Editors and managers can see the version history. Everyone else sees only the current version.")}
               </p>
             )}
             {access !== undefined && !mayShare && (

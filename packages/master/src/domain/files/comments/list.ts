@@ -5,6 +5,7 @@ import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { profileOf } from "../../kernel/profiles.ts";
+import { isGuestId } from "../../kernel/guests.ts";
 import { personOf } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { mayReadHistory } from "../tree/access.ts";
@@ -89,8 +90,9 @@ function describeAuthor(tables: TableReader, reader: Commenter, writer: Writer) 
   if (isVisitor(writer)) return { kind: CommentAuthorKind.VISITOR, name: writer.visitorName, isCaller };
   const person = personOf(tables, writer.userId);
   if (person === undefined) return { kind: CommentAuthorKind.DELETED_ACCOUNT };
-  if (reader.principal.kind === "link") return { kind: CommentAuthorKind.ACCOUNT, name: publicName(person.name) };
-  return { kind: CommentAuthorKind.ACCOUNT, name: person.name, userId: writer.userId, email: person.email, isCaller };
+  const account = { kind: CommentAuthorKind.ACCOUNT, isGuest: isGuestId(tables, writer.userId) };
+  if (reader.principal.kind === "link") return { ...account, name: publicName(person.name) };
+  return { ...account, name: person.name, userId: writer.userId, email: person.email, isCaller };
 }
 
 /** Returns an account's name as visitors see it. Some identity providers use the e-mail address as the name. */

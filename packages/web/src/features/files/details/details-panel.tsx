@@ -1,5 +1,5 @@
 import { isVirtualFolder, sumOf } from "@holdfast/base";
-import { Download, X } from "lucide-react";
+import { Download, MessageSquare, X } from "lucide-react";
 import { type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
 import { kindName } from "../../../lib/file-kind.ts";
@@ -20,16 +20,19 @@ import { formatEntrySize, isTrashed, noParentId, type DriveEntry } from "../mode
 import { selectedCount } from "../model/selection.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
+import { useMay } from "../permissions.ts";
 import { Picture } from "../picture.tsx";
 import { useTags, type Tags } from "../preview/use-tags.ts";
 import { Checksum } from "./checksum.tsx";
 import { ReplicaStatus } from "./replica-status.tsx";
-import { itemCountOf, type RowSource } from "../row-source.ts";
+import { itemCountOf, type List, type RowSource } from "../row-source.ts";
 import { toggleDetails, useSelection } from "../selection-store.ts";
+import { noThreadId } from "../use-preview-address.ts";
 import { VersionTimeline } from "../versions/version-timeline.tsx";
 
 interface DetailsPanelProps {
   readonly source: RowSource;
+  readonly onOpen: List["open"];
   /**
    * Whether the panel floats over the page instead of being placed next to the list. A floating panel is hidden while
    * nothing is selected.
@@ -38,7 +41,7 @@ interface DetailsPanelProps {
 }
 
 /** Shows the details of the selected entry, or of the open folder if nothing is selected. */
-export function DetailsPanel({ source, isFloating = false }: DetailsPanelProps): ReactNode {
+export function DetailsPanel({ source, onOpen, isFloating = false }: DetailsPanelProps): ReactNode {
   const { folderId } = source;
   const selection = useSelection((state) => state.selection);
   const count = selectedCount(selection, itemCountOf(source));
@@ -60,7 +63,7 @@ export function DetailsPanel({ source, isFloating = false }: DetailsPanelProps):
       {entry === undefined ? (
         <ManySelected count={count} />
       ) : (
-        <EntryDetails key={entry.id} entry={entry} place={info?.place ?? info?.note} />
+        <EntryDetails key={entry.id} entry={entry} place={info?.place ?? info?.note} onOpen={onOpen} />
       )}
     </aside>
   );
@@ -87,12 +90,14 @@ interface EntryDetailsProps {
   readonly place: string | undefined;
 }
 
-function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
+function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<DetailsPanelProps, "onOpen">): ReactNode {
   const tags = useTags(entry);
   const isFile = entry.kind === "file";
   const isInTrash = isTrashed(entry);
   const isRoot = entry.parentId === noParentId;
   const hasAccountDetails = !isInTrash && !isLinkPage;
+  const hasComments = useMay("comment", entry.id) && isFile && !isInTrash;
+  const count = entry.openThreadCount ?? 0;
   return (
     <div className={styles["body"]}>
       <div className={`${styles["picture"]} ${isFile ? "" : styles["folder"]}`}>
@@ -106,6 +111,12 @@ function EntryDetails({ entry, place }: EntryDetailsProps): ReactNode {
         <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id])}>
           <Download size={18} strokeWidth={1.75} />
           {t("Download")}
+        </Button>
+      )}
+      {hasComments && (
+        <Button className={styles["download"] ?? ""} onClick={() => onOpen(entry.id, noThreadId)}>
+          <MessageSquare size={18} strokeWidth={1.75} />
+          {count === 0 ? t("Comments") : t("Comments ({count, number} open)", { count })}
         </Button>
       )}
       {!isRoot && hasAccountDetails && <AccessSummary entry={entry} />}

@@ -27,6 +27,7 @@ const shortcuts: readonly (readonly [keys: string, meaning: string, needs?: "acc
   [t("Shift + F10"), t("Open the menu for the selected items or the folder")],
   ["?", t("Show keyboard shortcuts")],
   ["← →", t("In the viewer: go to the previous or next file")],
+  ["C", t("In the viewer: write a comment (Ctrl + Enter sends it)")],
   ["E", t("In the viewer: edit a text file (Ctrl + S saves it)"), "account"],
   [t("Space bar"), t("In the viewer: play or pause")],
   ["F", t("In the viewer: show an image in full screen")],

@@ -1,16 +1,24 @@
-import { Link2, Lock, Star, Users } from "lucide-react";
+import { Link2, Lock, MessageSquare, Star, Users } from "lucide-react";
 import type { ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { useDrive } from "../drive-store.ts";
 import styles from "./entry-marks.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 
-/** The icons next to an entry's name that show whether it is starred, shared, locked or has a public link. */
+/** The icons next to an entry's name that show whether it is starred, shared or locked, or has a link or comments. */
 export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const isStarred = useDrive((state) => state.starredIds.has(entry.id));
   const locked = entry.locks?.[0] && t("Locked by {name}", { name: entry.locks[0].holderName });
+  const count = entry.openThreadCount ?? 0;
+  const comments = count > 0 && t("Unresolved comments: {count, number}", { count });
   return (
     <>
+      {comments !== false && (
+        <span className={styles["comments"]} role="img" aria-label={comments} data-tip={comments}>
+          <MessageSquare size={14} aria-hidden />
+          {count}
+        </span>
+      )}
       {isStarred && (
         <span className={styles["star"]} role="img" aria-label={t("Starred")}>
           <Star size={14} fill="currentColor" aria-hidden />

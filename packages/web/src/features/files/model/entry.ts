@@ -47,6 +47,8 @@ export interface DriveEntry {
   readonly isShared?: boolean | undefined;
   /** Whether the entry itself has a public link. */
   readonly hasLink?: boolean | undefined;
+  /** The number of unresolved comment threads. It is undefined for users who cannot see them. */
+  readonly openThreadCount?: number | undefined;
   /** The entry's own locks that have not expired. */
   readonly locks?: readonly Lock[];
 }
@@ -90,6 +92,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
     role: wire.role,
     isShared: wire.isShared,
     hasLink: wire.hasLink,
+    openThreadCount: wire.openThreadCount,
     locks: wire.locks.filter(({ isLapsed }) => !isLapsed),
   };
 }

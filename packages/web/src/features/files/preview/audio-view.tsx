@@ -1,6 +1,8 @@
 import { useRef, useState, type ReactNode } from "react";
 import { contentUrl } from "../../../lib/addresses.ts";
 import { t } from "../../../lib/i18n.ts";
+import { usePlayerPlace } from "../../comments/stage.ts";
+import { TimeMarks } from "../../comments/time-marks.tsx";
 import type { DriveEntry } from "../model/entry.ts";
 import { useThumbnail } from "../../../ui/thumbnail.tsx";
 import { TypeTile } from "../../../ui/type-tile.tsx";
@@ -16,6 +18,7 @@ export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const [isUnreadable, setUnreadable] = useState(false);
   const audio = useRef<HTMLAudioElement>(null);
   useSource(audio, contentUrl(entry, true));
+  usePlayerPlace(audio, !isUnreadable);
   if (isUnreadable)
     return (
       <NotDecoded
@@ -32,6 +35,7 @@ export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode 
       <h2>{tags.title ?? entry.name}</h2>
       <p>{info.join(" · ")}</p>
       <audio ref={audio} controls autoPlay aria-label={entry.name} onError={() => setUnreadable(true)} />
+      <TimeMarks />
     </div>
   );
 }

@@ -1,8 +1,9 @@
 import { Minus, Plus } from "lucide-react";
-import { useState, type CSSProperties, type ReactNode } from "react";
+import { lazy, Suspense, useState, type CSSProperties, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { IconButton } from "../../../ui/button.tsx";
 import { contentUrl, thumbnailUrl } from "../../../lib/addresses.ts";
+import { usePlace, useStage } from "../../comments/stage.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { useThumbnail, useThumbnailState } from "../../../ui/thumbnail.tsx";
 import { TypeTile } from "../../../ui/type-tile.tsx";
@@ -10,6 +11,10 @@ import { NotDecoded } from "./not-decoded.tsx";
 import styles from "./picture-view.module.css";
 import { useTags } from "./use-tags.ts";
 import { useZoom, zoomStep } from "./use-zoom.ts";
+
+const PicturePins = lazy(() =>
+  import("../../comments/picture-pins.tsx").then((module) => ({ default: module.PicturePins })),
+);
 
 interface PictureViewProps {
   readonly entry: DriveEntry;
@@ -25,7 +30,9 @@ export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode
   const large = thumbnailUrl(entry, "large");
   const largeState = useThumbnailState(usesThumbnail ? large : undefined);
   const [isReady, setReady] = useState(false);
-  const { stage, picture, zoom, realScale, zoomBy, toggle, handlers } = useZoom();
+  const { stage, picture, zoom, realScale, centre, reveal, zoomBy, toggle, handlers } = useZoom();
+  usePlace(isReady && centre !== undefined ? { kind: "point", ...centre } : undefined, reveal);
+  const hasPins = useStage(({ marks }) => marks !== undefined) && isReady;
   const standIn = useThumbnail(entry);
   if (usesThumbnail && largeState === "none")
     return (
@@ -63,20 +70,31 @@ export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode
               onError={onUndrawable}
             />
           )}
+          <Suspense key={`pins ${source}`}>
+            {hasPins && <PicturePins entry={entry} picture={picture} stage={stage} reveal={reveal} />}
+          </Suspense>
         </div>
       </div>
       {usesThumbnail && <ConversionNote entry={entry} />}
-      <div className={styles["zoom"]} role="group" aria-label={t("Zoom")}>
-        <IconButton label={t("Zoom out")} shortcut="-" onClick={() => zoomBy(1 / zoomStep)}>
-          <Minus size={18} />
-        </IconButton>
-        <button type="button" onClick={() => toggle()} title={zoom.scale === 1 ? t("Actual size") : t("Fit to window")}>
-          {zoom.scale === 1 ? t("Fit") : t("{scale, number, percent}", { scale: zoom.scale / realScale })}
-        </button>
-        <IconButton label={t("Zoom in")} shortcut="+" onClick={() => zoomBy(zoomStep)}>
-          <Plus size={18} />
-        </IconButton>
-      </div>
+      <ZoomControls zoom={zoom} realScale={realScale} zoomBy={zoomBy} toggle={toggle} />
+    </div>
+  );
+}
+
+type ZoomControlsProps = Pick<ReturnType<typeof useZoom>, "zoom" | "realScale" | "zoomBy" | "toggle">;
+
+function ZoomControls({ zoom, realScale, zoomBy, toggle }: ZoomControlsProps): ReactNode {
+  return (
+    <div className={styles["zoom"]} role="group" aria-label={t("Zoom")}>
+      <IconButton label={t("Zoom out")} shortcut="-" onClick={() => zoomBy(1 / zoomStep)}>
+        <Minus size={18} />
+      </IconButton>
+      <button type="button" onClick={() => toggle()} title={zoom.scale === 1 ? t("Actual size") : t("Fit to window")}>
+        {zoom.scale === 1 ? t("Fit") : t("{scale, number, percent}", { scale: zoom.scale / realScale })}
+      </button>
+      <IconButton label={t("Zoom in")} shortcut="+" onClick={() => zoomBy(zoomStep)}>
+        <Plus size={18} />
+      </IconButton>
     </div>
   );
 }

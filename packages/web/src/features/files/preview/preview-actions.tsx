@@ -4,16 +4,17 @@ import { t } from "../../../lib/i18n.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { openDialog, openMenu } from "../../../ui/overlay-store.ts";
 import { useIsNarrow } from "../../../ui/use-media.ts";
+import { CommentsButton } from "../../comments/comments-button.tsx";
 import { downloadEntries } from "../download.ts";
 import { useDrive } from "../drive-store.ts";
 import type { EntryAction, List } from "../row-source.ts";
 import { actionsFor } from "../selected-entries.ts";
-import { toggleDetails, useSelection } from "../selection-store.ts";
 import styles from "./preview.module.css";
 import { toggleFullScreen } from "./full-screen.ts";
+import type { SidePanels } from "./use-side-panels.ts";
 
 /** The file in the viewer. */
-export interface OpenFile {
+export interface OpenFile extends SidePanels {
   readonly list: List;
   readonly id: number;
   readonly isPicture: boolean;
@@ -30,7 +31,8 @@ export function actionsOf({ list, id }: OpenFile): readonly (EntryAction & { rea
 /** The buttons in the viewer's header. Actions that do not fit are in a menu. */
 export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode {
   const isNarrow = useIsNarrow();
-  const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
+  const { isOpen: isDetailsOpen, toggle: toggleDetails } = file.details;
+  const entry = useDrive((state) => state.entries.get(file.id));
   // Subscribes to the starred entries, because they determine whether Star or Remove star is offered.
   useDrive((state) => state.starredIds);
   const actions = actionsOf(file);
@@ -52,6 +54,7 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
           <Icon size={18} />
         </IconButton>
       ))}
+      <CommentsButton entry={entry} />
       {canUseFullScreen && !isNarrow && (
         <IconButton label={fullScreen.label} shortcut="F" onClick={toggleFullScreen}>
           <Maximize size={18} />

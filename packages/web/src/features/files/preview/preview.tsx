@@ -5,6 +5,8 @@ import { formatDate, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { IconButton } from "../../../ui/button.tsx";
 import { useOverlays } from "../../../ui/overlay-store.ts";
+import { CommentedFile } from "../../comments/commented-file.tsx";
+import { commentsPanel } from "../../comments/focus.ts";
 import { recordOpening } from "../download.ts";
 import { useDrive } from "../drive-store.ts";
 import { ListFailure } from "../list-states.tsx";
@@ -25,6 +27,7 @@ import { PreviewActions } from "./preview-actions.tsx";
 import { usePreviewKeys } from "./use-preview-keys.ts";
 import styles from "./preview.module.css";
 import { useEntry } from "./use-entry.ts";
+import { useSidePanels } from "./use-side-panels.ts";
 import { useSwipe } from "./use-swipe.ts";
 import { useTags } from "./use-tags.ts";
 import { isMedia, viewerOf } from "./viewer.ts";
@@ -48,7 +51,7 @@ const DetailsPanel = lazy(() =>
 interface PreviewProps {
   readonly list: List;
   readonly openId: number;
-  readonly onOpen: (id: number) => void;
+  readonly onOpen: List["open"];
   readonly onClose: () => void;
 }
 
@@ -67,13 +70,13 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
   const neighbours = useNeighbours(source, openId);
   const popup = useRef<HTMLDivElement>(null);
   const swipe = useSwipe(neighbours, onOpen);
-  const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
+  const panels = useSidePanels(entry);
   const isFullScreen = useFullScreen();
   const isListed = source.has(openId);
   // The list selects each file that the viewer shows, but only if the details panel is open or the viewer was opened on
   // a selected file. On a touch screen, a tap opens a file without selecting it.
   const [wasSelected] = useState(() => isSelected(useSelection.getState().selection, openId));
-  const isSelecting = wasSelected || isDetailsOpen;
+  const isSelecting = wasSelected || panels.details.isOpen;
   useEffect(() => void (isListed && revealEntry(openId, isSelecting)), [openId, isListed, isSelecting]);
   useSuccessor({ id: openId, isListed, neighbours }, (id) => (id === undefined ? onClose() : onOpen(id)));
   const isLiveFile = entry?.kind === "file" && !isTrashed(entry);
@@ -81,15 +84,8 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
     if (isLiveFile) recordOpening(openId);
   }, [isLiveFile, openId]);
   const viewer = entry === undefined ? "none" : viewerOf(entry);
-  const file = { list, id: openId, isPicture: viewer === "picture" || viewer === "converted" };
+  const file = { list, id: openId, ...panels, isPicture: viewer === "picture" || viewer === "converted" };
   usePreviewKeys(file, { ...neighbours, onOpen, onClose });
-  // A clicked button must not keep the focus, because Space would then press it again instead of pausing playback.
-  const onClick = ({ detail }: MouseEvent) => {
-    const active = document.activeElement;
-    const isButtonInside = active?.matches("button") === true && popup.current?.contains(active) === true;
-    const isByPointer = detail > 0;
-    if (isByPointer && isButtonInside) popup.current?.focus();
-  };
   // The dialog has no `onOpenChange`, because it would treat clicks on menus and toasts as clicks outside it.
   return (
     <Dialog.Root open disablePointerDismissal>
@@ -97,9 +93,9 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
         <Dialog.Popup
           ref={popup}
           className={`${styles["preview"]} ${isMedia(viewer) ? styles["dark"] : ""} ${isFullScreen ? styles["full"] : ""}`}
-          initialFocus={popup}
+          initialFocus={() => (popup.current?.contains(document.activeElement) === true ? false : popup.current)}
           finalFocus={() => focusTarget() ?? true}
-          onClick={onClick}
+          onClick={releaseClickedButton}
           {...swipe}
         >
           <header className={styles["head"]}>
@@ -113,21 +109,34 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
             {entry !== undefined && <PreviewActions file={file} />}
           </header>
           <div className={styles["middle"]}>
-            <div className={styles["stage"]}>
-              <Suspense fallback={null}>
-                {entry !== undefined && <Content key={openId} entry={entry} sought={source.infoOf?.(openId)?.sought} />}
-              </Suspense>
+            <CommentedFile
+              entry={entry}
+              renderContent={(shown) => <Content entry={shown} sought={source.infoOf?.(openId)?.sought} />}
+            >
               {failure !== undefined && <ListFailure failure={failure} onRetry={retry} entryId={openId} />}
               <SideButton side="previous" id={neighbours.previousId} onOpen={onOpen} />
               <SideButton side="next" id={neighbours.nextId} onOpen={onOpen} />
-            </div>
-            <Suspense fallback={null}>{isDetailsOpen && !isFullScreen && <DetailsPanel source={source} />}</Suspense>
+            </CommentedFile>
+            <Suspense fallback={null}>
+              {panels.details.isOpen && !isFullScreen && <DetailsPanel source={source} onOpen={onOpen} />}
+            </Suspense>
           </div>
           {neighbours.ids.length > 1 && <Strip ids={neighbours.ids} openId={openId} onOpen={onOpen} />}
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>
   );
+}
+
+/**
+ * Takes the focus from a clicked button, because Space would otherwise press it again instead of pausing playback. After
+ * a click in the comments panel, the focus stays in the panel, where shortcuts such as Del are turned off.
+ */
+function releaseClickedButton({ detail, currentTarget }: MouseEvent<HTMLElement>): void {
+  const active = document.activeElement;
+  const isByPointer = detail > 0;
+  if (isByPointer && active?.matches("button") === true && currentTarget.contains(active))
+    (active.closest<HTMLElement>(commentsPanel) ?? currentTarget).focus();
 }
 
 function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {

@@ -2,7 +2,7 @@ import { ignoringInstancesOf } from "@holdfast/base";
 import { useOverlays } from "../../../ui/overlay-store.ts";
 import { undo } from "../../../ui/toast-store.ts";
 import { fields, isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
-import { toggleDetails } from "../selection-store.ts";
+import { commentsPanel, draftPin, focusNewComment } from "../../comments/focus.ts";
 import { shortcutOf } from "../grid/use-grid-keyboard.ts";
 import type { Neighbours } from "./neighbours.ts";
 import { isFullScreen, toggleFullScreen } from "./full-screen.ts";
@@ -20,6 +20,7 @@ export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onC
     const player = document.querySelector<HTMLMediaElement>("[role=dialog] :is(video, audio)");
     // In the find bar, Escape closes only the bar.
     if (isWithin(event, "[role=dialog] [role=search]")) return undefined;
+    if (isWithin(event, pressed === "Escape" ? `${draftPin}, ${commentsPanel}` : draftPin)) return undefined;
     if (pressed === "Escape") return document.fullscreenElement === null ? onClose : toggleFullScreen;
     if (isWithin(event, fields)) return undefined;
     if (pressed === "ArrowLeft" || pressed === "ArrowRight") {
@@ -29,8 +30,10 @@ export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onC
     if (pressed === " " && player !== null && !isWithin(event, "video, audio, button, summary"))
       return () => (player.paused ? player.play().catch(ignoringInstancesOf(DOMException)) : player.pause());
     if (pressed.toLowerCase() === "f" && (file.isPicture || isFullScreen())) return toggleFullScreen;
+    if (pressed.toLowerCase() === "c" && file.comments.isAllowed)
+      return file.comments.isOpen ? focusNewComment : () => file.comments.open();
     if (pressed === "Ctrl+Z") return undo;
-    if (event.key === "Enter" && event.altKey) return toggleDetails;
+    if (event.key === "Enter" && event.altKey) return file.details.toggle;
     return isWithin(event, "aside")
       ? undefined
       : actionsOf(file).find(({ shortcut }) => shortcut === pressed)?.onSelect;

@@ -1,6 +1,7 @@
 import { useRef, useState, type MouseEvent, type PointerEvent, type TouchEvent, type WheelEvent } from "react";
 import { fields, isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
-import { fitted, movedBy, zoomedBy, type Fit, type Zoom } from "./zoom.ts";
+import { draftPin } from "../../comments/focus.ts";
+import { centreOf, fitted, movedBy, revealed, zoomedBy, type Fit, type Zoom } from "./zoom.ts";
 
 /** The factor by which a button or a key zooms. */
 export const zoomStep = 1.5;
@@ -48,7 +49,7 @@ export function useZoom() {
     if (event.key === "0") setZoom(fitted);
     if (event.key === "1") toggle();
     const y = { ArrowUp: arrowStepPx, ArrowDown: -arrowStepPx }[event.key];
-    if (y !== undefined) change((known, fit) => movedBy(known, { x: 0, y }, fit));
+    if (y !== undefined && !isWithin(event, draftPin)) change((known, fit) => movedBy(known, { x: 0, y }, fit));
   });
   const onPointerMove = (event: PointerEvent) => {
     const [from, to] = [pointers.current.get(event.pointerId), fromCentre(event)];
@@ -75,8 +76,11 @@ export function useZoom() {
     // Dragging an enlarged image must not count as a swipe to the next file.
     onTouchEnd: (event: TouchEvent) => void (zoom.scale > 1 && event.stopPropagation()),
   };
-  const realScale = fitOf(picture.current)?.realScale ?? 1;
-  return { stage, picture, zoom, realScale, zoomBy, toggle, handlers };
+  const reveal = (point: { readonly x: number; readonly y: number }) =>
+    change((known, fit) => revealed(known, point, fit));
+  const current = fitOf(picture.current);
+  const centre = current && centreOf(zoom, current);
+  return { stage, picture, zoom, realScale: current?.realScale ?? 1, centre, reveal, zoomBy, toggle, handlers };
 }
 
 function fitOf(picture: HTMLImageElement | null): Fit | undefined {

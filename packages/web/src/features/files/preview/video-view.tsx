@@ -4,6 +4,8 @@ import { contentUrl } from "../../../lib/addresses.ts";
 import { formatList } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { useThumbnail } from "../../../ui/thumbnail.tsx";
+import { usePlayerPlace } from "../../comments/stage.ts";
+import { TimeMarks } from "../../comments/time-marks.tsx";
 import type { DriveEntry } from "../model/entry.ts";
 import styles from "./media-view.module.css";
 import { NotDecoded } from "./not-decoded.tsx";
@@ -49,6 +51,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const isUnplayable = isRefused || (isStream && !["avc", "hevc", undefined].includes(videoCodec));
   useSource(video, isStream ? undefined : url);
   useTransportStream(video, isStream && !isUnplayable ? url : undefined, () => setRefused(true));
+  usePlayerPlace(video, !isUnplayable);
   if (isUnplayable) return <NotDecoded entry={entry} otherwise={unplayableText(videoCodec, audioCodec)} />;
   const isOnlySound = durationMs !== undefined && videoCodec === undefined && poster === undefined;
   const lacksVideo = !hasPicture && !isOnlySound;
@@ -76,6 +79,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
           <track key={url} kind="subtitles" src={url} label={label} srcLang={language} />
         ))}
       </video>
+      <TimeMarks />
       <div className={styles["below"]}>
         <p role="status">{notes.join(" ")}</p>
         {tracks.length > 0 && <SubtitleChoice video={video} tracks={tracks} />}

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fitted, movedBy, zoomedBy } from "./zoom.ts";
+import { centreOf, revealed, fitted, movedBy, zoomedBy } from "./zoom.ts";
 
 const container = { x: 800, y: 600 };
 const photo = { picture: container, container, realScale: 5 };
@@ -20,4 +20,12 @@ test("zooming out stops when the whole image fits, and the image then cannot be 
 test("a tall image can be zoomed to its actual size and dragged only as far as its edge", () => {
   const long = { picture: { x: 12, y: 600 }, container, realScale: 50 };
   expect(movedBy(zoomedBy(fitted, 50, long), { x: 99, y: 99_999 }, long)).toEqual({ scale: 50, x: 0, y: 14_700 });
+});
+
+test("a pin outside the visible part of an enlarged image is brought to the centre, and a visible pin stays put", () => {
+  const square = { picture: { x: 400, y: 400 }, container: { x: 400, y: 400 }, realScale: 4 };
+  const enlarged = { scale: 4, x: 0, y: 0 };
+  expect(revealed(enlarged, { x: 0.55, y: 0.45 }, square)).toEqual(enlarged);
+  expect(centreOf(revealed(enlarged, { x: 0.75, y: 0.25 }, square), square)).toEqual({ x: 0.75, y: 0.25 });
+  expect(revealed(enlarged, { x: 1, y: 0.5 }, square)).toEqual({ scale: 4, x: -600, y: 0 });
 });

@@ -44,3 +44,20 @@ export function movedBy(zoom: Zoom, by: Point, { picture, container }: Fit): Zoo
   };
   return { scale: zoom.scale, x: along("x"), y: along("y") };
 }
+
+/** Returns the point of the image that is in the centre of the container, as fractions of the image's size. */
+export function centreOf({ scale, x, y }: Zoom, { picture }: Fit): Point {
+  return { x: 0.5 - x / (Math.max(1, picture.x) * scale), y: 0.5 - y / (Math.max(1, picture.y) * scale) };
+}
+
+/** How far from the container's edge a point must be to count as visible. */
+const edgePx = 24;
+
+/** Pans an enlarged image to centre a point, unless it is already visible. `point` is given as in `centreOf`. */
+export function revealed(zoom: Zoom, point: Point, fit: Fit): Zoom {
+  const along = (axis: "x" | "y") => {
+    const fromCentre = zoom[axis] + (point[axis] - 0.5) * fit.picture[axis] * zoom.scale;
+    return Math.abs(fromCentre) > fit.container[axis] / 2 - edgePx ? -fromCentre : 0;
+  };
+  return movedBy(zoom, { x: along("x"), y: along("y") }, fit);
+}

@@ -4,6 +4,7 @@ import { t } from "../../../../lib/i18n.ts";
 import { useOverlays } from "../../../../ui/overlay-store.ts";
 import { useTheme } from "../../../../ui/theme.ts";
 import { fields, isWithin, useCapturedKeys } from "../../../../ui/use-window-event.ts";
+import { usePlace } from "../../../comments/stage.ts";
 import { ListFailure } from "../../list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { Controls, LinkQuestion, Opening, PasswordForm } from "./document-controls.tsx";
@@ -75,6 +76,10 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
     }
   });
   useDocumentKeys(send, find.open);
+  const pageCount = position?.pageCount ?? 0;
+  usePlace(position !== undefined && pageCount > 1 ? { kind: "page", page: position.page } : undefined, ({ page }) =>
+    send({ kind: "goTo", page: Math.min(page, pageCount) }),
+  );
   const tryPassword = (typed: string) => {
     focusViewer(frame.current);
     setPassword(({ tryCount }) => ({ isAsked: false, tryCount: tryCount + 1 }));
