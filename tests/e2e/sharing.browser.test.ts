@@ -1,7 +1,8 @@
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { dropFiles, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.ts";
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { reviewWithClient } from "./src/client-review.ts";
 import { makeLink } from "./src/links.ts";
 
 describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
@@ -143,4 +144,17 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
     expect(problems).toEqual([]);
     await leave();
   });
+
+  const usualWays = [
+    { width: 1280, input: "keyboard" },
+    { width: 390, input: "touch" },
+  ] as const;
+  const otherWays = [
+    { width: 1280, input: "mouse" },
+    { width: 390, input: "keyboard" },
+  ] as const;
+  test.each([...usualWays, ...(inject("isSoak") ? otherWays : [])])(
+    "a team invites a client, receives a pinned comment, uploads a new version and resolves it, at $width px by $input",
+    async (way) => expect(await reviewWithClient(shown, way)).toEqual([]),
+  );
 });

@@ -1,15 +1,17 @@
 /**
  * Regenerates the screenshots in docs/images from real clusters. To update only some of them, name their groups:
- * `npm run screenshots -- [files] [admin] [cluster]`.
+ * `npm run screenshots -- [files] [comments] [admin] [cluster]`.
  */
 import { startLocalCluster } from "@holdfast/tests-conformance";
 import { launchBrowser } from "../browser.ts";
 import { captureAdminTasks, captureCluster, clusterFlags } from "./admin.ts";
 import { saveScreenshots } from "./capture.ts";
+import { captureComments } from "./comments.ts";
 import { captureUserTasks } from "./files.ts";
 
 const groups = [
   { name: "files", capture: captureUserTasks, flags: [] },
+  { name: "comments", capture: captureComments, flags: [] },
   { name: "admin", capture: captureAdminTasks, flags: ["--name", "office"] },
   { name: "cluster", capture: captureCluster, flags: clusterFlags },
 ];
