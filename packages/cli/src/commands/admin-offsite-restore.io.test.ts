@@ -25,6 +25,7 @@ let s3: S3Client;
 /** The contents of Mia's folder /Work in the snapshot. */
 let work: Record<string, string>;
 let versions: unknown;
+let comments: unknown;
 
 /** Runs a command as Mia. */
 async function asMia(line: string) {
@@ -35,6 +36,12 @@ async function asMia(line: string) {
 async function versionsOf(file: string): Promise<unknown> {
   const { versions: listed } = (await asMia(`versions ls ${file}`)).document as { versions: object[] };
   return listed.map((version) => ({ ...version, versionId: undefined }));
+}
+
+/** Lists a file's comments without the ids, which a restore does not keep. */
+async function commentsOf(file: string): Promise<unknown> {
+  const { threads } = (await asMia(`comment ls ${file}`)).document as { threads: object[] };
+  return JSON.stringify(threads, (key, value: unknown) => (key.endsWith("Id") ? undefined : value));
 }
 
 const restore = (words: string) => holdfast(`admin offsite restore usb ${words}`);
@@ -54,6 +61,10 @@ beforeAll(async () => {
   for (const line of [
     `versions pin /Work/plan.txt ${versionId} --name Draft`,
     `share add /Work ${ada.email} --role viewer`,
+    "comment add /Work/plan.txt Shorter --page 2",
+    "comment reply /Work/plan.txt 1 Done",
+    "comment resolve /Work/plan.txt 1",
+    "comment add /Work/plan.txt Thanks",
   ])
     expect(await asMia(line)).toMatchObject({ code: 0 });
   s3 = await connectS3({ ...edge, caller }, await edge.serveS3());
@@ -72,6 +83,7 @@ beforeAll(async () => {
   }
   await cluster.backUp();
   [work, versions] = [await cluster.tree(caller, "/Work"), await versionsOf("/Work/plan.txt")];
+  comments = await commentsOf("/Work/plan.txt");
   await put(caller, "/Work/plan.txt", "newer than the backup");
   await holdfastOk(`user delete ${tom} --files-to ${ada.email} --yes`);
 });
@@ -81,7 +93,7 @@ afterAll(async () => {
   vi.unstubAllEnvs();
 });
 
-test("a folder is restored next to the current one, with its times, versions and properties but not its shares", async () => {
+test("a folder is restored next to the current one, with its times, versions, comments and properties but not its shares", async () => {
   const { code, document } = await restore(`${mia} /Work`);
   expect({ code, document }).toMatchObject({ code: 0, document: { restoredFileCount: 6n, failureCount: 0n } });
   const { folderName } = document as { folderName: string };
@@ -89,6 +101,7 @@ test("a folder is restored next to the current one, with its times, versions and
   expect(await cluster.tree(caller, `/${folderName}`)).toEqual(work);
   expect(await cluster.tree(caller, "/Work")).toMatchObject({ "plan.txt": "newer than the backup" });
   expect(await versionsOf(`/${folderName}/plan.txt`)).toEqual(versions);
+  expect(await commentsOf(`/${folderName}/plan.txt`)).toEqual(comments);
   const stat = async (name: string) => (await cluster.files(caller).stat({ path: `/${folderName}/${name}` })).entry;
   for (const name of ["empty", "plan.txt", "small/1"])
     expect((await stat(name)).modifiedAtMs).toBe(BigInt(modifiedAtMs));
@@ -117,6 +130,7 @@ test("a restore resumes after an outage, and repeating it neither duplicates nor
   expect(repeated.document).toMatchObject({ restoredFileCount: 3n, presentFileCount: 3n });
   expect(await cluster.tree(caller, "/again")).toEqual({ ...work, "plan.txt": "edited" });
   expect(await topNames()).toEqual(before);
+  expect(String(await commentsOf("/again/plan.txt")).match(/Shorter|Done|Thanks/g)).toHaveLength(3);
   expect(await restore(`${mia} /Work --name bucket`)).toMatchObject({ code: 4 });
 });
 

@@ -3,6 +3,7 @@ import { chunkTable, type ChunkRow } from "../domain/cluster/chunks/tables.ts";
 import { holdersOf } from "../domain/files/changes/holders.ts";
 import { trashCount } from "../domain/files/changes/purge.ts";
 import { extentsOf } from "../domain/files/changes/version-content.ts";
+import { archivedThreadsOf, type ArchivedThread } from "../domain/files/comments/restore.ts";
 import { childNamed } from "../domain/files/tree/children.ts";
 import { propertiesOf, type DeadProperty } from "../domain/files/tree/dead-properties.ts";
 import { childrenSet, entryKind, entryTable, trashSet } from "../domain/files/tree/entries.ts";
@@ -161,6 +162,14 @@ export class Catalogue implements AsyncDisposable {
   /** Returns the WebDAV properties that clients have stored with an item. */
   properties({ entryId, entry }: CatalogueItem): readonly DeadProperty[] {
     return propertiesOf(this.#tables, entryId, entry);
+  }
+
+  /** Returns the comment threads of a file. Unless `keepsAccounts` is set, their authors count as deleted accounts. */
+  threads(
+    { entryId }: CatalogueItem,
+    { keepsAccounts }: { readonly keepsAccounts: boolean },
+  ): readonly ArchivedThread[] {
+    return archivedThreadsOf(this.#tables, entryId, keepsAccounts);
   }
 
   /**

@@ -23,3 +23,20 @@ export const commentSampleEvents: readonly DomainEvent[] = [
   { kind: "threadResolved", ...thread, isResolved: true, writer, participantIds: [3] },
   { kind: "commentsDeleted", ...thread, commentIds: [1, 2] },
 ];
+
+/** A sample of a thread that was restored from an off-site snapshot. */
+export const threadRestoredSample: DomainEvent = {
+  kind: "threadRestored",
+  entryId: 3,
+  threadId: 3,
+  chargedUserId: 1,
+  versionId: 4,
+  searchFilters: [content.searchFilter],
+  thread: {
+    comments: [{ writer, text: content.text, mentionedUserIds: [2], createdAtMs: 2000, editedAtMs: 3000 }],
+    pin: { timeMs: 65_000 },
+    versionAtMs: 1000,
+    resolvedAtMs: 4000,
+    resolver: writer,
+  },
+};

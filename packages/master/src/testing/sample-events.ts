@@ -1,5 +1,5 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { commentSampleEvents } from "./sample-comment-events.ts";
+import { commentSampleEvents, threadRestoredSample } from "./sample-comment-events.ts";
 import { encryptionSampleEvents } from "./sample-encryption-events.ts";
 import { epochSampleEvents } from "./sample-epoch-events.ts";
 import { accessSampleEvents } from "./sample-access-events.ts";
@@ -375,6 +375,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "accessRequestDeclined", requesterId: 1, entryId: 2 },
   { kind: "accessRequestRemoved", requesterId: 1, entryId: 2, raisedRole: 0 },
   { kind: "brandingSet", name: "Harbour Studio", logoPng: Uint8Array.of(1, 2, 3) },
+  threadRestoredSample,
 ];
 
 /** Name of the file with the encoded event. */

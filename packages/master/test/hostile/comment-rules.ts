@@ -52,6 +52,8 @@ function isAllowed(step: Step, was: CountedComment | undefined, is: CountedComme
   if (was?.text === is?.text && was?.isOpen === is?.isOpen) return true;
   const role = roleOn(step.before.byId.get(entryId), sender.userId);
   const isOwner = role === roles.owner || sender.isAdministrator === true;
+  // A restore acts as the owner, and adds comments under the names of their original authors.
+  if (step.command.kind === "restoreThread") return was === undefined && role === roles.owner;
   if (!step.after.byId.has(entryId)) return is === undefined && isOwner;
   const { principal } = sender;
   const isVisitor = principal.kind === "link";

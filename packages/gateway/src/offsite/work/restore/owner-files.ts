@@ -1,10 +1,11 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import type { CatalogueItem, CatalogueVersion } from "@holdfast/master/catalogue";
+import type { Catalogue, CatalogueItem, CatalogueVersion } from "@holdfast/master/catalogue";
 import { createMetrics } from "@holdfast/observability";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ArchivedThreadSchema, ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { RestoredAttributesSchema } from "@holdfast/proto/master/v1/folder_restores";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { messageOf } from "@holdfast/proto/plain";
 import type { Caller } from "../../../fs/caller.ts";
 import { ChangeFeed } from "../../../fs/change-feed.ts";
 import { createFileSystemDeps, type FileSystemDeps } from "../../../fs/deps.ts";
@@ -129,6 +130,12 @@ export class OwnerFiles {
 
   async setAttributes(entryId: bigint, attributes: Attributes): Promise<void> {
     await this.#files().setAttributes({ id: entryId }, attributes);
+  }
+
+  /** Copies a file's comments, except the threads that the copy already has. Errors: quotaExceeded. */
+  async storeComments(entryId: bigint, file: CatalogueItem, catalogue: Catalogue): Promise<void> {
+    for (const thread of catalogue.threads(file, { keepsAccounts: this.#keepsAuthors }))
+      await this.#requester().execute("restoreThread", { entryId, thread: messageOf(ArchivedThreadSchema, thread) });
   }
 
   /** Permanently deletes a file that this job has created. Errors: versionConflict (somebody has changed it since). */

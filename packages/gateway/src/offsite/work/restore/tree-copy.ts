@@ -140,7 +140,7 @@ export class TreeCopy {
     const [version] = versions;
     if (version === undefined) {
       observer.present();
-      return present && file.entry.hasProperties ? this.#copyAttributes(file, present) : undefined;
+      return present && this.#copyAdditions(copy, present);
     }
     const chunk = versions.length === 1 && version.extents.length === 1 ? version.extents[0]?.chunk : undefined;
     if (chunk === undefined)
@@ -208,7 +208,7 @@ export class TreeCopy {
         return observer.failed(path, remarkOn(!isDiscarded), error);
       }
     }
-    if (stored !== undefined && file.entry.hasProperties === true) await this.#copyAttributes(file, stored);
+    if (stored !== undefined) await this.#copyAdditions(copy, stored);
     observer.restored(storedBytes);
   }
 
@@ -216,6 +216,19 @@ export class TreeCopy {
   async #discard(stored: StoredFile): Promise<boolean> {
     const discarded = this.#options.files.discard(stored).then(() => true);
     return (await discarded.catch(ignoringKinds("versionConflict", "locked"))) ?? false;
+  }
+
+  /** Copies the properties and the comments of a file whose content has been stored. */
+  async #copyAdditions({ file, path }: FileCopy, copy: Pick<Entry, "entryId">): Promise<void> {
+    const { catalogue, files, observer } = this.#options;
+    if (file.entry.hasProperties === true) await this.#copyAttributes(file, copy);
+    if (file.entry.openThreadCount === undefined) return;
+    try {
+      await files.storeComments(copy.entryId, file, catalogue);
+    } catch (error) {
+      if (!isHoldfastError(error, "quotaExceeded")) throw error;
+      observer.failed(path, "The file was restored without some of its comments.", error);
+    }
   }
 
   /** Copies the WebDAV properties and the creation time, unless the copy already has them. */

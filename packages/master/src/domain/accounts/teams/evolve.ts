@@ -1,4 +1,5 @@
 import { must } from "@holdfast/base";
+import { forgetCommentUsage } from "../../files/tree/comments.ts";
 import { entryTable } from "../../files/tree/entries.ts";
 import { entryKind } from "../../files/tree/entry-record.ts";
 import { entryOf, newRecord, stamp } from "../../files/tree/evolve-entries.ts";
@@ -62,6 +63,7 @@ export function evolveTeamFolderRemoved(
 ): void {
   const { teamId } = event;
   tables.delete(usersTable, [teamId]);
+  forgetCommentUsage(tables, teamId);
   orderedRemove(tables, teamsSet, idKey(teamId));
   if (hasLevel(tables, featureLevels.isolation))
     tables.set(deletedTeamFolderTable, [event.rootEntryId], { atMs: context.atMs });

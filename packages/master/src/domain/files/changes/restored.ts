@@ -1,5 +1,5 @@
 /** The rules for files and folders that are copied back from an off-site snapshot (ADR 100). */
-import { checkModifiedAt, must, normaliseName, ok, type AccountPrincipal } from "@holdfast/base";
+import { checkModifiedAt, must, normaliseName, ok, type AccountPrincipal, type Principal } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -43,17 +43,25 @@ export function folderRestores(tables: TableReader): readonly FolderRestore[] {
   return tables.get(folderRestoresTable, [])?.restores ?? [];
 }
 
+/** Returns a refusal unless an entry is inside the folder of a restore, and the principal is its owner. */
+export function checkInRestore(tables: TableReader, found: LocatedEntry, principal: Principal): Refused | undefined {
+  const isInRestore = folderRestores(tables).some(
+    ({ entryId }) => entryId === found.entryId || found.ancestorIds.includes(entryId),
+  );
+  const isOwner =
+    principal.kind === "account" && principal.userId === found.ownerId && principal.appPasswordId === undefined;
+  if (isInRestore && isOwner) return undefined;
+  return refuse("denied", "The folder was moved or given to another owner while it was being restored.");
+}
+
 /** Returns a refusal unless the attributes are valid, and the owner stores them inside the folder of a restore. */
 export function checkRestored(
   tables: TableReader,
   { parent, name, restored }: { parent: LocatedEntry; name: string; restored: RestoredAttributes },
   writer: AccountPrincipal,
 ): Refused | undefined {
-  const isInRestore = folderRestores(tables).some(
-    ({ entryId }) => entryId === parent.entryId || parent.ancestorIds.includes(entryId),
-  );
-  if (!isInRestore || writer.userId !== parent.ownerId || writer.appPasswordId !== undefined)
-    return refuse("denied", "The folder was moved or given to another owner while it was being restored.");
+  const outside = checkInRestore(tables, parent, writer);
+  if (outside !== undefined) return outside;
   if (restored.spelling !== undefined && normaliseName(restored.spelling) !== name)
     return invalid("The spelling of the S3 key does not match the name");
   const timeError = checkModifiedAt(restored.createdAtMs, "creation");

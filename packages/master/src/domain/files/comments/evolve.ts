@@ -55,6 +55,21 @@ export function evolveCommentAdded(tables: Tables, event: EventOf<"commentAdded"
   setThread(tables, event, { ...thread, commentIds, resolvedAtMs: 0, resolver: nobody });
 }
 
+/** Adds a thread from an off-site snapshot. */
+export function evolveThreadRestored(tables: Tables, event: EventOf<"threadRestored">): void {
+  const { entryId, threadId, chargedUserId, versionId } = event;
+  const { comments, pin = {}, versionAtMs, resolvedAtMs, resolver = nobody } = must(event.thread, "it has a thread");
+  tables.set(commentUsageTable, [chargedUserId], commentUsageOf(tables, chargedUserId));
+  const commentIds = comments.map(({ writer = nobody, ...comment }, position) => {
+    const commentId = threadId + position;
+    const searchFilter = must(event.searchFilters[position], "each comment has a filter");
+    storeComment(tables, { entryId, commentId }, { ...comment, threadId, writer, chargedUserId, searchFilter });
+    noteId(tables, "comment", commentId);
+    return commentId;
+  });
+  setThread(tables, event, { commentIds, linkId: 0, pin, versionId, versionAtMs, resolvedAtMs, resolver });
+}
+
 /** Replaces the text and the mentions of a comment. */
 export function evolveCommentEdited(tables: Tables, event: EventOf<"commentEdited">, context: EvolveContext): void {
   const { text, searchFilter, mentionedUserIds } = event;

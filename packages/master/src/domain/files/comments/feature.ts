@@ -21,9 +21,16 @@ import {
   decideResolveThread,
   orphanedThreadDeletions,
 } from "./decide.ts";
-import { evolveCommentAdded, evolveCommentEdited, evolveCommentsDeleted, evolveThreadResolved } from "./evolve.ts";
+import {
+  evolveCommentAdded,
+  evolveCommentEdited,
+  evolveCommentsDeleted,
+  evolveThreadResolved,
+  evolveThreadRestored,
+} from "./evolve.ts";
 import { listComments } from "./list.ts";
 import { listMentionable } from "./people.ts";
+import { decideRestoreThread } from "./restore.ts";
 import { searchComments } from "./search.ts";
 
 /** The controller deletes at most this many comments in one step. */
@@ -80,6 +87,13 @@ export const commentsFeature = [
     access: accessToFile,
     decide: decideResolveThread,
   }),
+  defineCommand("restoreThread", {
+    since: "isolation",
+    onFullDisk: "refuse",
+    identify: ({ entryId, thread }) => [entryId, thread?.comments[0]?.createdAtMs, thread?.comments[0]?.text],
+    access: accessToFile,
+    decide: decideRestoreThread,
+  }),
 
   defineEvent("commentAdded", {
     ...aboutComments,
@@ -113,6 +127,13 @@ export const commentsFeature = [
     changes: (event) => changesOf(event, event.participantIds),
     activity: resolvedActivity,
     notifications: [resolvedNotification],
+  }),
+  defineEvent("threadRestored", {
+    ...aboutComments,
+    evolve: evolveThreadRestored,
+    describe: ({ entryId }, tables) => `A comment thread on ${entryName(tables, entryId)} was restored from a backup`,
+    changes: ({ entryId }) => changesOf({ entryId, linkId: 0 }),
+    activity: [],
   }),
 
   defineQuery("listComments", {

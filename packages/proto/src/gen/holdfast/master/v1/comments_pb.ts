@@ -6,6 +6,8 @@
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { ArchivedThread } from "../../events/v1/events_pb.ts";
+import { file_holdfast_events_v1_events } from "../../events/v1/events_pb.ts";
 import type { ExcerptPart } from "./entries_pb.ts";
 import { file_holdfast_master_v1_entries } from "./entries_pb.ts";
 import type { Principal } from "./principal_pb.ts";
@@ -20,7 +22,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/comments.proto.
  */
 export const file_holdfast_master_v1_comments: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9tYXN0ZXIvdjEvY29tbWVudHMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSKbAQoKQWRkQ29tbWVudBIQCghlbnRyeV9pZBgBIAEoBBIRCgl0aHJlYWRfaWQYAiABKAQSDAoEdGV4dBgDIAEoCRIaChJtZW50aW9uZWRfdXNlcl9pZHMYBCADKAQSKgoDcGluGAUgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuQ29tbWVudFBpbhISCgp2ZXJzaW9uX2lkGAYgASgEIl0KC0VkaXRDb21tZW50EhAKCGVudHJ5X2lkGAEgASgEEhIKCmNvbW1lbnRfaWQYAiABKAQSDAoEdGV4dBgDIAEoCRIaChJtZW50aW9uZWRfdXNlcl9pZHMYBCADKAQiNQoNRGVsZXRlQ29tbWVudBIQCghlbnRyeV9pZBgBIAEoBBISCgpjb21tZW50X2lkGAIgASgEIkkKDVJlc29sdmVUaHJlYWQSEAoIZW50cnlfaWQYASABKAQSEQoJdGhyZWFkX2lkGAIgASgEEhMKC2lzX3Jlc29sdmVkGAMgASgIIpcBChNMaXN0Q29tbWVudHNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhYKCXRocmVhZF9pZBgDIAEoBEgAiAEBEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWxCDAoKX3RocmVhZF9pZCJJChRMaXN0Q29tbWVudHNSZXNwb25zZRIxCgd0aHJlYWRzGAEgAygLMiAuaG9sZGZhc3QubW9kZWwudjEuQ29tbWVudFRocmVhZCJwChxMaXN0TWVudGlvbmFibGVQZW9wbGVSZXF1ZXN0EhAKCGVudHJ5X2lkGAEgASgEEgwKBHRleHQYAiABKAkSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJLCh1MaXN0TWVudGlvbmFibGVQZW9wbGVSZXNwb25zZRIqCgZwZW9wbGUYASADKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlIlcKFVNlYXJjaENvbW1lbnRzUmVxdWVzdBIMCgR0ZXh0GAEgASgJEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiRgoWU2VhcmNoQ29tbWVudHNSZXNwb25zZRIsCgRoaXRzGAEgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkNvbW1lbnRIaXQidwoKQ29tbWVudEhpdBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEhEKCXRocmVhZF9pZBgDIAEoBBIwCgdleGNlcnB0GAQgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkV4Y2VycHRQYXJ0YgZwcm90bzM", [file_holdfast_master_v1_entries, file_holdfast_master_v1_principal, file_holdfast_model_v1_comment, file_holdfast_model_v1_model]);
+  fileDesc("CiFob2xkZmFzdC9tYXN0ZXIvdjEvY29tbWVudHMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSKbAQoKQWRkQ29tbWVudBIQCghlbnRyeV9pZBgBIAEoBBIRCgl0aHJlYWRfaWQYAiABKAQSDAoEdGV4dBgDIAEoCRIaChJtZW50aW9uZWRfdXNlcl9pZHMYBCADKAQSKgoDcGluGAUgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuQ29tbWVudFBpbhISCgp2ZXJzaW9uX2lkGAYgASgEIl0KC0VkaXRDb21tZW50EhAKCGVudHJ5X2lkGAEgASgEEhIKCmNvbW1lbnRfaWQYAiABKAQSDAoEdGV4dBgDIAEoCRIaChJtZW50aW9uZWRfdXNlcl9pZHMYBCADKAQiNQoNRGVsZXRlQ29tbWVudBIQCghlbnRyeV9pZBgBIAEoBBISCgpjb21tZW50X2lkGAIgASgEIkkKDVJlc29sdmVUaHJlYWQSEAoIZW50cnlfaWQYASABKAQSEQoJdGhyZWFkX2lkGAIgASgEEhMKC2lzX3Jlc29sdmVkGAMgASgIIlUKDVJlc3RvcmVUaHJlYWQSEAoIZW50cnlfaWQYASABKAQSMgoGdGhyZWFkGAIgASgLMiIuaG9sZGZhc3QuZXZlbnRzLnYxLkFyY2hpdmVkVGhyZWFkIpcBChNMaXN0Q29tbWVudHNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhYKCXRocmVhZF9pZBgDIAEoBEgAiAEBEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWxCDAoKX3RocmVhZF9pZCJJChRMaXN0Q29tbWVudHNSZXNwb25zZRIxCgd0aHJlYWRzGAEgAygLMiAuaG9sZGZhc3QubW9kZWwudjEuQ29tbWVudFRocmVhZCJwChxMaXN0TWVudGlvbmFibGVQZW9wbGVSZXF1ZXN0EhAKCGVudHJ5X2lkGAEgASgEEgwKBHRleHQYAiABKAkSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJLCh1MaXN0TWVudGlvbmFibGVQZW9wbGVSZXNwb25zZRIqCgZwZW9wbGUYASADKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlIlcKFVNlYXJjaENvbW1lbnRzUmVxdWVzdBIMCgR0ZXh0GAEgASgJEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwiRgoWU2VhcmNoQ29tbWVudHNSZXNwb25zZRIsCgRoaXRzGAEgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkNvbW1lbnRIaXQidwoKQ29tbWVudEhpdBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEhEKCXRocmVhZF9pZBgDIAEoBBIwCgdleGNlcnB0GAQgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkV4Y2VycHRQYXJ0YgZwcm90bzM", [file_holdfast_events_v1_events, file_holdfast_master_v1_entries, file_holdfast_master_v1_principal, file_holdfast_model_v1_comment, file_holdfast_model_v1_model]);
 
 /**
  * Starts a thread, or replies to one. Outcome: comment_id.
@@ -154,6 +156,31 @@ export const ResolveThreadSchema: GenMessage<ResolveThread> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_comments, 3);
 
 /**
+ * Copies a thread from an off-site snapshot to a file that is being restored. The sender must be the file's owner.
+ * Errors: notFound, denied, invalidArgument, quotaExceeded.
+ *
+ * @generated from message holdfast.master.v1.RestoreThread
+ */
+export type RestoreThread = Message<"holdfast.master.v1.RestoreThread"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+
+  /**
+   * @generated from field: holdfast.events.v1.ArchivedThread thread = 2;
+   */
+  thread?: ArchivedThread | undefined;
+};
+
+/**
+ * Describes the message holdfast.master.v1.RestoreThread.
+ * Use `create(RestoreThreadSchema)` to create a new message.
+ */
+export const RestoreThreadSchema: GenMessage<RestoreThread> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_comments, 4);
+
+/**
  * @generated from message holdfast.master.v1.ListCommentsRequest
  */
 export type ListCommentsRequest = Message<"holdfast.master.v1.ListCommentsRequest"> & {
@@ -189,7 +216,7 @@ export type ListCommentsRequest = Message<"holdfast.master.v1.ListCommentsReques
  * Use `create(ListCommentsRequestSchema)` to create a new message.
  */
 export const ListCommentsRequestSchema: GenMessage<ListCommentsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_comments, 4);
+  messageDesc(file_holdfast_master_v1_comments, 5);
 
 /**
  * @generated from message holdfast.master.v1.ListCommentsResponse
@@ -206,7 +233,7 @@ export type ListCommentsResponse = Message<"holdfast.master.v1.ListCommentsRespo
  * Use `create(ListCommentsResponseSchema)` to create a new message.
  */
 export const ListCommentsResponseSchema: GenMessage<ListCommentsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_comments, 5);
+  messageDesc(file_holdfast_master_v1_comments, 6);
 
 /**
  * @generated from message holdfast.master.v1.ListMentionablePeopleRequest
@@ -235,7 +262,7 @@ export type ListMentionablePeopleRequest = Message<"holdfast.master.v1.ListMenti
  * Use `create(ListMentionablePeopleRequestSchema)` to create a new message.
  */
 export const ListMentionablePeopleRequestSchema: GenMessage<ListMentionablePeopleRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_comments, 6);
+  messageDesc(file_holdfast_master_v1_comments, 7);
 
 /**
  * @generated from message holdfast.master.v1.ListMentionablePeopleResponse
@@ -252,7 +279,7 @@ export type ListMentionablePeopleResponse = Message<"holdfast.master.v1.ListMent
  * Use `create(ListMentionablePeopleResponseSchema)` to create a new message.
  */
 export const ListMentionablePeopleResponseSchema: GenMessage<ListMentionablePeopleResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_comments, 7);
+  messageDesc(file_holdfast_master_v1_comments, 8);
 
 /**
  * @generated from message holdfast.master.v1.SearchCommentsRequest
@@ -278,7 +305,7 @@ export type SearchCommentsRequest = Message<"holdfast.master.v1.SearchCommentsRe
  * Use `create(SearchCommentsRequestSchema)` to create a new message.
  */
 export const SearchCommentsRequestSchema: GenMessage<SearchCommentsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_comments, 8);
+  messageDesc(file_holdfast_master_v1_comments, 9);
 
 /**
  * @generated from message holdfast.master.v1.SearchCommentsResponse
@@ -297,7 +324,7 @@ export type SearchCommentsResponse = Message<"holdfast.master.v1.SearchCommentsR
  * Use `create(SearchCommentsResponseSchema)` to create a new message.
  */
 export const SearchCommentsResponseSchema: GenMessage<SearchCommentsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_comments, 9);
+  messageDesc(file_holdfast_master_v1_comments, 10);
 
 /**
  * A file with a comment that matches a search.
@@ -335,5 +362,5 @@ export type CommentHit = Message<"holdfast.master.v1.CommentHit"> & {
  * Use `create(CommentHitSchema)` to create a new message.
  */
 export const CommentHitSchema: GenMessage<CommentHit> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_comments, 10);
+  messageDesc(file_holdfast_master_v1_comments, 11);
 
