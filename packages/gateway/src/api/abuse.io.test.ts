@@ -12,6 +12,7 @@ import { sendRequest, type RawAnswer } from "../testing/abuse/raw-call.ts";
 import { everyTarget, type Target } from "../testing/abuse/targets.ts";
 import { createVictim, victimComment, type Victim } from "../testing/abuse/victim.ts";
 import { clientOf } from "../testing/connect-clients.ts";
+import { inviteGuest, Mailbox, signInGuest } from "../testing/guests.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { apiOf } from "../testing/calls.ts";
@@ -43,6 +44,7 @@ interface Intruder {
   readonly collaboratorEvents?: readonly string[];
 }
 
+const mailbox = new Mailbox();
 let edge: HttpGateway;
 let origins: readonly string[];
 let victim: Victim;
@@ -72,7 +74,7 @@ beforeAll(async () => {
   elsewhere.process.random.bytes(1);
   ended.foreign = (await elsewhere.signIn()).token;
   await elsewhere.gateway.stop();
-  edge = await startHttpGateway({ http: { trustedProxies: ["127.0.0.1"] } });
+  edge = await startHttpGateway({ http: { trustedProxies: ["127.0.0.1"] }, messageTransports: { email: mailbox } });
   for (const account of [mallory, { ...eve, channels: ["email"] }])
     await apiOf(edge.gateway, edge.caller, edge.scope()).createUser({
       isAdmin: false,
@@ -378,6 +380,21 @@ test(
     ).toEqual([]);
   },
 );
+
+test("a guest cannot exceed their role, and learns of no other person or group", { timeout: 120_000 }, async () => {
+  const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
+  const entryId = must(victim.entryIds[0], "the victim has a folder");
+  const email = "guest@client.example";
+  await api().setShares({ entryId, granteeNames: [eve.email], role: Role.EDITOR });
+  await inviteGuest(edge, edge.caller, { entryId, email, role: Role.COMMENTER });
+  const { token } = await signInGuest(edge, mailbox, email);
+  const credential = async () => token;
+  const secrets = [...victim.secrets.slice(2), "canary in the trash", "canary by link", eve.email];
+  const collaboratorEvents = ["starChanged", "fileOpened", "shareHidden", ...commentEvents];
+  const guest = { name: "a guest", credential, isSomebody: true, secrets, collaboratorEvents };
+  expect(await attack(guest, targets.filter(({ name }) => name !== "SignOut"))).toEqual([]);
+  for (const granteeName of [email, eve.email]) await api().removeShare({ entryId, granteeName });
+});
 
 test(
   "the attack requests succeed for the owner, which shows that they are valid requests",

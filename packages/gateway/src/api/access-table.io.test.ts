@@ -33,6 +33,7 @@ import { davWays, prepareForDav, syncWays } from "../testing/access-table/dav-wa
 import { newName, newPerson, placeNames, Scene, type Entrance, type Place } from "../testing/access-table/scene.ts";
 import { Asker, ways, type Way } from "../testing/access-table/ways.ts";
 import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
+import { Mailbox } from "../testing/guests.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
 const table = `
@@ -46,6 +47,9 @@ const table = `
   former editor                | -        -         -             -             -        -             -       -
   former member of a group     | -        -         -             -             -        -             -       -       | soak
   stranger                     | -        -         -             -             -        -             -       -       | soak
+  guest editor                   | rvwa     rvwam     rvhwcemnk     rvhwcenk      -        -             -       -
+  guest commenter                | rvw      rvw       rvwcnk        rvwcnk        -        -             -       -       | soak
+  guest viewer                   | rvw      rvw       rvwc          rvwc          -        -             -       -       | soak
   administrator                | -        -         -             -             -        -             -       -
   team folder: manager         | rvwamsbp rvwamsbp  rvhwcemsbpnkd rvhwcemsbpnkd rvwamsbp rvhwcemsbpnkd rvhmp   rvhmp
   team folder: editor          | rvwam    rvwam     rvhwcemnk     rvhwcemnk     rvwam    rvhwcemnk     -       rvhm    | soak
@@ -63,13 +67,20 @@ const table = `
   upload link of the folder    | a        -         -             -             -        -             -       -
 `;
 
-const guestId = ({ collaborator }: Scene) => collaborator.caller.userId;
+/**
+ * The requests that are refused to guests even if their cell has the letter. Guests have no app passwords, no folder of
+ * their own to copy or move to, and no insight into the cluster or into what other people do.
+ */
+const closedToGuests = /^(WebDAV .*|sync .*|replicas|activity|copy|move)$/;
+
+const mailbox = new Mailbox();
+const collaboratorId = ({ collaborator }: Scene) => collaborator.caller.userId;
 const asCollaborator = (role: Role) => async (scene: Scene) => (
-  await scene.share(guestId(scene), role),
+  await scene.share(collaboratorId(scene), role),
   scene.session()
 );
 const asMember = (role: Role) => async (scene: Scene) => {
-  await scene.api().setShares({ entryId: scene.rootId, granteeIds: [guestId(scene)], role });
+  await scene.api().setShares({ entryId: scene.rootId, granteeIds: [collaboratorId(scene)], role });
   return scene.session();
 };
 const asAdministrator = async (scene: Scene) => scene.session(await scene.edge.signIn());
@@ -95,6 +106,9 @@ const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> =
     return scene.session();
   },
   stranger: async (scene) => scene.session(await newPerson(scene.edge)),
+  "guest editor": (scene) => scene.guest(mailbox, Role.EDITOR),
+  "guest commenter": (scene) => scene.guest(mailbox, Role.COMMENTER),
+  "guest viewer": (scene) => scene.guest(mailbox, Role.VIEWER),
   administrator: asAdministrator,
   "team folder: manager": asMember(Role.MANAGER),
   "team folder: editor": asMember(Role.EDITOR),
@@ -107,7 +121,7 @@ const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> =
   "manager's app for the folder": withApp(Role.MANAGER, forFolder),
   async "former editor's app for it"(scene) {
     const entrance = await withApp(Role.EDITOR, forFolder)(scene);
-    await scene.unshare(guestId(scene));
+    await scene.unshare(collaboratorId(scene));
     return entrance;
   },
   "view link of the folder": (scene) => scene.link("folder"),
@@ -129,7 +143,7 @@ let edge: HttpGateway;
 const events: string[] = [];
 
 beforeAll(async () => {
-  edge = await startHttpGateway({ thumbnails: namesAsThumbnails });
+  edge = await startHttpGateway({ thumbnails: namesAsThumbnails, messageTransports: { email: mailbox } });
   edge.cluster.onApplied(({ actor, events: applied }) => {
     if (/^(user|link):/.test(actor))
       events.push(
@@ -217,7 +231,8 @@ async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: 
     const answer = await way.ask({ ...who, ...cell });
     const changes = events.filter((kind) => !harmlessEvents.has(kind));
     const complain = (what: string) => wrong.push(`${way.name} of ${cell.name} ${what}: ${answer.body.slice(0, 200)}`);
-    if (answer.isServed !== cell.letters.includes(way.letter)) complain(answer.isServed ? "works" : "fails");
+    const isClosed = who.asker.entrance.guestId !== undefined && closedToGuests.test(way.name);
+    if (answer.isServed !== (cell.letters.includes(way.letter) && !isClosed)) complain(answer.isServed ? "works" : "fails");
     else if (!answer.isServed && changes.length > 0) complain(`is refused, but leads to ${changes.join()}`);
     else if (cell.letters === "-" && wordsOf(answer) !== wordsOf(await askUnknown())) complain("tells that it exists");
     if (way.name === "restore" && answer.isServed) await who.scene.api().trashEntry({ entryId: cell.entryId });
@@ -245,7 +260,8 @@ async function checkLiveChanges(scene: Scene, asker: Asker, cells: readonly Cell
   const last = newName();
   if (!(await asker.call("CreateFolder", { name: last })).isServed) {
     const { entryId } = await scene.files().mkdir({ parent: { id: 0n }, name: last });
-    await scene.api().setShares({ entryId, granteeIds: [guestId(scene)], role: Role.VIEWER });
+    const granteeId = asker.entrance.guestId ?? collaboratorId(scene);
+    await scene.api().setShares({ entryId, granteeIds: [granteeId], role: Role.VIEWER });
   }
   let told = "";
   for await (const message of scene.watch(asker.entrance, index)) {

@@ -93,6 +93,6 @@ function describeEntry(entry: Entry) {
 }
 
 /** Returns a profile's name, or its e-mail address if it has no name. */
-export function displayNameOf({ name, email }: Profile): string {
-  return name || email;
+export function displayNameOf({ name, email, isGuest }: Profile): string {
+  return isGuest === true ? `${name || email} (Guest)` : name || email;
 }

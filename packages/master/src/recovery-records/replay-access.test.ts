@@ -15,9 +15,10 @@ import { decideRemoveOrphans } from "../domain/files/changes/sharing.ts";
 import { findFor } from "../domain/files/tree/access.ts";
 import { inboxTable } from "../domain/files/tree/notifications.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
+import { areGuestsOff } from "../domain/kernel/guests.ts";
 import { clusterTable } from "../domain/kernel/state.ts";
 import { isSuspended } from "../domain/kernel/suspension.ts";
-import { usersTable } from "../domain/kernel/users.ts";
+import { accountByEmail, usersTable } from "../domain/kernel/users.ts";
 import { recordedPrefixes } from "../domain/recorded-rows.ts";
 import { judgeRestored, judgeSurvivor } from "../recovery/judge-recovery.ts";
 import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
@@ -82,7 +83,11 @@ async function backedUp() {
   run({ kind: "changeUser", userId, isAdmin: true });
   share(folderId, bob.userId, roles.editor);
   share(folderId, groupId, roles.editor);
-  const made = { linkIds: [link(folderId), link(fileId)] as const, ...credential() };
+  const invite = (...guestEmails: string[]) =>
+    run({ kind: "inviteGuests", userId, entryId: fileId, granteeIds: [], granteeNames: [], role: roles.viewer, guestEmails });
+  invite("removed@client.example", "hired@client.example");
+  const guestId = must(accountByEmail(world.tables, "removed@client.example"), "the guest exists").userId;
+  const made = { guestId, invite, linkIds: [link(folderId), link(fileId)] as const, ...credential() };
   await history.fetch();
   const backup = await history.backUp();
   const ids = { userId, rootId, bob, carol, dan, folderId, fileId, danFileId, groupId };
@@ -129,6 +134,11 @@ it.each([
     kind: "setLinkPolicy",
     policy: { isForbidden: false, requiresPassword: true, requiresExpiry: false, expiryDaysMax: 0 },
   });
+  run({ kind: "removeUser", userId: known.guestId, heirId: 0 });
+  known.invite("later@client.example");
+  const hired = { email: "hired@client.example", name: "", isAdmin: false, quotaBytes: 0, convertsGuest: true };
+  run({ kind: "inviteUser", ...hired, tokenSha256: world.token(), lifetimeMs: 60_000 });
+  run({ kind: "setGuestPolicy", isOff: true });
   world.apply(decideRemoveOrphans(world.tables, 100));
   await history.fetch({ isRewrite });
 
@@ -137,7 +147,8 @@ it.each([
   await checkRestored(backup);
   const mayRead = (readerId: number) =>
     findFor(backup.tables, { userId: readerId, folderId: 0 }, "read", fileId) !== undefined;
-  expect([mayRead(eve.userId), mayRead(bob.userId)]).toEqual([true, false]);
+  expect([mayRead(eve.userId), mayRead(bob.userId), mayRead(known.guestId)]).toEqual([true, false, false]);
+  expect(areGuestsOff(backup.tables)).toBe(true);
 });
 
 it.each([

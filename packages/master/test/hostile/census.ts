@@ -13,8 +13,8 @@ import { readCounter } from "../../src/domain/kernel/state.ts";
 import { usersTable } from "../../src/domain/kernel/users.ts";
 import type { TableReader } from "../../src/domain/store/tables.ts";
 
-/** The accounts for which the census computes roles. */
-export const userIds = [1, 2, 3, 4];
+/** The accounts for which the census computes roles. The last one begins as a guest. */
+export const userIds = [1, 2, 3, 4, 5];
 
 /** A file or folder that has not been deleted permanently. */
 export interface CountedEntry {

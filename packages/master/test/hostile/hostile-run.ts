@@ -15,8 +15,8 @@ import { decodeBatch, encodeBatch } from "../../src/event-codec/event-codec.ts";
 import { DomainWorld } from "../../src/testing/domain-world.ts";
 import { roleOn, takeCensus, userIds, type Census } from "./census.ts";
 import { createCommentCheck } from "./comment-rules.ts";
-import { commandKinds, emails, identifiersOf, randomCommand } from "./random-command.ts";
-import { checkAccess, checkData, checkExposure, checkLimits, type Sender } from "./rules.ts";
+import { commandKinds, emails, guestEmails, identifiersOf, randomCommand } from "./random-command.ts";
+import { checkAccess, checkData, checkExposure, checkGuests, checkLimits, type Sender } from "./rules.ts";
 
 /** The stack size of the restarted master, in calls. It is far smaller than the depth of the deepest tree. */
 const stackFramesMax = 60;
@@ -47,7 +47,7 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
   const random = createSeededRandom(seed);
   const world = createWorld(random);
   const accepted = new Map<string, Accepted>();
-  const checks = [checkLimits, checkAccess, checkExposure, checkData, createCommentCheck()];
+  const checks = [checkLimits, checkAccess, checkExposure, checkGuests, checkData, createCommentCheck()];
   let before = takeCensus(world.tables);
   for (let number = 1; number <= commandCount; number++) {
     if (random.chance(0.03)) world.atMs += 2 * 3_600_000;
@@ -78,13 +78,16 @@ function shorten(_key: string, value: unknown): unknown {
   return typeof value === "string" && value.length > 40 ? `${value.slice(0, 30)}... (${value.length})` : value;
 }
 
-/** Ann shares two folders with the others and one through a link, and Cy manages a team folder. Some worlds begin with deep trees. */
+/**
+ * Ann shares two folders with the others and a guest, and one through a link. Cy manages a team folder. Some worlds
+ * begin with deep trees.
+ */
 function createWorld(random: SeededRandom): DomainWorld {
   const world = new DomainWorld();
   const isDeep = random.chance(0.3);
   const limits = { quotaBytes: isDeep ? 200_000 : random.pick([8000, 30_000]), entriesMax: isDeep ? 450 : 25 };
   const rootIds = emails.map((email) => world.user(email).rootId);
-  for (const userId of userIds) world.must({ kind: "changeUser", userId, ...limits, uploadsMax: 2 });
+  for (const userId of userIds.slice(0, emails.length)) world.must({ kind: "changeUser", userId, ...limits, uploadsMax: 2 });
   const share = (userId: number, entryId: number, granteeId: number, role: number) =>
     world.must({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
   for (const name of ["shared", "vault"]) {
@@ -96,6 +99,8 @@ function createWorld(random: SeededRandom): DomainWorld {
       name === "vault" ? roles.viewer : roles.commenter,
     ].entries())
       share(1, folderId, granteeId + 2, role);
+    const invitation = { granteeIds: [], granteeNames: [], guestEmails: guestEmails.slice(0, 1) };
+    world.must({ kind: "inviteGuests", userId: 1, entryId: folderId, role: roles.editor, ...invitation });
     if (name === "vault") world.fold([{ kind: "versioningSet", entryId: folderId, hasObjectLock: true }]);
     const chain = { parentId: 0, parentPath: `/${name}${"/deep".repeat(140)}`, createParents: true, name: "b" };
     if (isDeep) world.must({ kind: "createFolder", userId: 1, ...chain, keepExisting: false, modifiedAtMs: 0 });

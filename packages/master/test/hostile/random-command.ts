@@ -29,6 +29,9 @@ export const commandKinds = [...schemas.keys()];
 /** The e-mail addresses of the accounts. Their ids are 1 to 4, in this order. */
 export const emails = ["ann", "bob", "cy", "dee"].map((name) => `${name}@example.org`);
 
+/** The e-mail addresses of guests. The first guest exists from the start, and has the id 5. */
+export const guestEmails = ["gus", "gil"].map((name) => `${name}@client.example`);
+
 const names = ["a", "b", "c", "a.tmp", "a~", "a.bak", "shared", "vault"];
 const uploadIds = ["a", "b", "c", "d", "e", "f"].map((digit) => digit.repeat(32));
 const dayMs = 86_400_000;
@@ -131,7 +134,7 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
   const path = () => `/${random.pick(names)}${"/a".repeat(depth())}`;
   const accountId = () => 1 + random.integer(readCounter(world.tables, "id:user"));
   const commentId = () => Math.max(1, readCounter(world.tables, "id:comment") - random.integer(2));
-  const email = () => random.pick(emails);
+  const email = () => random.pick([...emails, ...emails, ...guestEmails]);
   const bucket = () => random.pick(["vault", "vault", "shared"]);
   const key = () => (random.chance(0.5) ? "a" : "a/".repeat(depth()) + random.pick(names));
   const versionId = () => (subject.versions.length > 0 ? random.pick(subject.versions).versionId : 1);
@@ -166,6 +169,8 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
     granteeId: () => 0,
     granteeNames: email,
     granteeName: email,
+    guestEmails: () => random.pick(guestEmails),
+    email: () => random.pick(guestEmails),
     receiverName: email,
     managerName: email,
     heirEmail: email,

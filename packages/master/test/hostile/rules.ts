@@ -12,6 +12,8 @@ import { uploadsOfUserSet } from "../../src/domain/files/tree/upload-tables.ts";
 import { protectionEndOf } from "../../src/domain/files/tree/version-protection.ts";
 import type { Version } from "../../src/domain/files/tree/versions.ts";
 import type { DomainCommand } from "../../src/domain/kernel/commands.ts";
+import { membershipsOf } from "../../src/domain/kernel/groups.ts";
+import { isGuest, isGuestId, isLockedOutGuest } from "../../src/domain/kernel/guests.ts";
 import { readCounter } from "../../src/domain/kernel/state.ts";
 import { usersTable } from "../../src/domain/kernel/users.ts";
 import { orderedCount } from "../../src/domain/store/ordered-index.ts";
@@ -106,9 +108,24 @@ export function* checkExposure({ world, after }: Step): Generator<string> {
   }
   for (const entry of after.all) {
     const viewerId = userIds.find((userId) => roleOn(entry, userId) === roles.viewer);
-    if (viewerId === undefined || entry.versions.length < 2 || entry.isHidden) continue;
+    if (viewerId === undefined || isLockedOutGuest(world.tables, viewerId) || entry.versions.length < 2 || entry.isHidden) continue;
     const { versions } = world.ask(asAccount(viewerId), "listVersions", { entryId: BigInt(entry.entryId) });
     if (versions.length > 1) yield `viewer ${viewerId} sees older versions of entry ${entry.entryId}`;
+  }
+}
+
+/** Guests own nothing, manage nothing, belong to no group and have no password. While they are off, they do nothing. */
+export function* checkGuests({ world: { tables }, sender, after }: Step): Generator<string> {
+  if (sender.isAdministrator !== true && isLockedOutGuest(tables, sender.userId)) yield "a locked-out guest has acted";
+  for (let id = 1; id <= readCounter(tables, "id:user"); id++) {
+    if (isGuestId(tables, readLink(tables, id)?.userId ?? 0)) yield `link ${id} belongs to a guest`;
+    const guest = tables.get(usersTable, [id]);
+    if (guest === undefined || !isGuest(guest)) continue;
+    if (guest.isAdmin || guest.passwordHash !== "" || membershipsOf(tables, id).length > 0)
+      yield `guest ${id} is an administrator, has a password or is in a group`;
+    for (const entry of after.all)
+      if (entry.entryId !== guest.rootEntryId && (entry.ownerId === id || includesRole(roleOn(entry, id), roles.manager)))
+        yield `guest ${id} owns or manages entry ${entry.entryId}`;
   }
 }
 

@@ -4,6 +4,7 @@ import { admit } from "./policy.ts";
 
 const rules = { makesAccounts: true, adminGroup: "" };
 const ann = { userId: 7n, email: "ann@example.org", isAdmin: false, isDisabled: false };
+const guest = { ...ann, isGuest: true };
 const identity = identityOf(
   { sub: "1", email: "Ann@Example.org", email_verified: true, groups: ["/staff", "/staff/leads"] },
   { issuer: "https://id.example.org", groupsClaim: "groups" },
@@ -25,6 +26,9 @@ describe("a person whom the provider has authenticated", () => {
     ["gets an account", {}, "create"],
     ["gets no account without an e-mail address", { identity: { ...identity, email: "" } }, "no-email"],
     ["gets no account where that is not allowed", { rules: { ...rules, makesAccounts: false } }, "no-account"],
+    ["turns a guest with a verified address into a new account", { sameEmail: guest }, "create"],
+    ["can't take over a guest by an unverified address", { sameEmail: guest, identity: { ...identity, isEmailVerified: false } }, "unverified-email"],
+    ["gets no account by being a guest", { sameEmail: guest, rules: { ...rules, makesAccounts: false } }, "no-account"],
     ["stays out with a disabled account", { connected: { ...ann, isDisabled: true } }, "disabled"],
   ])("%s", (_what, change, expected) => {
     const newcomer = { identity, connected: undefined, sameEmail: undefined, ...change };

@@ -38,7 +38,7 @@ const ownValues: FieldValues = [
   [/^email$/, ["mallory@example.org"]],
   // Use the third account's id, so that a sharing request can fail only because it is not allowed.
   [/^(grantee_ids?|requester_id)$/, ["3"]],
-  [/^grantee_names?$/, ["eve@example.org"]],
+  [/^(grantee_names?|guest_emails)$/, ["eve@example.org"]],
   [/password$/, ["battery staple"]],
   [/^channel$/, ["cli"]],
   [/^way$/, ["email"]],

@@ -10,6 +10,7 @@ import { Requester } from "../../fs/requester.ts";
 import type { Caller } from "../../fs/caller.ts";
 import { apiOf } from "../calls.ts";
 import { clientOf } from "../connect-clients.ts";
+import { inviteGuest, signInGuest, type Mailbox } from "../guests.ts";
 import type { HttpGateway } from "../http-gateway.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 
@@ -41,6 +42,8 @@ export interface Entrance {
   readonly topId: bigint;
   /** The cookie of a link visitor. */
   readonly cookie?: string;
+  /** Set if the caller is a guest. */
+  readonly guestId?: bigint;
 }
 
 let nameCount = 0;
@@ -176,6 +179,15 @@ export class Scene {
 
   session({ caller, token } = this.collaborator): Entrance {
     return { origin: this.edge.origin, credential: token, topId: caller.rootEntryId };
+  }
+
+  /** Invites a new guest to `folder` and `alone`, and signs them in. */
+  async guest(mailbox: Mailbox, role: Role): Promise<Entrance & { readonly guestId: bigint }> {
+    const email = `${newName()}@client.example`;
+    for (const { entryId } of [this.place("folder"), this.place("alone")])
+      await inviteGuest(this.edge, this.owner.caller, { entryId, email, role });
+    const guest = await signInGuest(this.edge, mailbox, email);
+    return { ...this.session(guest), guestId: guest.caller.userId };
   }
 
   /** Creates an app password. By default, it may not delete permanently. */

@@ -66,6 +66,7 @@ export const guestsFeature = [
     describe: ({ userId }, tables) => `Guest ${userName(tables, userId)} converted into a full account`,
     changes: ({ userId }) => [{ kind: "account", userId }],
     timeline: accountEvent,
+    changesAccess: true,
   }),
   defineEvent("guestPolicySet", {
     ...unannounced,

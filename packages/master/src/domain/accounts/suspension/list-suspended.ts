@@ -161,6 +161,7 @@ function* checkAccounts(tables: TableReader): Checked {
     const groups = membershipsOf(tables, userId).map(({ groupId }) => profileName(tables, groupId));
     const managed = teams.filter(({ rootEntryId }) => shareOf(tables, holder, rootEntryId)?.role === roles.manager);
     const facts = [
+      user.invitedById !== undefined && `Guest invited by ${profileName(tables, user.invitedById)}`,
       groups.length > 0 && `Member of ${listWords(groups)}`,
       managed.length > 0 && `Manages ${listWords(managed.map(({ name }) => name))}`,
     ];

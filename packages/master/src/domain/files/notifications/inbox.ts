@@ -4,6 +4,7 @@ import { quoted } from "../../kernel/activity.ts";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
+import { isGuestId } from "../../kernel/guests.ts";
 import type { AddressedNotice, NoticeTarget, NotificationKind, NotificationKinds } from "../../kernel/notifications.ts";
 import { profileOf } from "../../kernel/profiles.ts";
 import { suspensionTable } from "../../kernel/suspension.ts";
@@ -90,6 +91,8 @@ function newestFirst(one: Header, other: Header): number {
 function suspensionNotice(tables: TableReader, readerId: number): Worded | undefined {
   const suspension = tables.get(suspensionTable, []);
   if (suspension?.reason === undefined || readerId > suspension.throughUserId) return undefined;
+  // Guests have nothing to confirm.
+  if (isGuestId(tables, readerId)) return undefined;
   return {
     kindName: "accessSuspended",
     number: suspension.notificationNumber,

@@ -14,6 +14,7 @@ import {
   type QueryContext,
   type Resource,
 } from "../../kernel/feature.ts";
+import { isGuestId } from "../../kernel/guests.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { firstVisitorWriterId, ownAccount, purgingAccount } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
@@ -156,6 +157,7 @@ function listVersions(tables: TableReader, { found, view, nowMs }: QueryContext 
     // A version without an author was stored by an earlier Holdfast release, in which only the owner could store
     // versions.
     authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
+    ...(isGuestId(tables, version.authorId ?? 0) && { isAuthorGuest: true }),
     isFromLink: (version.appPasswordId ?? 0) > firstVisitorWriterId ? true : undefined,
     retainUntilMs: (version.retainUntilMs ?? 0) > nowMs ? version.retainUntilMs : undefined,
     isVersioned: version.listedAs === undefined ? undefined : true,

@@ -2,6 +2,7 @@ import { minuteMs, safeInteger, unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
 import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
+import { nameOf } from "../../../lib/profile-words.ts";
 import { useQuery, useRefetchOnChange } from "../../../lib/query.ts";
 import { randomHex } from "../../../lib/random.ts";
 import { drive } from "../../../lib/rpc.ts";
@@ -44,9 +45,9 @@ export function versionTitle(version: Version, all: readonly Version[], atMs = n
 }
 
 /** Describes who stored a version and its size: "You · 2.4 MB". */
-export function authorAndSize({ authorEmail, isFromLink, sizeBytes }: Version): string {
+export function authorAndSize({ authorEmail, isAuthorGuest, isFromLink, sizeBytes }: Version): string {
   const nameless = isFromLink === true ? t("Uploaded through a public link") : t("Deleted account");
-  const author = authorEmail === useChrome.getState().email ? t("You") : authorEmail || nameless;
+  const author = authorEmail === useChrome.getState().email ? t("You") : nameOf({ name: "", email: authorEmail, isGuest: isAuthorGuest }) || nameless;
   return `${author} · ${formatSize(safeInteger(sizeBytes))}`;
 }
 
