@@ -392,7 +392,12 @@ test("a guest cannot exceed their role, and learns of no other person or group",
   const secrets = [...victim.secrets.slice(2), "canary in the trash", "canary by link", eve.email];
   const collaboratorEvents = ["starChanged", "fileOpened", "shareHidden", ...commentEvents];
   const guest = { name: "a guest", credential, isSomebody: true, secrets, collaboratorEvents };
-  expect(await attack(guest, targets.filter(({ name }) => name !== "SignOut"))).toEqual([]);
+  expect(
+    await attack(
+      guest,
+      targets.filter(({ name }) => name !== "SignOut"),
+    ),
+  ).toEqual([]);
   for (const granteeName of [email, eve.email]) await api().removeShare({ entryId, granteeName });
 });
 

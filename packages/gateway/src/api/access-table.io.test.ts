@@ -232,7 +232,8 @@ async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: 
     const changes = events.filter((kind) => !harmlessEvents.has(kind));
     const complain = (what: string) => wrong.push(`${way.name} of ${cell.name} ${what}: ${answer.body.slice(0, 200)}`);
     const isClosed = who.asker.entrance.guestId !== undefined && closedToGuests.test(way.name);
-    if (answer.isServed !== (cell.letters.includes(way.letter) && !isClosed)) complain(answer.isServed ? "works" : "fails");
+    if (answer.isServed !== (cell.letters.includes(way.letter) && !isClosed))
+      complain(answer.isServed ? "works" : "fails");
     else if (!answer.isServed && changes.length > 0) complain(`is refused, but leads to ${changes.join()}`);
     else if (cell.letters === "-" && wordsOf(answer) !== wordsOf(await askUnknown())) complain("tells that it exists");
     if (way.name === "restore" && answer.isServed) await who.scene.api().trashEntry({ entryId: cell.entryId });

@@ -106,6 +106,6 @@ export class SessionCache {
   #forgetAccount(userId: bigint): void {
     this.#accountChangedAtMs = this.#clock.monotonicMs();
     for (const [key, { caller }] of this.#sessions)
-      if (userId === 0n ? caller.isGuest === true : caller.userId === userId) this.#sessions.delete(key);
+      if (Number(userId) === 0 ? caller.isGuest === true : caller.userId === userId) this.#sessions.delete(key);
   }
 }

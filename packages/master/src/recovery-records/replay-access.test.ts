@@ -84,7 +84,15 @@ async function backedUp() {
   share(folderId, bob.userId, roles.editor);
   share(folderId, groupId, roles.editor);
   const invite = (...guestEmails: string[]) =>
-    run({ kind: "inviteGuests", userId, entryId: fileId, granteeIds: [], granteeNames: [], role: roles.viewer, guestEmails });
+    run({
+      kind: "inviteGuests",
+      userId,
+      entryId: fileId,
+      granteeIds: [],
+      granteeNames: [],
+      role: roles.viewer,
+      guestEmails,
+    });
   invite("removed@client.example", "hired@client.example");
   const guestId = must(accountByEmail(world.tables, "removed@client.example"), "the guest exists").userId;
   const made = { guestId, invite, linkIds: [link(folderId), link(fileId)] as const, ...credential() };

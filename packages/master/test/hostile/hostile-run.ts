@@ -87,7 +87,8 @@ function createWorld(random: SeededRandom): DomainWorld {
   const isDeep = random.chance(0.3);
   const limits = { quotaBytes: isDeep ? 200_000 : random.pick([8000, 30_000]), entriesMax: isDeep ? 450 : 25 };
   const rootIds = emails.map((email) => world.user(email).rootId);
-  for (const userId of userIds.slice(0, emails.length)) world.must({ kind: "changeUser", userId, ...limits, uploadsMax: 2 });
+  for (const userId of userIds.slice(0, emails.length))
+    world.must({ kind: "changeUser", userId, ...limits, uploadsMax: 2 });
   const share = (userId: number, entryId: number, granteeId: number, role: number) =>
     world.must({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
   for (const name of ["shared", "vault"]) {

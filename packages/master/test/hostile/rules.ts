@@ -108,7 +108,13 @@ export function* checkExposure({ world, after }: Step): Generator<string> {
   }
   for (const entry of after.all) {
     const viewerId = userIds.find((userId) => roleOn(entry, userId) === roles.viewer);
-    if (viewerId === undefined || isLockedOutGuest(world.tables, viewerId) || entry.versions.length < 2 || entry.isHidden) continue;
+    if (
+      viewerId === undefined ||
+      isLockedOutGuest(world.tables, viewerId) ||
+      entry.versions.length < 2 ||
+      entry.isHidden
+    )
+      continue;
     const { versions } = world.ask(asAccount(viewerId), "listVersions", { entryId: BigInt(entry.entryId) });
     if (versions.length > 1) yield `viewer ${viewerId} sees older versions of entry ${entry.entryId}`;
   }
@@ -124,7 +130,10 @@ export function* checkGuests({ world: { tables }, sender, after }: Step): Genera
     if (guest.isAdmin || guest.passwordHash !== "" || membershipsOf(tables, id).length > 0)
       yield `guest ${id} is an administrator, has a password or is in a group`;
     for (const entry of after.all)
-      if (entry.entryId !== guest.rootEntryId && (entry.ownerId === id || includesRole(roleOn(entry, id), roles.manager)))
+      if (
+        entry.entryId !== guest.rootEntryId &&
+        (entry.ownerId === id || includesRole(roleOn(entry, id), roles.manager))
+      )
         yield `guest ${id} owns or manages entry ${entry.entryId}`;
   }
 }

@@ -27,7 +27,11 @@ describe("a person whom the provider has authenticated", () => {
     ["gets no account without an e-mail address", { identity: { ...identity, email: "" } }, "no-email"],
     ["gets no account where that is not allowed", { rules: { ...rules, makesAccounts: false } }, "no-account"],
     ["turns a guest with a verified address into a new account", { sameEmail: guest }, "create"],
-    ["can't take over a guest by an unverified address", { sameEmail: guest, identity: { ...identity, isEmailVerified: false } }, "unverified-email"],
+    [
+      "can't take over a guest by an unverified address",
+      { sameEmail: guest, identity: { ...identity, isEmailVerified: false } },
+      "unverified-email",
+    ],
     ["gets no account by being a guest", { sameEmail: guest, rules: { ...rules, makesAccounts: false } }, "no-account"],
     ["stays out with a disabled account", { connected: { ...ann, isDisabled: true } }, "disabled"],
   ])("%s", (_what, change, expected) => {

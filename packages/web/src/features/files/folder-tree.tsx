@@ -118,7 +118,7 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
         {...(isExpandable ? { "aria-expanded": isExpanded } : {})}
         data-id={id}
         data-parent={parentId}
-        tabIndex={isCurrent || (context.currentId === undefined && isRoot) ? 0 : -1}
+        tabIndex={isCurrent || (context.currentId === undefined && (isRoot || (isTop && isGuest()))) ? 0 : -1}
         className={[
           styles["line"],
           isTop ? styles["root"] : "",

@@ -1,6 +1,6 @@
 import { asAccount, dayMs, featureLevels, must, roles } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { DomainWorld } from "../../../testing/domain-world.ts";
+import { createUser, DomainWorld } from "../../../testing/domain-world.ts";
 import { decideDueEmails } from "../../files/notifications/emails.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import { accountByEmail } from "../../kernel/users.ts";
@@ -36,7 +36,11 @@ function setUp(level?: number) {
 
 test("an invitation creates one guest for each new address, and a refusal creates none", () => {
   const { world, invitation } = setUp();
-  const refused = [[kim, "a,victim@client.example"], [kim, "kim@localhost"], [kim, "<kim@client.example>"]];
+  const refused = [
+    [kim, "a,victim@client.example"],
+    [kim, "kim@localhost"],
+    [kim, "<kim@client.example>"],
+  ];
   expect(refused.map((emails) => world.run(invitation(emails)))).toEqual(refused.map(() => "invalidArgument"));
   expect(world.run(invitation([kim], roles.manager))).toBe("denied");
   expect(accountByEmail(world.tables, kim)).toBeUndefined();
@@ -83,11 +87,31 @@ test("a guest gets no credentials, storage, group or higher role", () => {
     providerGroup: world.run({ kind: "setProviderGroups", userId, names: ["Everybody"] }),
     manager: world.run({ ...share, granteeIds: [userId], role: roles.manager }),
     team: world.run({ kind: "createTeamFolder", userId: ann.userId, name: "Lab", quotaBytes: 0, managerName: kim }),
-    folder: world.run({ kind: "createFolder", userId, parentId: rootId, name: "a", keepExisting: false, modifiedAtMs: 0 }),
+    folder: world.run({
+      kind: "createFolder",
+      userId,
+      parentId: rootId,
+      name: "a",
+      keepExisting: false,
+      modifiedAtMs: 0,
+    }),
     offer: world.run({ kind: "offerTransfer", userId: ann.userId, entryId: folderId, receiverName: kim, keptRole: 0 }),
     inheritance: world.run({ kind: "removeUser", userId: bob.userId, heirId: userId }),
   };
   expect(Object.entries(outcomes).filter(([, outcome]) => outcome !== "denied")).toEqual([]);
+});
+
+test("creating a user with a guest's address converts the guest only on request, and ends their sessions", () => {
+  const { world, folderId, invite, session } = setUp();
+  const { userId, rootId } = invite();
+  const started = session(userId, true);
+  world.must(started);
+  expect(world.run(createUser({ email: kim, isForced: true }))).toBe("nameTaken");
+  expect(world.must(createUser({ email: kim, convertsGuest: true })).userId).toBe(userId);
+  expect(() => world.ask({ kind: "cluster" }, "getSession", { tokenSha256: started.tokenSha256 })).toThrow("session");
+  expect(world.run(session(userId, true))).toBe("notFound");
+  world.folder(userId, rootId, "My own");
+  world.folder(userId, folderId, "Still shared");
 });
 
 test("a guest sees no other people, and is suggested only to the inviter or for the whole address", () => {
@@ -100,7 +124,11 @@ test("a guest sees no other people, and is suggested only to the inviter or for 
   expect(shares.map(({ grantee }) => [grantee?.email, grantee?.isGuest])).toEqual([[kim, true]]);
   const suggested = (askerId: number, text: string) =>
     world.ask(asAccount(askerId), "findGrantees", { text }).grantees.map(({ email }) => email);
-  expect([suggested(userId, "b"), suggested(userId, "bob@example.org"), suggested(bob.userId, "k")]).toEqual([[], [], []]);
+  expect([suggested(userId, "b"), suggested(userId, "bob@example.org"), suggested(bob.userId, "k")]).toEqual([
+    [],
+    [],
+    [],
+  ]);
   expect([suggested(ann.userId, "k"), suggested(bob.userId, kim)]).toEqual([[kim], [kim]]);
 });
 

@@ -47,7 +47,10 @@ export function versionTitle(version: Version, all: readonly Version[], atMs = n
 /** Describes who stored a version and its size: "You · 2.4 MB". */
 export function authorAndSize({ authorEmail, isAuthorGuest, isFromLink, sizeBytes }: Version): string {
   const nameless = isFromLink === true ? t("Uploaded through a public link") : t("Deleted account");
-  const author = authorEmail === useChrome.getState().email ? t("You") : nameOf({ name: "", email: authorEmail, isGuest: isAuthorGuest }) || nameless;
+  const author =
+    authorEmail === useChrome.getState().email
+      ? t("You")
+      : nameOf({ name: "", email: authorEmail, isGuest: isAuthorGuest }) || nameless;
   return `${author} · ${formatSize(safeInteger(sizeBytes))}`;
 }
 
