@@ -8,6 +8,7 @@ import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
+import { isHarmless, isOfCollaborator, touches, type Intruder } from "../testing/abuse/effects.ts";
 import { sendRequest, type RawAnswer } from "../testing/abuse/raw-call.ts";
 import { everyTarget, type Target } from "../testing/abuse/targets.ts";
 import { createVictim, victimComment, type Victim } from "../testing/abuse/victim.ts";
@@ -24,25 +25,6 @@ const malloryId = 2;
 
 /** The events that a commenter may cause, even on a locked file. Editing or deleting the victim's comment is not one. */
 const commentEvents = ["commentAdded", "threadResolved"];
-
-/** An attacker who tries to read or change the victim's data. */
-interface Intruder {
-  readonly name: string;
-  /** Returns the attacker's credential. It is called before each method, because some methods end the session. */
-  readonly credential: () => Promise<string | undefined>;
-  /** Whether the attacker has a valid credential, so that some authenticated requests may succeed. */
-  readonly isSomebody?: boolean;
-  /** Texts that must not appear in any response. */
-  readonly secrets?: readonly string[];
-  /** Set for the victim's own app password, which may make changes in the folder that it is limited to. */
-  readonly hasFolder?: boolean;
-  /** For a link visitor, the path below which all requests are sent, such as "/s/TOKEN". */
-  readonly linkPath?: string;
-  /** The cookie of a visitor who has given a name. */
-  readonly cookie?: string;
-  /** The kinds of events that a collaborator may cause in the victim's shared folder. */
-  readonly collaboratorEvents?: readonly string[];
-}
 
 const mailbox = new Mailbox();
 let edge: HttpGateway;
@@ -178,7 +160,11 @@ async function attack(intruder: Intruder, chosen = targets): Promise<readonly st
     // Anybody can make a gateway count sign-in attempts, or send a password reset link to the owner.
     const changes = batches.filter(({ actor }) => actor !== "sign-in");
     for (const event of changes.flatMap(({ events }) => events))
-      if (touches(event, intruder) && !isOfCollaborator(event, intruder) && !isOwnAccessRequest(event))
+      if (
+        touches(event, victim, intruder.hasFolder) &&
+        !isOfCollaborator(event, victim, intruder.collaboratorEvents) &&
+        !isOwnAccessRequest(event)
+      )
         successes.push(`${name} led to ${JSON.stringify(event)}`);
   }
   console.log(`${intruder.name}: ${requestCount} requests, ${successes.length} successes`);
@@ -190,38 +176,9 @@ async function isServedBelow(origin: string, requests: Target["requests"]): Prom
   return answer?.body.includes("There is nothing at this address") !== true;
 }
 
-/** Whether an event only records a use, or stores the file list of a zip. */
-const isHarmless = (event: object): boolean =>
-  "kind" in event && ["appPasswordUsed", "archiveKept", "archiveEnded"].includes(String(event.kind));
-
 /** Whether an event stores the attacker's request for access, which any account may send. It changes no data. */
 const isOwnAccessRequest = (event: object): boolean =>
   "kind" in event && event.kind === "accessRequested" && "requesterId" in event && event.requesterId === malloryId;
-
-/** Whether an event concerns the victim's data, judging by the names of its fields. */
-function touches(event: object, { hasFolder = false }: Pick<Intruder, "hasFolder">): boolean {
-  if (isHarmless(event)) return false;
-  const fields = Object.entries(event);
-  const isInFolder = hasFolder && fields.some(([name]) => /^(entry|parent|upload)Id$/.test(name));
-  return fields.some(([name, value]: readonly [string, unknown]) => {
-    if (typeof value === "number") {
-      if (name === "linkId") return BigInt(value) === victim.linkId;
-      if (/(entry|folder|parent)Id$/i.test(name)) return victim.entryIds.includes(BigInt(value));
-      return /^(user|heir|owner|requester)Id$/.test(name) && BigInt(value) === victim.userId && !isInFolder;
-    }
-    if (value instanceof Uint8Array) return victim.tokenHashes.has(toHex(value));
-    return value === victim.uploadId;
-  });
-}
-
-/** Whether the attacker's share allows an event. A share never allows changes in the victim's root folder or trash. */
-function isOfCollaborator(event: object, { collaboratorEvents = [] }: Intruder): boolean {
-  const outsideIds = victim.entryIds.slice(-2).map(Number);
-  const isOutside = Object.entries(event).some(
-    ([name, id]) => /(entry|parent)Id$/i.test(name) && outsideIds.includes(id),
-  );
-  return "kind" in event && collaboratorEvents.includes(String(event.kind)) && !isOutside;
-}
 
 const asNobody = (name: string, credential: string | undefined): Intruder => ({
   name,
@@ -422,7 +379,7 @@ test(
       if (!owners.some((answer, position) => answer.isServed || inClear(answer) !== others[position]))
         worthless.push(target.name);
       for (const { actor, events } of batches)
-        if (actor === `user:${victim.userId}` && !events.some((event) => touches(event, {}) || isHarmless(event)))
+        if (actor === `user:${victim.userId}` && !events.some((event) => touches(event, victim) || isHarmless(event)))
           unnoticed.push(`${target.name}: ${JSON.stringify(events)}`);
     }
     expect({ worthless, unnoticed }).toEqual({ worthless: [], unnoticed: [] });
