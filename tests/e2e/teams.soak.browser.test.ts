@@ -1,6 +1,8 @@
 import { must } from "@holdfast/base";
+import { Role } from "@holdfast/proto/model/v1/model";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
@@ -68,6 +70,28 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await rowOf(member, "Drafts").waitFor();
     await press(member, "Restore Drafts");
     await expect.poll(() => shown.names("/Shared with me/Studio")).toEqual(["Drafts"]);
+  });
+
+  test("an editor can create a link once a manager allows it", async () => {
+    const entryId = await idOf("/Team folders/Studio");
+    const api = () => apiOf(shown.cluster.gateway, shown.cluster.caller, shown.cluster.scope());
+    const setBoardRole = (role: Role) => api().setShares({ entryId, granteeNames: ["Board"], role });
+    await api().setShares({ entryId, granteeNames: [seedAccount.email], role: Role.MANAGER });
+    await setBoardRole(Role.EDITOR);
+    await goWithin(member, `/f/${await idOf("/Team folders/Studio/Drafts")}`);
+    await member.getByRole("button", { name: /^Access/ }).waitFor();
+    await goWithin(admin, `/f/${entryId}`);
+    await press(admin, "Share");
+    const setting = admin.getByRole("checkbox", { name: "Editors can create public links" });
+    await setting.press("Space");
+    await expect.poll(() => setting.isChecked()).toBe(true);
+    expect(await axeFindings(admin, "[role=dialog]")).toEqual([]);
+    await press(member, "Share");
+    await member.getByRole("switch", { name: "Create a public link" }).click();
+    await member.getByText("Anyone with the link can view and download").waitFor();
+    await press(member, "Close");
+    await press(admin, "Close");
+    await setBoardRole(Role.MANAGER);
   });
 
   test("a folder is offered and accepted, and the former owner's open page updates", async () => {

@@ -27,6 +27,7 @@ export async function measureSharing(cluster: LocalCluster, shareCount: number):
     owner.share.setShares({ entryId, granteeIds: [granteeId], role: Role.EDITOR });
   await inParallel([large, crowded, ...projects], (entryId) => share(entryId, guestId));
 
+  let changeCount = 0;
   const rounds = Math.min(300, shareCount);
   const compare = async (what: string, measured: Trial, [base, baseline]: readonly [string, Trial]) => {
     console.log(`sharing: ${what} ...`);
@@ -52,6 +53,13 @@ export async function measureSharing(cluster: LocalCluster, shareCount: number):
       };
       for (const [name, step] of Object.entries(steps)) await (name === what ? timed(step) : step());
     };
+  const afterChange =
+    (trial: Trial): Trial =>
+    async (timed, round) => {
+      const parentId = projects[round % projects.length] ?? 0n;
+      await owner.drive.putFiles({ files: [{ parentId, name: `change ${++changeCount}` }] });
+      await trial(timed, round);
+    };
   const projectPath = (round: number) => `/${projectName(round % projects.length)}`;
   const own = "the owner's";
   const measurements = [
@@ -68,16 +76,22 @@ export async function measureSharing(cluster: LocalCluster, shareCount: number):
       stat(collaborator, (round) => `/Shared with me${projectPath(round)}`),
       [own, stat(owner, projectPath)],
     ),
-    await compare(
-      `a page of "Shared with me" with ${shareCount} shares`,
-      listing(collaborator, BigInt(sharedWithMeId)),
-      ["a folder's", listing(owner, large)],
-    ),
-    await compare(`the root with ${shareCount} shares`, listing(collaborator, collaborator.rootId), [
-      "one without",
-      listing(other, other.rootId),
-    ]),
   ];
+  for (const [when, prepare] of [
+    ["", (trial: Trial) => trial],
+    [", just after a change in one", afterChange],
+  ] as const)
+    measurements.push(
+      await compare(
+        `a page of "Shared with me" with ${shareCount} shares${when}`,
+        prepare(listing(collaborator, BigInt(sharedWithMeId))),
+        ["a folder's", listing(owner, large)],
+      ),
+      await compare(`the root with ${shareCount} shares${when}`, prepare(listing(collaborator, collaborator.rootId)), [
+        "one without",
+        listing(other, other.rootId),
+      ]),
+    );
   const folders = { [`with ${entryCount} entries`]: large, [`that ${shareCount} people have`]: crowded };
   for (const [which, entryId] of Object.entries(folders))
     for (const what of ["sharing", "revoking"] as const)

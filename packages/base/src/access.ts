@@ -98,10 +98,11 @@ export function isVirtualFolder(entryId: number | bigint | undefined): boolean {
  * - `add` puts something into a folder.
  * - `edit` stores or pins a version of a file.
  * - `change` renames, moves, trashes or restores an entry.
- * - `share` changes the shares and links of an entry.
+ * - `link` creates a public link, or manages a link that the same account created.
+ * - `share` changes the shares of an entry, and all its links.
  * - `purge` permanently deletes an entry or one of its versions.
  */
-export type Action = "read" | "comment" | "readHistory" | "add" | "edit" | "change" | "share" | "purge";
+export type Action = "read" | "comment" | "readHistory" | "add" | "edit" | "change" | "link" | "share" | "purge";
 
 const roleNeeded: Readonly<Record<Action, number>> = {
   read: roles.viewer,
@@ -110,6 +111,7 @@ const roleNeeded: Readonly<Record<Action, number>> = {
   add: roles.editor,
   edit: roles.editor,
   change: roles.editor,
+  link: roles.manager,
   share: roles.manager,
   purge: roles.owner,
 };
@@ -131,6 +133,10 @@ export interface AccessTarget {
   readonly isInTrash: boolean;
   /** The shares that give the requesting account access to the entry, nearest first. */
   readonly shares?: readonly HeldShare[] | undefined;
+  /** Whether the entry is in a team folder that lets editors create links. Only the action `link` needs this field. */
+  readonly editorsMayLink?: boolean | undefined;
+  /** Whether the requesting account is a guest. Only the action `link` needs this field. */
+  readonly isForGuest?: boolean | undefined;
   /** The visitor who created this folder through an upload-only link. */
   readonly visitorId?: number | undefined;
 }
@@ -162,6 +168,8 @@ function judgeAccount(account: AccountPrincipal, action: Action, target: AccessT
   const role = roleOf(userId, target);
   if (role === 0 || (folderId !== 0 && !isWithin(target, folderId))) return "absent";
   if (action === "purge" && appPasswordId !== undefined) return "denied";
+  if (action === "link" && target.isForGuest === true) return "denied";
+  if (action === "link" && target.editorsMayLink === true && includesRole(role, roles.editor)) return "allowed";
   if (action !== "change" && action !== "purge") return includesRole(role, roleNeeded[action]) ? "allowed" : "denied";
   // Changing or purging an entry modifies its parent folder, so shares on the entry itself do not count.
   const { entryId } = target;

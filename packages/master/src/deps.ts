@@ -6,6 +6,7 @@ import type { CommandHandler } from "./application/command-handler.ts";
 import type { CommitTimes } from "./application/commit-times.ts";
 import type { CopySetIndex } from "./application/copy-set-index.ts";
 import type { LogClock } from "./application/log-clock.ts";
+import type { DerivedValues } from "./application/derived-values.ts";
 import type { NodeDigests } from "./application/node-digests.ts";
 import type { PackIndex } from "./application/pack-index.ts";
 import type { ProjectionsPlace } from "./application/projections-store.ts";
@@ -68,6 +69,7 @@ export interface Core {
   readonly copySets: CopySetIndex;
   readonly digests: NodeDigests;
   readonly packs: PackIndex;
+  readonly derived: DerivedValues;
   readonly hashes: StateHashes;
   readonly names: NameIndex;
   readonly stateMachine: ProjectionsStateMachine;

@@ -6,6 +6,7 @@ import { ApplyError } from "./application/apply-error.ts";
 import { CachedStore } from "./application/cached-store.ts";
 import { CopySetIndex } from "./application/copy-set-index.ts";
 import { dropOldLog } from "./application/drop-old-log.ts";
+import { DerivedValues } from "./application/derived-values.ts";
 import { NodeDigests } from "./application/node-digests.ts";
 import { PackIndex } from "./application/pack-index.ts";
 import { StateHashes } from "./application/state-hashes.ts";
@@ -91,6 +92,7 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
   });
   const digests = new NodeDigests(store);
   const packs = new PackIndex(store);
+  const derived = new DerivedValues();
   const pause = () => ports.timers.sleep(0);
   const names = new NameIndex({ store, logger, pause });
   names.refill();
@@ -120,7 +122,17 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
     projections: allProjections,
   });
   try {
-    return await startMaster(config, ports, { tables, store, copySets, digests, packs, hashes, names, stateMachine });
+    return await startMaster(config, ports, {
+      tables,
+      store,
+      copySets,
+      digests,
+      packs,
+      derived,
+      hashes,
+      names,
+      stateMachine,
+    });
   } catch (error) {
     await names.stop();
     // Closing the store may fail too if the disk is failing. That error is ignored, because the first error is more
@@ -191,7 +203,10 @@ async function startMaster(
     raft,
     foldedState: () => stateMachine.foldedState(),
     onApplied: (listener) => stateMachine.onApplied(listener),
-    dropCachedRows: () => store.dropCachedRows(),
+    dropCachedRows: () => {
+      store.dropCachedRows();
+      state.derived.clear();
+    },
     setAddresses: (peers) => {
       raft.setAddresses(raftConfigOf({ ...config, peers }).peers);
       deps.fleet.onMastersChanged();

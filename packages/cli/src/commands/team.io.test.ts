@@ -47,6 +47,12 @@ test("a group's members work in a team folder, and its manager can open its tras
   for (const line of ["rm -r /Team_folders/Design", "share unhide Design"]) await run("cy", line);
   await run("cy", "rm -r /Shared_with_me/Design/Drafts");
   expect(await json("cy", "team ls")).toMatchObject({ teamFolders: [{ role: "editor", quotaBytes: 5_000_000_000n }] });
+  await expect(run("cy", "share link /Team_folders/Design")).rejects.toThrow("a manager can let editors create links");
+  await expect(run("cy", "team set Design --editor-links on")).rejects.toThrow("Its managers can change");
+  expect(await json("bob", "team set design --editor-links on")).toMatchObject({ editorsMayLink: true });
+  await run("cy", "share link /Team_folders/Design");
+  expect(await json("cy", "share links ls")).toMatchObject({ links: [{ state: "active" }] });
+  expect(await json("ada", "team set Design --editor-links off")).toMatchObject({ editorsMayLink: false });
   await expect(run("cy", "trash ls --team Design")).rejects.toMatchObject({ kind: "denied" });
   expect(await json("bob", "trash ls --team design")).toMatchObject({ entries: [{ trashedBy: { email: cy } }] });
   await run("bob", "trash restore Drafts --team Design");

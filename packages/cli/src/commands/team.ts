@@ -1,4 +1,4 @@
-import { formatBytes, roleName } from "@holdfast/base";
+import { formatBytes, HoldfastError, isHoldfastError, roleName } from "@holdfast/base";
 import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
@@ -7,7 +7,7 @@ import { formatTable, formatTime, isoTime } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
-import { anyText, optionalBigInt, orZero, size, wholeNumber, yesOption } from "../values.ts";
+import { anyText, oneOf, optionalBigInt, orZero, size, wholeNumber, yesOption } from "../values.ts";
 import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
 const teamArgument = { value: anyText("TEAM", "anyTeam"), help: "the name of a team folder" } as const;
@@ -31,10 +31,13 @@ export const teamLs = defineCommand({
       memberRole(team) ?? "-",
       formatBytes(Number(team.usedBytes)),
       team.quotaBytes === 0n ? "-" : formatBytes(Number(team.quotaBytes)),
+      team.editorsMayLink ? "on" : "off",
       team.managers.map(profileLabel).join(", ") || "none",
     ]);
     output.line(
-      rows.length === 0 ? "No team folders." : formatTable(["NAME", "ROLE", "USED", "QUOTA", "MANAGERS"], rows),
+      rows.length === 0
+        ? "No team folders."
+        : formatTable(["NAME", "ROLE", "USED", "QUOTA", "EDITOR LINKS", "MANAGERS"], rows),
     );
     for (const { name, appointment } of teamFolders) {
       if (appointment === undefined) continue;
@@ -65,6 +68,7 @@ function teamDocument(team: TeamFolder) {
     entryCount,
     entriesMax,
     memberCount,
+    editorsMayLink: team.editorsMayLink,
     managers: team.managers.map(profileDocument),
     appointment: appointment && {
       manager: profileDocument(appointment.manager),
@@ -95,7 +99,8 @@ export const teamCreate = defineCommand({
 
 export const teamSet = defineCommand({
   name: "team set",
-  summary: "change a team folder's name or limits",
+  summary: "change a team folder's name, limits or link setting",
+  details: "Managers of the team folder can change --editor-links. The other settings require an administrator.",
   arguments: { team: teamArgument },
   options: {
     name: { value: anyText("NAME"), help: "the new name" },
@@ -105,16 +110,30 @@ export const teamSet = defineCommand({
       value: orZero("default", wholeNumber(999_999_999_999)),
       help: "the maximum number of files and folders",
     },
+    editorLinks: {
+      value: oneOf("on", "off"),
+      help: "whether editors may create public links; off stops the links that they have created",
+    },
   },
-  examples: ["holdfast team set Design --quota 2TB"],
-  async run({ team: word, name, quota, maxItems }, { output }) {
-    if ([name, quota, maxItems].every((option) => option === undefined))
+  examples: ["holdfast team set Design --quota 2TB", "holdfast team set Design --editor-links on"],
+  async run({ team: word, name, quota, maxItems, editorLinks }, { output }) {
+    const needsAdministrator = [name, quota, maxItems].some((option) => option !== undefined);
+    if (!needsAdministrator && editorLinks === undefined)
       throw new UsageError("Specify a setting to change. For details, run: holdfast help team set");
     const [quotaBytes, entriesMax] = [quota, maxItems].map(optionalBigInt);
     const session = await openSession();
-    const { teamId } = await findTeam(session, word);
-    await withRetries(() => session.teamAdmin.changeTeamFolder({ teamId, name, quotaBytes, entriesMax }));
-    output.document(teamDocument(await findTeam(session, name ?? word)));
+    const editorsMayLink = editorLinks === undefined ? undefined : editorLinks === "on";
+    const managed = needsAdministrator ? undefined : await findManagedTeam(session, word);
+    if (managed === undefined) {
+      const { teamId } = await findTeam(session, word).catch(explainDenial(word));
+      const settings = { teamId, name, quotaBytes, entriesMax, editorsMayLink };
+      await withRetries(() => session.teamAdmin.changeTeamFolder(settings));
+      output.document(teamDocument(await findTeam(session, name ?? word)));
+    } else {
+      const setting = { editorsMayLink: editorLinks === "on" };
+      await sendChange(session.teams.setEditorLinks, { entryId: managed.entryId, ...setting });
+      output.document(teamDocument({ ...managed, ...setting }));
+    }
     output.line(`Updated the team folder ${name ?? word}.`);
   },
 });
@@ -163,4 +182,17 @@ export const teamDelete = defineCommand({
 async function findTeam(session: Session, word: string): Promise<TeamFolder> {
   const { teamFolders } = await withRetries(() => session.teamAdmin.listAllTeamFolders({}));
   return findNamed(teamFolders, word, "There is no team folder");
+}
+
+async function findManagedTeam(session: Session, word: string): Promise<TeamFolder | undefined> {
+  const { teamFolders } = await withRetries(() => session.teams.listTeamFolders({}));
+  return teamFolders.find((team) => memberRole(team) === "manager" && team.name.toLowerCase() === word.toLowerCase());
+}
+
+function explainDenial(word: string): (thrown: unknown) => never {
+  return (thrown) => {
+    if (!isHoldfastError(thrown, "denied")) throw thrown;
+    const message = `Only an administrator can change these settings of ${word}. Its managers can change --editor-links.`;
+    throw new HoldfastError("denied", message, { cause: thrown });
+  };
 }

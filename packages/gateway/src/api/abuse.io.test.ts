@@ -5,6 +5,7 @@ import { PrincipalSchema } from "@holdfast/proto/master/v1/principal";
 import { StartSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
+import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
@@ -383,5 +384,29 @@ test(
           unnoticed.push(`${target.name}: ${JSON.stringify(events)}`);
     }
     expect({ worthless, unnoticed }).toEqual({ worthless: [], unnoticed: [] });
+  },
+);
+
+test(
+  "an editor who may create links cannot reach members, other links or the setting",
+  { timeout: 120_000 },
+  async () => {
+    const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
+    const session = await signIn(ada, deviceToken);
+    const admin = clientOf(edge, TeamAdminService, session);
+    const { teamId, entryId } = await admin.createTeamFolder({ name: "Studio", managerName: ada.email });
+    const linkedId = (await edge.gateway.files(edge.caller, edge.scope()).stat({ path: "/canary by link" })).entry
+      .entryId;
+    for (const id of [linkedId, must(victim.entryIds[0], "the victim has a folder")])
+      await api().moveEntry({ entryId: id, targetParentId: entryId });
+    await api().setShares({ entryId, granteeNames: [mallory.email], role: Role.EDITOR });
+    await admin.changeTeamFolder({ teamId, editorsMayLink: true });
+    const editor = { name: "an editor who may link", credential: async () => signIn(mallory), isSomebody: true };
+    const limits = { secrets: victim.secrets.slice(2, 3), collaboratorEvents: ["linkCreated", "shareHidden"] };
+    const aboutAccess = targets.filter(({ name }) => /link|share|transfer/i.test(name));
+    expect(await attack({ ...editor, ...limits }, aboutAccess)).toEqual([]);
+    const token = await editor.credential();
+    expect((await clientOf(edge, LinkService, token).listLinks({ entryId: linkedId })).links).toEqual([]);
+    await expect(clientOf(edge, TeamService, token).setEditorLinks({ entryId })).rejects.toThrow("Only the owner");
   },
 );

@@ -16,22 +16,25 @@
  *     r  read: details, listing, bytes, thumbnails, zip      a  add to a folder
  *     v  versions, activity, locks, search, live changes     e  edit a file: replace it, restore or pin a version
  *     w  see who has access                                  m  rename, move, trash, restore
- *     c  copy a file, star it, add it to Recent              s  share, revoke, make and see links, answer requests
+ *     c  copy a file, star it, add it to Recent              s  share, revoke, answer requests, and all of l
  *     b  break a lock that the owner holds                   p  delete permanently, also a version
  *     h  read earlier versions of a file                     d  delete the owner's comment
  *     n  read and find the comments of accounts              k  write, edit, resolve and delete one's own comments
+ *     l  make and see links; the "linking" rows are in a team folder that lets editors do so
  *
  * Every other action must be refused and change nothing. For a cell with "-", the responses must be the same as for an
  * entry that never existed, and must not contain the entry's name, content or id. Rows marked "soak" run only in
  * `npm run soak -- long-forms`.
  */
 import { Role } from "@holdfast/proto/model/v1/model";
+import { TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { RawAnswer } from "../testing/abuse/raw-call.ts";
 import { commentWays } from "../testing/access-table/comment-ways.ts";
 import { davWays, prepareForDav, syncWays } from "../testing/access-table/dav-ways.ts";
 import { newName, newPerson, placeNames, Scene, type Entrance, type Place } from "../testing/access-table/scene.ts";
 import { Asker, ways, type Way } from "../testing/access-table/ways.ts";
+import { clientOf } from "../testing/connect-clients.ts";
 import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
 import { Mailbox } from "../testing/guests.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
@@ -53,6 +56,8 @@ const table = `
   administrator                | -        -         -             -             -        -             -       -
   team folder: manager         | rvwamsbp rvwamsbp  rvhwcemsbpnkd rvhwcemsbpnkd rvwamsbp rvhwcemsbpnkd rvhmp   rvhmp
   team folder: editor          | rvwam    rvwam     rvhwcemnk     rvhwcemnk     rvwam    rvhwcemnk     -       rvhm    | soak
+  team folder: linking editor  | rvwaml   rvwaml    rvhwcemnkl    rvhwcemnkl    rvwaml   rvhwcemnkl    -       rvhm
+  team folder: linking viewer  | rvw      rvw       rvwc          rvwc          rvw      rvwc          -       -       | soak
   team folder: commenter       | rvw      rvw       rvwcnk        rvwcnk        rvw      rvwcnk        -       -       | soak
   team folder: viewer          | rvw      rvw       rvwc          rvwc          rvw      rvwc          -       -       | soak
   team folder: administrator   | -        -         -             -             -        -             -       -       | soak
@@ -82,6 +87,11 @@ const asCollaborator = (role: Role) => async (scene: Scene) => (
 const asMember = (role: Role) => async (scene: Scene) => {
   await scene.api().setShares({ entryId: scene.rootId, granteeIds: [collaboratorId(scene)], role });
   return scene.session();
+};
+const withEditorLinks = (role: Role) => async (scene: Scene) => {
+  const teams = clientOf(scene.edge, TeamService, scene.owner.token);
+  await teams.setEditorLinks({ entryId: scene.rootId, editorsMayLink: true });
+  return asMember(role)(scene);
 };
 const asAdministrator = async (scene: Scene) => scene.session(await scene.edge.signIn());
 const withApp = (role: Role, limits: (scene: Scene) => Parameters<Scene["appPassword"]>[1]) => async (scene: Scene) => {
@@ -113,6 +123,8 @@ const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> =
   "team folder: manager": asMember(Role.MANAGER),
   "team folder: editor": asMember(Role.EDITOR),
   "team folder: commenter": asMember(Role.COMMENTER),
+  "team folder: linking editor": withEditorLinks(Role.EDITOR),
+  "team folder: linking viewer": withEditorLinks(Role.VIEWER),
   "team folder: viewer": asMember(Role.VIEWER),
   "team folder: administrator": asAdministrator,
   "team folder: restricted app": (scene) => scene.appPassword(scene.owner, {}),
@@ -232,7 +244,7 @@ async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: 
     const changes = events.filter((kind) => !harmlessEvents.has(kind));
     const complain = (what: string) => wrong.push(`${way.name} of ${cell.name} ${what}: ${answer.body.slice(0, 200)}`);
     const isClosed = who.asker.entrance.guestId !== undefined && closedToGuests.test(way.name);
-    if (answer.isServed !== (cell.letters.includes(way.letter) && !isClosed))
+    if (answer.isServed !== (cell.letters.replace("s", "sl").includes(way.letter) && !isClosed))
       complain(answer.isServed ? "works" : "fails");
     else if (!answer.isServed && changes.length > 0) complain(`is refused, but leads to ${changes.join()}`);
     else if (cell.letters === "-" && wordsOf(answer) !== wordsOf(await askUnknown())) complain("tells that it exists");

@@ -5,6 +5,7 @@ import type { Handlers } from "./call.ts";
 /** Handles team folders for their members, and transfers of ownership. */
 export const teamHandlers: Handlers<typeof TeamService> = {
   listTeamFolders: { requires: "readAll", handle: (_request, { query }) => query("listTeamFolders", {}) },
+  setEditorLinks: { requires: "writeAll", handle: (request, { execute }) => execute("setEditorLinks", request) },
   offerTransfer: {
     requires: "person",
     handle: async (request, { execute }) => ({ name: (await execute("offerTransfer", request)).outcome?.name ?? "" }),

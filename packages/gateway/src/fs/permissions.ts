@@ -12,7 +12,7 @@ export interface Permissions {
   readonly mayMove: boolean;
   /** Whether the entry can be deleted. Deleting an entry in a virtual folder only hides it from the caller. */
   readonly mayRemove: boolean;
-  /** Whether the caller's role allows changing the entry's shares and links. */
+  /** Whether the caller's role allows sharing the entry, at least with a public link. */
   readonly mayShare: boolean;
 }
 
@@ -29,6 +29,8 @@ export function permissionsIn(caller: Caller, parent: Entry | undefined): (entry
   const byRole = { folder: [] as Permissions[], file: [] as Permissions[] };
   return (entry) => {
     if (isVirtualFolder(entry.entryId)) return none;
+    // The team folders in a virtual folder can have different settings.
+    if (isVirtualFolder(parent?.entryId)) return judge(caller, parent, entry);
     const known = entry.kind === EntryKind.FOLDER ? byRole.folder : byRole.file;
     return (known[entry.role ?? 0] ??= judge(caller, parent, entry));
   };
@@ -42,6 +44,7 @@ function judge({ userId, access }: Caller, parent: Entry | undefined, entry: Ent
     ancestorIds: [folderId],
     ownerId: Number(entry.ownerId),
     isInTrash: false,
+    editorsMayLink: entry.editorsMayLink ?? parent?.editorsMayLink,
     shares: [entry, parent].flatMap((one) => (one?.role ? { entryId: Number(one.entryId), role: one.role } : [])),
   };
   const may = (action: Action) => judgeAccess(asAccount(Number(userId), folderId), action, target) === "allowed";
@@ -51,6 +54,6 @@ function judge({ userId, access }: Caller, parent: Entry | undefined, entry: Ent
     mayEdit: may("edit"),
     mayMove,
     mayRemove: mayMove || isVirtualFolder(parent?.entryId),
-    mayShare: may("share") && (parent !== undefined || folderId !== 0),
+    mayShare: may("link") && (parent !== undefined || folderId !== 0),
   };
 }

@@ -1,5 +1,6 @@
 import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkAdminService } from "@holdfast/proto/sharing/v1/links";
+import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { callOcs, listAsPhone, namespaces, phoneProperties, readAsPhone } from "../testing/app-replay.ts";
 import { clientOf } from "../testing/connect-clients.ts";
@@ -237,6 +238,32 @@ describe("sharing", () => {
     expect((await callOcs(bob, `GET ${shares}/${link.id}`)).data).toMatchObject([{ path: plans, uid_owner: bob.id }]);
     await callOcs(ann, `DELETE ${shares}/${data.id}`);
     expect((await callOcs(bob, `DELETE ${shares}/${link.id}`)).meta.statuscode).toBe(404);
+  });
+
+  test("an editor of a team folder manages their own links if the team folder allows it", async () => {
+    const admin = clientOf(edge, TeamAdminService, (await edge.signIn()).token);
+    const { teamId } = await admin.createTeamFolder({ name: "Studio", managerName: ann.caller.email });
+    const path = "/Team folders/Studio/logo";
+    await ann.store(path, "x");
+    await ann.share("/Team folders/Studio", bob, Role.EDITOR);
+    const { data: annsLink } = await share({ path, shareType: "3" });
+    const letters = async () => (await bob.property("oc:permissions", "/Team folders/Studio", { Depth: "1" }))[path];
+    const refusal = (await share({ path, shareType: "3" }, bob)).meta.statuscode;
+    expect([refusal, await letters(), await listed(`?path=${encodeURIComponent(path)}`, bob)]).toEqual([
+      403,
+      "SGDNVW",
+      [],
+    ]);
+    await admin.changeTeamFolder({ teamId, editorsMayLink: true });
+    const { data: link } = await share({ path, shareType: "3" }, bob);
+    expect([await letters(), await listed(`?path=${encodeURIComponent(path)}`, bob)]).toMatchObject([
+      "SRGDNVW",
+      [{ id: link.id, path }],
+    ]);
+    expect((await share({ path, shareType: "0", shareWith: ann.caller.email }, bob)).meta.statuscode).toBe(403);
+    expect((await callOcs(bob, `DELETE ${shares}/${annsLink.id}`)).meta.statuscode).toBe(404);
+    await callOcs(bob, `DELETE ${shares}/${link.id}`);
+    expect(await listed(`?path=${encodeURIComponent(path)}`)).toMatchObject([{ id: annsLink.id }]);
   });
 
   test("no route gives another account or a restricted app password more access than it has", async () => {

@@ -1,6 +1,7 @@
 /** Serves shares and public links in the format of the apps. Source: Nextcloud's developer manual, "OCS Share API". */
 import {
   HoldfastError,
+  ignoringKinds,
   includesRole,
   phrase,
   roles,
@@ -64,12 +65,16 @@ export async function listShares(request: ShareRequest): Promise<OcsValue> {
   let entryCount = 0;
   for await (const found of entries) {
     const { entryId, isShared, hasLink, role = roles.owner } = found.entry;
-    if (!includesRole(role, roles.manager) || !(isShared === true || hasLink === true)) continue;
+    const listsShares = isShared === true && includesRole(role, roles.manager);
+    const listsLinks = hasLink === true && includesRole(role, roles.editor);
+    if (!listsShares && !listsLinks) continue;
     entryCount += 1;
     if (entryCount > listedEntriesMax)
       throw new HoldfastError("tooLarge", phrase("There are too many shares to list."));
-    if (hasLink === true) shares.push(...(await sharing.links(entryId)).links.map((link) => describeLink(found, link)));
-    if (isShared !== true) continue;
+    // Editors get only their own links, and are refused unless they may have any.
+    const linked = listsLinks ? await sharing.links(entryId).catch(ignoringKinds("denied")) : undefined;
+    shares.push(...(linked?.links ?? []).map((link) => describeLink(found, link)));
+    if (!listsShares) continue;
     const own = await sharing.shares(entryId);
     shares.push(...own.shares.map((share) => describeShare(found, share, own.owner)));
   }

@@ -28,6 +28,7 @@ const idleMsMax = minuteMs;
 const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "changeGroupMembers",
   "changePassword",
+  "changeTeamFolder",
   "changeUser",
   "disableUser",
   "disconnectIdentity",
@@ -50,6 +51,7 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "setAuthenticator",
   "setCodeWays",
   "setGuestPolicy",
+  "setEditorLinks",
   "setLinkPolicy",
   "setMailServer",
   "setPasswordByLink",

@@ -17,6 +17,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { RaftNode } from "@holdfast/raft";
 import { serve, type CallContext, type ServedService, type ServiceHandlers } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
+import type { DerivedValues } from "../application/derived-values.ts";
 import { readProgress } from "../application/fold-entry.ts";
 import { findDamagedPack, listSparsePacks } from "../application/pack-queries.ts";
 import { QueryRows } from "../application/query-rows.ts";
@@ -56,6 +57,7 @@ export interface QueryServiceOptions {
   readonly machine: Pick<Clock, "wallMs">;
   readonly hashes: Pick<StateHashes, "list" | "listDigests">;
   readonly names: NameIndex;
+  readonly derived: DerivedValues;
   /** The current state of this master. */
   readonly self: () => Master;
   readonly rankPlaces: RankPlaces;
@@ -95,9 +97,9 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
         if (!hasSnapshot) await untilFresh(options, method, request, context);
         const call = { client: clientOfPrincipal(request.principal), context };
         if (request.isListing === true) return answerListing(options, request, call);
-        const slicesOn = (on: TableReader) => slicesOf(options, on, { method, request });
+        const slicesOn = (view: ByteView, on = readerOf(view)) => slicesOf(options, view, on, { method, request });
         const answer =
-          (await options.scheduler.run("step", call, () => slicesOn(rows.current()).next().value)) ??
+          (await options.scheduler.run("step", call, () => slicesOn(options.store, rows.current()).next().value)) ??
           (await answerOnSnapshot(options, slicesOn, call));
         if (rules.files !== "none") await markFiles(options, rules.files(answer), call);
         return answer;
@@ -194,12 +196,12 @@ async function inTurns<T>(
 /** Reruns a query that did not finish in one slice. The rerun uses a snapshot, so that the result is consistent. */
 async function answerOnSnapshot(
   options: QueryServiceOptions,
-  slicesOn: (tables: TableReader) => ReturnType<typeof answerQuery>,
+  slicesOn: (view: ByteView) => ReturnType<typeof answerQuery>,
   call: ScheduledCall,
 ): Promise<object> {
   return options.scheduler.run("longQuery", call, async () => {
     const snapshot = await options.store.snapshot();
-    const slices = slicesOn(readerOf(snapshot));
+    const slices = slicesOn(snapshot);
     return inTurns(options, call, () => slices.next()).finally(() => snapshot.close());
   });
 }
@@ -210,16 +212,16 @@ async function answerOnSnapshot(
  */
 async function answerListing(options: QueryServiceOptions, request: Read, call: ScheduledCall): Promise<object> {
   const { store, snapshots, scheduler } = options;
-  const slicesOn = (tables: TableReader) =>
-    slicesOf(options, tables, { method: "listFolder", request }) as Slices<ListFolderResponse>;
+  const slicesOn = (view: ByteView) =>
+    slicesOf(options, view, readerOf(view), { method: "listFolder", request }) as Slices<ListFolderResponse>;
   if (request.snapshotId === undefined) {
-    const { value } = await scheduler.run("step", call, () => slicesOn(readerOf(store)).next());
+    const { value } = await scheduler.run("step", call, () => slicesOn(store).next());
     if (value?.cursor.length === 0) return value;
   }
   const readPage = (snapshot: ByteView): Promise<ListFolderResponse> => {
     const { appliedIndex } = readProgress(readerOf(snapshot));
     let source: ByteView = snapshot;
-    const slices = slicesOn(readerOf({ get: (key) => source.get(key) }));
+    const slices = slicesOn({ get: (key) => source.get(key) });
     return inTurns(options, call, () => {
       // If nothing has been applied since the snapshot, the store has the same rows, and many of them are in its cache.
       source = readProgress(readerOf(store)).appliedIndex === appliedIndex ? store : snapshot;
@@ -242,16 +244,18 @@ function contextOf({ clock, rankPlaces, freeBytes }: QueryServiceOptions, tables
 
 /**
  * Returns a generator that computes the answer to a declared query in slices, with the access rights of the request's
- * principal.
+ * principal. `tables` must read the same rows as `view`.
  */
 function slicesOf(
   options: QueryServiceOptions,
+  view: ByteView,
   tables: TableReader,
   query: { readonly method: string; readonly request: Read },
 ): ReturnType<typeof answerQuery> {
   const { method, request } = query;
   const access = () => must(queryRules.get(method), "the query is declared").access(request);
-  return answerQuery(tables, query, principalFromWire(request.principal, request, access), contextOf(options, tables));
+  const context = { ...contextOf(options, tables), derive: options.derived.on(view) };
+  return answerQuery(tables, query, principalFromWire(request.principal, request, access), context);
 }
 
 /** Marks the files that cannot be read. This costs nothing while the cluster has no unreadable chunks. */

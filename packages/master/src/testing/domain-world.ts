@@ -1,6 +1,7 @@
 import { create, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { must, type Principal } from "@holdfast/base";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { DerivedValues } from "../application/derived-values.ts";
 import { WriteBuffer } from "../application/write-buffer.ts";
 import { answerQuery, decide, evolveBatch, type DeclaredQuery } from "../domain/features.ts";
 import type { Writer } from "../domain/files/tree/version-retention.ts";
@@ -30,6 +31,8 @@ export class DomainWorld {
   writer: Writer = { folderId: 0 };
   /** The actor of the batches. Activity is recorded only for user actors, such as "user:7". */
   actor = "test";
+  /** Every derived value is kept, however small, so that all tests also check the updates of these values. */
+  private readonly derived = new DerivedValues(0);
   private index = 0;
   private tokens = 0;
 
@@ -83,7 +86,10 @@ export class DomainWorld {
   ): MessageShape<QueryMethod<K>["output"]> {
     const request = create(QueryService.method[method].input, fields);
     const context = { index: BigInt(this.index), nowMs: this.atMs, rankPlaces: () => [], freeBytes: () => 0 };
-    const slices = answerQuery(this.tables, { method, request }, principal, context);
+    const slices = answerQuery(this.tables, { method, request }, principal, {
+      ...context,
+      derive: this.derived.on(this.view),
+    });
     for (let slice = slices.next(); ; slice = slices.next())
       if (slice.done === true) return slice.value as MessageShape<QueryMethod<K>["output"]>;
   }

@@ -3,6 +3,7 @@ import { silentLogger } from "@holdfast/observability";
 import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { MasterSchema } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
+import { DerivedValues } from "../application/derived-values.ts";
 import { ReadGate } from "../application/read-gate.ts";
 import { NameIndex } from "../projections/search/name-index.ts";
 import { ClientScheduler } from "../services/client-scheduler.ts";
@@ -23,6 +24,7 @@ export function queryServiceOf(master: TestMaster): ServedService {
     machine: clock,
     hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }], listDigests: () => [] },
     names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),
+    derived: new DerivedValues(),
     gate: new ReadGate(raft),
     mayReadAsFollower: () => true,
     self: () => create(MasterSchema, { name: "master-1" }),

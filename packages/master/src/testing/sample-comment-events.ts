@@ -21,7 +21,7 @@ export const commentSampleEvents: readonly DomainEvent[] = [
   },
   { kind: "commentEdited", ...thread, ...content, commentId: 1, newlyMentionedIds: [2] },
   { kind: "threadResolved", ...thread, isResolved: true, writer, participantIds: [3] },
-  { kind: "commentsDeleted", ...thread, commentIds: [1, 2] },
+  { kind: "commentsDeleted", ...thread, commentIds: [1] },
 ];
 
 /** A sample of a thread that was restored from an off-site snapshot. */

@@ -368,7 +368,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "replicasForgotten", chunkIds: [1, 2] },
   { kind: "clusterRestoreStarted", snapshotId: "0123abcd", snapshotAtMs: 1_798_689_600_000, replicationGoal: 3 },
   { kind: "clusterRestoreEnded", missingChunkCount: 1 },
-  { kind: "guestConverted", userId: 2 },
+  { kind: "guestConverted", userId: 1 },
   { kind: "guestPolicySet", isOff: true },
   ...commentSampleEvents,
   { kind: "accessRequested", requesterId: 1, entryId: 2, role: 2, message: "Please", expiresAtMs: 9, isPending: true },
@@ -376,6 +376,8 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "accessRequestRemoved", requesterId: 1, entryId: 2, raisedRole: 0 },
   { kind: "brandingSet", name: "Harbour Studio", logoPng: Uint8Array.of(1, 2, 3) },
   threadRestoredSample,
+  { kind: "teamFolderCreated", teamId: 1760, rootEntryId: 1760, name: "Atelier", quotaBytes: 0 },
+  { kind: "editorLinksSet", teamId: 1760, entryId: 1760, editorsMayLink: true },
 ];
 
 /** Name of the file with the encoded event. */

@@ -15,6 +15,7 @@ import { decodeBatch, encodeBatch } from "../../src/event-codec/event-codec.ts";
 import { DomainWorld } from "../../src/testing/domain-world.ts";
 import { roleOn, takeCensus, userIds, type Census } from "./census.ts";
 import { createCommentCheck } from "./comment-rules.ts";
+import { checkEditorLinks } from "./link-rules.ts";
 import { commandKinds, emails, guestEmails, identifiersOf, randomCommand } from "./random-command.ts";
 import { checkAccess, checkData, checkExposure, checkGuests, checkLimits, type Sender } from "./rules.ts";
 
@@ -65,6 +66,7 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
       const step = { world, sender, command, before, after: takeCensus(world.tables) };
       const [violation] = checks.flatMap((check) => [...check(step)]);
       if (violation !== undefined) throw new Error(violation);
+      for (const linkViolation of checkEditorLinks(step, decided.value.events)) throw new Error(linkViolation);
       before = step.after;
     } catch (cause) {
       const request = JSON.stringify({ sender: sender.principal, command }, shorten);
@@ -119,6 +121,8 @@ function createWorld(random: SeededRandom): DomainWorld {
   const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
   const created = decide(world.tables, { kind: "createLink", ...link, ...settings }, asAccount(1), world.context);
   world.fold(must(created.ok ? created.value : undefined, "Ann can create a link").events);
+  world.must({ kind: "changeTeamFolder", teamId, editorsMayLink: random.chance(0.7) });
+  world.file(3, teamFolderId, "a", random.bytes(40));
   world.must({ kind: "createGroup", name: "Group" });
   return world;
 }

@@ -9,6 +9,7 @@ import { Role } from "@holdfast/proto/model/v1/model";
 import { expect } from "vitest";
 import { Workplace, type Client } from "./client.ts";
 import { SyncFolder, type SyncProgram } from "./sync-folder.ts";
+import { teamFolderChecks } from "./sync-teams.ts";
 
 const shared = "Shared with me";
 
@@ -42,6 +43,7 @@ async function syncedShare(outer: Workplace, program: SyncProgram) {
  */
 export function shareChecks(program: SyncProgram): Client["checks"] {
   return {
+    ...teamFolderChecks(program),
     async "unsent files outlast the end of a share and reach nobody else"(workplace) {
       const { owner, editor, entryId, folder, newAccount, shareFolder } = await syncedShare(workplace, program);
       await folder.write(`${shared}/P/secret`, "unsent");
@@ -102,7 +104,7 @@ export function shareChecks(program: SyncProgram): Client["checks"] {
       const name = `Team ${randomUUID()}`;
       await admin.teams.createTeamFolder({ requestId: randomUUID(), name, managerName: owner.api.email });
       const membership = { granteeNames: [editor.api.email], role: Role.EDITOR };
-      const teamId = await owner.idOf(`/${shared}/${name}`);
+      const teamId = await owner.idOf(`/Team folders/${name}`);
       await owner.api.share.setShares({ requestId: randomUUID(), entryId: teamId, ...membership });
       await folder.write("Offer/unchanged", "stays");
       for (const content of ["first", "second"]) {
@@ -111,7 +113,7 @@ export function shareChecks(program: SyncProgram): Client["checks"] {
       }
       const entryId = await editor.idOf("/Offer/file");
       const { link } = await editor.api.links.createLink({ requestId: randomUUID(), entryId });
-      const moved = `${shared}/${name}/Offer`;
+      const moved = `Team folders/${name}/Offer`;
       await rename(folder.pathOf("Offer"), folder.pathOf(moved));
       await folder.write(`${moved}/file`, "third");
       const requests = [...(await folder.sync()), ...(await folder.sync())];

@@ -155,6 +155,6 @@ export const syncWays: readonly Way[] = (
     ["v", "search by id", files, findById],
     ["v", "versions", [...files, "trashed"], listVersions],
     ["m", "restore", ["trashed"], restore],
-    ["s", "link", files, makeLink],
+    ["l", "link", files, makeLink],
   ] as const
 ).map(([letter, name, kinds, ask]) => ({ letter, name: `sync ${name}`, kinds, ask, needsAccount: true }));

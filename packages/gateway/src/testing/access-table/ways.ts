@@ -191,8 +191,8 @@ export const ways: readonly Way[] = [
     const granteeId = scene.bystander.caller.userId;
     return asker.call("RemoveShare", { entryId, granteeId }, "share");
   }),
-  way("s", "make a link", alive, about("CreateLink", undefined, "link")),
-  way("s", "see links", alive, about("ListLinks", undefined, "link")),
+  way("l", "make a link", alive, about("CreateLink", undefined, "link")),
+  way("l", "see links", alive, about("ListLinks", undefined, "link")),
   way("s", "see access requests", alive, about("ListAccessRequests", undefined, "accessRequest")),
   way("s", "grant an access request", alive, answerRequest("GrantAccessRequest")),
   way("s", "decline an access request", alive, answerRequest("DeclineAccessRequest")),

@@ -8,6 +8,7 @@ import type { TableReader, Tables } from "../store/tables.ts";
 import type { Action, ActivityRule } from "./activity.ts";
 import type { CommandOf, DomainCommand } from "./commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "./decision.ts";
+import type { Derive } from "./derived-value.ts";
 import type { DomainEvent, EventKind, EventOf } from "./events.ts";
 import type { EvolveContext } from "./evolve-context.ts";
 import type { NotificationRule } from "./notifications.ts";
@@ -229,6 +230,8 @@ export interface QueryContext {
   /** The current leader time. */
   readonly nowMs: number;
   readonly rankPlaces: RankPlaces;
+  /** If this is absent, derived values are computed for each query. */
+  readonly derive?: Derive;
   /** Returns how many more bytes of file content the cluster can store. */
   readonly freeBytes: (tables: TableReader) => number;
 }

@@ -50,6 +50,8 @@ export interface UserRecord extends Credential {
   readonly appointedAtMs?: number | undefined;
   /** The user who invited this account. It is set if and only if the account is a guest (see `isGuest`). */
   readonly invitedById?: number | undefined;
+  /** Whether the editors of a team folder may create public links. */
+  readonly editorsMayLink?: boolean | undefined;
 }
 
 /** The owners of files, by user id. Use `personOf` to read an account and `teamOf` to read a team folder. */
@@ -77,6 +79,7 @@ export const usersTable = defineTable({
     appointedAtMs: later(optionalUint),
     accessEpoch: accessEpochField,
     invitedById: later(optionalUint),
+    editorsMayLink: later(optionalFlag),
   }),
 });
 

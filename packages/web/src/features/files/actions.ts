@@ -110,12 +110,12 @@ export const entryActions: readonly EntryAction[] = [
     },
   },
   { label: t("Download"), icon: Download, barWord: t("Download"), isForVisitors: true, run: downloadEntries },
-  { ...share, label: t("Share…"), icon: UserPlus, barWord: t("Share"), needs: "share", appliesTo: isOneEntry },
+  { ...share, label: t("Share…"), icon: UserPlus, barWord: t("Share"), needs: "link", appliesTo: isOneEntry },
   {
     ...share,
     label: t("Who has access"),
     icon: Users,
-    appliesTo: (single) => single !== undefined && !may("share", single.id),
+    appliesTo: (single) => single !== undefined && !may("link", single.id),
   },
   {
     label: t("Copy link"),

@@ -19,7 +19,10 @@ export function applyEntry(
   if (before !== undefined && before.revision > entry.revision) return;
   // The change feed does not say whether a file is unreadable, so the file keeps that mark until its version changes.
   const isStillUnreadable = before?.unreadable !== undefined && before.versionId === entry.versionId;
-  entries.set(entry.id, isStillUnreadable ? { ...entry, unreadable: before.unreadable } : mergeEntry(entry, before));
+  const changed = isStillUnreadable ? { ...entry, unreadable: before.unreadable } : mergeEntry(entry, before);
+  // The change feed omits the link setting too. It stays the same while the entry belongs to the same team folder.
+  const keepsSetting = before?.editorsMayLink === true && before.ownerId === entry.ownerId;
+  entries.set(entry.id, keepsSetting ? { ...changed, editorsMayLink: true } : changed);
   const isInTrash = isTrashed(entry);
   // The entry can be in the store but missing from its folder's rows. This happens if this tab listed the folder while
   // the entry was in another folder.

@@ -80,7 +80,7 @@ function changeItems(entryId: number): readonly MenuItem[] {
   ];
   return [
     {
-      label: may("share", entryId) ? t("Share…") : t("Who has access"),
+      label: may("link", entryId) ? t("Share…") : t("Who has access"),
       icon: UserPlus,
       onSelect: () => openDialog({ kind: "share", entryId }),
     },

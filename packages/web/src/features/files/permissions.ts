@@ -12,7 +12,11 @@ export function may(action: Action, entryId: number): boolean {
   const { entries, failures, canVisitorComment } = useDrive.getState();
   if (action === "comment" && canVisitorComment !== undefined) return canVisitorComment;
   if (failures.get(entryId)?.kind === "notFound") return false;
-  const { role, parentId = noParentId } = entries.get(entryId) ?? {};
+  const {
+    role,
+    parentId = noParentId,
+    editorsMayLink = entries.get(parentId)?.editorsMayLink,
+  } = entries.get(entryId) ?? {};
   // A guest owns nothing, so an entry without a role is either their empty root folder or not loaded yet.
   if (role === undefined) return !isGuest();
   // A virtual folder is always view-only, even before it is loaded.
@@ -24,7 +28,7 @@ export function may(action: Action, entryId: number): boolean {
   // The ids are arbitrary. They differ so that the user is not treated as the owner, and only the shares determine
   // access.
   const [userId, ownerId] = [1, 0];
-  const target = { entryId, ancestorIds: [], ownerId, isInTrash: false, shares };
+  const target = { entryId, ancestorIds: [], ownerId, isInTrash: false, shares, editorsMayLink };
   return judgeAccess(asAccount(userId), action, target) === "allowed";
 }
 

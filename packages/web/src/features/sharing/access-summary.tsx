@@ -49,7 +49,7 @@ export function ShareButton({ folderId }: { readonly folderId: number }): ReactN
 
 function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
   const people = usePeople(folderId);
-  const mayShare = useMay("share", folderId);
+  const mayShare = useMay("link", folderId);
   const email = useChrome((chrome) => chrome.email);
   const others = typeof people === "string" ? [] : people.filter(({ profile }) => profile.email !== email);
   const shown = others.slice(0, avatarsMax).map(({ profile }) => profile);
@@ -86,7 +86,7 @@ function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
 /** The "Who has access" section of the details panel. */
 export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const people = usePeople(entry.id);
-  const mayShare = useMay("share", entry.id);
+  const mayShare = useMay("link", entry.id);
   const hasLink = useDrive(() => hasLinkAbove(entry.id));
   const email = useChrome((chrome) => chrome.email);
   return (

@@ -21,6 +21,7 @@ interface Linked {
 
 /**
  * The part of the share dialog where owners and managers see the public links of an entry and of its parent folders.
+ * Editors who may create links see only their own.
  */
 export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
   const { data, error } = useLinks(entry.id);

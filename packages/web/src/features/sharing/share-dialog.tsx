@@ -38,6 +38,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
   const input = useRef<HTMLInputElement>(null);
   const popup = useRef<HTMLDivElement>(null);
   const mayShare = !isGone && includesRole(access?.role ?? entry?.role ?? roles.owner, roles.manager);
+  const mayLink = mayShare || access?.mayLink === true;
   const { change, outcome, showOutcome, formerManager } = useShareChange(entryId);
   return (
     <Dialog.Root open onOpenChange={(isOpen) => !isOpen && closeDialog()}>
@@ -49,7 +50,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
           // On a touch screen, the field is not focused, because the on-screen keyboard would cover the list.
           initialFocus={() => (matchMedia("(hover: none)").matches ? null : input.current) ?? popup.current}
         >
-          <Head entry={entry} mayShare={mayShare} />
+          <Head entry={entry} mayShare={mayLink} />
           <div className={styles["body"]} aria-busy={data === undefined && error === null}>
             {mayShare && <AddForm entryId={entryId} input={input} popup={popup} onShared={showOutcome} />}
             {outcome}
@@ -67,12 +68,16 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
               </p>
             )}
             {access !== undefined && !mayShare && (
-              <p className={styles["status"]}>{t("Only the owner and managers can share this item.")}</p>
+              <p className={styles["status"]}>
+                {mayLink
+                  ? t("You can create public links. Only managers can add people.")
+                  : t("Only the owner and managers can share this item.")}
+              </p>
             )}
             {access !== undefined && <CopyLinkRow entryId={entryId} />}
           </div>
-          {mayShare && entry !== undefined && <LinkSection entry={entry} />}
-          {!mayShare && access?.hasCarriedLinks === true && <CarriedLinks entryId={entryId} popup={popup} />}
+          {mayLink && entry !== undefined && <LinkSection entry={entry} />}
+          {!mayLink && access?.hasCarriedLinks === true && <CarriedLinks entryId={entryId} popup={popup} />}
           {access !== undefined && !isGuest() && (
             <Ownership entryId={entryId} isInFolder={(entry?.parentId ?? 0) !== 0} />
           )}

@@ -2,15 +2,17 @@
 import { roleName } from "@holdfast/base";
 import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Link } from "@tanstack/react-router";
-import type { ReactNode } from "react";
+import { useId, type ReactNode } from "react";
 import { formatExactDate, formatSize } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
-import { problemOf } from "../../lib/query.ts";
+import { problemOf, queryClient, useMutation } from "../../lib/query.ts";
+import { randomHex } from "../../lib/random.ts";
 import { closeDialog, openDialog } from "../../ui/overlay-store.ts";
 import { useMay } from "../files/permissions.ts";
-import { useTeamFolders } from "./team-client.ts";
+import { teams, useTeamFolders } from "./team-client.ts";
 import styles from "./teams.module.css";
+import { reloadAccess } from "./use-access.ts";
 
 /** Lists the user's team folders on the Storage page. It is hidden if there are none. */
 export function TeamFoldersSection(): ReactNode {
@@ -38,7 +40,7 @@ interface OwnershipProps {
 }
 
 /**
- * Renders the last section of the share dialog. It shows the storage usage for a team folder, or a button for
+ * Renders the last section of the share dialog. It shows the settings and storage usage of a team folder, or a button for
  * transferring ownership for any other item.
  */
 export function Ownership({ entryId, isInFolder }: OwnershipProps): ReactNode {
@@ -55,8 +57,40 @@ export function Ownership({ entryId, isInFolder }: OwnershipProps): ReactNode {
           {t("Your team folders could not be loaded.")} {problemOf(error)}
         </p>
       )}
+      {team !== undefined && isOwner && <EditorLinksSetting team={team} />}
       {team !== undefined && <TeamRow team={team}>{t("Team folder")}</TeamRow>}
       {team === undefined && mayTransfer && <TransferButton entryId={entryId} />}
+    </div>
+  );
+}
+
+function EditorLinksSetting({ team }: { readonly team: TeamFolder }): ReactNode {
+  const hintId = useId();
+  const { mutate, isPending, error } = useMutation({
+    mutationFn: async (editorsMayLink: boolean) => {
+      await teams.setEditorLinks({ requestId: randomHex(), entryId: team.entryId, editorsMayLink });
+      await Promise.all([queryClient.invalidateQueries({ queryKey: ["team folders"] }), reloadAccess()]);
+    },
+  });
+  return (
+    <div className={styles["row"]}>
+      <div className={styles["words"]}>
+        <label className={styles["check"]}>
+          <input
+            type="checkbox"
+            checked={team.editorsMayLink}
+            aria-describedby={hintId}
+            onChange={({ target }) => isPending || mutate(target.checked)}
+          />
+          {t("Editors can create public links")}
+        </label>
+        <small id={hintId}>{t("If you turn this off, the links that editors have created stop working.")}</small>
+        {error !== null && (
+          <p role="alert" className={styles["problem"]}>
+            {problemOf(error)}
+          </p>
+        )}
+      </div>
     </div>
   );
 }

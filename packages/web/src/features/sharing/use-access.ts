@@ -13,6 +13,8 @@ export interface EntryAccess {
   readonly role: Role;
   /** Whether the user created links to the entry before moving it to its current owner. */
   readonly hasCarriedLinks: boolean;
+  /** Whether the user may create public links to the entry. */
+  readonly mayLink: boolean;
 }
 
 const reloadEveryMs = 300;
@@ -28,8 +30,8 @@ export function useAccess(entryId: number, isEnabled = true) {
     queryKey: ["access", entryId],
     queryFn: async ({ signal }) => {
       const answer = await shares.listShares({ entryId: BigInt(entryId) }, { signal });
-      const { owner, role, hasCarriedLinks = false } = answer;
-      return { owner, others: accessOf(answer.shares), role, hasCarriedLinks };
+      const { owner, role, hasCarriedLinks = false, mayLink } = answer;
+      return { owner, others: accessOf(answer.shares), role, hasCarriedLinks, mayLink };
     },
     enabled: isEnabled,
   });

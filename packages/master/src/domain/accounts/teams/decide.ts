@@ -5,7 +5,7 @@ import { managersOf } from "../../files/changes/managers.ts";
 import { chooseName } from "../../files/changes/new-entries.ts";
 import { decideSetShares, findGrantee } from "../../files/changes/sharing.ts";
 import { findFor } from "../../files/tree/access.ts";
-import { locateFolder } from "../../files/tree/locate.ts";
+import { locateFolder, type LocatedEntry } from "../../files/tree/locate.ts";
 import { shareTable } from "../../files/tree/shares.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
@@ -13,9 +13,9 @@ import { createDraft, type Draft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/profiles.ts";
-import { decided, invalid, notFound, refuse, unchanged } from "../../kernel/refusals.ts";
+import { decided, invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
-import { personOf, teamIdNamed, teamOf, teamsSet } from "../../kernel/users.ts";
+import { personOf, teamIdNamed, teamOf, teamsSet, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkGroupName } from "../groups/decide.ts";
@@ -48,7 +48,7 @@ export function decideCreateTeamFolder(
   return manager.ok ? ok({ events: draft.events, outcome: { userId: teamId, entryId: rootEntryId } }) : manager;
 }
 
-/** Changes the name or the limits of a team folder. */
+/** Changes the name, the limits or the link setting of a team folder. */
 export function decideChangeTeamFolder(tables: TableReader, command: CommandOf<"changeTeamFolder">): DecideResult {
   const { teamId } = command;
   const team = teamOf(tables, teamId);
@@ -56,8 +56,26 @@ export function decideChangeTeamFolder(tables: TableReader, command: CommandOf<"
   const name = chooseTeamName(tables, command.name ?? team.name, teamId);
   if (!name.ok) return name;
   const { quotaBytes = team.quotaBytes, entriesMax = team.entriesMax } = command;
-  if (name.value === team.name && quotaBytes === team.quotaBytes && entriesMax === team.entriesMax) return unchanged;
-  return decided({ kind: "teamFolderChanged", teamId, name: name.value, quotaBytes, entriesMax });
+  const events = editorLinksEvents(teamId, team, command.editorsMayLink);
+  if (name.value !== team.name || quotaBytes !== team.quotaBytes || entriesMax !== team.entriesMax)
+    events.push({ kind: "teamFolderChanged", teamId, name: name.value, quotaBytes, entriesMax });
+  return ok({ events, outcome: {} });
+}
+
+/** Allows or forbids editors to create links, on behalf of a manager. Errors: `invalidArgument`. */
+export function decideSetEditorLinks(
+  tables: TableReader,
+  { editorsMayLink }: CommandOf<"setEditorLinks">,
+  { found: { entryId, ownerId } }: { readonly found: LocatedEntry },
+): DecideResult {
+  const team = teamOf(tables, ownerId);
+  if (team?.rootEntryId !== entryId) return invalid("The folder is not a team folder");
+  return ok({ events: editorLinksEvents(ownerId, team, editorsMayLink), outcome: {} });
+}
+
+function editorLinksEvents(teamId: number, team: UserRecord, editorsMayLink: boolean | undefined): DomainEvent[] {
+  if (editorsMayLink === undefined || editorsMayLink === (team.editorsMayLink ?? false)) return [];
+  return [{ kind: "editorLinksSet", teamId, entryId: team.rootEntryId, editorsMayLink }];
 }
 
 /**

@@ -2,6 +2,7 @@ import { must } from "@holdfast/base";
 import { forgetCommentUsage } from "../../files/tree/comments.ts";
 import { entryTable } from "../../files/tree/entries.ts";
 import { entryKind } from "../../files/tree/entry-record.ts";
+import { touchFolders } from "../../files/tree/etags.ts";
 import { entryOf, newRecord, stamp } from "../../files/tree/evolve-entries.ts";
 import { reindexName } from "../../files/tree/share-indexes.ts";
 import { deletedTeamFolderTable } from "../../files/tree/team-folders.ts";
@@ -44,6 +45,12 @@ export function evolveTeamFolderChanged(
   const after = { ...before, name, ...stamp(context) };
   tables.set(entryTable, [rootEntryId], after);
   reindexName(tables, rootEntryId, { before, after }, context);
+}
+
+/** Stores the link setting, and changes the team folder's ETag, so that sync clients reread their permissions. */
+export function evolveEditorLinksSet(tables: Tables, event: EventOf<"editorLinksSet">, context: EvolveContext): void {
+  changeTeam(tables, event.teamId, { editorsMayLink: event.editorsMayLink || undefined });
+  touchFolders(tables, event.entryId, context);
 }
 
 /** Records the appointment of a manager. It is stored in the team folder's own row, so that no manager can erase it. */

@@ -1,14 +1,17 @@
-import { must, roleOf } from "@holdfast/base";
+import { must, phrase, roleOf } from "@holdfast/base";
 import { ListTeamFoldersResponseSchema, type TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
+import { actionOn } from "../../files/activity/actions.ts";
 import { managersOf } from "../../files/changes/managers.ts";
 import { usedBytes } from "../../files/changes/quota.ts";
-import { ownView } from "../../files/tree/access.ts";
+import { aliveEntry, ownView } from "../../files/tree/access.ts";
 import { limitsOf } from "../../files/tree/account-limits.ts";
 import { sortedByText } from "../../files/tree/collation.ts";
 import { granteesSet } from "../../files/tree/shares.ts";
 import { noSums } from "../../files/tree/sums.ts";
 import { trashSumsTable } from "../../files/tree/usage.ts";
+import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
+import type { EventOf } from "../../kernel/events.ts";
 import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { profileName, profileOf } from "../../kernel/profiles.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
@@ -21,8 +24,10 @@ import {
   decideChangeTeamFolder,
   decideCreateTeamFolder,
   decideRemoveTeamFolder,
+  decideSetEditorLinks,
 } from "./decide.ts";
 import {
+  evolveEditorLinksSet,
   evolveManagerAppointed,
   evolveTeamFolderChanged,
   evolveTeamFolderCreated,
@@ -49,8 +54,21 @@ export const teamsFeature = [
   defineCommand("changeTeamFolder", {
     ...teamCommand,
     access: permittedByGateway,
-    identify: ({ teamId, name, quotaBytes, entriesMax }) => [teamId, name, quotaBytes, entriesMax],
+    identify: ({ teamId, name, quotaBytes, entriesMax, editorsMayLink }) => [
+      teamId,
+      name,
+      quotaBytes,
+      entriesMax,
+      ...(editorsMayLink === undefined ? [] : [editorsMayLink]),
+    ],
     decide: decideChangeTeamFolder,
+  }),
+  defineCommand("setEditorLinks", {
+    since: "isolation",
+    onFullDisk: "allow",
+    identify: ({ entryId, editorsMayLink }) => [entryId, editorsMayLink],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
+    decide: decideSetEditorLinks,
   }),
   defineCommand("appointManager", {
     ...teamCommand,
@@ -79,6 +97,22 @@ export const teamsFeature = [
       { kind: "access", granteeId: 0 },
     ],
     journal: ({ teamId }, tables) => ({ entryId: teamOf(tables, teamId)?.rootEntryId ?? 0 }),
+  }),
+  defineEvent("editorLinksSet", {
+    ...teamEvent,
+    since: "isolation",
+    passesLocks: true,
+    evolve: evolveEditorLinksSet,
+    describe: ({ teamId, editorsMayLink }, tables) =>
+      `Editors of ${userName(tables, teamId)} may ${editorsMayLink ? "now" : "no longer"} create links`,
+    changes: () => [{ kind: "access", granteeId: 0 }],
+    changesAccess: true,
+    activity: [
+      settingActivity("editorLinksOn", true, ({ items }) => phrase("let editors create links in {items}", { items })),
+      settingActivity("editorLinksOff", false, ({ items }) =>
+        phrase("stopped editors from creating links in {items}", { items }),
+      ),
+    ],
   }),
   defineEvent("managerAppointed", {
     ...teamEvent,
@@ -114,6 +148,17 @@ export const teamsFeature = [
   }),
 ];
 
+function settingActivity(
+  name: string,
+  isOn: boolean,
+  sentence: ActivityKind["sentence"],
+): ActivityRule<EventOf<"editorLinksSet">> {
+  return {
+    kind: { name, sentence, grouping: "separate", visibleTo: "managers" },
+    action: ({ entryId, editorsMayLink }, tables) => (editorsMayLink === isOn ? actionOn(tables, entryId) : undefined),
+  };
+}
+
 function describeTeam(tables: TableReader, teamId: number, team: UserRecord): Omit<PlainOf<TeamFolder>, "role"> {
   const { rootEntryId: entryId, name, quotaBytes, appointedId = 0, appointedById = 0, appointedAtMs: atMs } = team;
   const trash = tables.get(trashSumsTable, [teamId]) ?? noSums;
@@ -128,6 +173,7 @@ function describeTeam(tables: TableReader, teamId: number, team: UserRecord): Om
     trashBytes: trash.bytes + trash.oldBytes,
     entryCount,
     entriesMax,
+    editorsMayLink: team.editorsMayLink ?? false,
     memberCount: orderedCount(tables, granteesSet(entryId)),
     managers: managersOf(tables, entryId)
       .slice(0, managersShownMax)

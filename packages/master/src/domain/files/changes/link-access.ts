@@ -75,20 +75,21 @@ export function stateOf(tables: TableReader, link: LinkRecord, nowMs: number): L
  */
 export function reasonToStop(
   tables: TableReader,
-  { userId, appPasswordSha256 }: LinkRecord,
+  { userId, appPasswordSha256, isByEditor = false }: LinkRecord,
   found: LocatedEntry,
   nowMs: number,
 ): StopReason | undefined {
   const hasAccess =
-    mayShare(tables, userId, found) || (isEnabledPerson(tables, userId) && isSponsor(tables, userId, found));
+    mayShare(tables, userId, found, "link") ||
+    (!isByEditor && isEnabledPerson(tables, userId) && isSponsor(tables, userId, found));
   if (!hasAccess) return stopReason.creatorLostAccess;
   const isRevoked = appPasswordSha256 !== undefined && !isAppPasswordValid(tables, appPasswordSha256, nowMs);
   return isRevoked ? stopReason.appPasswordRevoked : undefined;
 }
 
 /**
- * Returns whether a link in this state is stopped. A stopped link works again only if an owner or manager takes it
- * over.
+ * Returns whether a link in this state is stopped. A stopped link works again only if somebody who manages it takes
+ * it over.
  */
 export function isStopped(state: LinkState): boolean {
   return state === LinkState.CREATOR_LOST_ACCESS || state === LinkState.APP_PASSWORD_REVOKED;
@@ -147,23 +148,27 @@ export const ownVisit: Resource<Visitor> = (tables, principal) => {
   return link === undefined ? linkGone : ok({ ...principal, link });
 };
 
-/** Resolves a link to an entry that the principal may share. The entry may be in the trash. Errors: `notFound`. */
+/**
+ * Resolves a link to an entry that the principal may share, or the principal's own link to an entry that they may link.
+ * The entry may be in the trash. Errors: `notFound`.
+ */
 export function managedLink(linkId: number): Resource<FoundLink> {
   return (tables, principal) => {
     const link = readLink(tables, linkId);
-    return link !== undefined && anyEntry("share", link.entryId)(tables, principal).ok ? ok(link) : notFound("link");
+    const action = principal.kind === "account" && link?.userId === principal.userId ? "link" : "share";
+    return link !== undefined && anyEntry(action, link.entryId)(tables, principal).ok ? ok(link) : notFound("link");
   };
 }
 
 /**
- * Resolves an entry whose links the principal may list. The principal must be allowed to share the entry, or must be
+ * Resolves an entry whose links the principal may list. The principal must be allowed to link the entry, or must be
  * the sponsor of its carried links. Errors: `notFound`, `denied`.
  */
 export function entryWithLinks(ref: EntryRef): Resource<LocatedEntry> {
   return (tables, principal) => {
     const found = aliveEntry("read", ref)(tables, principal);
     const isCarried = found.ok && principal.kind === "account" && isSponsor(tables, principal.userId, found.value);
-    return isCarried ? found : aliveEntry("share", ref)(tables, principal);
+    return isCarried ? found : aliveEntry("link", ref)(tables, principal);
   };
 }
 

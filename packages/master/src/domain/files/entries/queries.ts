@@ -18,15 +18,10 @@ import { readWireEntry } from "../tree/entry-message.ts";
 import { clusterEtagSuffix } from "../tree/etags.ts";
 import { holderOf } from "../tree/held-shares.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import {
-  allPlaced,
-  inFolderOrder,
-  virtualEntry,
-  type PlacedReceived,
-  type VirtualFolder,
-} from "../tree/received-shares.ts";
+import { isNamed, listReceived, virtualEntry, type ListedReceived } from "../tree/received-listing.ts";
+import type { VirtualFolder } from "../tree/received-shares.ts";
 import { absentFolderNames, hasEverReceived } from "../tree/share-names.ts";
-import { entryWithAncestors, receivedEntry, rootOf, showChildren } from "../tree/shown.ts";
+import { entryWithAncestors, receivedEntries, rootOf, showChildren } from "../tree/shown.ts";
 import { hasTeamFolders, isTeamFolder } from "../tree/team-folders.ts";
 
 const cursorBytesMax = 2048;
@@ -40,7 +35,7 @@ const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
 export const sliceEntries = 1000;
 
 /** The entry that `listedEntry` has resolved, and the view of the principal who made the request. */
-export interface Listed {
+export interface Listed extends Pick<QueryContext, "derive"> {
   readonly found: LocatedEntry | VirtualFolder;
   readonly view: View;
 }
@@ -59,9 +54,10 @@ export interface Place {
  * Returns an entry and its ancestors. The ETag of an account's root folder also covers its virtual folders, so that a
  * sync client that polls only the root learns of changes in shared folders.
  */
-export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<Place> {
+export function* getEntry(tables: TableReader, context: Listed): Slices<Place> {
+  const { found, view } = context;
   if ("account" in found) {
-    const all = yield* allPlaced(tables, found.account);
+    const all = yield* listReceived(tables, found.account, context);
     return { entry: virtualEntry(tables, found, all), ancestors: [rootOf(tables, found.account.userId)] };
   }
   const place = entryWithAncestors(tables, { found, view });
@@ -70,7 +66,7 @@ export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<
   const isRoot = found.entry.parentId === 0 && !found.isInTrash;
   if (!isRoot || principal.kind !== "account" || principal.userId !== found.ownerId) return place;
   if (!hasEverReceived(tables, holderOf(tables, principal.userId))) return place;
-  const all = yield* allPlaced(tables, principal);
+  const all = yield* listReceived(tables, principal, context);
   const folderIds = hasTeamFolders(tables, principal) ? [sharedWithMeId, teamFoldersId] : [sharedWithMeId];
   const virtualFolders = folderIds.map((folderId) => virtualEntry(tables, { account: principal, folderId }, all));
   for (const { entryId, childCount, tag } of virtualFolders)
@@ -82,28 +78,38 @@ export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<
 export function* listFolder(
   tables: TableReader,
   request: ListFolderRequest,
-  { found, view, index }: QueryContext & Listed,
+  context: QueryContext & Listed,
 ): Slices<ListFolderResponse> {
+  const { found, view, index } = context;
   const limit = pageLimit(request.limit, folderPageLimits);
   if ("account" in found)
-    return create(ListFolderResponseSchema, { ...(yield* listReceived(tables, found, request, limit)), index });
+    return create(ListFolderResponseSchema, {
+      ...(yield* listVirtualFolder(tables, { ...context, found }, request, limit)),
+      index,
+    });
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder) throw absent("folder");
-  const { entry: folder, ancestors } = yield* getEntry(tables, { found, view });
+  const { entry: folder, ancestors } = yield* getEntry(tables, context);
   const page = yield* readPage(tables, childrenSet(entryId), { ...request, markAbove: found.restoreMark }, limit);
   showChildren(tables, { found, view }, page.entries);
   showAuthors(tables, view.principal, found, page.entries);
   return create(ListFolderResponseSchema, { ...page, totalCount: entry.childCount, folder, ancestors, index });
 }
 
-function* listReceived(tables: TableReader, folder: VirtualFolder, request: ListFolderRequest, limit: number) {
+function* listVirtualFolder(
+  tables: TableReader,
+  context: Listed & { readonly found: VirtualFolder },
+  request: ListFolderRequest,
+  limit: number,
+) {
   const { offset, cursor, withAbsentFolders = false } = request;
+  const { found: folder } = context;
   const { account, folderId } = folder;
-  const all = yield* allPlaced(tables, account);
-  const listed = inFolderOrder(all.filter((one) => one.folderId === folderId && !one.isHidden));
+  const all = yield* listReceived(tables, account, context);
+  const listed = all.filter(isNamed).filter((one) => one.folderId === folderId && one.isVisible);
   const rest = cursor.length > 0 ? listed.filter(({ key }) => compareBytes(key, cursor) > 0) : listed.slice(offset);
   return {
-    entries: rest.slice(0, limit).map(({ received }) => receivedEntry(tables, account.userId, received)),
+    entries: rest.slice(0, limit).map(receivedEntries(tables, account.userId)),
     cursor: (rest.length > limit ? rest[limit - 1]?.key : undefined) ?? new Uint8Array(0),
     totalCount: listed.length,
     absentFolderNames: withAbsentFolders && cursor.length === 0 ? yield* absentIn(tables, folder, all) : [],
@@ -113,13 +119,13 @@ function* listReceived(tables: TableReader, folder: VirtualFolder, request: List
 }
 
 /** Returns the names of the folders that a client may still have in its copy of a virtual folder. */
-function absentIn(tables: TableReader, { account, folderId }: VirtualFolder, all: readonly PlacedReceived[]) {
+function absentIn(tables: TableReader, { account, folderId }: VirtualFolder, all: readonly ListedReceived[]) {
   const isOfTeam = (entryId: number) => isTeamFolder(tables.get(entryTable, [entryId]));
   // A shared entry inside another shared folder is not listed. It is not reported as absent either, because clients
   // can still reach it through the outer folder.
   const reachableIds = new Set(
     all
-      .filter(({ found, isHidden }) => !found.isInTrash && !isHidden)
+      .filter(({ isVisible }) => isVisible)
       .filter((one) => one.folderId === folderId || (one.name === undefined && folderId === sharedWithMeId))
       .map(({ found }) => found.entryId),
   );

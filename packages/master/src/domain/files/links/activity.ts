@@ -70,7 +70,8 @@ export const uploadActivity: ActivityRule<EventOf<"linkUploaded">> = {
 export const uploadNotification: NotificationRule<EventOf<"linkUploaded">> = {
   kind: {
     name: "filesReceived",
-    roleMin: roles.manager,
+    // In a team folder, the link's creator can be an editor.
+    roleMin: roles.editor,
     emailDelayMs: 5 * minuteMs,
     sentence: ({ item, count }) =>
       phrase("sent {count, plural, one {# file} other {# files}} to {item} through a link", { item, count }),

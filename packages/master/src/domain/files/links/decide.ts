@@ -9,6 +9,7 @@ import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature
 import { decided, invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
+import { teamOf } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
@@ -16,8 +17,10 @@ import { sha256Bytes } from "../changes/checksums.ts";
 import { isExpiryAllowed, isStopped, linkByToken, stateOf, type FoundLink } from "../changes/link-access.ts";
 import { checkShareable, checkSharedEntryLimit, type Sharing } from "../changes/sharing.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
+import { mayShare } from "../tree/held-shares.ts";
 import { firstIds } from "../tree/ids.ts";
 import { goneLinkedEntriesSet, linkIdsOf, openPolicy, readLinkPolicy } from "../tree/links.ts";
+import { locate } from "../tree/locate.ts";
 import { uploadsOfUserSet } from "../tree/upload-tables.ts";
 
 const linksOfEntryMax = 20;
@@ -66,6 +69,7 @@ export function decideCreateLink(
     uploadBytesMax,
     appPasswordSha256,
     allowsComments,
+    ...byEditor(tables, userId, found.entryId),
   } as const;
   return checkAppPassword(tables, command, userId) ?? ok({ events: [created], outcome: { linkId } });
 }
@@ -76,8 +80,21 @@ export function decideTakeOverLink(
   command: CommandOf<"takeOverLink">,
   { account: { userId }, link }: { readonly account: AccountPrincipal; readonly link: FoundLink },
 ): DecideResult {
-  const event = { ...command, kind: "linkTakenOver", entryId: link.entryId, userId } as const;
+  const event = {
+    ...command,
+    kind: "linkTakenOver",
+    entryId: link.entryId,
+    userId,
+    ...byEditor(tables, userId, link.entryId),
+  } as const;
   return checkAppPassword(tables, command, userId) ?? decided(event);
+}
+
+/** Returns the event field for a user who may link an entry, but only as an editor of its team folder. */
+function byEditor(tables: TableReader, userId: number, entryId: number): { readonly isByEditor?: true } {
+  const found = locate(tables, entryId);
+  const isOfTeam = found !== undefined && teamOf(tables, found.ownerId)?.editorsMayLink === true;
+  return isOfTeam && !mayShare(tables, userId, found) ? { isByEditor: true } : {};
 }
 
 function checkAppPassword(
@@ -136,7 +153,7 @@ function replaceByUploadOnly(
   const problem = checkSettings(tables, settings, { isUploadOnly: true, atMs });
   if (problem !== undefined) return problem;
   const linkId = nextId(tables, "user");
-  const creator = { userId: link.userId, appPasswordSha256 };
+  const creator = { userId: link.userId, appPasswordSha256, isByEditor: link.isByEditor };
   const created = { ...settings, ...creator, linkId, entryId, tokenSha256, sealedToken, isUploadOnly: true };
   return ok({
     events: [...linkEnding(tables, link, userId), { kind: "linkCreated", ...created }],

@@ -131,8 +131,8 @@ export function evolveLinkStopped(tables: Tables, { linkId, isAppPasswordRevoked
 
 /** Gives a link a new creator, and makes it work again. */
 export function evolveLinkTakenOver(tables: Tables, event: EventOf<"linkTakenOver">): void {
-  const { linkId, userId, appPasswordSha256 } = event;
-  changeLink(tables, linkId, () => ({ userId, appPasswordSha256, stopReason: undefined }));
+  const { linkId, userId, appPasswordSha256, isByEditor } = event;
+  changeLink(tables, linkId, () => ({ userId, appPasswordSha256, isByEditor, stopReason: undefined }));
 }
 
 /** Stores a link's token after it has been encrypted with the newest key. */

@@ -72,7 +72,7 @@ export const linksFeature = [
       ...limitsOf(link),
       ...(link.allowsComments === true ? [true] : []),
     ],
-    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("link", entryId) }),
     decide: decideCreateLink,
   }),
   defineCommand("updateLink", {

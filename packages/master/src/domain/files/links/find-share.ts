@@ -1,26 +1,19 @@
 /** Sync apps identify shares and links by a number. This file finds the share or link that a number stands for. */
-import {
-  HoldfastError,
-  includesRole,
-  roleOf,
-  roles,
-  shareNumberOf,
-  toHex,
-  type AccountPrincipal,
-} from "@holdfast/base";
+import { HoldfastError, judgeAccess, shareNumberOf, toHex, type AccountPrincipal } from "@holdfast/base";
 import { FindShareResponseSchema, type FindShareResponse } from "@holdfast/proto/master/v1/links";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { readLink } from "../changes/link-access.ts";
+import { managedLink, readLink } from "../changes/link-access.ts";
 import { aliveEntry } from "../tree/access.ts";
 import { holderOf } from "../tree/held-shares.ts";
 import { linkIdsOf, type LinkRecord } from "../tree/links.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import { allReceived } from "../tree/received-shares.ts";
 import { granteesSet, sharedBySet } from "../tree/shares.ts";
+import { linkFacts } from "../tree/team-folders.ts";
 
 /** The query yields to other work after this many entries. */
 const sliceEntries = 200;
@@ -41,7 +34,9 @@ export function* findShare(
 ): Slices<FindShareResponse> {
   const { userId } = account;
   const received = (yield* allReceived(tables, holderOf(tables, userId))).map(({ found }) => found);
-  const managed = received.filter((found) => includesRole(roleOf(userId, found), roles.manager));
+  const managed = received.filter(
+    (found) => judgeAccess(account, "link", { ...found, ...linkFacts(tables, userId, found.ownerId) }) === "allowed",
+  );
   const ownerIds = [...new Set([userId, ...managed.map(({ ownerId }) => ownerId)])];
   const entryIds = ownerIds.flatMap((id) => [...ownersOf(tables, id)]).flatMap((id) => idsIn(tables, sharedBySet(id)));
   const matches = [];
@@ -49,13 +44,16 @@ export function* findShare(
     if (position > 0 && position % sliceEntries === 0) yield;
     const shares = idsIn(tables, granteesSet(entryId))
       .filter((granteeId) => shareNumberOf(entryId, granteeId) === shareNumber)
+      .filter(() => aliveEntry("share", entryId)(tables, account).ok)
       .map((granteeId) => ({ entryId, granteeId }));
     const links = linkIdsOf(tables, entryId)
       .flatMap((linkId) => readLink(tables, linkId) ?? [])
       .filter((link) => numberOfLink(link) === shareNumber)
+      .filter(
+        ({ linkId }) => aliveEntry("link", entryId)(tables, account).ok && managedLink(linkId)(tables, account).ok,
+      )
       .map(({ linkId }) => ({ entryId, linkId }));
-    if (shares.length + links.length > 0 && aliveEntry("share", entryId)(tables, account).ok)
-      matches.push(...shares, ...links);
+    matches.push(...shares, ...links);
   }
   const [match] = matches;
   if (match === undefined) throw absent("share");

@@ -13,7 +13,7 @@ import {
 import { profileName } from "../../kernel/profiles.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
-import { userName } from "../../kernel/users.ts";
+import { teamOf, userName } from "../../kernel/users.ts";
 import { decideReviewCarried, evolveCarriedAccessSet, evolveCarriedReviewAdvanced } from "../changes/carried-shares.ts";
 import {
   decideRemoveOrphans,
@@ -24,7 +24,7 @@ import {
 } from "../changes/sharing.ts";
 import { aliveEntry, destination, idOrPath, ownView } from "../tree/access.ts";
 import { entryName } from "../tree/entry-names.ts";
-import type { LocatedEntry } from "../tree/locate.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { decideExpireHistories, evolveShareHistoryExpired, firstHistoryExpiryMs } from "../tree/share-history.ts";
 import { shareActivity, shareNotification, unshareActivity } from "./activity.ts";
 import { evolveShareHidden, evolveShareRemoved, evolveShareSet } from "./evolve.ts";
@@ -70,7 +70,10 @@ export const sharesFeature = [
     activity: [shareActivity],
     notifications: [shareNotification],
     addsMetadata: true,
-    changesAccess: ({ role, formerRole }) => role === roles.manager || !includesRole(role, formerRole),
+    changesAccess: ({ entryId, role, formerRole }, tables) =>
+      role === roles.manager ||
+      !includesRole(role, formerRole) ||
+      (role === roles.editor && teamOf(tables, locate(tables, entryId)?.ownerId ?? 0)?.editorsMayLink === true),
   }),
   defineEvent("shareRemoved", {
     ...aboutFiles,

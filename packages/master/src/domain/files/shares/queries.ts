@@ -13,7 +13,7 @@ import {
   type Share,
 } from "@holdfast/proto/master/v1/shares";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
-import type { Slices } from "../../kernel/feature.ts";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { groupsSet } from "../../kernel/groups.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import { profileOf } from "../../kernel/profiles.ts";
@@ -22,20 +22,20 @@ import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { isSponsor } from "../changes/carried-shares.ts";
 import { granteeNameLengthMax } from "../changes/sharing.ts";
-import type { View } from "../tree/access.ts";
+import { aliveEntry, type View } from "../tree/access.ts";
 import { fold } from "../tree/collation.ts";
 import { holderOf, needsReview } from "../tree/held-shares.ts";
 import { firstIds } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { allPlaced, inFolderOrder } from "../tree/received-shares.ts";
+import { isNamed, listReceived } from "../tree/received-listing.ts";
 import { granteesSet, shareTable } from "../tree/shares.ts";
-import { receivedEntry, shownEntry } from "../tree/shown.ts";
+import { receivedEntries, shownEntry } from "../tree/shown.ts";
 
 const suggestionsMax = 10;
 /** A query yields to other work after this many rows. */
 const sliceRows = 500;
 
-interface Asker {
+interface Asker extends Pick<QueryContext, "derive"> {
   readonly account: AccountPrincipal;
   readonly view: View;
 }
@@ -64,7 +64,8 @@ export function* listShares(
   const role = roleOf(account.userId, found);
   const hasCarriedLinks =
     (found.entry.linkCount !== undefined && isSponsor(tables, account.userId, found)) || undefined;
-  return messageOf(ListSharesResponseSchema, { owner, shares, role, hasCarriedLinks });
+  const mayLink = aliveEntry("link", found.entryId)(tables, account).ok;
+  return messageOf(ListSharesResponseSchema, { owner, shares, role, hasCarriedLinks, mayLink });
 }
 
 /** Returns the `Share` fields that identify the shared entry. They are empty if the viewer cannot read that entry. */
@@ -90,13 +91,15 @@ export function* sharesOn(tables: TableReader, entryId: number, limit = Infinity
 }
 
 /** Lists the items in "Shared with me" and "Team folders", including hidden items. */
-export function* listSharedWithMe(tables: TableReader, { account }: Asker): Slices<ListSharedWithMeResponse> {
+export function* listSharedWithMe(tables: TableReader, asker: Asker): Slices<ListSharedWithMeResponse> {
+  const { account } = asker;
+  const entryOf = receivedEntries(tables, account.userId);
   const answer = messageOf(ListSharedWithMeResponseSchema, {});
-  for (const { received } of inFolderOrder(yield* allPlaced(tables, account))) {
+  for (const received of (yield* listReceived(tables, account, asker)).filter(isNamed)) {
     const { found, share, isHidden } = received;
     const sharedBy = profileOf(tables, share.grantedById);
     const rest = { owner: profileOf(tables, found.ownerId), sharedBy, sharedAtMs: share.atMs, isHidden };
-    const entry = receivedEntry(tables, account.userId, received);
+    const entry = entryOf(received);
     if (answer.shares.push({ ...messageOf(ReceivedShareSchema, rest), entry }) % sliceRows === 0) yield;
   }
   return answer;
@@ -131,10 +134,11 @@ export function* findGrantees(tables: TableReader, text: string, { account }: As
  */
 export function* listHeldShares(
   tables: TableReader,
-  { account, index }: Pick<Asker, "account"> & { readonly index: bigint },
+  asker: Omit<Asker, "view"> & { readonly index: bigint },
 ): Slices<ListHeldSharesResponse> {
+  const { account, index } = asker;
   const holder = holderOf(tables, account.userId);
-  const shares = (yield* allPlaced(tables, account)).map(({ found, share, folderId, name }) => ({
+  const shares = (yield* listReceived(tables, account, asker)).map(({ found, share, folderId, name }) => ({
     entryId: found.entryId,
     role: roleOf(account.userId, found),
     sinceMs: share.atMs,

@@ -32,7 +32,7 @@ import { entryKind } from "./entry-record.ts";
 import { hiddenFor, holderOf, sharesReaching, topOf } from "./held-shares.ts";
 import { locate, locateFolder, type LocatedEntry } from "./locate.ts";
 import { receivedNamed, type VirtualFolder } from "./received-shares.ts";
-import { hasTeamFolders, teamFoldersNameOf } from "./team-folders.ts";
+import { hasTeamFolders, linkFacts, teamFoldersNameOf } from "./team-folders.ts";
 
 /**
  * Refers to an entry by its id, by its path from the principal's top folder, or as the parent of another entry. A root
@@ -240,7 +240,8 @@ function judge(
   const found = isCollaborator
     ? { ...located, shares: sharesReaching(tables, holderOf(tables, principal.userId), located) }
     : located;
-  const verdict = judgeAccess(principal, action, found);
+  const facts = isCollaborator && action === "link" ? linkFacts(tables, principal.userId, located.ownerId) : undefined;
+  const verdict = judgeAccess(principal, action, facts === undefined ? found : { ...found, ...facts });
   if (verdict === "absent") return notFound("item");
   if (verdict === "allowed") return ok(found);
   const { name } = located.entry;
@@ -265,6 +266,11 @@ function explainToCollaborator(action: Action, name: string): Phrase {
       return phrase('Only editors can change "{name}".', { name });
     case "change":
       return phrase('Only editors of the folder that contains "{name}" can rename, move or delete it.', { name });
+    case "link":
+      return phrase(
+        'You are not allowed to create links to "{name}". Ask its owner or a manager. In a team folder, a manager can let editors create links.',
+        { name },
+      );
     case "share":
       return phrase('Only the owner and managers can share "{name}".', { name });
     case "purge":

@@ -9,7 +9,7 @@ import { entryTable } from "./entries.ts";
 import { locate, type LocatedEntry } from "./locate.ts";
 import { originalLocation } from "./lookup.ts";
 import { hiddenSharesTable, receivedSet, shareTable, type ShareRecord } from "./shares.ts";
-import { isTeamFolder } from "./team-folders.ts";
+import { isTeamFolder, linkFacts } from "./team-folders.ts";
 
 /**
  * A person, together with every grantee through which the person can receive shares. The person comes first in the
@@ -109,13 +109,19 @@ function sharesAmong(
 /**
  * Returns whether a person may share an entry that is not in the trash, either as its owner or as a manager with an
  * enabled account. Suspended shares are included in the check, because a suspension would otherwise permanently stop
- * the links that managers created.
+ * the links that managers created. With the action `link`, it returns whether the person may have links to the entry.
  */
-export function mayShare(tables: TableReader, userId: number, located: LocatedEntry): boolean {
+export function mayShare(
+  tables: TableReader,
+  userId: number,
+  located: LocatedEntry,
+  action: "share" | "link" = "share",
+): boolean {
   if (userId === located.ownerId) return true;
   if (!isEnabledPerson(tables, userId)) return false;
   const shares = sharesAmong(tables, holderOf(tables, userId), located, { includesSuspended: true });
-  return judgeAccess(asAccount(userId), "share", { ...located, shares }) === "allowed";
+  const facts = linkFacts(tables, userId, located.ownerId);
+  return judgeAccess(asAccount(userId), action, { ...located, ...facts, shares }) === "allowed";
 }
 
 /**

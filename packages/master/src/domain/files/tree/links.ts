@@ -38,7 +38,7 @@ export type StopReason = (typeof stopReason)[keyof typeof stopReason];
 export interface LinkRecord extends Credential {
   readonly entryId: number;
   /**
-   * The account that created the link or last took it over. The link works only while that account may share the entry.
+   * The account that created the link or last took it over. The link works only while that account may link the entry.
    */
   readonly userId: number;
   readonly createdAtMs: number;
@@ -66,6 +66,8 @@ export interface LinkRecord extends Credential {
   readonly stopReason?: number | undefined;
   /** Whether visitors can comment. */
   readonly allowsComments?: boolean | undefined;
+  /** See `holdfast.events.v1.LinkCreated`. Such a link never counts as a carried link. */
+  readonly isByEditor?: boolean | undefined;
 }
 
 /**
@@ -100,6 +102,7 @@ export const linkTable = defineTable({
     stopReason: later(optionalUint),
     accessEpoch: accessEpochField,
     allowsComments: later(optionalFlag),
+    isByEditor: later(optionalFlag),
   }),
 });
 

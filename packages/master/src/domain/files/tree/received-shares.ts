@@ -1,10 +1,8 @@
-/** The virtual folders "Shared with me" and "Team folders". They are computed from a person's shares for each request. */
+/** The virtual folders "Shared with me" and "Team folders". They are computed from a person's shares. */
 import { create } from "@bufbuild/protobuf";
 import {
-  compareBytes,
   crc32OfSmall,
   encodeUtf8,
-  roleOf,
   sharedWithMeId,
   sharedWithMeName,
   teamFoldersId,
@@ -13,18 +11,12 @@ import {
 import { EntryKind, EntrySchema, Role, type Entry } from "@holdfast/proto/model/v1/model";
 import type { Slices } from "../../kernel/feature.ts";
 import { usersTable } from "../../kernel/users.ts";
-import { decodingOnce } from "../../store/decoded-rows.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { childSortKey } from "./collation.ts";
-import { entryKind } from "./entry-record.ts";
-import { etagOf, folderEtagSuffix } from "./etags.ts";
 import { hiddenFor, holderOf, receivedIds, shareOf, sharesReaching, topOf, type Holder } from "./held-shares.ts";
 import { locate, type LocatedEntry } from "./locate.ts";
 import { namerOf, receivedNames } from "./share-names.ts";
 import type { ShareRecord } from "./shares.ts";
-import { noSums } from "./sums.ts";
 import { hasTeamFolders, teamFoldersNameOf } from "./team-folders.ts";
-import { folderSumsTable } from "./usage.ts";
 
 /** A query yields to other work after this many shares. */
 const sliceShares = 1500;
@@ -78,8 +70,7 @@ export function* allReceived(tables: TableReader, holder: Holder): Slices<readon
 }
 
 /** Like `allReceived`, but adds the virtual folder and the name of each entry. */
-export function* allPlaced(source: TableReader, account: AccountPrincipal): Slices<readonly PlacedReceived[]> {
-  const tables = decodingOnce(source);
+export function* allPlaced(tables: TableReader, account: AccountPrincipal): Slices<readonly PlacedReceived[]> {
   const holder = holderOf(tables, account.userId);
   const all = yield* allReceived(tables, holder);
   const nameOf = yield* namerOf(tables, holder);
@@ -100,19 +91,6 @@ export function virtualFolderOf(
 ): number {
   const isTeamFolder = topId === (ancestorIds.at(-1) ?? entryId);
   return isTeamFolder && hasTeamFolders(tables, account) ? teamFoldersId : sharedWithMeId;
-}
-
-/** Returns the entries that have a name, sorted like the children of a folder. Each entry comes with its sort key. */
-export function inFolderOrder(
-  all: readonly PlacedReceived[],
-): readonly { readonly received: NamedReceived; readonly key: Uint8Array }[] {
-  return all
-    .filter((one): one is NamedReceived => one.name !== undefined)
-    .map((received) => {
-      const { found, name } = received;
-      return { received, key: childSortKey({ kind: found.entry.kind, name, entryId: found.entryId }) };
-    })
-    .sort((one, other) => compareBytes(one.key, other.key));
 }
 
 /**
@@ -156,47 +134,8 @@ export function bareVirtualEntry(tables: TableReader, folder: VirtualFolder): En
   });
 }
 
-/** Returns the message for a virtual folder with its totals and ETag. `all` is the result of `allPlaced`. */
-export function virtualEntry(tables: TableReader, folder: VirtualFolder, all: readonly PlacedReceived[]): Entry {
-  const visible = all.filter((one) => one.folderId === folder.folderId && !one.found.isInTrash && !one.isHidden);
-  const listed = visible.filter(({ name }) => name !== undefined);
-  let [bytes, fileCount, folderCount] = [0, 0, 0];
-  for (const { entryId, entry } of listed.map(({ found }) => found)) {
-    const isFolder = entry.kind === entryKind.folder;
-    const below = isFolder ? (tables.get(folderSumsTable, [entryId]) ?? noSums) : undefined;
-    bytes += below?.bytes ?? entry.sizeBytes;
-    fileCount += below?.fileCount ?? 1;
-    folderCount += below === undefined ? 0 : below.folderCount + 1;
-  }
-  return {
-    ...bareVirtualEntry(tables, folder),
-    childCount: listed.length,
-    treeBytes: BigInt(bytes),
-    treeFileCount: BigInt(fileCount),
-    treeFolderCount: BigInt(folderCount),
-    tag: virtualEtag(decodingOnce(tables), folder.account.userId, visible),
-  };
-}
-
 /** Returns an ETag suffix that changes whenever a person's groups change. It is empty for a person without groups. */
 export function groupsEtag({ grantees }: Holder): string {
   if (grantees.length === 1) return "";
   return `g${crc32OfSmall(encodeUtf8(grantees.map(({ granteeId }) => granteeId).join()))}`;
-}
-
-/**
- * Returns the ETag of a virtual folder. It changes whenever a share is added or removed, or its name, role or ETag
- * changes.
- */
-function virtualEtag(tables: TableReader, userId: number, visible: readonly PlacedReceived[]): string {
-  const lines = visible.map(
-    ({ found, name = "" }) =>
-      `${name}/${roleOf(userId, found)}/${etagOf(tables, found.entryId, found.entry, found.restoreMark)}`,
-  );
-  // The ETag includes the newest log index, so that a checksum collision cannot hide a change of content.
-  const newest = visible.reduce(
-    (index, { found: { entry } }) => Math.max(index, entry.revision, entry.treeRevision ?? 0),
-    0,
-  );
-  return `s${visible.length}-${newest}-${crc32OfSmall(encodeUtf8(lines.sort().join("/")))}${folderEtagSuffix(tables)}`;
 }

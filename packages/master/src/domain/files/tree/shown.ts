@@ -6,8 +6,10 @@ import { create } from "@bufbuild/protobuf";
 import { includesRole, must, roleOf, roles, type Principal } from "@holdfast/base";
 import { FoundEntrySchema, type FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { isGuestId } from "../../kernel/guests.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
+import { decodingOnce } from "../../store/decoded-rows.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { topIdOf, type View } from "./access.ts";
 import { entryTable } from "./entries.ts";
@@ -76,6 +78,7 @@ function present(tables: TableReader, { found, view, top, belowIds }: Presented,
     showRole(message, roleOf(principal.userId, { ownerId: found.ownerId, shares }), () =>
       holderOf(tables, principal.userId),
     );
+    showEditorLinks(tables, principal.userId, message);
   }
   if (entryId !== top.entryId) return message;
   message.parentId = BigInt(top.parent?.folderId ?? 0);
@@ -94,6 +97,14 @@ function showRole(message: Entry, role: ReturnType<typeof roleOf>, holder: () =>
   message.role = role;
   if (!includesRole(role, roles.commenter)) message.openThreadCount = undefined;
   if (message.kind === EntryKind.FOLDER) message.tag += `-r${role}${groupsEtag(holder())}`;
+}
+
+/** Tells a collaborator that editors may create links. Like the role, this setting is part of a folder's ETag. */
+function showEditorLinks(tables: TableReader, userId: number, message: Entry): void {
+  const ownerId = Number(message.ownerId);
+  if (tables.get(usersTable, [ownerId])?.editorsMayLink !== true || isGuestId(tables, userId)) return;
+  message.editorsMayLink = true;
+  if (message.kind === EntryKind.FOLDER) message.tag += "l";
 }
 
 function hideSharing(message: Entry): void {
@@ -124,15 +135,23 @@ export function showChildren(tables: TableReader, { found, view }: SeenEntry, ch
     const shares = own && [...found.shares, { entryId: Number(child.entryId), role: own.role }];
     const role = shares === undefined ? inherited : roleOf(principal.userId, { ownerId: found.ownerId, shares });
     showRole(child, role, () => holder);
+    if (child.kind === EntryKind.FOLDER) showEditorLinks(tables, principal.userId, child);
   }
 }
 
-/** Returns the message of an entry as it appears in one of a person's virtual folders. */
-export function receivedEntry(tables: TableReader, userId: number, { found, folderId, name }: NamedReceived): Entry {
-  const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
-  message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
-  showRole(message, roleOf(userId, found), () => holderOf(tables, userId));
-  return Object.assign(message, { parentId: BigInt(folderId), name });
+/** Returns a function that converts entries to messages as they appear in a person's virtual folders. */
+export function receivedEntries(source: TableReader, userId: number): (received: NamedReceived) => Entry {
+  const tables = decodingOnce(source);
+  const holder = holderOf(tables, userId);
+  return ({ found, folderId, name }) => {
+    const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
+    message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
+    showRole(message, roleOf(userId, found), () => holder);
+    showEditorLinks(tables, userId, message);
+    message.parentId = BigInt(folderId);
+    message.name = name;
+    return message;
+  };
 }
 
 /**

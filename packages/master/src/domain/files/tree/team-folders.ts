@@ -1,5 +1,5 @@
-/** Decides who is shown the virtual folder "Team folders", and which entries belong in it (ADR 104). */
-import { teamFoldersName, type AccountPrincipal } from "@holdfast/base";
+/** Decides who is shown the virtual folder "Team folders", which entries belong in it, and who may link them (ADR 104). */
+import { teamFoldersName, type AccessTarget, type AccountPrincipal } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import { usersTable } from "../../kernel/users.ts";
@@ -32,6 +32,15 @@ export function hasTeamFolders(tables: TableReader, { userId, seesTeamFolders, f
 /** Whether a shared entry is a team folder. Team folders are the only root folders that can be shared. */
 export function isTeamFolder(entry: EntryRecord | undefined): boolean {
   return entry?.parentId === 0 && !isTrashedItself(entry);
+}
+
+/** Returns the facts that `judgeAccess` needs to decide whether a person may create links to an owner's entries. */
+export function linkFacts(
+  tables: TableReader,
+  userId: number,
+  ownerId: number,
+): Pick<AccessTarget, "editorsMayLink" | "isForGuest"> {
+  return { editorsMayLink: tables.get(usersTable, [ownerId])?.editorsMayLink, isForGuest: isGuestId(tables, userId) };
 }
 
 /**

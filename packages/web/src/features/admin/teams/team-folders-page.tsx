@@ -10,7 +10,7 @@ import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { teamAdmin } from "../admin-client.ts";
 import { AdminSheet } from "../parts/admin-sheet.tsx";
-import { Field, FormDialog } from "../parts/form-dialog.tsx";
+import { Field, FormDialog, SelectField } from "../parts/form-dialog.tsx";
 import { usePeople } from "../people/people-store.ts";
 import { Stored } from "../people/people-table.tsx";
 import { quotaFromText, quotaToText } from "../people/person.ts";
@@ -80,7 +80,8 @@ function SettingsDialog({ team, onClose }: Partial<TeamDialogProps> & Pick<TeamD
     if (quota === undefined)
       throw new HoldfastError("invalidArgument", "Enter the quota as a number of GB, such as 50.");
     const settings = { name: field("name"), quotaBytes: BigInt(quota) };
-    if (team !== undefined) await teamAdmin.changeTeamFolder({ teamId: team.teamId, ...settings });
+    const editorsMayLink = field("links") === "editors";
+    if (team !== undefined) await teamAdmin.changeTeamFolder({ teamId: team.teamId, ...settings, editorsMayLink });
     else await teamAdmin.createTeamFolder({ requestId: randomHex(), ...settings, managerName: field("manager") });
     return `${settings.name} was ${team === undefined ? "created" : "saved"}`;
   };
@@ -96,6 +97,18 @@ function SettingsDialog({ team, onClose }: Partial<TeamDialogProps> & Pick<TeamD
         defaultValue={quotaToText(Number(team?.quotaBytes ?? 0))}
         hint="Includes files, older versions and the trash."
       />
+      {team !== undefined && (
+        <SelectField
+          label="Who can create public links"
+          name="links"
+          defaultValue={team.editorsMayLink ? "editors" : "managers"}
+          choices={[
+            ["managers", "Only managers"],
+            ["editors", "Managers and editors"],
+          ]}
+          hint="If you change this to “Only managers”, the links that editors have created stop working."
+        />
+      )}
       {team === undefined && (
         <ManagerField hint="The manager adds the members. Creating the folder doesn’t give you access to it." />
       )}

@@ -49,6 +49,8 @@ export interface DriveEntry {
   readonly hasLink?: boolean | undefined;
   /** The number of unresolved comment threads. It is undefined for users who cannot see them. */
   readonly openThreadCount?: number | undefined;
+  /** See `holdfast.model.v1.Entry`. If it is undefined, the value of the folders above applies. */
+  readonly editorsMayLink?: boolean | undefined;
   /** The entry's own locks that have not expired. */
   readonly locks?: readonly Lock[];
 }
@@ -93,6 +95,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
     isShared: wire.isShared,
     hasLink: wire.hasLink,
     openThreadCount: wire.openThreadCount,
+    editorsMayLink: wire.editorsMayLink,
     locks: wire.locks.filter(({ isLapsed }) => !isLapsed),
   };
 }

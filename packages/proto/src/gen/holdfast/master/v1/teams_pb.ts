@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/teams.proto.
  */
 export const file_holdfast_master_v1_teams: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvdGVhbXMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIbCgtDcmVhdGVHcm91cBIMCgRuYW1lGAEgASgJIi0KC1JlbmFtZUdyb3VwEhAKCGdyb3VwX2lkGAEgASgEEgwKBG5hbWUYAiABKAkiTgoSQ2hhbmdlR3JvdXBNZW1iZXJzEhAKCGdyb3VwX2lkGAEgASgEEhEKCWFkZGVkX2lkcxgCIAMoBBITCgtyZW1vdmVkX2lkcxgDIAMoBCIfCgtSZW1vdmVHcm91cBIQCghncm91cF9pZBgBIAEoBCIzChFTZXRQcm92aWRlckdyb3VwcxIPCgd1c2VyX2lkGAEgASgEEg0KBW5hbWVzGAIgAygJIlwKEENyZWF0ZVRlYW1Gb2xkZXISDwoHdXNlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhMKC3F1b3RhX2J5dGVzGAMgASgEEhQKDG1hbmFnZXJfbmFtZRgEIAEoCSKTAQoQQ2hhbmdlVGVhbUZvbGRlchIPCgd0ZWFtX2lkGAEgASgEEhEKBG5hbWUYAiABKAlIAIgBARIYCgtxdW90YV9ieXRlcxgDIAEoBEgBiAEBEhgKC2VudHJpZXNfbWF4GAQgASgESAKIAQFCBwoFX25hbWVCDgoMX3F1b3RhX2J5dGVzQg4KDF9lbnRyaWVzX21heCJICg5BcHBvaW50TWFuYWdlchIPCgd1c2VyX2lkGAEgASgEEg8KB3RlYW1faWQYAiABKAQSFAoMbWFuYWdlcl9uYW1lGAMgASgJIkgKEFJlbW92ZVRlYW1Gb2xkZXISDwoHdXNlcl9pZBgBIAEoBBIPCgd0ZWFtX2lkGAIgASgEEhIKCmhlaXJfZW1haWwYAyABKAkidQoNT2ZmZXJUcmFuc2ZlchIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhUKDXJlY2VpdmVyX25hbWUYAyABKAkSKgoJa2VwdF9yb2xlGAQgASgOMhcuaG9sZGZhc3QubW9kZWwudjEuUm9sZSIzCg5BY2NlcHRUcmFuc2ZlchIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEIjUKEEVuZFRyYW5zZmVyT2ZmZXISDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBCJsCgVHcm91cBIQCghncm91cF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDG1lbWJlcl9jb3VudBgDIAEoDRIYChBpc19mcm9tX3Byb3ZpZGVyGAQgASgIEhMKC3NoYXJlX2NvdW50GAUgASgNInAKEUxpc3RHcm91cHNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhEKCW1lbWJlcl9pZBgCIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIj8KEkxpc3RHcm91cHNSZXNwb25zZRIpCgZncm91cHMYASADKAsyGS5ob2xkZmFzdC5tYXN0ZXIudjEuR3JvdXAidQoXTGlzdEdyb3VwTWVtYmVyc1JlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSEAoIZ3JvdXBfaWQYAiABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJHChhMaXN0R3JvdXBNZW1iZXJzUmVzcG9uc2USKwoHbWVtYmVycxgBIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUixgIKClRlYW1Gb2xkZXISDwoHdGVhbV9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhMKC3F1b3RhX2J5dGVzGAQgASgEEhIKCnVzZWRfYnl0ZXMYBSABKAQSEwoLdHJhc2hfYnl0ZXMYBiABKAQSEwoLZW50cnlfY291bnQYByABKAQSEwoLZW50cmllc19tYXgYCCABKAQSFAoMbWVtYmVyX2NvdW50GAkgASgNEiwKCG1hbmFnZXJzGAogAygLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIlCgRyb2xlGAsgASgOMhcuaG9sZGZhc3QubW9kZWwudjEuUm9sZRI0CgthcHBvaW50bWVudBgMIAEoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5BcHBvaW50bWVudCJ8CgtBcHBvaW50bWVudBIrCgdtYW5hZ2VyGAEgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIxCg1hZG1pbmlzdHJhdG9yGAIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRINCgVhdF9tcxgDIAEoBCJyChZMaXN0VGVhbUZvbGRlcnNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEg4KBmlzX2FsbBgCIAEoCBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIk8KF0xpc3RUZWFtRm9sZGVyc1Jlc3BvbnNlEjQKDHRlYW1fZm9sZGVycxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5UZWFtRm9sZGVyIo0CCg1UcmFuc2Zlck9mZmVyEhAKCGVudHJ5X2lkGAEgASgEEgwKBG5hbWUYAiABKAkSEgoKc2l6ZV9ieXRlcxgDIAEoBBISCgpmaWxlX2NvdW50GAQgASgEEi4KCm9mZmVyZWRfYnkYBSABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEiwKCHJlY2VpdmVyGAYgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIqCglrZXB0X3JvbGUYByABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlEhUKDWV4cGlyZXNfYXRfbXMYCCABKAQSEwoLaXNfaW5jb21pbmcYCSABKAgiZQoZTGlzdFRyYW5zZmVyT2ZmZXJzUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIk8KGkxpc3RUcmFuc2Zlck9mZmVyc1Jlc3BvbnNlEjEKBm9mZmVycxgBIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFuc2Zlck9mZmVyYgZwcm90bzM", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvdGVhbXMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIbCgtDcmVhdGVHcm91cBIMCgRuYW1lGAEgASgJIi0KC1JlbmFtZUdyb3VwEhAKCGdyb3VwX2lkGAEgASgEEgwKBG5hbWUYAiABKAkiTgoSQ2hhbmdlR3JvdXBNZW1iZXJzEhAKCGdyb3VwX2lkGAEgASgEEhEKCWFkZGVkX2lkcxgCIAMoBBITCgtyZW1vdmVkX2lkcxgDIAMoBCIfCgtSZW1vdmVHcm91cBIQCghncm91cF9pZBgBIAEoBCIzChFTZXRQcm92aWRlckdyb3VwcxIPCgd1c2VyX2lkGAEgASgEEg0KBW5hbWVzGAIgAygJIlwKEENyZWF0ZVRlYW1Gb2xkZXISDwoHdXNlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhMKC3F1b3RhX2J5dGVzGAMgASgEEhQKDG1hbmFnZXJfbmFtZRgEIAEoCSLIAQoQQ2hhbmdlVGVhbUZvbGRlchIPCgd0ZWFtX2lkGAEgASgEEhEKBG5hbWUYAiABKAlIAIgBARIYCgtxdW90YV9ieXRlcxgDIAEoBEgBiAEBEhgKC2VudHJpZXNfbWF4GAQgASgESAKIAQESHgoQZWRpdG9yc19tYXlfbGluaxjgDSABKAhIA4gBAUIHCgVfbmFtZUIOCgxfcXVvdGFfYnl0ZXNCDgoMX2VudHJpZXNfbWF4QhMKEV9lZGl0b3JzX21heV9saW5rIk0KDlNldEVkaXRvckxpbmtzEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQSGAoQZWRpdG9yc19tYXlfbGluaxgDIAEoCCJICg5BcHBvaW50TWFuYWdlchIPCgd1c2VyX2lkGAEgASgEEg8KB3RlYW1faWQYAiABKAQSFAoMbWFuYWdlcl9uYW1lGAMgASgJIkgKEFJlbW92ZVRlYW1Gb2xkZXISDwoHdXNlcl9pZBgBIAEoBBIPCgd0ZWFtX2lkGAIgASgEEhIKCmhlaXJfZW1haWwYAyABKAkidQoNT2ZmZXJUcmFuc2ZlchIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhUKDXJlY2VpdmVyX25hbWUYAyABKAkSKgoJa2VwdF9yb2xlGAQgASgOMhcuaG9sZGZhc3QubW9kZWwudjEuUm9sZSIzCg5BY2NlcHRUcmFuc2ZlchIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEIjUKEEVuZFRyYW5zZmVyT2ZmZXISDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBCJsCgVHcm91cBIQCghncm91cF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDG1lbWJlcl9jb3VudBgDIAEoDRIYChBpc19mcm9tX3Byb3ZpZGVyGAQgASgIEhMKC3NoYXJlX2NvdW50GAUgASgNInAKEUxpc3RHcm91cHNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEhEKCW1lbWJlcl9pZBgCIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIj8KEkxpc3RHcm91cHNSZXNwb25zZRIpCgZncm91cHMYASADKAsyGS5ob2xkZmFzdC5tYXN0ZXIudjEuR3JvdXAidQoXTGlzdEdyb3VwTWVtYmVyc1JlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSEAoIZ3JvdXBfaWQYAiABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJHChhMaXN0R3JvdXBNZW1iZXJzUmVzcG9uc2USKwoHbWVtYmVycxgBIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUi4QIKClRlYW1Gb2xkZXISDwoHdGVhbV9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhMKC3F1b3RhX2J5dGVzGAQgASgEEhIKCnVzZWRfYnl0ZXMYBSABKAQSEwoLdHJhc2hfYnl0ZXMYBiABKAQSEwoLZW50cnlfY291bnQYByABKAQSEwoLZW50cmllc19tYXgYCCABKAQSFAoMbWVtYmVyX2NvdW50GAkgASgNEiwKCG1hbmFnZXJzGAogAygLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIlCgRyb2xlGAsgASgOMhcuaG9sZGZhc3QubW9kZWwudjEuUm9sZRI0CgthcHBvaW50bWVudBgMIAEoCzIfLmhvbGRmYXN0Lm1hc3Rlci52MS5BcHBvaW50bWVudBIZChBlZGl0b3JzX21heV9saW5rGOANIAEoCCJ8CgtBcHBvaW50bWVudBIrCgdtYW5hZ2VyGAEgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIxCg1hZG1pbmlzdHJhdG9yGAIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRINCgVhdF9tcxgDIAEoBCJyChZMaXN0VGVhbUZvbGRlcnNSZXF1ZXN0EhYKDmF0X2xlYXN0X2luZGV4GAEgASgEEg4KBmlzX2FsbBgCIAEoCBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIk8KF0xpc3RUZWFtRm9sZGVyc1Jlc3BvbnNlEjQKDHRlYW1fZm9sZGVycxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5UZWFtRm9sZGVyIo0CCg1UcmFuc2Zlck9mZmVyEhAKCGVudHJ5X2lkGAEgASgEEgwKBG5hbWUYAiABKAkSEgoKc2l6ZV9ieXRlcxgDIAEoBBISCgpmaWxlX2NvdW50GAQgASgEEi4KCm9mZmVyZWRfYnkYBSABKAsyGi5ob2xkZmFzdC5tb2RlbC52MS5Qcm9maWxlEiwKCHJlY2VpdmVyGAYgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIqCglrZXB0X3JvbGUYByABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlEhUKDWV4cGlyZXNfYXRfbXMYCCABKAQSEwoLaXNfaW5jb21pbmcYCSABKAgiZQoZTGlzdFRyYW5zZmVyT2ZmZXJzUmVxdWVzdBIWCg5hdF9sZWFzdF9pbmRleBgBIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIk8KGkxpc3RUcmFuc2Zlck9mZmVyc1Jlc3BvbnNlEjEKBm9mZmVycxgBIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFuc2Zlck9mZmVyYgZwcm90bzM", [file_holdfast_master_v1_principal, file_holdfast_model_v1_model]);
 
 /**
  * See holdfast.sharing.v1.TeamAdminService.CreateGroup. Outcome: user_id, which is the group's id.
@@ -196,6 +196,11 @@ export type ChangeTeamFolder = Message<"holdfast.master.v1.ChangeTeamFolder"> & 
    * @generated from field: optional uint64 entries_max = 4;
    */
   entriesMax?: bigint | undefined;
+
+  /**
+   * @generated from field: optional bool editors_may_link = 1760;
+   */
+  editorsMayLink?: boolean | undefined;
 };
 
 /**
@@ -204,6 +209,37 @@ export type ChangeTeamFolder = Message<"holdfast.master.v1.ChangeTeamFolder"> & 
  */
 export const ChangeTeamFolderSchema: GenMessage<ChangeTeamFolder> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_teams, 6);
+
+/**
+ * See holdfast.sharing.v1.TeamService.SetEditorLinks.
+ *
+ * @generated from message holdfast.master.v1.SetEditorLinks
+ */
+export type SetEditorLinks = Message<"holdfast.master.v1.SetEditorLinks"> & {
+  /**
+   * The user who makes the request.
+   *
+   * @generated from field: uint64 user_id = 1;
+   */
+  userId: bigint;
+
+  /**
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+
+  /**
+   * @generated from field: bool editors_may_link = 3;
+   */
+  editorsMayLink: boolean;
+};
+
+/**
+ * Describes the message holdfast.master.v1.SetEditorLinks.
+ * Use `create(SetEditorLinksSchema)` to create a new message.
+ */
+export const SetEditorLinksSchema: GenMessage<SetEditorLinks> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_teams, 7);
 
 /**
  * See holdfast.sharing.v1.TeamAdminService.AppointManager.
@@ -234,7 +270,7 @@ export type AppointManager = Message<"holdfast.master.v1.AppointManager"> & {
  * Use `create(AppointManagerSchema)` to create a new message.
  */
 export const AppointManagerSchema: GenMessage<AppointManager> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 7);
+  messageDesc(file_holdfast_master_v1_teams, 8);
 
 /**
  * See holdfast.sharing.v1.TeamAdminService.RemoveTeamFolder. Outcome: name.
@@ -265,7 +301,7 @@ export type RemoveTeamFolder = Message<"holdfast.master.v1.RemoveTeamFolder"> & 
  * Use `create(RemoveTeamFolderSchema)` to create a new message.
  */
 export const RemoveTeamFolderSchema: GenMessage<RemoveTeamFolder> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 8);
+  messageDesc(file_holdfast_master_v1_teams, 9);
 
 /**
  * See holdfast.sharing.v1.TeamService.OfferTransfer. Outcome: name, if the entry was transferred immediately.
@@ -301,7 +337,7 @@ export type OfferTransfer = Message<"holdfast.master.v1.OfferTransfer"> & {
  * Use `create(OfferTransferSchema)` to create a new message.
  */
 export const OfferTransferSchema: GenMessage<OfferTransfer> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 9);
+  messageDesc(file_holdfast_master_v1_teams, 10);
 
 /**
  * See holdfast.sharing.v1.TeamService.AcceptTransfer. Outcome: entry_id and name.
@@ -327,7 +363,7 @@ export type AcceptTransfer = Message<"holdfast.master.v1.AcceptTransfer"> & {
  * Use `create(AcceptTransferSchema)` to create a new message.
  */
 export const AcceptTransferSchema: GenMessage<AcceptTransfer> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 10);
+  messageDesc(file_holdfast_master_v1_teams, 11);
 
 /**
  * See holdfast.sharing.v1.TeamService.EndTransferOffer.
@@ -353,7 +389,7 @@ export type EndTransferOffer = Message<"holdfast.master.v1.EndTransferOffer"> & 
  * Use `create(EndTransferOfferSchema)` to create a new message.
  */
 export const EndTransferOfferSchema: GenMessage<EndTransferOffer> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 11);
+  messageDesc(file_holdfast_master_v1_teams, 12);
 
 /**
  * A named set of people.
@@ -396,7 +432,7 @@ export type Group = Message<"holdfast.master.v1.Group"> & {
  * Use `create(GroupSchema)` to create a new message.
  */
 export const GroupSchema: GenMessage<Group> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 12);
+  messageDesc(file_holdfast_master_v1_teams, 13);
 
 /**
  * @generated from message holdfast.master.v1.ListGroupsRequest
@@ -429,7 +465,7 @@ export type ListGroupsRequest = Message<"holdfast.master.v1.ListGroupsRequest"> 
  * Use `create(ListGroupsRequestSchema)` to create a new message.
  */
 export const ListGroupsRequestSchema: GenMessage<ListGroupsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 13);
+  messageDesc(file_holdfast_master_v1_teams, 14);
 
 /**
  * @generated from message holdfast.master.v1.ListGroupsResponse
@@ -446,7 +482,7 @@ export type ListGroupsResponse = Message<"holdfast.master.v1.ListGroupsResponse"
  * Use `create(ListGroupsResponseSchema)` to create a new message.
  */
 export const ListGroupsResponseSchema: GenMessage<ListGroupsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 14);
+  messageDesc(file_holdfast_master_v1_teams, 15);
 
 /**
  * @generated from message holdfast.master.v1.ListGroupMembersRequest
@@ -477,7 +513,7 @@ export type ListGroupMembersRequest = Message<"holdfast.master.v1.ListGroupMembe
  * Use `create(ListGroupMembersRequestSchema)` to create a new message.
  */
 export const ListGroupMembersRequestSchema: GenMessage<ListGroupMembersRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 15);
+  messageDesc(file_holdfast_master_v1_teams, 16);
 
 /**
  * @generated from message holdfast.master.v1.ListGroupMembersResponse
@@ -494,7 +530,7 @@ export type ListGroupMembersResponse = Message<"holdfast.master.v1.ListGroupMemb
  * Use `create(ListGroupMembersResponseSchema)` to create a new message.
  */
 export const ListGroupMembersResponseSchema: GenMessage<ListGroupMembersResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 16);
+  messageDesc(file_holdfast_master_v1_teams, 17);
 
 /**
  * A folder that is not owned by any user. Its members are the people and groups with whom it is shared.
@@ -582,6 +618,13 @@ export type TeamFolder = Message<"holdfast.master.v1.TeamFolder"> & {
    * @generated from field: holdfast.master.v1.Appointment appointment = 12;
    */
   appointment?: Appointment | undefined;
+
+  /**
+   * Whether editors may create public links.
+   *
+   * @generated from field: bool editors_may_link = 1760;
+   */
+  editorsMayLink: boolean;
 };
 
 /**
@@ -589,7 +632,7 @@ export type TeamFolder = Message<"holdfast.master.v1.TeamFolder"> & {
  * Use `create(TeamFolderSchema)` to create a new message.
  */
 export const TeamFolderSchema: GenMessage<TeamFolder> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 17);
+  messageDesc(file_holdfast_master_v1_teams, 18);
 
 /**
  * @generated from message holdfast.master.v1.Appointment
@@ -620,7 +663,7 @@ export type Appointment = Message<"holdfast.master.v1.Appointment"> & {
  * Use `create(AppointmentSchema)` to create a new message.
  */
 export const AppointmentSchema: GenMessage<Appointment> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 18);
+  messageDesc(file_holdfast_master_v1_teams, 19);
 
 /**
  * @generated from message holdfast.master.v1.ListTeamFoldersRequest
@@ -654,7 +697,7 @@ export type ListTeamFoldersRequest = Message<"holdfast.master.v1.ListTeamFolders
  * Use `create(ListTeamFoldersRequestSchema)` to create a new message.
  */
 export const ListTeamFoldersRequestSchema: GenMessage<ListTeamFoldersRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 19);
+  messageDesc(file_holdfast_master_v1_teams, 20);
 
 /**
  * @generated from message holdfast.master.v1.ListTeamFoldersResponse
@@ -671,7 +714,7 @@ export type ListTeamFoldersResponse = Message<"holdfast.master.v1.ListTeamFolder
  * Use `create(ListTeamFoldersResponseSchema)` to create a new message.
  */
 export const ListTeamFoldersResponseSchema: GenMessage<ListTeamFoldersResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 20);
+  messageDesc(file_holdfast_master_v1_teams, 21);
 
 /**
  * A file or folder that has been offered to a new owner, who has not accepted it yet.
@@ -740,7 +783,7 @@ export type TransferOffer = Message<"holdfast.master.v1.TransferOffer"> & {
  * Use `create(TransferOfferSchema)` to create a new message.
  */
 export const TransferOfferSchema: GenMessage<TransferOffer> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 21);
+  messageDesc(file_holdfast_master_v1_teams, 22);
 
 /**
  * @generated from message holdfast.master.v1.ListTransferOffersRequest
@@ -766,7 +809,7 @@ export type ListTransferOffersRequest = Message<"holdfast.master.v1.ListTransfer
  * Use `create(ListTransferOffersRequestSchema)` to create a new message.
  */
 export const ListTransferOffersRequestSchema: GenMessage<ListTransferOffersRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 22);
+  messageDesc(file_holdfast_master_v1_teams, 23);
 
 /**
  * @generated from message holdfast.master.v1.ListTransferOffersResponse
@@ -783,5 +826,5 @@ export type ListTransferOffersResponse = Message<"holdfast.master.v1.ListTransfe
  * Use `create(ListTransferOffersResponseSchema)` to create a new message.
  */
 export const ListTransferOffersResponseSchema: GenMessage<ListTransferOffersResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_teams, 23);
+  messageDesc(file_holdfast_master_v1_teams, 24);
 

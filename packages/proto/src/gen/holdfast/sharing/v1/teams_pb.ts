@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/sharing/v1/teams.proto.
  */
 export const file_holdfast_sharing_v1_teams: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL3RlYW1zLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIhgKFkxpc3RUZWFtRm9sZGVyc1JlcXVlc3QiTwoXTGlzdFRlYW1Gb2xkZXJzUmVzcG9uc2USNAoMdGVhbV9mb2xkZXJzGAEgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLlRlYW1Gb2xkZXIifwoUT2ZmZXJUcmFuc2ZlclJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIVCg1yZWNlaXZlcl9uYW1lGAMgASgJEioKCWtlcHRfcm9sZRgEIAEoDjIXLmhvbGRmYXN0Lm1vZGVsLnYxLlJvbGUiJQoVT2ZmZXJUcmFuc2ZlclJlc3BvbnNlEgwKBG5hbWUYASABKAkiPQoVQWNjZXB0VHJhbnNmZXJSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQiJgoWQWNjZXB0VHJhbnNmZXJSZXNwb25zZRIMCgRuYW1lGAEgASgJIj8KF0VuZFRyYW5zZmVyT2ZmZXJSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQiGgoYRW5kVHJhbnNmZXJPZmZlclJlc3BvbnNlIhsKGUxpc3RUcmFuc2Zlck9mZmVyc1JlcXVlc3QiTwoaTGlzdFRyYW5zZmVyT2ZmZXJzUmVzcG9uc2USMQoGb2ZmZXJzGAEgAygLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlRyYW5zZmVyT2ZmZXIiJAoRTGlzdEdyb3Vwc1JlcXVlc3QSDwoHdXNlcl9pZBgBIAEoBCI/ChJMaXN0R3JvdXBzUmVzcG9uc2USKQoGZ3JvdXBzGAEgAygLMhkuaG9sZGZhc3QubWFzdGVyLnYxLkdyb3VwIisKF0xpc3RHcm91cE1lbWJlcnNSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgEIkcKGExpc3RHcm91cE1lbWJlcnNSZXNwb25zZRIrCgdtZW1iZXJzGAEgAygLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZSI2ChJDcmVhdGVHcm91cFJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIMCgRuYW1lGAIgASgJIicKE0NyZWF0ZUdyb3VwUmVzcG9uc2USEAoIZ3JvdXBfaWQYASABKAQiNAoSUmVuYW1lR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgEEgwKBG5hbWUYAiABKAkiFQoTUmVuYW1lR3JvdXBSZXNwb25zZSJVChlDaGFuZ2VHcm91cE1lbWJlcnNSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgEEhEKCWFkZGVkX2lkcxgCIAMoBBITCgtyZW1vdmVkX2lkcxgDIAMoBCIcChpDaGFuZ2VHcm91cE1lbWJlcnNSZXNwb25zZSImChJSZW1vdmVHcm91cFJlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAQiFQoTUmVtb3ZlR3JvdXBSZXNwb25zZSIbChlMaXN0QWxsVGVhbUZvbGRlcnNSZXF1ZXN0IlIKGkxpc3RBbGxUZWFtRm9sZGVyc1Jlc3BvbnNlEjQKDHRlYW1fZm9sZGVycxgBIAMoCzIeLmhvbGRmYXN0Lm1hc3Rlci52MS5UZWFtRm9sZGVyImYKF0NyZWF0ZVRlYW1Gb2xkZXJSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSDAoEbmFtZRgCIAEoCRITCgtxdW90YV9ieXRlcxgDIAEoBBIUCgxtYW5hZ2VyX25hbWUYBCABKAkiPQoYQ3JlYXRlVGVhbUZvbGRlclJlc3BvbnNlEg8KB3RlYW1faWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQimgEKF0NoYW5nZVRlYW1Gb2xkZXJSZXF1ZXN0Eg8KB3RlYW1faWQYASABKAQSEQoEbmFtZRgCIAEoCUgAiAEBEhgKC3F1b3RhX2J5dGVzGAMgASgESAGIAQESGAoLZW50cmllc19tYXgYBCABKARIAogBAUIHCgVfbmFtZUIOCgxfcXVvdGFfYnl0ZXNCDgoMX2VudHJpZXNfbWF4IhoKGENoYW5nZVRlYW1Gb2xkZXJSZXNwb25zZSI+ChVBcHBvaW50TWFuYWdlclJlcXVlc3QSDwoHdGVhbV9pZBgBIAEoBBIUCgxtYW5hZ2VyX25hbWUYAiABKAkiGAoWQXBwb2ludE1hbmFnZXJSZXNwb25zZSI+ChdSZW1vdmVUZWFtRm9sZGVyUmVxdWVzdBIPCgd0ZWFtX2lkGAEgASgEEhIKCmhlaXJfZW1haWwYAiABKAkiLwoYUmVtb3ZlVGVhbUZvbGRlclJlc3BvbnNlEhMKC2ZvbGRlcl9uYW1lGAEgASgJIioKF0dldEFjY291bnRTaGFyZXNSZXF1ZXN0Eg8KB3VzZXJfaWQYASABKAQiTQoYR2V0QWNjb3VudFNoYXJlc1Jlc3BvbnNlEjEKBnNoYXJlcxgBIAEoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5BY2NvdW50U2hhcmVzIioKF0VuZEFjY291bnRTaGFyZXNSZXF1ZXN0Eg8KB3VzZXJfaWQYASABKAQiLwoYRW5kQWNjb3VudFNoYXJlc1Jlc3BvbnNlEhMKC2VuZGVkX2NvdW50GAEgASgNMrYECgtUZWFtU2VydmljZRJsCg9MaXN0VGVhbUZvbGRlcnMSKy5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RUZWFtRm9sZGVyc1JlcXVlc3QaLC5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RUZWFtRm9sZGVyc1Jlc3BvbnNlEmYKDU9mZmVyVHJhbnNmZXISKS5ob2xkZmFzdC5zaGFyaW5nLnYxLk9mZmVyVHJhbnNmZXJSZXF1ZXN0GiouaG9sZGZhc3Quc2hhcmluZy52MS5PZmZlclRyYW5zZmVyUmVzcG9uc2USaQoOQWNjZXB0VHJhbnNmZXISKi5ob2xkZmFzdC5zaGFyaW5nLnYxLkFjY2VwdFRyYW5zZmVyUmVxdWVzdBorLmhvbGRmYXN0LnNoYXJpbmcudjEuQWNjZXB0VHJhbnNmZXJSZXNwb25zZRJvChBFbmRUcmFuc2Zlck9mZmVyEiwuaG9sZGZhc3Quc2hhcmluZy52MS5FbmRUcmFuc2Zlck9mZmVyUmVxdWVzdBotLmhvbGRmYXN0LnNoYXJpbmcudjEuRW5kVHJhbnNmZXJPZmZlclJlc3BvbnNlEnUKEkxpc3RUcmFuc2Zlck9mZmVycxIuLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdFRyYW5zZmVyT2ZmZXJzUmVxdWVzdBovLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdFRyYW5zZmVyT2ZmZXJzUmVzcG9uc2UylgsKEFRlYW1BZG1pblNlcnZpY2USXQoKTGlzdEdyb3VwcxImLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdEdyb3Vwc1JlcXVlc3QaJy5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RHcm91cHNSZXNwb25zZRJvChBMaXN0R3JvdXBNZW1iZXJzEiwuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0R3JvdXBNZW1iZXJzUmVxdWVzdBotLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdEdyb3VwTWVtYmVyc1Jlc3BvbnNlEmAKC0NyZWF0ZUdyb3VwEicuaG9sZGZhc3Quc2hhcmluZy52MS5DcmVhdGVHcm91cFJlcXVlc3QaKC5ob2xkZmFzdC5zaGFyaW5nLnYxLkNyZWF0ZUdyb3VwUmVzcG9uc2USYAoLUmVuYW1lR3JvdXASJy5ob2xkZmFzdC5zaGFyaW5nLnYxLlJlbmFtZUdyb3VwUmVxdWVzdBooLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVuYW1lR3JvdXBSZXNwb25zZRJ1ChJDaGFuZ2VHcm91cE1lbWJlcnMSLi5ob2xkZmFzdC5zaGFyaW5nLnYxLkNoYW5nZUdyb3VwTWVtYmVyc1JlcXVlc3QaLy5ob2xkZmFzdC5zaGFyaW5nLnYxLkNoYW5nZUdyb3VwTWVtYmVyc1Jlc3BvbnNlEmAKC1JlbW92ZUdyb3VwEicuaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVHcm91cFJlcXVlc3QaKC5ob2xkZmFzdC5zaGFyaW5nLnYxLlJlbW92ZUdyb3VwUmVzcG9uc2USdQoSTGlzdEFsbFRlYW1Gb2xkZXJzEi4uaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0QWxsVGVhbUZvbGRlcnNSZXF1ZXN0Gi8uaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0QWxsVGVhbUZvbGRlcnNSZXNwb25zZRJvChBDcmVhdGVUZWFtRm9sZGVyEiwuaG9sZGZhc3Quc2hhcmluZy52MS5DcmVhdGVUZWFtRm9sZGVyUmVxdWVzdBotLmhvbGRmYXN0LnNoYXJpbmcudjEuQ3JlYXRlVGVhbUZvbGRlclJlc3BvbnNlEm8KEENoYW5nZVRlYW1Gb2xkZXISLC5ob2xkZmFzdC5zaGFyaW5nLnYxLkNoYW5nZVRlYW1Gb2xkZXJSZXF1ZXN0Gi0uaG9sZGZhc3Quc2hhcmluZy52MS5DaGFuZ2VUZWFtRm9sZGVyUmVzcG9uc2USaQoOQXBwb2ludE1hbmFnZXISKi5ob2xkZmFzdC5zaGFyaW5nLnYxLkFwcG9pbnRNYW5hZ2VyUmVxdWVzdBorLmhvbGRmYXN0LnNoYXJpbmcudjEuQXBwb2ludE1hbmFnZXJSZXNwb25zZRJvChBSZW1vdmVUZWFtRm9sZGVyEiwuaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVUZWFtRm9sZGVyUmVxdWVzdBotLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlVGVhbUZvbGRlclJlc3BvbnNlEm8KEEdldEFjY291bnRTaGFyZXMSLC5ob2xkZmFzdC5zaGFyaW5nLnYxLkdldEFjY291bnRTaGFyZXNSZXF1ZXN0Gi0uaG9sZGZhc3Quc2hhcmluZy52MS5HZXRBY2NvdW50U2hhcmVzUmVzcG9uc2USbwoQRW5kQWNjb3VudFNoYXJlcxIsLmhvbGRmYXN0LnNoYXJpbmcudjEuRW5kQWNjb3VudFNoYXJlc1JlcXVlc3QaLS5ob2xkZmFzdC5zaGFyaW5nLnYxLkVuZEFjY291bnRTaGFyZXNSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_shares, file_holdfast_master_v1_teams, file_holdfast_model_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL3RlYW1zLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIhgKFkxpc3RUZWFtRm9sZGVyc1JlcXVlc3QiTwoXTGlzdFRlYW1Gb2xkZXJzUmVzcG9uc2USNAoMdGVhbV9mb2xkZXJzGAEgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLlRlYW1Gb2xkZXIiVwoVU2V0RWRpdG9yTGlua3NSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQSGAoQZWRpdG9yc19tYXlfbGluaxgDIAEoCCIYChZTZXRFZGl0b3JMaW5rc1Jlc3BvbnNlIn8KFE9mZmVyVHJhbnNmZXJSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSEAoIZW50cnlfaWQYAiABKAQSFQoNcmVjZWl2ZXJfbmFtZRgDIAEoCRIqCglrZXB0X3JvbGUYBCABKA4yFy5ob2xkZmFzdC5tb2RlbC52MS5Sb2xlIiUKFU9mZmVyVHJhbnNmZXJSZXNwb25zZRIMCgRuYW1lGAEgASgJIj0KFUFjY2VwdFRyYW5zZmVyUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEIiYKFkFjY2VwdFRyYW5zZmVyUmVzcG9uc2USDAoEbmFtZRgBIAEoCSI/ChdFbmRUcmFuc2Zlck9mZmVyUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEIhoKGEVuZFRyYW5zZmVyT2ZmZXJSZXNwb25zZSIbChlMaXN0VHJhbnNmZXJPZmZlcnNSZXF1ZXN0Ik8KGkxpc3RUcmFuc2Zlck9mZmVyc1Jlc3BvbnNlEjEKBm9mZmVycxgBIAMoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFuc2Zlck9mZmVyIiQKEUxpc3RHcm91cHNSZXF1ZXN0Eg8KB3VzZXJfaWQYASABKAQiPwoSTGlzdEdyb3Vwc1Jlc3BvbnNlEikKBmdyb3VwcxgBIAMoCzIZLmhvbGRmYXN0Lm1hc3Rlci52MS5Hcm91cCIrChdMaXN0R3JvdXBNZW1iZXJzUmVxdWVzdBIQCghncm91cF9pZBgBIAEoBCJHChhMaXN0R3JvdXBNZW1iZXJzUmVzcG9uc2USKwoHbWVtYmVycxgBIAMoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUiNgoSQ3JlYXRlR3JvdXBSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSDAoEbmFtZRgCIAEoCSInChNDcmVhdGVHcm91cFJlc3BvbnNlEhAKCGdyb3VwX2lkGAEgASgEIjQKElJlbmFtZUdyb3VwUmVxdWVzdBIQCghncm91cF9pZBgBIAEoBBIMCgRuYW1lGAIgASgJIhUKE1JlbmFtZUdyb3VwUmVzcG9uc2UiVQoZQ2hhbmdlR3JvdXBNZW1iZXJzUmVxdWVzdBIQCghncm91cF9pZBgBIAEoBBIRCglhZGRlZF9pZHMYAiADKAQSEwoLcmVtb3ZlZF9pZHMYAyADKAQiHAoaQ2hhbmdlR3JvdXBNZW1iZXJzUmVzcG9uc2UiJgoSUmVtb3ZlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgEIhUKE1JlbW92ZUdyb3VwUmVzcG9uc2UiGwoZTGlzdEFsbFRlYW1Gb2xkZXJzUmVxdWVzdCJSChpMaXN0QWxsVGVhbUZvbGRlcnNSZXNwb25zZRI0Cgx0ZWFtX2ZvbGRlcnMYASADKAsyHi5ob2xkZmFzdC5tYXN0ZXIudjEuVGVhbUZvbGRlciJmChdDcmVhdGVUZWFtRm9sZGVyUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEgwKBG5hbWUYAiABKAkSEwoLcXVvdGFfYnl0ZXMYAyABKAQSFAoMbWFuYWdlcl9uYW1lGAQgASgJIj0KGENyZWF0ZVRlYW1Gb2xkZXJSZXNwb25zZRIPCgd0ZWFtX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEIs8BChdDaGFuZ2VUZWFtRm9sZGVyUmVxdWVzdBIPCgd0ZWFtX2lkGAEgASgEEhEKBG5hbWUYAiABKAlIAIgBARIYCgtxdW90YV9ieXRlcxgDIAEoBEgBiAEBEhgKC2VudHJpZXNfbWF4GAQgASgESAKIAQESHgoQZWRpdG9yc19tYXlfbGluaxjgDSABKAhIA4gBAUIHCgVfbmFtZUIOCgxfcXVvdGFfYnl0ZXNCDgoMX2VudHJpZXNfbWF4QhMKEV9lZGl0b3JzX21heV9saW5rIhoKGENoYW5nZVRlYW1Gb2xkZXJSZXNwb25zZSI+ChVBcHBvaW50TWFuYWdlclJlcXVlc3QSDwoHdGVhbV9pZBgBIAEoBBIUCgxtYW5hZ2VyX25hbWUYAiABKAkiGAoWQXBwb2ludE1hbmFnZXJSZXNwb25zZSI+ChdSZW1vdmVUZWFtRm9sZGVyUmVxdWVzdBIPCgd0ZWFtX2lkGAEgASgEEhIKCmhlaXJfZW1haWwYAiABKAkiLwoYUmVtb3ZlVGVhbUZvbGRlclJlc3BvbnNlEhMKC2ZvbGRlcl9uYW1lGAEgASgJIioKF0dldEFjY291bnRTaGFyZXNSZXF1ZXN0Eg8KB3VzZXJfaWQYASABKAQiTQoYR2V0QWNjb3VudFNoYXJlc1Jlc3BvbnNlEjEKBnNoYXJlcxgBIAEoCzIhLmhvbGRmYXN0Lm1hc3Rlci52MS5BY2NvdW50U2hhcmVzIioKF0VuZEFjY291bnRTaGFyZXNSZXF1ZXN0Eg8KB3VzZXJfaWQYASABKAQiLwoYRW5kQWNjb3VudFNoYXJlc1Jlc3BvbnNlEhMKC2VuZGVkX2NvdW50GAEgASgNMqEFCgtUZWFtU2VydmljZRJsCg9MaXN0VGVhbUZvbGRlcnMSKy5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RUZWFtRm9sZGVyc1JlcXVlc3QaLC5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RUZWFtRm9sZGVyc1Jlc3BvbnNlEmkKDlNldEVkaXRvckxpbmtzEiouaG9sZGZhc3Quc2hhcmluZy52MS5TZXRFZGl0b3JMaW5rc1JlcXVlc3QaKy5ob2xkZmFzdC5zaGFyaW5nLnYxLlNldEVkaXRvckxpbmtzUmVzcG9uc2USZgoNT2ZmZXJUcmFuc2ZlchIpLmhvbGRmYXN0LnNoYXJpbmcudjEuT2ZmZXJUcmFuc2ZlclJlcXVlc3QaKi5ob2xkZmFzdC5zaGFyaW5nLnYxLk9mZmVyVHJhbnNmZXJSZXNwb25zZRJpCg5BY2NlcHRUcmFuc2ZlchIqLmhvbGRmYXN0LnNoYXJpbmcudjEuQWNjZXB0VHJhbnNmZXJSZXF1ZXN0GisuaG9sZGZhc3Quc2hhcmluZy52MS5BY2NlcHRUcmFuc2ZlclJlc3BvbnNlEm8KEEVuZFRyYW5zZmVyT2ZmZXISLC5ob2xkZmFzdC5zaGFyaW5nLnYxLkVuZFRyYW5zZmVyT2ZmZXJSZXF1ZXN0Gi0uaG9sZGZhc3Quc2hhcmluZy52MS5FbmRUcmFuc2Zlck9mZmVyUmVzcG9uc2USdQoSTGlzdFRyYW5zZmVyT2ZmZXJzEi4uaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0VHJhbnNmZXJPZmZlcnNSZXF1ZXN0Gi8uaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0VHJhbnNmZXJPZmZlcnNSZXNwb25zZTKWCwoQVGVhbUFkbWluU2VydmljZRJdCgpMaXN0R3JvdXBzEiYuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0R3JvdXBzUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdEdyb3Vwc1Jlc3BvbnNlEm8KEExpc3RHcm91cE1lbWJlcnMSLC5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RHcm91cE1lbWJlcnNSZXF1ZXN0Gi0uaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0R3JvdXBNZW1iZXJzUmVzcG9uc2USYAoLQ3JlYXRlR3JvdXASJy5ob2xkZmFzdC5zaGFyaW5nLnYxLkNyZWF0ZUdyb3VwUmVxdWVzdBooLmhvbGRmYXN0LnNoYXJpbmcudjEuQ3JlYXRlR3JvdXBSZXNwb25zZRJgCgtSZW5hbWVHcm91cBInLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVuYW1lR3JvdXBSZXF1ZXN0GiguaG9sZGZhc3Quc2hhcmluZy52MS5SZW5hbWVHcm91cFJlc3BvbnNlEnUKEkNoYW5nZUdyb3VwTWVtYmVycxIuLmhvbGRmYXN0LnNoYXJpbmcudjEuQ2hhbmdlR3JvdXBNZW1iZXJzUmVxdWVzdBovLmhvbGRmYXN0LnNoYXJpbmcudjEuQ2hhbmdlR3JvdXBNZW1iZXJzUmVzcG9uc2USYAoLUmVtb3ZlR3JvdXASJy5ob2xkZmFzdC5zaGFyaW5nLnYxLlJlbW92ZUdyb3VwUmVxdWVzdBooLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlR3JvdXBSZXNwb25zZRJ1ChJMaXN0QWxsVGVhbUZvbGRlcnMSLi5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RBbGxUZWFtRm9sZGVyc1JlcXVlc3QaLy5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RBbGxUZWFtRm9sZGVyc1Jlc3BvbnNlEm8KEENyZWF0ZVRlYW1Gb2xkZXISLC5ob2xkZmFzdC5zaGFyaW5nLnYxLkNyZWF0ZVRlYW1Gb2xkZXJSZXF1ZXN0Gi0uaG9sZGZhc3Quc2hhcmluZy52MS5DcmVhdGVUZWFtRm9sZGVyUmVzcG9uc2USbwoQQ2hhbmdlVGVhbUZvbGRlchIsLmhvbGRmYXN0LnNoYXJpbmcudjEuQ2hhbmdlVGVhbUZvbGRlclJlcXVlc3QaLS5ob2xkZmFzdC5zaGFyaW5nLnYxLkNoYW5nZVRlYW1Gb2xkZXJSZXNwb25zZRJpCg5BcHBvaW50TWFuYWdlchIqLmhvbGRmYXN0LnNoYXJpbmcudjEuQXBwb2ludE1hbmFnZXJSZXF1ZXN0GisuaG9sZGZhc3Quc2hhcmluZy52MS5BcHBvaW50TWFuYWdlclJlc3BvbnNlEm8KEFJlbW92ZVRlYW1Gb2xkZXISLC5ob2xkZmFzdC5zaGFyaW5nLnYxLlJlbW92ZVRlYW1Gb2xkZXJSZXF1ZXN0Gi0uaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVUZWFtRm9sZGVyUmVzcG9uc2USbwoQR2V0QWNjb3VudFNoYXJlcxIsLmhvbGRmYXN0LnNoYXJpbmcudjEuR2V0QWNjb3VudFNoYXJlc1JlcXVlc3QaLS5ob2xkZmFzdC5zaGFyaW5nLnYxLkdldEFjY291bnRTaGFyZXNSZXNwb25zZRJvChBFbmRBY2NvdW50U2hhcmVzEiwuaG9sZGZhc3Quc2hhcmluZy52MS5FbmRBY2NvdW50U2hhcmVzUmVxdWVzdBotLmhvbGRmYXN0LnNoYXJpbmcudjEuRW5kQWNjb3VudFNoYXJlc1Jlc3BvbnNlYgZwcm90bzM", [file_holdfast_master_v1_shares, file_holdfast_master_v1_teams, file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.sharing.v1.ListTeamFoldersRequest
@@ -51,6 +51,50 @@ export type ListTeamFoldersResponse = Message<"holdfast.sharing.v1.ListTeamFolde
  */
 export const ListTeamFoldersResponseSchema: GenMessage<ListTeamFoldersResponse> = /*@__PURE__*/
   messageDesc(file_holdfast_sharing_v1_teams, 1);
+
+/**
+ * @generated from message holdfast.sharing.v1.SetEditorLinksRequest
+ */
+export type SetEditorLinksRequest = Message<"holdfast.sharing.v1.SetEditorLinksRequest"> & {
+  /**
+   * 32 random hex digits or a UUID. Use the same id for every retry.
+   *
+   * @generated from field: string request_id = 1;
+   */
+  requestId: string;
+
+  /**
+   * The team folder.
+   *
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+
+  /**
+   * @generated from field: bool editors_may_link = 3;
+   */
+  editorsMayLink: boolean;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.SetEditorLinksRequest.
+ * Use `create(SetEditorLinksRequestSchema)` to create a new message.
+ */
+export const SetEditorLinksRequestSchema: GenMessage<SetEditorLinksRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_teams, 2);
+
+/**
+ * @generated from message holdfast.sharing.v1.SetEditorLinksResponse
+ */
+export type SetEditorLinksResponse = Message<"holdfast.sharing.v1.SetEditorLinksResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.SetEditorLinksResponse.
+ * Use `create(SetEditorLinksResponseSchema)` to create a new message.
+ */
+export const SetEditorLinksResponseSchema: GenMessage<SetEditorLinksResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_teams, 3);
 
 /**
  * @generated from message holdfast.sharing.v1.OfferTransferRequest
@@ -89,7 +133,7 @@ export type OfferTransferRequest = Message<"holdfast.sharing.v1.OfferTransferReq
  * Use `create(OfferTransferRequestSchema)` to create a new message.
  */
 export const OfferTransferRequestSchema: GenMessage<OfferTransferRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 2);
+  messageDesc(file_holdfast_sharing_v1_teams, 4);
 
 /**
  * @generated from message holdfast.sharing.v1.OfferTransferResponse
@@ -109,7 +153,7 @@ export type OfferTransferResponse = Message<"holdfast.sharing.v1.OfferTransferRe
  * Use `create(OfferTransferResponseSchema)` to create a new message.
  */
 export const OfferTransferResponseSchema: GenMessage<OfferTransferResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 3);
+  messageDesc(file_holdfast_sharing_v1_teams, 5);
 
 /**
  * @generated from message holdfast.sharing.v1.AcceptTransferRequest
@@ -133,7 +177,7 @@ export type AcceptTransferRequest = Message<"holdfast.sharing.v1.AcceptTransferR
  * Use `create(AcceptTransferRequestSchema)` to create a new message.
  */
 export const AcceptTransferRequestSchema: GenMessage<AcceptTransferRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 4);
+  messageDesc(file_holdfast_sharing_v1_teams, 6);
 
 /**
  * @generated from message holdfast.sharing.v1.AcceptTransferResponse
@@ -152,7 +196,7 @@ export type AcceptTransferResponse = Message<"holdfast.sharing.v1.AcceptTransfer
  * Use `create(AcceptTransferResponseSchema)` to create a new message.
  */
 export const AcceptTransferResponseSchema: GenMessage<AcceptTransferResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 5);
+  messageDesc(file_holdfast_sharing_v1_teams, 7);
 
 /**
  * @generated from message holdfast.sharing.v1.EndTransferOfferRequest
@@ -176,7 +220,7 @@ export type EndTransferOfferRequest = Message<"holdfast.sharing.v1.EndTransferOf
  * Use `create(EndTransferOfferRequestSchema)` to create a new message.
  */
 export const EndTransferOfferRequestSchema: GenMessage<EndTransferOfferRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 6);
+  messageDesc(file_holdfast_sharing_v1_teams, 8);
 
 /**
  * @generated from message holdfast.sharing.v1.EndTransferOfferResponse
@@ -189,7 +233,7 @@ export type EndTransferOfferResponse = Message<"holdfast.sharing.v1.EndTransferO
  * Use `create(EndTransferOfferResponseSchema)` to create a new message.
  */
 export const EndTransferOfferResponseSchema: GenMessage<EndTransferOfferResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 7);
+  messageDesc(file_holdfast_sharing_v1_teams, 9);
 
 /**
  * @generated from message holdfast.sharing.v1.ListTransferOffersRequest
@@ -202,7 +246,7 @@ export type ListTransferOffersRequest = Message<"holdfast.sharing.v1.ListTransfe
  * Use `create(ListTransferOffersRequestSchema)` to create a new message.
  */
 export const ListTransferOffersRequestSchema: GenMessage<ListTransferOffersRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 8);
+  messageDesc(file_holdfast_sharing_v1_teams, 10);
 
 /**
  * @generated from message holdfast.sharing.v1.ListTransferOffersResponse
@@ -219,7 +263,7 @@ export type ListTransferOffersResponse = Message<"holdfast.sharing.v1.ListTransf
  * Use `create(ListTransferOffersResponseSchema)` to create a new message.
  */
 export const ListTransferOffersResponseSchema: GenMessage<ListTransferOffersResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 9);
+  messageDesc(file_holdfast_sharing_v1_teams, 11);
 
 /**
  * @generated from message holdfast.sharing.v1.ListGroupsRequest
@@ -238,7 +282,7 @@ export type ListGroupsRequest = Message<"holdfast.sharing.v1.ListGroupsRequest">
  * Use `create(ListGroupsRequestSchema)` to create a new message.
  */
 export const ListGroupsRequestSchema: GenMessage<ListGroupsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 10);
+  messageDesc(file_holdfast_sharing_v1_teams, 12);
 
 /**
  * @generated from message holdfast.sharing.v1.ListGroupsResponse
@@ -257,7 +301,7 @@ export type ListGroupsResponse = Message<"holdfast.sharing.v1.ListGroupsResponse
  * Use `create(ListGroupsResponseSchema)` to create a new message.
  */
 export const ListGroupsResponseSchema: GenMessage<ListGroupsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 11);
+  messageDesc(file_holdfast_sharing_v1_teams, 13);
 
 /**
  * @generated from message holdfast.sharing.v1.ListGroupMembersRequest
@@ -274,7 +318,7 @@ export type ListGroupMembersRequest = Message<"holdfast.sharing.v1.ListGroupMemb
  * Use `create(ListGroupMembersRequestSchema)` to create a new message.
  */
 export const ListGroupMembersRequestSchema: GenMessage<ListGroupMembersRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 12);
+  messageDesc(file_holdfast_sharing_v1_teams, 14);
 
 /**
  * @generated from message holdfast.sharing.v1.ListGroupMembersResponse
@@ -293,7 +337,7 @@ export type ListGroupMembersResponse = Message<"holdfast.sharing.v1.ListGroupMem
  * Use `create(ListGroupMembersResponseSchema)` to create a new message.
  */
 export const ListGroupMembersResponseSchema: GenMessage<ListGroupMembersResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 13);
+  messageDesc(file_holdfast_sharing_v1_teams, 15);
 
 /**
  * @generated from message holdfast.sharing.v1.CreateGroupRequest
@@ -319,7 +363,7 @@ export type CreateGroupRequest = Message<"holdfast.sharing.v1.CreateGroupRequest
  * Use `create(CreateGroupRequestSchema)` to create a new message.
  */
 export const CreateGroupRequestSchema: GenMessage<CreateGroupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 14);
+  messageDesc(file_holdfast_sharing_v1_teams, 16);
 
 /**
  * @generated from message holdfast.sharing.v1.CreateGroupResponse
@@ -336,7 +380,7 @@ export type CreateGroupResponse = Message<"holdfast.sharing.v1.CreateGroupRespon
  * Use `create(CreateGroupResponseSchema)` to create a new message.
  */
 export const CreateGroupResponseSchema: GenMessage<CreateGroupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 15);
+  messageDesc(file_holdfast_sharing_v1_teams, 17);
 
 /**
  * @generated from message holdfast.sharing.v1.RenameGroupRequest
@@ -358,7 +402,7 @@ export type RenameGroupRequest = Message<"holdfast.sharing.v1.RenameGroupRequest
  * Use `create(RenameGroupRequestSchema)` to create a new message.
  */
 export const RenameGroupRequestSchema: GenMessage<RenameGroupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 16);
+  messageDesc(file_holdfast_sharing_v1_teams, 18);
 
 /**
  * @generated from message holdfast.sharing.v1.RenameGroupResponse
@@ -371,7 +415,7 @@ export type RenameGroupResponse = Message<"holdfast.sharing.v1.RenameGroupRespon
  * Use `create(RenameGroupResponseSchema)` to create a new message.
  */
 export const RenameGroupResponseSchema: GenMessage<RenameGroupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 17);
+  messageDesc(file_holdfast_sharing_v1_teams, 19);
 
 /**
  * @generated from message holdfast.sharing.v1.ChangeGroupMembersRequest
@@ -400,7 +444,7 @@ export type ChangeGroupMembersRequest = Message<"holdfast.sharing.v1.ChangeGroup
  * Use `create(ChangeGroupMembersRequestSchema)` to create a new message.
  */
 export const ChangeGroupMembersRequestSchema: GenMessage<ChangeGroupMembersRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 18);
+  messageDesc(file_holdfast_sharing_v1_teams, 20);
 
 /**
  * @generated from message holdfast.sharing.v1.ChangeGroupMembersResponse
@@ -413,7 +457,7 @@ export type ChangeGroupMembersResponse = Message<"holdfast.sharing.v1.ChangeGrou
  * Use `create(ChangeGroupMembersResponseSchema)` to create a new message.
  */
 export const ChangeGroupMembersResponseSchema: GenMessage<ChangeGroupMembersResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 19);
+  messageDesc(file_holdfast_sharing_v1_teams, 21);
 
 /**
  * @generated from message holdfast.sharing.v1.RemoveGroupRequest
@@ -430,7 +474,7 @@ export type RemoveGroupRequest = Message<"holdfast.sharing.v1.RemoveGroupRequest
  * Use `create(RemoveGroupRequestSchema)` to create a new message.
  */
 export const RemoveGroupRequestSchema: GenMessage<RemoveGroupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 20);
+  messageDesc(file_holdfast_sharing_v1_teams, 22);
 
 /**
  * @generated from message holdfast.sharing.v1.RemoveGroupResponse
@@ -443,7 +487,7 @@ export type RemoveGroupResponse = Message<"holdfast.sharing.v1.RemoveGroupRespon
  * Use `create(RemoveGroupResponseSchema)` to create a new message.
  */
 export const RemoveGroupResponseSchema: GenMessage<RemoveGroupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 21);
+  messageDesc(file_holdfast_sharing_v1_teams, 23);
 
 /**
  * @generated from message holdfast.sharing.v1.ListAllTeamFoldersRequest
@@ -456,7 +500,7 @@ export type ListAllTeamFoldersRequest = Message<"holdfast.sharing.v1.ListAllTeam
  * Use `create(ListAllTeamFoldersRequestSchema)` to create a new message.
  */
 export const ListAllTeamFoldersRequestSchema: GenMessage<ListAllTeamFoldersRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 22);
+  messageDesc(file_holdfast_sharing_v1_teams, 24);
 
 /**
  * @generated from message holdfast.sharing.v1.ListAllTeamFoldersResponse
@@ -475,7 +519,7 @@ export type ListAllTeamFoldersResponse = Message<"holdfast.sharing.v1.ListAllTea
  * Use `create(ListAllTeamFoldersResponseSchema)` to create a new message.
  */
 export const ListAllTeamFoldersResponseSchema: GenMessage<ListAllTeamFoldersResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 23);
+  messageDesc(file_holdfast_sharing_v1_teams, 25);
 
 /**
  * @generated from message holdfast.sharing.v1.CreateTeamFolderRequest
@@ -515,7 +559,7 @@ export type CreateTeamFolderRequest = Message<"holdfast.sharing.v1.CreateTeamFol
  * Use `create(CreateTeamFolderRequestSchema)` to create a new message.
  */
 export const CreateTeamFolderRequestSchema: GenMessage<CreateTeamFolderRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 24);
+  messageDesc(file_holdfast_sharing_v1_teams, 26);
 
 /**
  * @generated from message holdfast.sharing.v1.CreateTeamFolderResponse
@@ -539,7 +583,7 @@ export type CreateTeamFolderResponse = Message<"holdfast.sharing.v1.CreateTeamFo
  * Use `create(CreateTeamFolderResponseSchema)` to create a new message.
  */
 export const CreateTeamFolderResponseSchema: GenMessage<CreateTeamFolderResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 25);
+  messageDesc(file_holdfast_sharing_v1_teams, 27);
 
 /**
  * @generated from message holdfast.sharing.v1.ChangeTeamFolderRequest
@@ -571,6 +615,13 @@ export type ChangeTeamFolderRequest = Message<"holdfast.sharing.v1.ChangeTeamFol
    * @generated from field: optional uint64 entries_max = 4;
    */
   entriesMax?: bigint | undefined;
+
+  /**
+   * See TeamService.SetEditorLinks.
+   *
+   * @generated from field: optional bool editors_may_link = 1760;
+   */
+  editorsMayLink?: boolean | undefined;
 };
 
 /**
@@ -578,7 +629,7 @@ export type ChangeTeamFolderRequest = Message<"holdfast.sharing.v1.ChangeTeamFol
  * Use `create(ChangeTeamFolderRequestSchema)` to create a new message.
  */
 export const ChangeTeamFolderRequestSchema: GenMessage<ChangeTeamFolderRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 26);
+  messageDesc(file_holdfast_sharing_v1_teams, 28);
 
 /**
  * @generated from message holdfast.sharing.v1.ChangeTeamFolderResponse
@@ -591,7 +642,7 @@ export type ChangeTeamFolderResponse = Message<"holdfast.sharing.v1.ChangeTeamFo
  * Use `create(ChangeTeamFolderResponseSchema)` to create a new message.
  */
 export const ChangeTeamFolderResponseSchema: GenMessage<ChangeTeamFolderResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 27);
+  messageDesc(file_holdfast_sharing_v1_teams, 29);
 
 /**
  * @generated from message holdfast.sharing.v1.AppointManagerRequest
@@ -615,7 +666,7 @@ export type AppointManagerRequest = Message<"holdfast.sharing.v1.AppointManagerR
  * Use `create(AppointManagerRequestSchema)` to create a new message.
  */
 export const AppointManagerRequestSchema: GenMessage<AppointManagerRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 28);
+  messageDesc(file_holdfast_sharing_v1_teams, 30);
 
 /**
  * @generated from message holdfast.sharing.v1.AppointManagerResponse
@@ -628,7 +679,7 @@ export type AppointManagerResponse = Message<"holdfast.sharing.v1.AppointManager
  * Use `create(AppointManagerResponseSchema)` to create a new message.
  */
 export const AppointManagerResponseSchema: GenMessage<AppointManagerResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 29);
+  messageDesc(file_holdfast_sharing_v1_teams, 31);
 
 /**
  * @generated from message holdfast.sharing.v1.RemoveTeamFolderRequest
@@ -652,7 +703,7 @@ export type RemoveTeamFolderRequest = Message<"holdfast.sharing.v1.RemoveTeamFol
  * Use `create(RemoveTeamFolderRequestSchema)` to create a new message.
  */
 export const RemoveTeamFolderRequestSchema: GenMessage<RemoveTeamFolderRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 30);
+  messageDesc(file_holdfast_sharing_v1_teams, 32);
 
 /**
  * @generated from message holdfast.sharing.v1.RemoveTeamFolderResponse
@@ -671,7 +722,7 @@ export type RemoveTeamFolderResponse = Message<"holdfast.sharing.v1.RemoveTeamFo
  * Use `create(RemoveTeamFolderResponseSchema)` to create a new message.
  */
 export const RemoveTeamFolderResponseSchema: GenMessage<RemoveTeamFolderResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 31);
+  messageDesc(file_holdfast_sharing_v1_teams, 33);
 
 /**
  * @generated from message holdfast.sharing.v1.GetAccountSharesRequest
@@ -688,7 +739,7 @@ export type GetAccountSharesRequest = Message<"holdfast.sharing.v1.GetAccountSha
  * Use `create(GetAccountSharesRequestSchema)` to create a new message.
  */
 export const GetAccountSharesRequestSchema: GenMessage<GetAccountSharesRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 32);
+  messageDesc(file_holdfast_sharing_v1_teams, 34);
 
 /**
  * @generated from message holdfast.sharing.v1.GetAccountSharesResponse
@@ -705,7 +756,7 @@ export type GetAccountSharesResponse = Message<"holdfast.sharing.v1.GetAccountSh
  * Use `create(GetAccountSharesResponseSchema)` to create a new message.
  */
 export const GetAccountSharesResponseSchema: GenMessage<GetAccountSharesResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 33);
+  messageDesc(file_holdfast_sharing_v1_teams, 35);
 
 /**
  * @generated from message holdfast.sharing.v1.EndAccountSharesRequest
@@ -722,7 +773,7 @@ export type EndAccountSharesRequest = Message<"holdfast.sharing.v1.EndAccountSha
  * Use `create(EndAccountSharesRequestSchema)` to create a new message.
  */
 export const EndAccountSharesRequestSchema: GenMessage<EndAccountSharesRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 34);
+  messageDesc(file_holdfast_sharing_v1_teams, 36);
 
 /**
  * @generated from message holdfast.sharing.v1.EndAccountSharesResponse
@@ -741,7 +792,7 @@ export type EndAccountSharesResponse = Message<"holdfast.sharing.v1.EndAccountSh
  * Use `create(EndAccountSharesResponseSchema)` to create a new message.
  */
 export const EndAccountSharesResponseSchema: GenMessage<EndAccountSharesResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_teams, 35);
+  messageDesc(file_holdfast_sharing_v1_teams, 37);
 
 /**
  * Team folders and ownership transfers, for all users. App passwords cannot be used for transfers.
@@ -758,6 +809,18 @@ export const TeamService: GenService<{
     methodKind: "unary";
     input: typeof ListTeamFoldersRequestSchema;
     output: typeof ListTeamFoldersResponseSchema;
+  },
+  /**
+   * Allows or forbids the editors of a team folder to create public links. The caller must manage the team folder.
+   * Forbidding it stops the links that editors have created. Errors: notFound, denied, invalidArgument (the entry is not
+   * a team folder).
+   *
+   * @generated from rpc holdfast.sharing.v1.TeamService.SetEditorLinks
+   */
+  setEditorLinks: {
+    methodKind: "unary";
+    input: typeof SetEditorLinksRequestSchema;
+    output: typeof SetEditorLinksResponseSchema;
   },
   /**
    * Offers a file or folder to a new owner. The caller must own the entry or manage its team folder. The offer is valid
@@ -895,7 +958,7 @@ export const TeamAdminService: GenService<{
     output: typeof CreateTeamFolderResponseSchema;
   },
   /**
-   * Changes a team folder's name or limits. Errors: notFound, invalidArgument, nameTaken.
+   * Changes a team folder's name, limits or link setting. Errors: notFound, invalidArgument, nameTaken.
    *
    * @generated from rpc holdfast.sharing.v1.TeamAdminService.ChangeTeamFolder
    */

@@ -1,0 +1,48 @@
+/** The invariants of the setting that lets the editors of a team folder create links. */
+import { includesRole, roles } from "@holdfast/base";
+import { LinkState } from "@holdfast/proto/model/v1/link";
+import { carriedAccessTable } from "../../src/domain/files/changes/carried-shares.ts";
+import { readLink, stateOf } from "../../src/domain/files/changes/link-access.ts";
+import type { DomainEvent } from "../../src/domain/kernel/events.ts";
+import { readCounter } from "../../src/domain/kernel/state.ts";
+import { usersTable } from "../../src/domain/kernel/users.ts";
+import { roleOn } from "./census.ts";
+import type { Step } from "./rules.ts";
+
+/**
+ * Only managers change the setting or other people's links. An editor creates links only where the setting allows it,
+ * and these links work only while it does. `events` are the events of the command itself.
+ */
+export function* checkEditorLinks(step: Step, events: readonly DomainEvent[]): Generator<string> {
+  const { world, sender, command, before, after } = step;
+  const isAllowedIn = (entryId: number) =>
+    world.tables.get(usersTable, [after.byId.get(entryId)?.ownerId ?? 0])?.editorsMayLink === true;
+  const isManagerOf = (entryId: number) =>
+    sender.isAdministrator === true || includesRole(roleOn(before.byId.get(entryId), sender.userId), roles.manager);
+  const isAboutLink = ["updateLink", "removeLink", "takeOverLink"].includes(command.kind);
+  for (const event of events) {
+    if (event.kind === "editorLinksSet" && !isManagerOf(event.entryId)) yield "an editor changed the link setting";
+    if (event.kind === "linkCreated" && !isManagerOf(event.entryId) && !isAllowedIn(event.entryId))
+      yield `link ${event.linkId} was created without permission`;
+    if (!isAboutLink || !("linkId" in event) || !("entryId" in event) || event.kind === "linkStopped") continue;
+    const creatorId = creatorOf(world.history, event.linkId, world.history.indexOf(event));
+    if (!isManagerOf(event.entryId) && (creatorId ?? sender.userId) !== sender.userId)
+      yield `link ${event.linkId} was changed by an editor who did not create it`;
+  }
+  for (let linkId = 1; linkId <= readCounter(world.tables, "id:user"); linkId++) {
+    const link = readLink(world.tables, linkId);
+    if (link === undefined || stateOf(world.tables, link, world.atMs) !== LinkState.ACTIVE) continue;
+    const { entryId, userId, isByEditor = false } = link;
+    const isCarried = !isByEditor && world.tables.get(carriedAccessTable, [entryId])?.sponsorId === userId;
+    if (!includesRole(roleOn(after.byId.get(entryId), userId), roles.manager) && !isCarried && !isAllowedIn(entryId))
+      yield `link ${linkId} of an editor works although editors may not create links`;
+  }
+}
+
+/** Returns the account that was responsible for a link before the event at `position`. */
+function creatorOf(history: readonly DomainEvent[], linkId: number, position: number): number | undefined {
+  const last = history
+    .slice(0, position)
+    .findLast((event) => (event.kind === "linkCreated" || event.kind === "linkTakenOver") && event.linkId === linkId);
+  return last !== undefined && "userId" in last ? last.userId : undefined;
+}
