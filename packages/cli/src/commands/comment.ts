@@ -204,7 +204,8 @@ function pinLabels(pin: CommentPin | undefined): readonly (string | false)[] {
 function authorLabel(author: CommentAuthor | undefined): string {
   if (author?.kind === CommentAuthorKind.VISITOR) return `${author.name} (visitor)`;
   if (author?.kind !== CommentAuthorKind.ACCOUNT) return "a deleted account";
-  return author.name === "" ? author.email : `${author.name} <${author.email}>`;
+  const label = author.name === "" ? author.email : `${author.name} <${author.email}>`;
+  return author.isGuest ? `${label} (guest)` : label;
 }
 
 function authorDocument(author: CommentAuthor | undefined): Record<string, unknown> | null {
@@ -212,7 +213,7 @@ function authorDocument(author: CommentAuthor | undefined): Record<string, unkno
   const { kind, name, email } = author;
   if (kind === CommentAuthorKind.VISITOR) return { type: "visitor", name, email: null };
   return kind === CommentAuthorKind.ACCOUNT
-    ? { type: "account", name, email }
+    ? { type: author.isGuest ? "guest" : "account", name, email }
     : { type: "deletedAccount", name: "", email: null };
 }
 
