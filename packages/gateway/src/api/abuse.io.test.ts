@@ -1,7 +1,5 @@
 import { create } from "@bufbuild/protobuf";
 import { must, toHex } from "@holdfast/base";
-import { RequestAccessSchema } from "@holdfast/proto/master/v1/access_requests";
-import { PrincipalSchema } from "@holdfast/proto/master/v1/principal";
 import { StartSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
@@ -81,14 +79,6 @@ beforeAll(async () => {
   ended.ticket = await signIn(eve);
   victim = await createVictim(edge, [ended.session, ended.ticket]);
   targets = everyTarget(victim);
-  // Eve's pending request must be visible and answerable only for the victim.
-  const request = { entryId: must(victim.entryIds[0], "the victim has a folder"), role: Role.MANAGER };
-  const requested = create(RequestAccessSchema, { ...request, userId: 3n, message: "canary of the request" });
-  const principal = create(PrincipalSchema, { kind: { case: "account", value: { userId: 3n } } });
-  await edge.masters.execute(
-    { case: "requestAccess", value: requested },
-    { ...edge.scope(), actor: "test", principal },
-  );
   edge.cluster.onApplied((batch) => void batches.push(batch));
 });
 afterAll(async () => edge.stop());

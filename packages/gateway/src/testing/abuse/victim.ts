@@ -1,8 +1,10 @@
 import { must, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
+import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { Sharing } from "../../auth/sharing.ts";
+import { Requester } from "../../fs/requester.ts";
 import { clientOf } from "../connect-clients.ts";
 import { ada, type HttpGateway } from "../http-gateway.ts";
 import type { FieldValues } from "./requests-naming.ts";
@@ -77,6 +79,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   const link = must((await links.createLink({ entryId: await folder(`${canary} by link`) })).link, "a link is made");
   const comment = { entryId: must(fileIds[0], "a file is stored"), text: victimComment };
   const { commentId } = await clientOf(edge, CommentService, token).addComment(comment);
+  await requestAccessAsEve(edge, folderId);
   const sharing = new Sharing(gateway, { caller, scope: scope(), address: `${edge.origin}/` });
   return {
     userId: caller.userId,
@@ -108,4 +111,10 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
     ],
     secrets: [canary, ada.email, must(link.address.split("/").at(-1), "an address ends with a token")],
   };
+}
+
+/** Sends an access request from the third account. Only the victim may see or answer it. */
+async function requestAccessAsEve(edge: HttpGateway, entryId: bigint): Promise<void> {
+  const { execute } = new Requester(edge.masters, { ...edge.caller, userId: 3n }, edge.scope());
+  await execute("requestAccess", { entryId, role: Role.MANAGER, message: `${canary} of the request` });
 }

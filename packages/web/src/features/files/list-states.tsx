@@ -83,9 +83,9 @@ export function ListSkeleton(): ReactNode {
   useEffect(() => after(loadingDelayMs, () => setShown(true)), []);
   if (!isShown) return null;
   return (
-    <div className={gridStyles["skeleton"]} role="status" aria-label={t("Loading the list")}>
+    <div className={styles["skeleton"]} role="status" aria-label={t("Loading the list")}>
       {Array.from({ length: 12 }, (_, row) => (
-        <div key={row} className={gridStyles["skeletonRow"]}>
+        <div key={row} className={styles["skeletonRow"]}>
           <span className={`${gridStyles["mark"]} ${gridStyles["bone"]}`} />
           <span className={gridStyles["bone"]} style={{ width: `${24 + ((row * 37) % 34)}%` }} />
         </div>
