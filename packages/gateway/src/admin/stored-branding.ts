@@ -30,7 +30,7 @@ const noBranding: ShownBranding = { name: "", logoPng: new Uint8Array(0), logoVe
 /** Pages and e-mails wait at most this long for the masters, so that the sign-in page also loads during an outage. */
 const waitMsMax = 500;
 
-/** Caches the organisation's name and logo. They are read on first use, and again after each change. */
+/** Caches the organisation's name and logo. They are read when the gateway starts, and again after each change. */
 export class StoredBranding {
   readonly #deps: StoredBrandingDeps;
   #known = noBranding;
@@ -42,9 +42,10 @@ export class StoredBranding {
     this.#deps = deps;
   }
 
-  /** Handles a message from the change feed. */
+  /** Handles a message from the change feed. The branding is read ahead, so that pages and e-mails need not wait. */
   onChange({ isReset, changes }: WatchResponse): void {
     if (isReset || changes.some(({ change }) => change.case === "branding")) this.markOutdated();
+    this.#reading ??= this.#refresh();
   }
 
   /** Makes the next call of `current` ask the masters. */

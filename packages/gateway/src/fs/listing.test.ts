@@ -32,6 +32,9 @@ async function collect(listing: AsyncIterable<ListingPage>): Promise<ListingPage
   return pages;
 }
 const namesIn = (pages: readonly ListingPage[]) => pages.flatMap(({ entries }) => entries.map(({ name }) => name));
+/** Returns the entries of a page without their authors, which listings for WebDAV and sync apps do not need. */
+const withoutAuthors = ({ entries }: { readonly entries: readonly Entry[] }) =>
+  entries.map(({ changedBy: _changedBy, ...entry }) => entry);
 const stat = async (path: string, who = owner) => (await run((files) => files.stat({ path }), who)).entry;
 const share = async (path: string, role: Role) =>
   simulated.settle(api().setShares({ entryId: (await stat(path)).entryId, granteeNames: [bobs.email], role }));
@@ -71,14 +74,14 @@ describe("a listing", () => {
     await expect(first).rejects.toMatchObject({ kind: "unavailable" });
   });
 
-  test("has the same entries as listPage, and includes dead properties only on request", async () => {
+  test("has the entries of listPage without their authors, and includes dead properties only on request", async () => {
     const properties = [{ namespace: "urn:a", name: "colour", value: "red" }];
     await write("/in/sub/e");
     await simulated.settle(api().createUser(bobs));
     await share("/in/c", Role.VIEWER);
     const { entryId } = await run((files) => files.setAttributes({ path: "/in/b" }, { properties, birthAtMs: 5n }));
     const [plain] = await pagesOf("/in");
-    expect(plain?.entries).toEqual((await run((files) => files.listPage({ path: "/in" }))).entries);
+    expect(plain?.entries).toEqual(withoutAuthors(await run((files) => files.listPage({ path: "/in" }))));
     expect(plain?.properties.size).toBe(0);
     const [full] = await pagesOf("/in", { withProperties: true });
     expect([...(full?.properties ?? [])]).toMatchObject([[entryId, properties]]);
@@ -140,7 +143,8 @@ describe('the folder "Shared with me"', () => {
     expect(tag).not.toBe(deep.tag);
     expect((await pagesOf("/Shared with me/sub", {}, collaborator))[0]?.entries).toMatchObject([{ tag }]);
     const [inner] = await pagesOf("/Shared with me/sub/deep", {}, collaborator);
-    expect(inner?.entries).toEqual((await run((files) => files.listPage({ id: deep.entryId }), collaborator)).entries);
+    const page = await run((files) => files.listPage({ id: deep.entryId }), collaborator);
+    expect(inner?.entries).toEqual(withoutAuthors(page));
     await run((files) => files.remove({ id: deep.entryId }, { ifEtag: tag }), collaborator);
     await changes(async () => undefined);
     expect(await changes(() => simulated.settle(api().removeShare({ entryId, granteeName: bobs.email })))).toEqual([
