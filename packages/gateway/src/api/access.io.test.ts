@@ -78,8 +78,12 @@ describe("every Connect method", () => {
         "ListSharedByMe",
         "PreviewMove",
       ],
+      "PreviewInvitation",
+      ...["RequestAccess", "ListAccessRequests", "GrantAccessRequest", "DeclineAccessRequest"],
       ...["CreateLink", "UpdateLink", "ListLinks", "ListLinkVisits", "RemoveLink", "TakeOverLink", "ReviewAccess"],
-      ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListLocks", "BreakLocks", "ListTeamFolders"],
+      ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListLocks", "BreakLocks"],
+      ...["ListComments", "AddComment", "EditComment", "DeleteComment", "ResolveThread", "ListMentionablePeople"],
+      ...["WatchComments", "ListTeamFolders"],
     ]);
   });
 });
