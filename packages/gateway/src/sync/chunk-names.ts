@@ -21,7 +21,8 @@ export function chunkNumberOf(name: string): number | undefined {
 /**
  * Throws 400 unless the chunks, sorted by number, make up a whole file. Gaps in the sequence numbers are allowed if the
  * client has stated the total size. Otherwise, a gap means that a chunk is missing. If a chunk is named with a byte
- * range, the end of the range is ignored and the chunk's stored length is used instead.
+ * range, the end of the range is ignored and the chunk's stored length is used instead. An upload without chunks is
+ * an empty file.
  */
 export function requireWholeFile(chunks: readonly StoredChunk[], totalBytes: number | undefined): void {
   let offsetBytes = 0n;
@@ -35,7 +36,6 @@ export function requireWholeFile(chunks: readonly StoredChunk[], totalBytes: num
   }
   if (totalBytes !== undefined && BigInt(totalBytes) !== offsetBytes)
     throw incomplete(`The chunks have ${offsetBytes} bytes, but OC-Total-Length is ${totalBytes}.`);
-  if (totalBytes === undefined && chunks.length === 0) throw incomplete("The upload has no chunks.");
   const areRanges = chunks.some(({ name }) => name.includes("-"));
   const areSerialNumbers = !areRanges && (areConsecutive || totalBytes !== undefined);
   if (!areOffsets && !areSerialNumbers) throw incomplete("The chunk names leave a gap or overlap.");

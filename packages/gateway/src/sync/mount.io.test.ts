@@ -160,6 +160,34 @@ describe("files", () => {
     expect((await ann.property("d:getlastmodified"))["/a"]).toBe(stored);
   });
 
+  test.each([
+    ["application/zip", 200, "application/zip"],
+    ["application/x-tar, Application/ZIP;q=0.5", 200, "application/zip"],
+    ["application/x-tar", 406, "application/xml"],
+    ["application/tar", 406, "application/xml"],
+    ["application/zip;q=0, */*", 200, "text/plain"],
+    ["application/xml", 200, "text/plain"],
+  ])("a GET of a folder that accepts %s gets %i and %s", async (accept, status, type) => {
+    await ann.status("MKCOL", `${ann.root}/trip`);
+    await ann.store("/trip/plan.txt", "By ferry");
+    const answer = await ann.send("GET", `${ann.root}/trip`, { headers: { Accept: accept } });
+    expect([answer.status, answer.headers.get("content-type")?.split(";")[0]]).toEqual([status, type]);
+    expect(/^PK.*trip\/plan\.txt.*By ferry/s.test(await answer.text())).toBe(type === "application/zip");
+  });
+
+  test("the zip of the top folder contains only what a restricted app password may read", async () => {
+    await ann.status("MKCOL", `${ann.root}/trip`);
+    await Promise.all([ann.store("/trip/plan.txt", "By ferry"), ann.store("/wages.txt", "Secret")]);
+    const zipOf = async (account: SyncAccount) =>
+      (await account.send("GET", `${ann.root}/`, { headers: { Accept: "application/zip" } })).text();
+    const folderId = (await ann.files.stat({ path: "/trip" })).entry.entryId;
+    const [whole, restricted] = [await zipOf(ann), await zipOf(await ann.withPassword({ folderId }))];
+    expect([whole, restricted].map((zip) => zip.match(/By ferry|Secret/g))).toEqual([
+      ["By ferry", "Secret"],
+      ["By ferry"],
+    ]);
+  });
+
   test("folders have a fingerprint before any restore, so that clients notice the first restore", async () => {
     expect((await ann.property("oc:data-fingerprint"))["/"]).toBe("0-c555555555555");
   });
@@ -214,6 +242,15 @@ describe("chunked uploads", () => {
     expect(headers.get("etag")).toBe((await ann.property("d:getetag"))["/big"]);
     expect(sha1((await ann.read("/big")) ?? "")).toBe(sha1(whole));
     expect(await ann.status("PROPFIND", folder())).toBe(404);
+  });
+
+  test("an upload without chunks stores an empty file, unless a size was announced", async () => {
+    await upload({ 1: "a" }, { "OC-Total-Length": "1" });
+    await ann.status("DELETE", `${folder()}/1`);
+    expect([(await finish()).status, await ann.read("/big")]).toEqual([400, undefined]);
+    await ann.status("DELETE", folder());
+    await ann.status("MKCOL", folder());
+    expect([(await finish()).status, await ann.read("/big")]).toEqual([201, ""]);
   });
 
   test("a missing chunk prevents the file, and another gateway lists the stored chunks and accepts the rest", async () => {

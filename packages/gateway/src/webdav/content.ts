@@ -6,6 +6,7 @@ import { exactly } from "../fs/incoming-bytes.ts";
 import type { OpenFile } from "../fs/read-file.ts";
 import type { WriteRules } from "../fs/refs.ts";
 import type { FileBody } from "../fs/write/file-commit.ts";
+import { sendArchive } from "../http/answer-archive.ts";
 import { answerContent } from "../http/answer-content.ts";
 import { anyVersionId, versionEtag } from "../http/conditional.ts";
 import { contentTypeOf } from "../http/content-type.ts";
@@ -14,6 +15,7 @@ import { bodyWhileSignedIn, contentLengthOf, header, type Exchange } from "../ht
 import { checkConditions, entryAt, isLater, rulesAsSeen } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
 import { conditionFailed, DavError } from "./errors.ts";
+import { folderFormatOf } from "./folder-format.ts";
 import { etagOf, isFolder } from "./properties.ts";
 import { explainMissingFolder } from "./tree.ts";
 
@@ -34,7 +36,7 @@ export async function get(request: DavRequest, place: Place): Promise<void> {
     if (!isHoldfastError(thrown, "invalidArgument", "denied", "notFound")) throw thrown;
     const entry = await entryAt(request, place);
     if (entry === undefined || !isFolder(entry)) throw thrown;
-    return sendFolderNotice(request, entry);
+    return getFolder(request, entry);
   }
   const { entry } = file;
   const etag = versionEtag(file.entry, file.versionId);
@@ -43,6 +45,20 @@ export async function get(request: DavRequest, place: Place): Promise<void> {
   requireUnmodifiedSince(exchange, file);
   if (isCachedByDate(exchange, file)) return void response.writeHead(304, { ETag: etag }).end();
   await answerContent(exchange, file, etag);
+}
+
+/** Sends a folder as a zip if the client asks for one, as Nextcloud does. */
+async function getFolder(request: DavRequest, entry: Entry): Promise<void> {
+  const { exchange, archives, caller } = request;
+  exchange.response.setHeader("Vary", "Accept");
+  switch (folderFormatOf(header(exchange.request, "accept"))) {
+    case "zip":
+      return sendArchive(exchange, () => archives.current(caller, entry.entryId, exchange.scope));
+    case "notAcceptable":
+      throw new DavError(406, 'A folder can be downloaded only as a zip file. Send "Accept: application/zip".');
+    case "notice":
+      return sendFolderNotice(request, entry);
+  }
 }
 
 function sendFolderNotice(request: DavRequest, entry: Entry): void {

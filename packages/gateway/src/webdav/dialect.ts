@@ -7,6 +7,7 @@ import type { DeadProperty } from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Clock } from "@holdfast/runtime";
 import type { Thumbnails } from "@holdfast/previews";
+import type { Archives } from "../fs/archive/archives.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { StartHash } from "@holdfast/runtime/hashes";
 import type { FileHasher } from "../fs/file-hasher.ts";
@@ -84,6 +85,7 @@ export interface DavRequest {
   readonly usage: () => Promise<OwnUsage>;
   readonly masters: Masters;
   readonly thumbnails: Thumbnails;
+  readonly archives: Archives;
   readonly hasher: FileHasher;
   readonly startHash: StartHash;
   readonly clock: Clock;

@@ -39,7 +39,7 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
   const files = gateway.files(caller, scope);
   let usage: Promise<OwnUsage> | undefined;
   const nowMs = gateway.clock.wallMs();
-  const { masters, thumbnails, hasher, clock } = gateway;
+  const { masters, thumbnails, archives, hasher, clock } = gateway;
   return {
     exchange,
     caller,
@@ -50,6 +50,7 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
     files,
     masters,
     thumbnails,
+    archives,
     hasher,
     startHash: gateway.startHash,
     clock,

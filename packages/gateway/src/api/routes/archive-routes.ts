@@ -1,19 +1,12 @@
 import { HoldfastError, parseObject, phrase } from "@holdfast/base";
 import type { Gateway } from "../../gateway.ts";
-import type { OpenArchive, Selection } from "../../fs/archive/archives.ts";
-import { answerContent } from "../../http/answer-content.ts";
-import { contentDisposition } from "../../http/content-disposition.ts";
+import type { Selection } from "../../fs/archive/archives.ts";
+import { preparingZip, sendArchive } from "../../http/answer-archive.ts";
 import { sendJson } from "../../http/error-response.ts";
 import { idOf, readBodyText, type Exchange } from "../../http/exchange.ts";
-import type { Reservation } from "../../http/request-usage.ts";
 
 /** The size limit of the request body, which is enough for the largest allowed selection. */
 const selectionBytesMax = 512 * 1024;
-/**
- * The memory that is reserved while the files for a zip are being listed. The reservation limits how many zips a client
- * can prepare at the same time.
- */
-const preparing: Reservation = { resource: "zip_memory", bytes: 16 * 2 ** 20 };
 
 /** `POST /api/v1/archives`: creates a zip of files and folders, and returns its URL, which is valid for a day. */
 export async function postArchive(gateway: Gateway, exchange: Exchange): Promise<void> {
@@ -21,7 +14,7 @@ export async function postArchive(gateway: Gateway, exchange: Exchange): Promise
   const selection = await readSelection(exchange);
   const { usage, scope } = exchange;
   const make = () => gateway.archives.make(caller, selection, scope);
-  const archive = await usage.withMemory(preparing, scope.signal, make);
+  const archive = await usage.withMemory(preparingZip, scope.signal, make);
   const fileName = `${archive.name}.zip`;
   sendJson(exchange.response, 201, {
     address: `/api/v1/archives/${archive.archiveId}/${encodeURIComponent(fileName)}`,
@@ -39,21 +32,6 @@ export async function getArchive(
 ): Promise<void> {
   const caller = await exchange.caller();
   await sendArchive(exchange, () => gateway.archives.open(caller, archiveId, exchange.scope));
-}
-
-/**
- * Answers `GET` or `HEAD` with a zip. `open` is called once memory has been reserved. Throws `tooBusy` or any error
- * from `open`.
- */
-export function sendArchive(exchange: Exchange, open: () => Promise<OpenArchive>): Promise<void> {
-  const { response, usage, scope } = exchange;
-  return usage.withMemory(preparing, scope.signal, async (lease) => {
-    const archive = await open();
-    lease.resize(archive.memoryBytes);
-    response.setHeader("Content-Type", "application/zip");
-    response.setHeader("Content-Disposition", contentDisposition("attachment", `${archive.name}.zip`));
-    await answerContent(exchange, archive, archive.tag);
-  });
 }
 
 async function readSelection(exchange: Exchange): Promise<Selection> {

@@ -14,8 +14,8 @@ import { sendJson } from "../../http/error-response.ts";
 import { header, readBodyText, type Exchange } from "../../http/exchange.ts";
 import { languageOf } from "../../http/language.ts";
 import type { StaticRoute } from "../../http/static-route.ts";
-import { sendArchive } from "./archive-routes.ts";
 import { brandingOfPage } from "./branding-routes.ts";
+import { sendArchive } from "../../http/answer-archive.ts";
 import { getContent } from "./download-route.ts";
 import { getThumbnail } from "./thumbnail-route.ts";
 

@@ -74,6 +74,12 @@ export const davWays: readonly Way[] = [
   way("r", "PROPFIND", alive, at("PROPFIND")),
   way("r", "GET", files, at("GET")),
   way(
+    "r",
+    "GET of a zip",
+    folders,
+    at("GET", () => ({ headers: { Accept: "application/zip" } })),
+  ),
+  way(
     "c",
     "COPY",
     files,
