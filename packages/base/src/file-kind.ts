@@ -18,13 +18,13 @@ export type FileKind = (typeof fileKinds)[number];
 
 const extensions: Readonly<Partial<Record<FileKind, string>>> = {
   picture:
-    "jpg jpeg jpe png apng gif webp avif svg bmp ico tif tiff heic heif hif jxl jp2 psd dng cr2 cr3 nef arw orf rw2 raf pef srw j2k jpf tga pcx ppm pgm pbm dds exr qoi xcf mpo",
+    "jpg jpeg jpe png apng gif webp avif svg bmp ico tif tiff heic heif hif jxl jp2 psd dng cr2 cr3 nef arw orf rw2 raf pef srw j2k jpf tga pcx ppm pgm pbm dds exr qoi xcf mpo ai eps",
   video: "mp4 m4v mov mkv webm avi mpg mpeg m2ts ogv wmv flv 3gp 3g2 m2t m2v vob asf rm rmvb mxf dv f4v divx ogm wtv",
   music: "mp3 flac wav ogg oga opus m4a m4b aac aiff aif wma ape",
   pdf: "pdf",
-  document: "doc docx odt rtf pages epub",
-  sheet: "xls xlsx ods csv tsv numbers",
-  slides: "ppt pptx odp key",
+  document: "doc docx docm dotx odt odg rtf pages epub ps vsd vsdx vsdm",
+  sheet: "xls xlsx xlsm xlsb xltx ods csv tsv numbers",
+  slides: "ppt pptx pptm pps ppsx potx odp key",
   archive: "zip gz tar tgz xz zst 7z rar bz2 iso dmg deb rpm jar",
   font: "ttf otf woff woff2",
   text: "txt md markdown log tex bib srt vtt",
@@ -65,6 +65,14 @@ export function kindOf(entry: Named & { readonly kind: "folder" | "file" }): Fil
 /** Whether a file's name and size fit an MPEG transport stream. Only the content can confirm the format. */
 export function mayBeTransportStream({ name, sizeBytes = 0 }: Named): boolean {
   return ambiguousExtension.test(name) && packetSizesBytes.some((packetBytes) => sizeBytes % packetBytes === 0);
+}
+
+/**
+ * Whether a file's name indicates a format that Holdfast reads only with LibreOffice or Ghostscript: Pages, Numbers,
+ * Keynote, Visio, PostScript or Illustrator.
+ */
+export function isConvertedFormat(name: string): boolean {
+  return /\.(pages|numbers|key|vs[dst][xm]?|eps[fi]?|ps|ai)$/i.test(name);
 }
 
 /** Returns the extension in lower case and without the dot, or "" if the name has none. */

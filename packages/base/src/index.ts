@@ -99,7 +99,7 @@ export {
   ignoringKinds,
   ignoringPrecondition,
 } from "./expected-errors.ts";
-export { extensionOf, fileKinds, kindOf, mayBeTransportStream, type FileKind } from "./file-kind.ts";
+export { extensionOf, isConvertedFormat, fileKinds, kindOf, mayBeTransportStream, type FileKind } from "./file-kind.ts";
 export { counted } from "./counted.ts";
 export { dayMs, hourMs, minuteMs, secondMs } from "./durations.ts";
 export { sumOf } from "./sum-of.ts";

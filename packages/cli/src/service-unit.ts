@@ -65,7 +65,7 @@ RestrictRealtime=yes
 RestrictSUIDSGID=yes
 # Netlink is needed to list the machine's addresses.
 RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
-# LibreOffice runs in a sandbox, which needs these namespaces and mounts of its own.
+# LibreOffice and Ghostscript run in a sandbox, which needs these namespaces and mounts of its own.
 RestrictNamespaces=user mnt net ipc pid
 SystemCallFilter=@system-service @mount
 SystemCallErrorNumber=EPERM

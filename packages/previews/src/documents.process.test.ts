@@ -5,11 +5,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import sharp, { type Sharp } from "sharp";
 import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
+import { converters } from "./core/conversion.ts";
 import { searchableText } from "./core/document-text.ts";
 import { fileInMemory } from "./decoders/source-file.ts";
 import { decodePdf } from "./decoders/pdf.ts";
 import { parseDocumentText, type Wanted } from "./jobs.ts";
-import { convertToPdf } from "./node/libreoffice.ts";
+import { convert } from "./node/converters.ts";
 import { runProgram } from "./node/run-program.ts";
 import { readScans } from "./readers/ocr.ts";
 import { docxOf, pdfOf, run } from "./testing/documents.ts";
@@ -51,31 +52,38 @@ test("OCR can be turned off", async () => {
   expect(await without.ask(sourceOf("scan.pdf", pdfOf(["Invoice"])), "ocr")).toEqual({ kind: "none" });
 });
 
-test.skipIf(!capabilities.pages)("a converter reaches no file and no network, and leaves no process", async () => {
-  const server = createServer((socket) => socket.end()).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  // The folder must be outside /tmp, because the sandbox replaces /tmp first.
-  const folder = await mkdtemp("/var/tmp/holdfast-");
-  onTestFinished(async () => {
-    server.close();
-    vi.unstubAllEnvs();
-    await rm(folder, { recursive: true });
-  });
-  const program = await mkdtemp(path.join(folder, "program-"));
-  const converter = `#!/bin/bash
+test.skipIf(!capabilities.pages).each(converters)(
+  "%s reaches no file and no network, and leaves no process",
+  async (converter) => {
+    const server = createServer((socket) => socket.end()).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    // The folder must be outside /tmp, because the sandbox replaces /tmp first.
+    const folder = await mkdtemp("/var/tmp/holdfast-");
+    onTestFinished(async () => {
+      server.close();
+      vi.unstubAllEnvs();
+      await rm(folder, { recursive: true });
+    });
+    const program = await mkdtemp(path.join(folder, "program-"));
+    const script = `#!/bin/bash
     sleep 600 &
     exec >document.pdf
     echo -n "%PDF-$(cat document.doc)"
     [ -e ${import.meta.filename} ] && echo file
     (: </dev/tcp/127.0.0.1/${(server.address() as AddressInfo).port}) && echo network
-    touch ${program}/new && echo write
+    touch $0 && echo write
+    [ ${converter} = libreoffice ] && touch ${program}/new && echo write
     mount -t tmpfs tmpfs /dev && echo privileges
     true`;
-  for (const name of ["soffice", "soffice.bin"]) await writeFile(path.join(program, name), converter, { mode: 0o755 });
-  vi.stubEnv("PATH", `${program}:${process.env["PATH"]}`);
-  // The call returns only when every process has closed its pipes.
-  expect(String(await convertToPdf(Buffer.from("words"), "doc"))).toBe("%PDF-words");
-});
+    for (const name of ["soffice", "soffice.bin", "gs"])
+      await writeFile(path.join(program, name), script, { mode: 0o755 });
+    vi.stubEnv("PATH", `${program}:${process.env["PATH"]}`);
+    // The call returns only when every process has closed its pipes.
+    expect(String(await convert(Buffer.from("words"), { converter, extension: "doc", format: "pdf" }))).toBe(
+      "%PDF-words",
+    );
+  },
+);
 
 // This runs only in the soak, because the previous test covers the sandbox more cheaply.
 if (inject("isSoak"))

@@ -1,3 +1,4 @@
+import type { Converter } from "./core/conversion.ts";
 import type { DocumentText } from "./core/document-text.ts";
 
 /**
@@ -13,12 +14,19 @@ export type PictureJob = "small" | "large" | "tags" | "logo";
  * - `text`: the document's text, as JSON for `parseDocumentText`.
  * - `ocr`: the text that tesseract recognises in an image or on scanned pages, in the same form.
  * - `contents`: the list of files in a zip, as JSON.
- * - `pages`: the document converted to PDF by LibreOffice.
+ * - `pages`: the document converted to PDF by LibreOffice or Ghostscript.
  */
 export type DocumentJob = "text" | "ocr" | "contents" | "pages";
 
 /** The job that a caller requests for a file. */
 export type Wanted = PictureJob | DocumentJob;
+
+/** A job as a worker receives it. */
+export interface Task {
+  readonly wanted: Wanted;
+  /** The installed converters. If this is set, the worker converts the file instead of using its own decoders. */
+  readonly converters?: readonly Converter[] | undefined;
+}
 
 /** Whether a job reads a document's content. */
 export function isDocumentJob(wanted: Wanted): wanted is DocumentJob {
@@ -30,5 +38,8 @@ export function parseDocumentText(bytes: Uint8Array): DocumentText {
   return JSON.parse(new TextDecoder().decode(bytes)) as DocumentText;
 }
 
-/** States which document jobs this machine can run. An unsupported job has the outcome "none". */
-export type Capabilities = Readonly<Record<DocumentJob, boolean>>;
+/**
+ * States which document jobs this machine can run. An unsupported job has the outcome "none". `pages` refers to Office
+ * files, and `postScript` to the pages of PostScript files.
+ */
+export type Capabilities = Readonly<Record<DocumentJob | "postScript", boolean>>;

@@ -3,7 +3,7 @@ import { errorMessageOf } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import { reasonOf } from "./core/failure.ts";
 import type { SourceFile } from "./decoders/source-file.ts";
-import { isDocumentJob, type Wanted } from "./jobs.ts";
+import { isDocumentJob, type Task } from "./jobs.ts";
 import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/frames.ts";
 
 /**
@@ -73,7 +73,9 @@ function isSpent(): boolean {
   return process.memoryUsage.rss() > reusedBytesMax || process.cpuUsage().user / 1e6 > cpuSecondsMax;
 }
 
-async function work(file: SourceFile, wanted: Wanted): Promise<Uint8Array | undefined> {
+async function work(file: SourceFile, { wanted, converters }: Task): Promise<Uint8Array | undefined> {
+  if (converters !== undefined || wanted === "pages")
+    return (await import("./readers/conversions.ts")).runConversion(file, wanted, converters ?? []);
   if (isDocumentJob(wanted)) return (await import("./readers/read.ts")).readDocument(file, wanted);
   return make(file, wanted);
 }
@@ -85,7 +87,7 @@ for (;;) {
   const { message } = await nextFrame();
   if (message.kind !== "make") continue;
   try {
-    const made = await work(await open(message.name, message.sizeBytes), message.wanted);
+    const made = await work(await open(message.name, message.sizeBytes), message);
     const isLast = isSpent();
     if (made === undefined) sendFrame(channel, { kind: "none", isLast });
     else sendFrame(channel, { kind: "made", isLast }, made);

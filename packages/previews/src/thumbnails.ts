@@ -76,6 +76,6 @@ export interface Thumbnails {
 /** The implementation for machines that cannot create thumbnails. Every job has the outcome "none". */
 export const noThumbnails: Thumbnails = {
   get: async () => ({ kind: "none" }),
-  capabilities: async () => ({ text: false, ocr: false, contents: false, pages: false }),
+  capabilities: async () => ({ text: false, ocr: false, contents: false, pages: false, postScript: false }),
   stop: async () => undefined,
 };

@@ -54,6 +54,14 @@ export const letterDocx = Buffer.concat([
   Buffer.from("\n"),
 ]);
 
+/** A Word document with a check box, followed by the word "Agreed". */
+export const formDocx = officeFile("word/document.xml", "wordprocessingml.document", {
+  "word/document.xml": `<w:document xmlns:w="${schemas}/wordprocessingml/2006/main"><w:body><w:p>
+<w:r><w:fldChar w:fldCharType="begin"><w:ffData><w:checkBox><w:default w:val="1"/></w:checkBox></w:ffData></w:fldChar></w:r>
+<w:r><w:instrText>FORMCHECKBOX</w:instrText></w:r><w:r><w:fldChar w:fldCharType="end"/></w:r>
+<w:r><w:t>Agreed</w:t></w:r></w:p></w:body></w:document>`,
+});
+
 const sheetOf = (text: string) =>
   `<worksheet xmlns="${schemas}/spreadsheetml/2006/main"><sheetData><row r="1"><c r="A1" t="inlineStr"><is><t>${text}</t></is></c></row></sheetData></worksheet>`;
 

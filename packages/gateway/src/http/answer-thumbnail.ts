@@ -68,5 +68,5 @@ export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailS
 /** Whether a file with this name is likely to have a thumbnail. */
 export function mayHaveThumbnail(name: string): boolean {
   const kind = kindOf({ kind: "file", name });
-  return kind === "picture" || kind === "video" || kind === "pdf" || /\.(docx|xlsx|pptx|od[tsp])$/i.test(name);
+  return ["picture", "video", "pdf", "document", "sheet", "slides"].includes(kind) && !/\.[ct]sv$/i.test(name);
 }

@@ -48,8 +48,12 @@ const refetchMs = { unavailable: minuteMs, lost: hourMs };
  * than that.
  */
 const retryMs = 25 * hourMs;
-/** Files that fail for these reasons are tried again indefinitely, because memory may be freed or added. */
-const memoryRetryMs: Partial<Record<FailureReason, number>> = { notEnoughMemory: retryMs, memoryInUse: hourMs };
+/** Files that fail for these reasons are tried again indefinitely, because memory or a program may be added. */
+const endlessRetryMs: Partial<Record<FailureReason, number>> = {
+  notEnoughMemory: retryMs,
+  memoryInUse: hourMs,
+  needsConverter: hourMs,
+};
 
 /** Describes a batch: the owner of its files, and the step to run on them. */
 export interface Batch {
@@ -182,7 +186,7 @@ async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Resul
 function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {
   if (outcome.kind === "none") return {};
   if (outcome.kind === "failed") {
-    const delayMs = memoryRetryMs[outcome.reason];
+    const delayMs = endlessRetryMs[outcome.reason];
     if (delayMs !== undefined) return { next: { step: step === "scan" ? "scan" : "retry", dueAtMs: nowMs + delayMs } };
     const isFirst = step === "text" || step === "slow";
     const isWorthRetrying = isFirst && ["tookTooLong", "tooMuchMemory", "crashed"].includes(outcome.reason);

@@ -134,7 +134,7 @@ function bytesAsText({
       };
       return { kind: "made", bytes: Buffer.from(JSON.stringify(document)) };
     },
-    capabilities: async () => ({ text: true, ocr: true, contents: false, pages: false }),
+    capabilities: async () => ({ text: true, ocr: true, contents: false, pages: false, postScript: false }),
     stop: async () => undefined,
   };
 }

@@ -1,8 +1,9 @@
 import { kindOf, toHex } from "@holdfast/base";
 import { isNamedText, recogniseSignature } from "./file-kind.ts";
+import { isPostScript } from "./postscript.ts";
 
 /** The format that a file's first bytes indicate. A zip or a compound file has to be opened to learn more. */
-export type Container = "zip" | "compound" | "pdf" | "rtf" | "picture";
+export type Container = "zip" | "compound" | "pdf" | "rtf" | "postScript" | "picture";
 
 /**
  * Recognises a binary document. Returns undefined for text files and for files without text. The file name is used only
@@ -17,6 +18,7 @@ export function recogniseContainer(head: Uint8Array, name: string): Container | 
   if (hex === "d0cf11e0a1b11ae1") return "compound";
   const start = String.fromCharCode(...head.subarray(0, 1024));
   if (/^(\xef\xbb\xbf)?\s*\{\\rtf/.test(start)) return "rtf";
+  if (isPostScript(head) && !isNamedText(head, name)) return "postScript";
   const kind = recogniseSignature(head, name);
   // If other bytes precede the PDF signature, the file must be named .pdf or have zero bytes near its start, because a
   // text file can contain the signature anywhere.

@@ -6,6 +6,7 @@ import { dayMs, hourMs, minuteMs } from "@holdfast/base";
  * not conform to its format. `tooMuchMemory` means that no machine would give the file enough memory, whereas
  * `notEnoughMemory` means that a machine with more memory might. `memoryInUse` means that the file stayed within its
  * limit, but the machine could not free enough memory for it, even after transfers had been slowed down.
+ * `needsConverter` means that the format needs LibreOffice or Ghostscript, which this machine cannot run.
  */
 export type FailureReason =
   | "locked"
@@ -16,6 +17,7 @@ export type FailureReason =
   | "tooMuchMemory"
   | "notEnoughMemory"
   | "memoryInUse"
+  | "needsConverter"
   | "crashed";
 
 /**
@@ -35,6 +37,8 @@ export const rememberedMsByReason: Readonly<Record<FailureReason | "none", numbe
   notEnoughMemory: 7 * dayMs,
   // The file is not at fault, and another program may have held the memory only briefly.
   memoryInUse: 10 * minuteMs,
+  // This failure is cached together with the list of installed converters, so an installation ends it too.
+  needsConverter: 7 * dayMs,
   crashed: dayMs,
 };
 

@@ -55,7 +55,8 @@ async function decode(file: SourceFile, kind: FileKind, sidePx: number): Promise
   }
 }
 
-const sidePxBySize = { small: 512, large: 2048 } as const;
+/** The longer side of each size of thumbnail. */
+export const sidePxBySize = { small: 512, large: 2048 } as const;
 
 /**
  * Creates a thumbnail or reads tags. Returns undefined if files of this kind have none. Decoder errors are passed on.

@@ -12,8 +12,8 @@ const pictureNames: readonly RegExp[] = [
   // Microsoft Office, if "Save Thumbnail" was enabled.
   /^docProps\/thumbnail\.(jpe?g|png)$/,
   // Pages, Numbers and Keynote.
-  /^preview\.jpg$/,
-  /^QuickLook\/Thumbnail\.jpg$/,
+  /^([^/]+\.(pages|numbers|key)\/)?preview\.jpg$/,
+  /^([^/]+\.(pages|numbers|key)\/)?QuickLook\/Thumbnail\.jpg$/,
   // Sketch.
   /^previews\/preview\.png$/,
   // E-books, and music albums with a cover.

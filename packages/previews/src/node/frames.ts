@@ -1,10 +1,10 @@
 import type { Duplex } from "node:stream";
 import type { FailureReason } from "../core/failure.ts";
-import type { Wanted } from "../jobs.ts";
+import type { Task } from "../jobs.ts";
 
 /** Messages from the gateway to a worker. */
 export type ToWorker =
-  | { readonly kind: "make"; readonly wanted: Wanted; readonly name: string; readonly sizeBytes: number }
+  | (Task & { readonly kind: "make"; readonly name: string; readonly sizeBytes: number })
   /** The frame's binary data contains the next piece of the requested range. */
   | { readonly kind: "piece" }
   | { readonly kind: "endOfRange" };

@@ -1,14 +1,14 @@
 import { extensionOf, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { alignedInterval, linkAbort, type Clock, type Timer, type Timers } from "@holdfast/runtime";
-import { isDocumentJob, type Capabilities, type Wanted } from "../jobs.ts";
+import { isDocumentJob, type Capabilities, type Task, type Wanted } from "../jobs.ts";
 import { outcomeOfRecord, recordOf, type Conditions } from "./cache-record.ts";
+import { isWorthConverting } from "../core/conversion.ts";
 import { isForeground, JobQueue, reserveWorkers, type Lane } from "../core/job-queue.ts";
 import type { Outcome, Priority, Thumbnails, ThumbnailSource } from "../thumbnails.ts";
 import type { DiskCache } from "./disk-cache.ts";
-import { findConversionObstacle } from "./libreoffice.ts";
+import { InstalledPrograms } from "./installed-programs.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
-import { findOcrLanguages } from "./tesseract.ts";
 import { ThumbnailMeter } from "./thumbnail-meter.ts";
 import { tooBusy, ThumbnailRequest } from "./thumbnail-request.ts";
 import { Worker, type WorkerLimits } from "./worker.ts";
@@ -52,8 +52,6 @@ const upkeepIntervalMs = 10_000;
  * this machine.
  */
 const unavailableMs = 300_000;
-/** How long the result of checking for LibreOffice and tesseract is reused. */
-const capabilitiesMs = 300_000;
 /**
  * How long a converted PDF stays in memory. This is long enough to reuse the PDF for a caller who has to retry, and for
  * other visitors of the same link.
@@ -94,7 +92,7 @@ export class ThumbnailMaker implements Thumbnails {
   readonly #preemptions = new Map<ThumbnailRequest, () => void>();
   readonly #stopping = new AbortController();
   readonly #upkeep: Timer;
-  #capabilities: { readonly found: Promise<Capabilities>; readonly untilMs: number } | undefined;
+  readonly #programs: InstalledPrograms;
   /** The last converted PDF of each owner, oldest first. */
   readonly #lastPages = new Map<
     string,
@@ -107,6 +105,7 @@ export class ThumbnailMaker implements Thumbnails {
   constructor(deps: MakerDeps) {
     this.#deps = deps;
     this.cached = deps.cache;
+    this.#programs = new InstalledPrograms(deps);
     this.#meter = new ThumbnailMeter(deps.metrics);
     this.#queue = new JobQueue(deps.limits.waitingMax);
     this.#upkeep = alignedInterval(deps, upkeepIntervalMs, () => this.#releaseUnused());
@@ -117,8 +116,20 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
-    if ((wanted === "pages" || wanted === "ocr") && !(await this.capabilities())[wanted]) return { kind: "none" };
-    const key = `${source.contentKey}-${wanted}`;
+    if (wanted === "ocr" && !(await this.#programs.find()).hasOcr) return { kind: "none" };
+    if (wanted === "pages") return this.#run(source, { wanted, ...(await this.#programs.find()) }, signal, priority);
+    const own = await this.#run(source, { wanted }, signal, priority);
+    if (own.kind === "made" || !isWorthConverting(source.name, wanted, own.kind === "none" ? "none" : own.reason))
+      return own;
+    // The caller is told only once that its job has started.
+    const started = typeof priority === "object" ? { onStart: () => undefined } : priority;
+    const converted = await this.#run(source, { wanted, ...(await this.#programs.find()) }, signal, started);
+    return converted.kind === "none" ? own : converted;
+  }
+
+  async #run(source: ThumbnailSource, task: Task, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
+    // The key names the converters, so that a cached outcome no longer applies once another one is installed.
+    const key = [source.contentKey, task.wanted, ...(task.converters ? ["with", ...task.converters] : [])].join("-");
     const lastPages = this.#lastPages.get(source.owner);
     if (lastPages?.key === key) return lastPages.outcome;
     const record = await this.#deps.cache.read(key, this.#deps.clock.wallMs());
@@ -127,9 +138,9 @@ export class ThumbnailMaker implements Thumbnails {
     if (this.#deps.clock.monotonicMs() < this.#unavailableUntilMs) throw workersUnavailable();
     const request =
       this.#requests.get(key) ??
-      new ThumbnailRequest({ key, source, wanted, onAbandoned: () => this.#forget(request) });
+      new ThumbnailRequest({ key, source, ...task, onAbandoned: () => this.#forget(request) });
     this.#requests.set(key, request);
-    const lane = laneOf(wanted, priority);
+    const lane = laneOf(task, priority);
     this.#refuse(this.#queue.add(request, lane, source.client));
     const { timers, limits } = this.#deps;
     if (typeof priority === "object") void request.started.promise.then(priority.onStart);
@@ -140,21 +151,10 @@ export class ThumbnailMaker implements Thumbnails {
     return answer;
   }
 
-  capabilities(): Promise<Capabilities> {
-    const nowMs = this.#deps.clock.monotonicMs();
-    if (this.#capabilities === undefined || this.#capabilities.untilMs <= nowMs)
-      this.#capabilities = { found: this.#findCapabilities(), untilMs: nowMs + capabilitiesMs };
-    return this.#capabilities.found;
-  }
-
-  async #findCapabilities(): Promise<Capabilities> {
-    const isFirst = this.#capabilities === undefined;
-    const [reason, languages] = await Promise.all([
-      findConversionObstacle(),
-      this.#deps.isOcrOff === true ? [] : findOcrLanguages(),
-    ]);
-    if (isFirst && reason !== undefined) this.#deps.logger.info("thumbnails.no_pages", { reason });
-    return { text: true, contents: true, pages: reason === undefined, ocr: languages.length > 0 };
+  async capabilities(): Promise<Capabilities> {
+    const { converters, hasOcr } = await this.#programs.find();
+    const [pages, postScript] = [converters.includes("libreoffice"), converters.includes("ghostscript")];
+    return { text: true, contents: true, pages, postScript, ocr: hasOcr };
   }
 
   async stop(): Promise<void> {
@@ -290,7 +290,7 @@ export class ThumbnailMaker implements Thumbnails {
       this.#serve();
       request.started.resolve();
       attempt.signal.throwIfAborted();
-      const outcome = await worker.make(request.source, request.wanted, attempt.signal);
+      const outcome = await worker.make(request.source, request, attempt.signal);
       attempt.signal.throwIfAborted();
       if (outcome.kind !== "failed") return outcome;
       request.needsNewWorker ||= worker.isWornOut;
@@ -370,9 +370,9 @@ export class ThumbnailMaker implements Thumbnails {
   }
 }
 
-function laneOf(wanted: Wanted, priority: Priority | undefined): Lane {
+function laneOf({ wanted, converters }: Task, priority: Priority | undefined): Lane {
   if (wanted === "ocr") return "ocr";
-  if (wanted === "pages") return "conversions";
+  if (wanted === "pages" || (converters !== undefined && priority === undefined)) return "conversions";
   if (typeof priority === "object") return "brief";
   return priority ?? (isDocumentJob(wanted) ? "documents" : "pictures");
 }

@@ -1,6 +1,6 @@
 import { HoldfastError, phrase } from "@holdfast/base";
 import type { Timer } from "@holdfast/runtime";
-import type { Wanted } from "../jobs.ts";
+import type { Task, Wanted } from "../jobs.ts";
 import type { Outcome, ThumbnailSource } from "../thumbnails.ts";
 
 interface Waiter {
@@ -9,10 +9,9 @@ interface Waiter {
   readonly reject: (error: unknown) => void;
 }
 
-export interface ThumbnailRequestOptions {
+export interface ThumbnailRequestOptions extends Task {
   readonly key: string;
   readonly source: ThumbnailSource;
-  readonly wanted: Wanted;
   /** Called when nobody waits for the result any more. */
   readonly onAbandoned: () => void;
 }
@@ -22,6 +21,7 @@ export class ThumbnailRequest {
   readonly key: string;
   readonly source: ThumbnailSource;
   readonly wanted: Wanted;
+  readonly converters: Task["converters"];
   /** Resolves when a worker starts the job. */
   readonly started = Promise.withResolvers<void>();
   /** This is aborted when nobody wants the result any more and the work should stop. */
@@ -35,10 +35,11 @@ export class ThumbnailRequest {
   readonly #onAbandoned: () => void;
   readonly #waiters = new Set<Waiter>();
 
-  constructor({ key, source, wanted, onAbandoned }: ThumbnailRequestOptions) {
+  constructor({ key, source, wanted, converters, onAbandoned }: ThumbnailRequestOptions) {
     this.key = key;
     this.source = source;
     this.wanted = wanted;
+    this.converters = converters;
     this.#onAbandoned = onAbandoned;
   }
 

@@ -5,10 +5,10 @@ import { errorMessageOf, HoldfastError, ignoreSystemError, must } from "@holdfas
 import { type FailureReason, isFailureReason } from "../core/failure.ts";
 import { clampRange, type ByteRange } from "../core/byte-plan.ts";
 import { heapMebibytesFor, reasonForExceeding, type Activity } from "../core/memory-budget.ts";
-import type { Wanted } from "../jobs.ts";
+import type { Task } from "../jobs.ts";
 import type { Outcome, ThumbnailSource } from "../thumbnails.ts";
 import { receiveFrames, sendFrame, type Frame, type FromWorker } from "./frames.ts";
-import { convertedBytesMax } from "./libreoffice.ts";
+import { convertedBytesMax } from "./converters.ts";
 import type { GuardedProcess, MemoryGuard } from "./memory-guard.ts";
 import { lowerPriority, spawnWorker, type KernelLimits } from "./spawn-worker.ts";
 
@@ -121,10 +121,10 @@ export class Worker {
    * Runs a job. Errors from reading the source are thrown, whereas a crash or an exceeded limit is returned as an
    * outcome.
    */
-  async make(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal): Promise<Outcome> {
+  async make(source: ThumbnailSource, { wanted, converters }: Task, signal: AbortSignal): Promise<Outcome> {
     const { name, sizeBytes } = source;
     this.#jobCount++;
-    sendFrame(this.#channel, { kind: "make", wanted, name, sizeBytes });
+    sendFrame(this.#channel, { kind: "make", wanted, converters, name, sizeBytes });
     const cpuMsBefore = await cpuMsOf(this.#child.pid);
     const usage = setInterval(() => void this.#checkUsage(cpuMsBefore), usageCheckIntervalMs);
     try {

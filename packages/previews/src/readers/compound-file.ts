@@ -19,7 +19,7 @@ interface Container {
  */
 export function openCompoundFile(
   bytes: Uint8Array,
-): { readonly kind: "doc" | "xls" | "ppt" | "msg"; readonly streams: Streams } | undefined {
+): { readonly kind: "doc" | "xls" | "ppt" | "msg" | "vsd"; readonly streams: Streams } | undefined {
   const { FullPaths, FileIndex } = (CFB as { parse(bytes: Buffer): Container }).parse(Buffer.from(bytes));
   const streams = new Map<string, Uint8Array>();
   for (const [index, path] of FullPaths.entries()) {
@@ -36,5 +36,6 @@ export function openCompoundFile(
   if (word !== undefined) return { kind: "doc", streams };
   if (streams.has("workbook") || streams.has("book")) return { kind: "xls", streams };
   if (streams.has("powerpoint document")) return { kind: "ppt", streams };
+  if (streams.has("visiodocument")) return { kind: "vsd", streams };
   return streams.has("__properties_version1.0") ? { kind: "msg", streams } : undefined;
 }

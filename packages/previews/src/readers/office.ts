@@ -39,8 +39,11 @@ export async function readPresentation(parts: ZippedParts, main: string): Promis
  */
 export async function findMainPart(
   parts: ZippedParts,
-): Promise<{ readonly path: string; readonly kind: "docx" | "xlsx" | "xlsb" | "pptx" } | undefined> {
-  const path = (await relationshipsOf(parts, "")).find(({ type }) => type === "officeDocument")?.path;
+): Promise<{ readonly path: string; readonly kind: "docx" | "xlsx" | "xlsb" | "pptx" | "vsdx" } | undefined> {
+  const relationships = await relationshipsOf(parts, "");
+  const drawing = relationships.find(({ type, path }) => type === "document" && path.startsWith("visio/"));
+  if (drawing !== undefined) return { path: drawing.path, kind: "vsdx" };
+  const path = relationships.find(({ type }) => type === "officeDocument")?.path;
   if (path === undefined) return undefined;
   if (parts.zip.find(path) === undefined) throw new DecodeFailure("damaged", "the main part is missing");
   if (/workbook[^/]*\.bin$/i.test(path)) return { path, kind: "xlsb" };

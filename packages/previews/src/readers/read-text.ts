@@ -71,7 +71,12 @@ async function collect(file: SourceFile, collector: TextCollector, depth: number
     case "picture":
       collector.needsOcr = true;
       return true;
+    // The formats after "archive" have text, but only a converter can read it.
     case "archive":
+    case "iWork":
+    case "vsd":
+    case "vsdx":
+    case "postScript":
       return false;
     case "other":
       return collectPlain(file, collector, readEmbedded);

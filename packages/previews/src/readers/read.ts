@@ -13,8 +13,10 @@ const ocrMsMax = 60_000;
  * Runs a job on a file. Returns undefined if the job does not apply to this kind of file. Throws `DecodeFailure` or an
  * error from one of the libraries.
  */
-export async function readDocument(file: SourceFile, job: DocumentJob): Promise<Uint8Array | undefined> {
-  if (job === "pages") return (await import("./pages.ts")).makePages(file);
+export async function readDocument(
+  file: SourceFile,
+  job: Exclude<DocumentJob, "pages">,
+): Promise<Uint8Array | undefined> {
   const [startedMs, usage] = [performance.now(), process.cpuUsage()];
   const isTimeUp = (): boolean => {
     const { user, system } = process.cpuUsage(usage);

@@ -54,10 +54,47 @@ export function SmallThumbnail({ entry, className = "" }: SmallThumbnailProps): 
   if (url === undefined) return <TypeTile entry={entry} className={className} />;
   return (
     <span className={`${styles["small"]} ${className}`} aria-hidden>
-      <img src={url} alt="" draggable={false} />
+      <ThumbnailImage entry={entry} url={url} />
       {kindOf(entry) === "video" && <PlayMark />}
     </span>
   );
+}
+
+/**
+ * Shows a thumbnail that has loaded, in a tile of any shape. Photos and videos fill the tile, documents are cropped from
+ * the top left, and logos and other graphics fit inside it.
+ */
+export function ThumbnailImage({
+  entry,
+  url,
+  className = "",
+}: SmallThumbnailProps & { readonly url: string }): ReactNode {
+  const kind = kindOf(entry);
+  const isPhoto = /\.(jpe?g|hei[cf])$/i.test(entry.name);
+  return (
+    <img
+      key={url}
+      src={url}
+      alt=""
+      draggable={false}
+      className={`${styles["image"]} ${className}`}
+      data-fit={
+        /pdf|document|sheet|slides/.test(kind) ? "page" : /\.(svg|ai|eps)$/i.test(entry.name) ? "whole" : undefined
+      }
+      onLoad={kind === "picture" && !isPhoto ? ({ currentTarget }) => fitIfGraphic(currentTarget) : undefined}
+    />
+  );
+}
+
+/** Samples an image, and fits it inside its tile if it has transparent areas or four white corners. */
+function fitIfGraphic(image: HTMLImageElement): void {
+  const context = new OffscreenCanvas(32, 32).getContext("2d", { willReadFrequently: true });
+  if (context === null) return;
+  context.drawImage(image, 0, 0, 32, 32);
+  const { data } = context.getImageData(0, 0, 32, 32);
+  const isWhite = (pixel: number) => data.subarray(4 * pixel, 4 * pixel + 4).every((value) => value > 240);
+  if (data.some((value, at) => at % 4 === 3 && value < 240)) image.dataset["fit"] = "whole";
+  else if ([0, 31, 992, 1023].every(isWhite)) image.dataset["fit"] = "white";
 }
 
 /** Marks the thumbnail of a video. */

@@ -52,7 +52,13 @@ test("document text and zip contents are served as JSON and pages as PDF, and th
     const answer = await get(`files/${id}/${job}`);
     expect([answer.headers.get("content-type"), await answer.text()]).toEqual([type, `${job} one`]);
   }
-  expect(await (await get("capabilities")).json()).toEqual({ text: false, ocr: false, contents: false, pages: false });
+  expect(await (await get("capabilities")).json()).toEqual({
+    text: false,
+    ocr: false,
+    contents: false,
+    pages: false,
+    postScript: false,
+  });
 });
 
 test("a link visitor gets previews of the shared file, but of no other file", async () => {

@@ -12,6 +12,9 @@ import { requestedVersionId } from "./download-route.ts";
 const hourS = 3600;
 const yearS = 365 * 24 * hourS;
 
+/** The failures that an administrator can end at any time, which browsers must not cache. */
+const passingReasons: ReadonlySet<FailureReason> = new Set(["memoryInUse", "needsConverter"]);
+
 /** Tells the user why a file has no preview. `limit` is the server's memory in MiB. */
 const messagesByReason = (limit: number): Readonly<Record<FailureReason, Phrase>> => ({
   locked: phrase("This file is protected by a password or a key. Download it and open it in another app."),
@@ -27,6 +30,9 @@ const messagesByReason = (limit: number): Readonly<Record<FailureReason, Phrase>
   memoryInUse: phrase(
     "The server could not free enough of its {limit} MiB of memory to preview this file. Download the file, or ask your administrator to add memory.",
     { limit },
+  ),
+  needsConverter: phrase(
+    "The server needs an additional program to preview this file. Download the file, or ask your administrator to install LibreOffice and Ghostscript.",
   ),
   crashed: phrase("An error occurred while the preview was being created."),
 });
@@ -79,6 +85,6 @@ async function answer(
       : [422, { kind: "invalidArgument", reason: missing.reason, message: messages[missing.reason] }];
   const body = { ...error, message: translatePhrase(message, languageOf(request)), requestId: info.requestId };
   // Browsers may cache a failure for only an hour, because a new release may be able to preview the file.
-  const isCacheable = isVersionNamed && !(missing.kind === "failed" && missing.reason === "memoryInUse");
+  const isCacheable = isVersionNamed && !(missing.kind === "failed" && passingReasons.has(missing.reason));
   sendJson(response, status, body, isCacheable ? `private, max-age=${hourS}` : "no-store");
 }

@@ -1,13 +1,9 @@
-import { extensionOf, kindOf, type FileKind } from "@holdfast/base";
+import { extensionOf, isConvertedFormat, kindOf, type FileKind } from "@holdfast/base";
 
 const textKinds = new Set<FileKind>(["pdf", "document", "sheet", "slides", "text", "code"]);
 const scanExtensions = new Set("jpg jpeg png tif tiff webp heic heif".split(" "));
 /** The extensions of documents that `kindOf` does not classify as documents. */
-const documentExtensions = new Set(
-  "eml mbox msg mht mhtml dot docm dotx dotm xlsm xlsb xltx pps ppsx pptm potx ott ots otp odg fodt fods fodp".split(
-    " ",
-  ),
-);
+const documentExtensions = new Set("eml mbox msg mht mhtml dot dotm ott ots otp fodt fods fodp".split(" "));
 const binaryExtensions = new Set(
   "bin dat db sqlite exe dll so dylib o a class pyc wasm img pack idx parquet enc gpg tmp part lock map".split(" "),
 );
@@ -24,7 +20,7 @@ export function firstStepOf(name: string, sizeBytes: number): "text" | "scan" | 
   const kind = kindOf({ kind: "file", name });
   const extension = extensionOf(name);
   if (sizeBytes === 0) return undefined;
-  if (textKinds.has(kind) || documentExtensions.has(extension)) return "text";
+  if (textKinds.has(kind) || documentExtensions.has(extension) || isConvertedFormat(name)) return "text";
   if (scanExtensions.has(extension)) return "scan";
   if (kind !== "other" || sizeBytes > unknownBytesMax || binaryExtensions.has(extension)) return undefined;
   // A plausible extension or a readable name suggests text, as in "solver.f90", "README" and "Chapter 1".

@@ -4,7 +4,7 @@ import { drive } from "../../lib/rpc.ts";
 import { storeEntries, useDrive } from "./drive-store.ts";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";
 import styles from "./folder-picture.module.css";
-import { useThumbnail } from "../../ui/thumbnail.tsx";
+import { ThumbnailImage, useThumbnail } from "../../ui/thumbnail.tsx";
 import { TypeTile } from "../../ui/type-tile.tsx";
 
 /** A folder icon with three thumbnails of its files. */
@@ -35,7 +35,7 @@ function InsideCard({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const url = useThumbnail(entry);
   return (
     <span className={styles["card"]}>
-      {url === undefined ? <TypeTile entry={entry} /> : <img src={url} alt="" draggable={false} />}
+      {url === undefined ? <TypeTile entry={entry} /> : <ThumbnailImage entry={entry} url={url} />}
     </span>
   );
 }

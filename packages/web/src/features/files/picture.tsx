@@ -5,7 +5,7 @@ import { formatPlayingTime } from "./model/playing-time.ts";
 import styles from "./picture.module.css";
 import { useTags } from "./preview/use-tags.ts";
 import { TextPage } from "./text-page.tsx";
-import { PlayMark, useThumbnail } from "../../ui/thumbnail.tsx";
+import { PlayMark, ThumbnailImage, useThumbnail } from "../../ui/thumbnail.tsx";
 import { TypeTile } from "../../ui/type-tile.tsx";
 
 /**
@@ -33,7 +33,7 @@ export function Picture({ entry }: { readonly entry: DriveEntry }): ReactNode {
   if (kind === "picture" || isVideo)
     return (
       <>
-        <img src={url} alt="" draggable={false} className={styles["photo"]} />
+        <ThumbnailImage entry={entry} url={url} className={styles["photo"]} />
         {isVideo && <PlayingTime entry={entry} />}
       </>
     );

@@ -28,6 +28,7 @@ import { usePreviewKeys } from "./use-preview-keys.ts";
 import styles from "./preview.module.css";
 import { useEntry } from "./use-entry.ts";
 import { useSidePanels } from "./use-side-panels.ts";
+import { useSignature } from "./use-signature.ts";
 import { useSwipe } from "./use-swipe.ts";
 import { useTags } from "./use-tags.ts";
 import { isMedia, viewerOf } from "./viewer.ts";
@@ -155,11 +156,15 @@ interface ContentProps {
 
 /** Shows a file's content in the viewer for its file type. */
 export function Content({ entry, sought }: ContentProps): ReactNode {
+  const signature = useSignature(entry);
   const viewer = viewerOf(entry);
   const isText = viewer === "text" || viewer === "markdown" || viewer === "table";
   if (entry.sizeBytes === 0 && !isText) return <NotShown entry={entry} reason={t("This file is empty.")} />;
   if (entry.unreadable !== undefined)
     return <NotShown entry={entry} reason={unreadableTexts[entry.unreadable].advice} />;
+  if (signature === "pending") return null;
+  if (signature !== undefined)
+    return <DocumentView key={entry.versionId} entry={entry} sought={sought} signature={signature} />;
   if (/\.m?ts$/i.test(entry.name) && entry.sizeBytes > 0) return <VideoOrCode entry={entry} />;
   switch (viewer) {
     case "picture":

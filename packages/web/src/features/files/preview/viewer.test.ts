@@ -10,7 +10,10 @@ test.each([
   ["README.md", "markdown"],
   ["prices.csv", "table"],
   ["prices.xlsx", "document"],
-  ...["docm", "ppsx", "odt", "epub", "eml"].map((ending) => [`paper.${ending}`, "document"]),
+  ...["docm", "ppsx", "odt", "epub", "eml", "ai", "eps", "ps", "vsdx", "vssx", "pages"].map((ending) => [
+    `paper.${ending}`,
+    "document",
+  ]),
   ["photos.zip", "zip"],
   ["song.flac", "audio"],
   ["backup.tar.gz", "none"],

@@ -1,4 +1,4 @@
-import { extensionOf, kindOf } from "@holdfast/base";
+import { extensionOf, isConvertedFormat, kindOf } from "@holdfast/base";
 import type { Format } from "./documents/messages.ts";
 
 /** The kinds of viewer. `converted` is for image formats that browsers do not support, and shows a large thumbnail. */
@@ -18,11 +18,12 @@ export type Viewer =
 
 const shownByBrowsers = new Set("jpg jpeg png apng gif webp avif svg bmp ico jxl".split(" "));
 /** Additional document formats that the gateway can read. */
-const otherDocuments = new Set("eml msg mht mhtml odg ott ots otp fodt fods fodp pps xlt xlsb".split(" "));
+const otherDocuments = new Set("eml msg mht mhtml ott ots otp fodt fods fodp xlt".split(" "));
 
 /** Chooses the viewer for a file by its name. */
 export function viewerOf(entry: { readonly kind: "folder" | "file"; readonly name: string }): Viewer {
   const extension = extensionOf(entry.name);
+  if (entry.kind === "file" && isConvertedFormat(entry.name)) return "document";
   switch (kindOf(entry)) {
     case "picture":
       return shownByBrowsers.has(extension) ? "picture" : "converted";

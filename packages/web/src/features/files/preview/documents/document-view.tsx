@@ -2,6 +2,7 @@
  * Chooses how to show a document. The browser renders it if possible. The fallbacks are a PDF that LibreOffice creates
  * on the gateway, and finally the extracted text.
  */
+import { isConvertedFormat } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
 import { contentUrl } from "../../../../lib/addresses.ts";
 import { explainFailure } from "../../../../lib/failure.ts";
@@ -9,11 +10,14 @@ import { t } from "../../../../lib/i18n.ts";
 import { ListFailure } from "../../list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { NotShown } from "../not-shown.tsx";
+import type { Signature } from "../signature.ts";
 import { drawnFormatOf, hasOnlyText } from "../viewer.ts";
 import { Opening } from "./document-controls.tsx";
 import { DocumentText } from "./document-text.tsx";
+import styles from "./documents.module.css";
 import { FramedDocument } from "./framed-document.tsx";
 import type { Problem, Sought } from "./messages.ts";
+import { StoredPreview } from "./stored-preview.tsx";
 import { useReading } from "./use-reading.ts";
 
 const reasons: Readonly<Record<Problem, string>> = {
@@ -29,20 +33,32 @@ interface Props {
   readonly sought: Sought | undefined;
 }
 
-/** Shows a PDF, an Office file, an e-book or an e-mail. */
-export function DocumentView({ entry, sought }: Props): ReactNode {
+/** Shows a PDF, an Office file, a drawing, an e-book or an e-mail. `signature` overrides the file's name. */
+export function DocumentView({ entry, sought, signature }: Props & { readonly signature?: Signature }): ReactNode {
   const [problem, setProblem] = useState<Problem>();
-  const [isTextWanted, setTextWanted] = useState(false);
-  const format = drawnFormatOf(entry.name);
-  const onText = () => setTextWanted(true);
-  if (hasOnlyText(entry.name)) return <OnlyText entry={entry} problem="unknown" />;
-  if (isTextWanted) return <OnlyText entry={entry} problem="unknown" onBack={() => setTextWanted(false)} />;
+  const [wanted, setWanted] = useState<"text" | "pages">();
+  const format = { pdf: "pdf" as const, postScript: undefined, none: drawnFormatOf(entry.name) }[signature ?? "none"];
+  const [onText, onBack] = [() => setWanted("text"), () => setWanted(undefined)];
+  if (signature === undefined && hasOnlyText(entry.name)) return <OnlyText entry={entry} problem="unknown" />;
+  if (wanted === "text") return <OnlyText entry={entry} problem="unknown" onBack={onBack} />;
+  if (wanted === "pages")
+    return (
+      <div className={styles["view"]}>
+        <p className={styles["note"]}>
+          {t("This is the print layout.")}{" "}
+          <button type="button" onClick={onBack}>
+            {t("Show the standard preview")}
+          </button>
+        </p>
+        <ConvertedPages entry={entry} sought={sought} problem="unknown" onText={onText} />
+      </div>
+    );
   if (format !== undefined && problem === undefined) {
     const source = { url: contentUrl(entry, true), sizeBytes: entry.sizeBytes };
     // A PDF needs no text view, because screen readers can already read its rendered pages.
-    const text = format === "pdf" ? {} : { onText };
+    const views = format === "pdf" ? {} : { onText, onPages: () => setWanted("pages") };
     return (
-      <FramedDocument entry={entry} format={format} source={source} sought={sought} onProblem={setProblem} {...text} />
+      <FramedDocument entry={entry} format={format} source={source} sought={sought} onProblem={setProblem} {...views} />
     );
   }
   if (problem === "locked" || problem === "damaged") return <NotShown entry={entry} reason={reasons[problem]} />;
@@ -57,26 +73,29 @@ interface FallbackProps {
   readonly problem: Problem;
 }
 
-function ConvertedPages({
-  entry,
-  sought,
-  problem,
-  onText,
-}: FallbackProps & Props & { readonly onText: () => void }): ReactNode {
+function ConvertedPages(props: Props & FallbackProps & { readonly onText: () => void }): ReactNode {
+  const { entry, sought, problem, onText } = props;
   const { data, isPending } = useReading(entry, "pages");
   const [hasFailed, setFailed] = useState(false);
   if (isPending) return <Opening entry={entry} onText={onText} />;
-  if (data?.value === undefined || hasFailed) return <OnlyText entry={entry} problem={problem} />;
-  return (
-    <FramedDocument
-      entry={entry}
-      format="pdf"
-      source={data.value}
-      sought={sought}
-      onProblem={() => setFailed(true)}
-      onText={onText}
-    />
-  );
+  if (data?.value !== undefined && !hasFailed) {
+    const onProblem = () => setFailed(true);
+    return (
+      <FramedDocument
+        entry={entry}
+        format="pdf"
+        source={data.value}
+        sought={sought}
+        onProblem={onProblem}
+        onText={onText}
+      />
+    );
+  }
+  const text = <OnlyText entry={entry} problem={problem} />;
+  if (!isConvertedFormat(entry.name)) return text;
+  // The text of these formats needs the same conversion, so it is not requested again after a refusal.
+  const otherwise = data?.refusal === undefined ? text : <NotShown entry={entry} reason={data.refusal} />;
+  return <StoredPreview entry={entry} otherwise={otherwise} />;
 }
 
 function OnlyText({ entry, problem, onBack }: FallbackProps & { readonly onBack?: () => void }): ReactNode {

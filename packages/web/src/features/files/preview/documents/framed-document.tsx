@@ -1,6 +1,5 @@
 import { useEffect, useEffectEvent, useLayoutEffect, useRef, useState, type ReactNode, type RefObject } from "react";
 import { explainFailure, type Failure } from "../../../../lib/failure.ts";
-import { t } from "../../../../lib/i18n.ts";
 import { useOverlays } from "../../../../ui/overlay-store.ts";
 import { useTheme } from "../../../../ui/theme.ts";
 import { fields, isWithin, useCapturedKeys } from "../../../../ui/use-window-event.ts";
@@ -21,6 +20,7 @@ import {
   type Problem,
   type Sought,
 } from "./messages.ts";
+import { OmissionNote } from "./omission-note.tsx";
 
 interface Props {
   readonly entry: DriveEntry;
@@ -32,6 +32,8 @@ interface Props {
   readonly onProblem: (problem: Problem) => void;
   /** Switches to the text view. If this is omitted, there is no button for that view. */
   readonly onText?: () => void;
+  /** Switches to the pages that LibreOffice creates. It is offered if the preview may lack something. */
+  readonly onPages?: () => void;
 }
 
 /** Renders a document in a sandboxed frame, with the web app's controls on top (ADR 70). */
@@ -49,7 +51,7 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
   const [fraction, setFraction] = useState<number>();
   const [password, setPassword] = useState({ isAsked: false, tryCount: 0 });
   const [link, setLink] = useState<string>();
-  const [isIncomplete, setIncomplete] = useState(false);
+  const [omission, setOmission] = useState<"incomplete" | "simplified">();
   const find = useFind(frame, props.sought);
   const send = useFrame(frame, props, (event) => {
     switch (event.kind) {
@@ -62,7 +64,8 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
       case "needsPassword":
         return setPassword((known) => ({ ...known, isAsked: true }));
       case "incomplete":
-        return setIncomplete(true);
+      case "simplified":
+        return setOmission(event.kind);
       case "link":
         // A link that is already shown is not replaced, so that a document cannot swap the URL just before the user
         // clicks it.
@@ -88,7 +91,7 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
   const isOpen = position !== undefined;
   return (
     <div className={styles["view"]} data-format={format} aria-busy={!isOpen && !password.isAsked}>
-      {isOpen && isIncomplete && <p className={styles["note"]}>{t("Parts of this file could not be displayed.")}</p>}
+      {isOpen && omission !== undefined && <OmissionNote omission={omission} onPages={props.onPages} />}
       {isOpen && find.bar !== undefined && <FindBar {...find.bar} pageCount={position.pageCount} send={send} />}
       <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
       {isOpen && <Controls position={position} format={format} send={send} onFind={find.open} onText={onText} />}

@@ -62,7 +62,7 @@ export type FrameMessage =
   | ({ readonly kind: "shown" } & Position)
   | ({ readonly kind: "found" } & Found)
   | { readonly kind: "needsPassword" }
-  | { readonly kind: "incomplete" }
+  | { readonly kind: "incomplete" | "simplified" }
   | { readonly kind: "failed"; readonly problem: Problem }
   | { readonly kind: "key"; readonly key: string }
   | { readonly kind: "link"; readonly url: string };
@@ -101,7 +101,7 @@ export function isFrameMessage(data: unknown): data is FrameMessage {
     case "link":
       return typeof url === "string" && /^(https?:\/\/|mailto:|tel:)/i.test(url) && URL.canParse(url);
     default:
-      return kind === "needsPassword" || kind === "incomplete";
+      return kind === "needsPassword" || kind === "incomplete" || kind === "simplified";
   }
 }
 

@@ -7,6 +7,7 @@ import { math } from "@silurus/ooxml/math";
 import { threeD } from "@silurus/ooxml/three-d";
 import { tiff } from "@silurus/ooxml/tiff";
 import type { Format, Problem, ZoomStep } from "../messages.ts";
+import { reportOmissions } from "./omissions.ts";
 import { scriptUrl, type Finder, type Page } from "./page-connection.ts";
 import { withoutTrailingBytes } from "./zip-end.ts";
 
@@ -24,7 +25,9 @@ export async function loadOffice<Loaded>(
   let options: LoadOptions = await loadOptions(page, format);
   for (;;) {
     try {
-      return await load(withoutTrailingBytes(await page.read(0, page.sizeBytes)), options);
+      const loaded = await load(withoutTrailingBytes(await page.read(0, page.sizeBytes)), options);
+      void reportOmissions(page);
+      return loaded;
     } catch (thrown) {
       // Browsers offer no decryption over plain HTTP, so asking for a password would not help.
       if (!["encrypted", "invalid-password"].includes(codeOf(thrown)) || !isSecureContext) throw thrown;

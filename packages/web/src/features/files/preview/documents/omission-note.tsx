@@ -1,0 +1,38 @@
+import type { ReactNode } from "react";
+import { gatewayUrl } from "../../../../lib/base-path.ts";
+import { t } from "../../../../lib/i18n.ts";
+import { useQuery } from "../../../../lib/query.ts";
+import styles from "./documents.module.css";
+import { fetchFromGateway } from "./fetch-from-gateway.ts";
+
+interface Props {
+  /** "incomplete" means that rendering has failed in part, and "simplified" that the file has unsupported features. */
+  readonly omission: "incomplete" | "simplified";
+  /** Switches to the pages that LibreOffice creates. It is undefined if these pages are already shown. */
+  readonly onPages: (() => void) | undefined;
+}
+
+/** Says that a preview may lack something, and offers the print layout if the gateway can create it. */
+export function OmissionNote({ omission, onPages }: Props): ReactNode {
+  const { data, isPending } = useQuery<{ readonly pages?: boolean }>({
+    queryKey: ["capabilities"],
+    queryFn: async ({ signal }) => {
+      const answer = await fetchFromGateway(gatewayUrl("api/v1/capabilities"), { signal });
+      return (await answer.json()) as { readonly pages?: boolean };
+    },
+  });
+  return (
+    <p className={styles["note"]} role="status">
+      {omission === "incomplete"
+        ? t("Parts of this file could not be displayed.")
+        : t("This preview may leave out check boxes, data bars, embedded objects or pictures in shapes.")}{" "}
+      {onPages !== undefined && data?.pages === true ? (
+        <button type="button" onClick={onPages}>
+          {t("Show print layout")}
+        </button>
+      ) : (
+        !isPending && t("Download the file to see everything.")
+      )}
+    </p>
+  );
+}
