@@ -32,7 +32,7 @@ describe.skipIf(mustSkipBrowser("converted previews"))("previews of drawings and
       "a.prn": eps,
       "a.svg": Buffer.from(svg),
       "b.png": await quadrants(80, 40).png().toBuffer(),
-      "c.png": await quadrants(80, 40).ensureAlpha(0.5).png().toBuffer(),
+      "c.png": await quadrants(80, 40).extend({ right: 20, background: "#0000" }).png().toBuffer(),
     };
     for (const [name, bytes] of Object.entries(files)) ids.set(name, await shown.cluster.store(name, bytes));
   });
@@ -69,7 +69,7 @@ describe.skipIf(mustSkipBrowser("converted previews"))("previews of drawings and
 
   test("a preview that may leave out a check box says so, and offers the print layout", async () => {
     const { page, leave } = await shown.enter({ path: `/?preview=${ids.get("a.docx")}` });
-    await page.getByText("This preview may leave out check boxes").waitFor(patiently);
+    await page.getByText("may be missing or wrong in this preview").waitFor(patiently);
     expect(await axeFindings(page)).toEqual([]);
     if ((await thumbnails.capabilities()).pages) {
       await page.getByRole("button", { name: "Show print layout" }).click();

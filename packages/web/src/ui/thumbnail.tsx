@@ -81,20 +81,14 @@ export function ThumbnailImage({
       data-fit={
         /pdf|document|sheet|slides/.test(kind) ? "page" : /\.(svg|ai|eps)$/i.test(entry.name) ? "whole" : undefined
       }
-      onLoad={kind === "picture" && !isPhoto ? ({ currentTarget }) => fitIfGraphic(currentTarget) : undefined}
+      onLoad={kind === "picture" && !isPhoto ? onImageLoad : undefined}
     />
   );
 }
 
-/** Samples an image, and fits it inside its tile if it has transparent areas or four white corners. */
-function fitIfGraphic(image: HTMLImageElement): void {
-  const context = new OffscreenCanvas(32, 32).getContext("2d", { willReadFrequently: true });
-  if (context === null) return;
-  context.drawImage(image, 0, 0, 32, 32);
-  const { data } = context.getImageData(0, 0, 32, 32);
-  const isWhite = (pixel: number) => data.subarray(4 * pixel, 4 * pixel + 4).every((value) => value > 240);
-  if (data.some((value, at) => at % 4 === 3 && value < 240)) image.dataset["fit"] = "whole";
-  else if ([0, 31, 992, 1023].every(isWhite)) image.dataset["fit"] = "white";
+/** The sampling code is loaded on demand, to keep it out of the first download. */
+function onImageLoad({ currentTarget }: { readonly currentTarget: HTMLImageElement }): void {
+  void import("./graphic-fit.ts").then(({ fitIfGraphic }) => fitIfGraphic(currentTarget));
 }
 
 /** Marks the thumbnail of a video. */
