@@ -25,7 +25,9 @@ export function OmissionNote({ omission, onPages }: Props): ReactNode {
     <p className={styles["note"]} role="status">
       {omission === "incomplete"
         ? t("Parts of this file could not be displayed.")
-        : t("Check boxes, data bars, embedded objects or pictures in shapes may be missing or wrong in this preview.")}{" "}
+        : t(
+            "Check boxes, data bars, embedded objects or pictures in shapes may be missing or wrong in this preview.",
+          )}{" "}
       {onPages !== undefined && data?.pages === true ? (
         <button type="button" onClick={onPages}>
           {t("Show print layout")}
