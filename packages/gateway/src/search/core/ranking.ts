@@ -8,7 +8,7 @@
  */
 import { sumOf } from "@holdfast/base";
 import { limitedTo, looseness, type Pattern, type Term } from "./terms.ts";
-import { hasWeight, longTextToken, matchOfAll, matchOfAny, weights, weightToken, weightTokenRange } from "./tokens.ts";
+import { hasWeight, longTextToken, matchOfAll, matchOfAny, weights, weightToken, weightTokenRanges } from "./tokens.ts";
 
 /** Only this many words of a query count towards the score. Any additional words must still match. */
 const rankedWordsMax = 6;
@@ -152,7 +152,8 @@ function* groupsOf(matcher: Matcher, request: HitsRequest, rankedIds: ReadonlySe
     const [word = [], ...others] = rankedWordsOf(terms);
     // For a single prefix, the texts that repeat a word are often enough, and are far cheaper to find than all texts.
     if (others.length === 0 && word.some(({ kind }) => kind === "prefix")) {
-      const entryIds = word.flatMap((pattern) => occurrencesOf(matcher, pattern).filter((_, at) => at % 2 === 0));
+      const entryIds: number[] = [];
+      forEachWeight(matcher, word, (entryId) => entryIds.push(entryId));
       yield ranked(matcher, terms, tier, unranked(ascending(entryIds)));
     }
     yield ranked(matcher, terms, tier, unranked(idsWithAll(matcher, terms, tier)));
@@ -242,18 +243,24 @@ function rankedWordsOf(terms: readonly Term[]): Pattern[][] {
 /** Returns the highest weight of any of the patterns in each of these texts. `entryIds` must be in ascending order. */
 function weightsOf(matcher: Matcher, patterns: readonly Pattern[], entryIds: readonly number[]): Uint8Array {
   const found = new Uint8Array(entryIds.length);
-  for (const pattern of patterns) {
-    const occurrences = occurrencesOf(matcher, pattern);
-    for (let next = 0; next < occurrences.length; next += 2) {
-      const at = indexIn(entryIds, occurrences[next] ?? 0);
-      if (at >= 0) found[at] = Math.max(found[at] ?? 0, occurrences[next + 1] ?? 0);
-    }
-  }
+  forEachWeight(matcher, patterns, (entryId, weight) => {
+    const at = indexIn(entryIds, entryId);
+    if (at >= 0) found[at] = Math.max(found[at] ?? 0, weight);
+  });
   return found;
 }
 
-function occurrencesOf(matcher: Matcher, pattern: Pattern): readonly number[] {
-  return matcher.weights(...weightTokenRange(pattern));
+/** Reports each weight that a text has for any of the patterns. The first pattern is the word as it was typed. */
+function forEachWeight(matcher: Matcher, patterns: readonly Pattern[], report: (entryId: number, weight: number) => void): void {
+  const typed = patterns[0]?.words[0];
+  if (typed === undefined) return;
+  // The typed word is often frequent. For a frequent word, a query for each weight is faster than a scan of the tokens.
+  for (const weight of weights) for (const entryId of matcher.all(`"${weightToken(typed, weight)}"`)) report(entryId, weight);
+  const others = patterns.filter(({ kind, words }) => kind === "prefix" || words[0] !== typed);
+  for (const range of others.flatMap(weightTokenRanges)) {
+    const occurrences = matcher.weights(...range);
+    for (let at = 0; at < occurrences.length; at += 2) report(occurrences[at] ?? 0, occurrences[at + 1] ?? 0);
+  }
 }
 
 /** Sorts ids and removes duplicates. */

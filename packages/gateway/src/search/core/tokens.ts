@@ -77,7 +77,11 @@ export function matchOfAll(terms: readonly Term[]): string {
 
 /** Returns the FTS5 query for texts that match any pattern. Words never contain quotes, so they need no escaping. */
 export function matchOfAny(patterns: readonly Pattern[]): string {
-  const matches = patterns.map(({ kind, words }) => {
+  const prefixes = patterns.filter(({ kind }) => kind === "prefix").map(({ words }) => words.join(" "));
+  const isCovered = ({ kind, words }: Pattern) =>
+    kind === "words" && prefixes.some((prefix) => words.join(" ").startsWith(prefix));
+  const needed = patterns.filter((pattern) => !isCovered(pattern));
+  const matches = needed.map(({ kind, words }) => {
     const text = words.join(" ");
     const tokens = kind === "ending" ? endingToken(text) : kind === "number" ? `¤${text}` : text;
     return `"${tokens}"${kind === "words" ? "" : "*"}`;
@@ -95,9 +99,14 @@ export function weightToken(word: string, weight: number): string {
   return `§${word}§${weight}`;
 }
 
-/** Returns the first and last possible weight token of a pattern that passes `hasWeight`. */
-export function weightTokenRange({ kind, words: [word = ""] }: Pattern): readonly [first: string, last: string] {
-  return kind === "prefix"
-    ? [`§${word}`, `§${word}\u{10ffff}`]
-    : [weightToken(word, 0), weightToken(word, weights.length)];
+/**
+ * Returns the ranges of the weight tokens for a pattern that passes `hasWeight`, each as its first and last token. The
+ * ranges of a prefix omit the word that equals the prefix.
+ */
+export function weightTokenRanges({ kind, words: [word = ""] }: Pattern): (readonly [string, string])[] {
+  if (kind !== "prefix") return [[weightToken(word, 0), weightToken(word, weights.length)]];
+  return [
+    [`§${word}`, weightToken(word, 0)],
+    [`§${word}§:`, `§${word}\u{10ffff}`],
+  ];
 }

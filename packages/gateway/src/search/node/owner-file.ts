@@ -35,7 +35,7 @@ const schema = `
 const twinOfFile = `
   SELECT twin.entry_id FROM files twin WHERE twin.sha256 = files.sha256 AND twin.step IS NULL AND twin.extension = files.extension`;
 
-/** Lists an entry id and a weight for each weight token in a range. One scan is much faster than a query per weight. */
+/** Lists an entry id and a weight for each weight token in a range. */
 const weightsQuery =
   "SELECT group_concat(doc || ',' || substr(term, -1)) FROM occurrences WHERE term >= ? AND term <= ?";
 
