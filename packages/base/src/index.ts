@@ -145,7 +145,15 @@ export { s3Region } from "./s3-region.ts";
 export { retentionDaysMax } from "./retention-days.ts";
 export { isRetentionMode, retentionModes } from "./retention-mode.ts";
 export type { Result } from "./result.ts";
-export { looseTermsMax, nameParts, parseSearch, searchForm, typedTerms, type TypedTerm } from "./search-query.ts";
+export {
+  compoundEnding,
+  looseTermsMax,
+  nameParts,
+  parseSearch,
+  searchForm,
+  typedTerms,
+  type TypedTerm,
+} from "./search-query.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";
 export { isConfirmedWithAll, suspendedKindOf, type SuspendedKind } from "./suspended-kind.ts";
 export { errorCodeOf, errorMessageOf, isSystemError, stackOf } from "./thrown.ts";

@@ -49,6 +49,9 @@ const letter = String.raw`[\p{L}\p{N}]`;
 /** A search with more terms than this finds only exact matches, which limits its cost. */
 export const looseTermsMax = 12;
 
+/** The minimum lengths of the last part of a compound, and of the letters before that part. */
+export const compoundEnding = { lengthMin: 4, headLengthMin: 3 } as const;
+
 /** A word or a phrase of a search as it was typed, without the quotes. */
 export interface TypedTerm {
   readonly text: string;

@@ -1,6 +1,7 @@
 /** Adds the files with a matching comment to the hits of a search. The masters search the comments (ADR 102). */
 import { ignoringKinds } from "@holdfast/base";
 import type { CommentHit } from "@holdfast/proto/master/v1/comments";
+import type { LooseSearch } from "@holdfast/proto/master/v1/search";
 import type { Requester } from "../fs/requester.ts";
 import { bestFirst, startOfTier, type Hit, type Rank } from "./core/ranking.ts";
 import { looseness } from "./core/terms.ts";
@@ -12,9 +13,9 @@ export const commentScore = startOfTier(looseness.exact).score;
 export type CommentHits = ReadonlyMap<bigint, CommentHit>;
 
 /** Asks the masters for the matching comments that the caller may see. Errors: unavailable, cancelled. */
-export async function findComments({ query }: Requester, text: string): Promise<CommentHits> {
+export async function findComments({ query }: Requester, text: string, loose: LooseSearch): Promise<CommentHits> {
   // The masters of an earlier release refuse this query, and have no comments.
-  const found = await query("searchComments", { text }).catch(ignoringKinds("precondition"));
+  const found = await query("searchComments", { text, loose }).catch(ignoringKinds("precondition"));
   return new Map(found?.hits.map((hit) => [hit.entryId, hit]));
 }
 

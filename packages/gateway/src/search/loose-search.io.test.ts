@@ -4,6 +4,7 @@ import { SortKey } from "@holdfast/proto/master/v1/entries";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Caller } from "../fs/caller.ts";
+import { Requester } from "../fs/requester.ts";
 import { startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
 
 let edge: SearchingGateway;
@@ -116,4 +117,13 @@ test("a share is found by the name under which it is listed", async () => {
   expect(await edge.names("foo.txt", receiver)).toEqual(["foo (2).txt", "foo.txt"]);
   expect(await edge.names('"album (2)" cover', receiver)).toEqual(["cover Two.mp4"]);
   expect(await edge.names("foo (2)")).toEqual([]);
+});
+
+test("comments match by inflections, umlaut spellings and the ends of compounds", async () => {
+  const entryId = await edge.write("clip.mp4", "");
+  const requester = new Requester(edge.masters, edge.caller, edge.scope());
+  await requester.execute("addComment", { entryId, text: "Frau Schröder asks for two copies of the Steuererklärung" });
+  for (const text of ["copy", "Schroeder", "erklärungen", "*erklärung"])
+    expect([text, await edge.names(text)]).toEqual([text, ["clip.mp4"]]);
+  expect(await edge.names('"copy"')).toEqual([]);
 });

@@ -69,7 +69,7 @@ export async function searchFiles(
   try {
     const [{ shares }, comments] = await Promise.all([
       requester.query("listHeldShares", {}),
-      findComments(requester, request.text),
+      findComments(requester, request.text, loose),
     ]);
     const ownerIds = new Set([requester.caller.userId, ...shares.map(({ ownerId }) => ownerId)].map(Number));
     const search = { indexer, comments, requester, request, query, loose, scores: new Map(), ownerIds };

@@ -1,5 +1,6 @@
+import { compoundEnding } from "@holdfast/base";
 import { continuesNumber, isNumberGroup } from "./numbers.ts";
-import { headLengthMin, type Pattern, type Term } from "./terms.ts";
+import type { Pattern, Term } from "./terms.ts";
 import { isCompound } from "./tokens.ts";
 import { passagesOf, wordFrom, type Word } from "./words.ts";
 
@@ -124,7 +125,8 @@ function lastWordOf({ kind, words }: Pattern, first: Word, wordAt: WordAt) {
   }
   const last = words.at(-1) ?? "";
   const form = word?.form ?? "";
-  if (kind === "ending") return form.slice(headLengthMin).endsWith(last) && isCompound(form) ? word : undefined;
+  if (kind === "ending")
+    return form.slice(compoundEnding.headLengthMin).endsWith(last) && isCompound(form) ? word : undefined;
   return (kind === "prefix" ? form.startsWith(last) : form === last) ? word : undefined;
 }
 

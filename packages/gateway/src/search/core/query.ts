@@ -1,7 +1,7 @@
 /** Parses a search. Import this module on first use, because it loads the stemmers. */
-import { looseTermsMax, nameParts, typedTerms, type TypedTerm } from "@holdfast/base";
+import { compoundEnding, looseTermsMax, nameParts, typedTerms, type TypedTerm } from "@holdfast/base";
 import { groupedNumbers, isNumberGroup, joined, joinedLengthMin } from "./numbers.ts";
-import { looseness, partLengthMin, type Pattern, type Term } from "./terms.ts";
+import { looseness, type Pattern, type Term } from "./terms.ts";
 import { germanInflectionsOf, inflectionsOf, withSpelledUmlauts, withUmlauts } from "./word-forms.ts";
 import { wordsOf } from "./words.ts";
 
@@ -60,7 +60,7 @@ function exactPatterns(text: string): Pattern[] | undefined {
   const words = formsOf(text);
   const last = words.at(-1) ?? "";
   const pattern = (kind: Pattern["kind"]): Pattern => ({ kind, words, looseness: looseness.exact });
-  if (/^\*\p{L}+$/u.test(text) && words.length === 1 && last.length >= partLengthMin)
+  if (/^\*\p{L}+$/u.test(text) && words.length === 1 && last.length >= compoundEnding.lengthMin)
     return [pattern("words"), pattern("ending")];
   const isPrefix = text.endsWith("*") && last.length >= prefixLengthMin;
   // A trailing question mark is punctuation, not a wildcard.
@@ -116,7 +116,7 @@ function loosePatterns(
 
 /** Returns whether these words are a single word that could be a part of a compound. */
 function isPart([word = "", ...rest]: readonly string[]): boolean {
-  return rest.length === 0 && word.length >= partLengthMin && /^\p{L}+$/u.test(word);
+  return rest.length === 0 && word.length >= compoundEnding.lengthMin && /^\p{L}+$/u.test(word);
 }
 
 function distinct(phrases: readonly string[][]): string[][] {

@@ -251,11 +251,16 @@ function weightsOf(matcher: Matcher, patterns: readonly Pattern[], entryIds: rea
 }
 
 /** Reports each weight that a text has for any of the patterns. The first pattern is the word as it was typed. */
-function forEachWeight(matcher: Matcher, patterns: readonly Pattern[], report: (entryId: number, weight: number) => void): void {
+function forEachWeight(
+  matcher: Matcher,
+  patterns: readonly Pattern[],
+  report: (entryId: number, weight: number) => void,
+): void {
   const typed = patterns[0]?.words[0];
   if (typed === undefined) return;
   // The typed word is often frequent. For a frequent word, a query for each weight is faster than a scan of the tokens.
-  for (const weight of weights) for (const entryId of matcher.all(`"${weightToken(typed, weight)}"`)) report(entryId, weight);
+  for (const weight of weights)
+    for (const entryId of matcher.all(`"${weightToken(typed, weight)}"`)) report(entryId, weight);
   const others = patterns.filter(({ kind, words }) => kind === "prefix" || words[0] !== typed);
   for (const range of others.flatMap(weightTokenRanges)) {
     const occurrences = matcher.weights(...range);

@@ -9,11 +9,6 @@ export const looseness = {
   part: 2,
 } as const;
 
-/** A word ends with a part of a compound only if at least this many letters come before that part. */
-export const headLengthMin = 3;
-/** The minimum length of a part of a compound. */
-export const partLengthMin = 4;
-
 /** One way in which a text can contain a term. */
 export interface Pattern {
   /**

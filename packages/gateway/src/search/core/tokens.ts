@@ -9,8 +9,9 @@
  * - `¤0301234567` for each number that is written in groups.
  * - `¬long` if the text is long.
  */
+import { compoundEnding } from "@holdfast/base";
 import { groupedNumbers, joined, joinedLengthMin } from "./numbers.ts";
-import { headLengthMin, partLengthMin, type Pattern, type Term } from "./terms.ts";
+import type { Pattern, Term } from "./terms.ts";
 import { wordsOf, type Word } from "./words.ts";
 
 /** The weights that a repeated word can have. */
@@ -36,14 +37,18 @@ export function tokensOf(text: string): string {
   const weighted = [...counts]
     .filter(([, count]) => count > 1)
     .map(([form, count]) => weightToken(form, weightOf(count)));
-  const endings = [...counts.keys()].filter(isCompound).map((form) => endingToken(form.slice(headLengthMin)));
+  const endings = [...counts.keys()]
+    .filter(isCompound)
+    .map((form) => endingToken(form.slice(compoundEnding.headLengthMin)));
   const marks = words.length > longTextWords ? [longTextToken] : [];
   return [...words.map(({ form }) => form), ...weighted, ...endings, ...numberTokens(text, words), ...marks].join(" ");
 }
 
 /** Returns whether a word in its search form is long enough to be found by its last part. */
 export function isCompound(form: string): boolean {
-  return form.length >= headLengthMin + partLengthMin && /^[\p{L}&&[\0-\uffff]]+$/v.test(form);
+  return (
+    form.length >= compoundEnding.headLengthMin + compoundEnding.lengthMin && /^[\p{L}&&[\0-\uffff]]+$/v.test(form)
+  );
 }
 
 function endingToken(ending: string): string {

@@ -1,13 +1,11 @@
 /** Compares single terms of a loose search with names. See `holdfast.master.v1.LooseSearch`. */
-import { looseTermsMax, parseSearch, searchForm, typedTerms } from "@holdfast/base";
+import { compoundEnding, looseTermsMax, parseSearch, searchForm, typedTerms } from "@holdfast/base";
 import type { LooseSearch, TermVariants } from "@holdfast/proto/master/v1/search";
 import { withJoinedNumbers } from "./name-block.ts";
 import type { NamePredicate } from "./search-scope.ts";
 
 /** A term or form of this length may occur anywhere in a word. A shorter one would match too many words by chance. */
 const anywhereLengthMin = 5;
-/** A term or form of this length may be the last part of a compound. */
-const endingLengthMin = 4;
 /** Forms that begin with this many equal characters are looked up together. */
 const needleLengthMin = 3;
 
@@ -65,7 +63,10 @@ function occurrenceTest(form: string, { isPrefix = false } = {}): NamePredicate 
   // Scripts such as Chinese have no spaces between words.
   if (form.length >= anywhereLengthMin || !/^[a-z\d]+$/.test(form)) return (name) => name.includes(form);
   const [start, end] = [String.raw`(?<![\p{L}\p{N}])`, String.raw`(?![\p{L}\p{N}])`];
-  const sources = [start + form + (isPrefix ? "" : end), ...(form.length >= endingLengthMin ? [form + end] : [])];
+  const sources = [
+    start + form + (isPrefix ? "" : end),
+    ...(form.length >= compoundEnding.lengthMin ? [form + end] : []),
+  ];
   const pattern = new RegExp(sources.join("|"), "u");
   return (name, spacedName) => name.includes(form) && (pattern.test(name) || pattern.test(spacedName()));
 }

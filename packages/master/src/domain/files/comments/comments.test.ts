@@ -367,9 +367,9 @@ test("a search finds the current text of comments, only for people who may see t
       .hits.map(({ excerpt }) => excerpt.map((part) => (part.isMatch ? `[${part.text}]` : part.text)).join(""))
       .join();
   const commentId = studio.add(bob, "Make the Café logo\nbigger, 東京支店");
-  expect(found("logos cafe")).toBe("Make the [Café] [logo] bigger, 東京支店");
+  expect(found("logo cafe")).toBe("Make the [Café] [logo] bigger, 東京支店");
   expect(["bigg", '"logo bigger"', "支店"].filter((text) => found(text) === "")).toEqual([]);
-  expect(["igger", '"bigger logo"', "logo smaller", "*"].map((text) => found(text)).join("")).toBe("");
+  expect(["igger", '"bigg"', '"bigger logo"', "logo smaller", "*"].map((text) => found(text)).join("")).toBe("");
   expect([found("logo", dee), found("logo", eve)]).toEqual(["", ""]);
   studio.edit(bob, commentId, `${"word ".repeat(200)}smaller${" word".repeat(100)}`);
   expect([found("bigger"), found("smaller").length < 220, found("smaller").includes("[smaller]")]).toEqual([

@@ -149,7 +149,7 @@ export const commentsFeature = [
   }),
   defineQuery("searchComments", {
     access: () => ({ account: ownAccount }),
-    answer: (tables, { text }, { account }) => searchComments(tables, account, text),
+    answer: (tables, request, { account }) => searchComments(tables, account, request),
     files: "none",
   }),
 

@@ -3,7 +3,11 @@
  * filter of the comment's text. A search scans these keys, and reads only the comments whose filter matches.
  */
 import { concatBytes, type AccountPrincipal } from "@holdfast/base";
-import { SearchCommentsResponseSchema, type SearchCommentsResponse } from "@holdfast/proto/master/v1/comments";
+import {
+  SearchCommentsResponseSchema,
+  type SearchCommentsRequest,
+  type SearchCommentsResponse,
+} from "@holdfast/proto/master/v1/comments";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { invalid, queryError } from "../../kernel/refusals.ts";
@@ -39,17 +43,18 @@ function mayMatch(key: Uint8Array, wanted: Uint8Array): boolean {
 export function* searchComments(
   tables: TableReader,
   account: AccountPrincipal,
-  text: string,
+  { text, loose }: Pick<SearchCommentsRequest, "text" | "loose">,
 ): Slices<SearchCommentsResponse> {
   if (text.length > textLengthMax) throw queryError(invalid("The search text is too long").error);
-  const query = parseCommentQuery(text);
+  const query = parseCommentQuery(text, loose);
   const find = memoised((entryId) => findFor(tables, account, "comment", entryId));
   const hits = new Map<number, object>();
   let end = query.words.length === 0 ? 0 : orderedCount(tables, commentSearchSet);
   for (; end > 0 && hits.size < hitsMax; end -= sliceKeys) {
     const page = { offset: Math.max(0, end - sliceKeys), limit: Math.min(end, sliceKeys) };
     for (const key of orderedPage(tables, commentSearchSet, page).toReversed()) {
-      if (!mayMatch(key, query.filter) || hits.size === hitsMax) continue;
+      const mayHaveWords = query.words.every(({ filters }) => filters.some((filter) => mayMatch(key, filter)));
+      if (!mayHaveWords || hits.size === hitsMax) continue;
       const entryId = idAtEnd(key);
       const found = hits.has(entryId) ? undefined : find(entryId);
       if (found?.isInTrash !== false) continue;

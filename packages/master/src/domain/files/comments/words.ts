@@ -1,6 +1,7 @@
 /** Compares the words of a search with the text of a comment, ignoring case and accents. */
-import { crc32OfSmall, encodeUtf8, typedTerms } from "@holdfast/base";
+import { compoundEnding, crc32OfSmall, encodeUtf8, typedTerms } from "@holdfast/base";
 import type { ExcerptPart } from "@holdfast/proto/master/v1/entries";
+import type { LooseSearch } from "@holdfast/proto/master/v1/search";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { fold } from "../tree/collation.ts";
 
@@ -13,12 +14,20 @@ const wordPattern = /[\p{L}\p{N}\p{M}]+/gu;
 /** These scripts put no spaces between words, so a search may match in the middle of a run of letters. */
 const unspacedScript = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
 
-/** A parsed search. A comment matches if it contains the beginning of every word, and every quoted phrase. */
+/** A word of a search. */
+interface WantedWord {
+  readonly typed: string;
+  readonly isQuoted: boolean;
+  /** The typed word, its inflections and its other spellings. */
+  readonly forms: readonly string[];
+  /** For each form, the bits that are set in the search filter of a comment with that form. */
+  readonly filters: readonly Uint8Array[];
+}
+
+/** A parsed search. A comment matches if it contains every word and every quoted phrase. */
 export interface CommentQuery {
-  readonly words: readonly string[];
+  readonly words: readonly WantedWord[];
   readonly phrases: readonly string[];
-  /** The bits that are set in the search filter of every matching comment. */
-  readonly filter: Uint8Array;
 }
 
 function wordsOf(text: string): readonly string[] {
@@ -41,19 +50,26 @@ export function searchFilterOf(text: string): Uint8Array {
   return filterOfWords(wordsOf(text));
 }
 
-/**
- * Parses a search. A plural ending is dropped, so that "logos" also finds "logo". A pattern such as `*.pdf` is skipped,
- * because it applies to the file's name.
- */
-export function parseCommentQuery(text: string): CommentQuery {
-  const terms = typedTerms(text.normalize("NFC")).filter((term) => !/\*[^*]|\?./.test(term.text));
-  const words = terms.flatMap((term) => wordsOf(term.text)).map((word) => word.replace(/(?<=\p{L}{3}[^s])s$/u, ""));
+/** Parses a search. A pattern such as `*.pdf` is skipped, because it applies to the file's name. */
+export function parseCommentQuery(text: string, loose: LooseSearch | undefined): CommentQuery {
+  const terms = typedTerms(text.normalize("NFC"))
+    .map((term, position) => ({ ...term, others: loose?.terms[position]?.forms ?? [] }))
+    .filter((term) => /^\*\p{L}+$/u.test(term.text) || !/\*[^*]|\?./.test(term.text));
+  const words = terms.flatMap(({ text, isQuoted, others }) =>
+    wordsOf(text).map((typed, _, all) => {
+      const forms = [typed, ...(all.length === 1 ? others : [])];
+      return { typed, isQuoted, forms, filters: forms.map((form) => filterOfWords([form])) };
+    }),
+  );
   const phrases = terms.filter(({ isQuoted }) => isQuoted).map((term) => wordsOf(term.text).join(" "));
-  return { words, phrases, filter: filterOfWords(words) };
+  return { words, phrases };
 }
 
-function isMatch(word: string, wanted: string): boolean {
-  return word.startsWith(wanted) || (unspacedScript.test(wanted) && word.includes(wanted));
+function isMatch(word: string, { typed, isQuoted, forms }: WantedWord): boolean {
+  if (forms.includes(word) || (unspacedScript.test(typed) && word.includes(typed))) return true;
+  const tail = word.slice(compoundEnding.headLengthMin);
+  const isEnding = (form: string) => form.length >= compoundEnding.lengthMin && tail.endsWith(form);
+  return !isQuoted && (word.startsWith(typed) || forms.some(isEnding));
 }
 
 /** Returns the part of a comment around its first matching word, or undefined if the comment does not match. */
