@@ -6,7 +6,7 @@ export type Input = "mouse" | "touch" | "keyboard";
 const keyPressesMax = 80;
 
 /** Moves the focus to an element with Tab or Shift+Tab, and fails if these keys do not reach it. */
-export async function tabTo(target: Locator): Promise<void> {
+async function tabTo(target: Locator): Promise<void> {
   for (let count = 0; count < keyPressesMax; count++) {
     const key = await target.evaluate((element) => {
       const active = document.activeElement ?? document.body;

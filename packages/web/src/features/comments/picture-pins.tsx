@@ -112,7 +112,7 @@ function useClicks(
     const box = picture.current?.getBoundingClientRect();
     const { clientX, clientY } = event;
     const distancePx = Math.hypot(clientX - pressed.current.x, clientY - pressed.current.y);
-    if (box === undefined || isWithin(event, "[data-foreign]") || distancePx > clickDistanceMaxPx) return;
+    if (box === undefined || isWithin(event, "button") || distancePx > clickDistanceMaxPx) return;
     if (event.detail === 2) return setPin(previous.current);
     previous.current = pin;
     if (event.detail !== 1 || clientX < box.left || clientX > box.right || clientY < box.top || clientY > box.bottom)

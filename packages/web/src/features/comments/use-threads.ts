@@ -24,7 +24,7 @@ export function useThreads(entry: DriveEntry) {
     refetchInterval: ({ state }) => isRetryable(state.error) && retryMs,
     structuralSharing: false,
   });
-  const feedCount = useDrive((state) => state.commentChangeCount + state.sharingCount);
+  const feedCount = useDrive((state) => state.commentChangeCount);
   const visitorCount = useVisitorChanges(entry.id);
   useRefetchOnChange(query, `${feedCount}/${visitorCount}/${entry.versionId}`);
   // The threads stay on screen during a temporary failure, but not after the user has lost access to them.

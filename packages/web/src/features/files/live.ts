@@ -36,6 +36,8 @@ export function takeMessage(message: FeedMessage): void {
     useDrive.setState((state) => ({ notificationChangeCount: state.notificationChangeCount + 1 }));
   if (affects("appPasswords")) useAppPasswordUses.setState(({ count }) => ({ count: count + 1 }));
   if (mayHaveMissedChanges) outdateFolders(message);
+  if (mayHaveMissedChanges || message.changes.some(({ change }) => change.case === "comments"))
+    useDrive.setState((state) => ({ commentChangeCount: state.commentChangeCount + 1 }));
   if (message.isReset) {
     noteSharingChange();
     // Retry the folders that failed to load, because the user may have regained access.
@@ -78,7 +80,6 @@ function applyChanges(changes: readonly Change[], atIndex: number): void {
     } else if (change.case === "comments") {
       const { entryId, openThreadCount } = change.value;
       storeEntries(entriesOf([safeInteger(entryId)]).map((entry) => ({ ...entry, openThreadCount })));
-      useDrive.setState((state) => ({ commentChangeCount: state.commentChangeCount + 1 }));
     }
   }
   if (changes.length > 0) noteChange();
