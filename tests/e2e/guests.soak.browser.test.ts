@@ -1,10 +1,15 @@
 import { must } from "@holdfast/base";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Mailbox } from "../../packages/gateway/src/testing/guests.ts";
+import { clientOf } from "../../packages/gateway/src/testing/connect-clients.ts";
+import { inviteGuest, Mailbox } from "../../packages/gateway/src/testing/guests.ts";
 import { axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { dropFiles, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+
+const linkIn = ({ text }: { readonly text: string }) => must(/\/guest\?\S+/.exec(text), "it has a link")[0];
 
 /** Opens the share dialog of the current folder, and submits an address. */
 async function shareWith(page: Page, email: string) {
@@ -40,7 +45,7 @@ describe.skipIf(mustSkipBrowser("guests"))("guests in the web app", () => {
     await owner.getByRole("menuitemradio", { name: "Can edit" }).click();
     await dialog.getByText("can now edit").waitFor();
 
-    const link = must(/\/guest\?\S+/.exec((await mailbox.take(email, /shared a folder/)).text), "it has a link")[0];
+    const link = linkIn(await mailbox.take(email, /shared a folder/));
     const { page, problems } = await shown.visit({ width });
     page.on("response", (response) => response.status() === 403 && problems.push(`refused: ${response.url()}`));
     await page.goto(link);
@@ -76,6 +81,28 @@ describe.skipIf(mustSkipBrowser("guests"))("guests in the web app", () => {
     await owner.getByRole("button", { name: "Remove", exact: true }).click();
     await owner.getByText("There are no guests.").waitFor();
     await page.getByRole("heading", { name: "Sign in as a guest" }).waitFor();
+  });
+
+  test("the invitation to a file opens that file, and a team folder appears in Shared with me", async () => {
+    const { cluster } = shown;
+    const email = "reader@client.example";
+    const entryId = BigInt(await cluster.store("offer.txt", Buffer.from("Our offer")));
+    await inviteGuest(cluster, cluster.caller, { entryId, email, role: Role.COMMENTER });
+    const teamAdmin = clientOf(cluster, TeamAdminService, cluster.bearer.Authorization.slice("Bearer ".length));
+    const team = await teamAdmin.createTeamFolder({ name: "Studio", managerName: cluster.caller.email });
+    await inviteGuest(cluster, cluster.caller, { entryId: team.entryId, email, role: Role.EDITOR });
+    const { page, problems } = await shown.visit();
+    page.on("response", (response) => response.status() === 403 && problems.push(`refused: ${response.url()}`));
+    await page.goto(linkIn(await mailbox.take(email, /shared a file/)));
+    await page.getByRole("button", { name: "Send code" }).click();
+    await page.getByLabel("Code").fill(await mailbox.takeCode(email));
+    await page.getByRole("dialog").getByText("Our offer").waitFor();
+    await page.keyboard.press("Escape");
+    await rowOf(page, "Studio").dblclick();
+    await page.getByRole("heading", { name: "Studio" }).waitFor();
+    await page.getByRole("button", { name: "Access" }).click();
+    await page.getByRole("dialog").getByText("Only the owner and managers").waitFor();
+    expect(problems).toEqual([]);
   });
 
   test("inviting a guest's address as a user converts the guest, and a link is offered while guests are off", async () => {

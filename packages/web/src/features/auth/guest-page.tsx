@@ -41,13 +41,13 @@ export function GuestPage(): ReactNode {
   useEffect(() => {
     // A guest who opens their invitation again while signed in goes straight to the item.
     void loadSession()
-      .then(({ email }) => (email === invitedEmail ? navigate({ href: next, replace: true }) : undefined))
+      .then(({ email }) => (email === invitedEmail ? navigate({ to: next, replace: true }) : undefined))
       .catch(ignoreHoldfastError);
   }, [invitedEmail, navigate, next]);
   const enter = async () => {
     forgetSession();
     await loadSession();
-    await navigate({ href: next, replace: true });
+    await navigate({ to: next, replace: true });
     applyAccountLanguage();
   };
   const failure = error === null ? undefined : serverFailure(error);
