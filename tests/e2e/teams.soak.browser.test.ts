@@ -73,12 +73,15 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
   });
 
   test("an editor can create a link once a manager allows it", async () => {
-    const entryId = await idOf("/Team folders/Studio");
-    const api = () => apiOf(shown.cluster.gateway, shown.cluster.caller, shown.cluster.scope());
-    const setBoardRole = (role: Role) => api().setShares({ entryId, granteeNames: ["Board"], role });
-    await api().setShares({ entryId, granteeNames: [seedAccount.email], role: Role.MANAGER });
-    await setBoardRole(Role.EDITOR);
-    await goWithin(member, `/f/${await idOf("/Team folders/Studio/Drafts")}`);
+    await goWithin(admin, "/admin/teams");
+    await press(admin, "New team folder");
+    await fill("Name", "Atelier");
+    await fill("Manager", seedAccount.email);
+    await submit("Create team folder");
+    const entryId = await idOf("/Team folders/Atelier");
+    const api = apiOf(shown.cluster.gateway, shown.cluster.caller, shown.cluster.scope());
+    await api.setShares({ entryId, granteeNames: [collaborator.email], role: Role.EDITOR });
+    await goWithin(member, `/f/${await shown.makeFolder("Logos", entryId)}`);
     await member.getByRole("button", { name: /^Access/ }).waitFor();
     await goWithin(admin, `/f/${entryId}`);
     await press(admin, "Share");
@@ -91,7 +94,6 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await member.getByText("Anyone with the link can view and download").waitFor();
     await press(member, "Close");
     await press(admin, "Close");
-    await setBoardRole(Role.MANAGER);
   });
 
   test("a folder is offered and accepted, and the former owner's open page updates", async () => {
@@ -117,6 +119,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await admin.getByText(`This user shares 1 item with ${seedAccount.email}`).waitFor();
     await admin.getByRole("radio", { name: "Revoke all shares and links" }).check();
     await submit("Disable");
-    expect([await shown.names("/Shared with me"), await shown.names("/Team folders")]).toEqual([[], ["Studio"]]);
+    expect(await shown.names("/Shared with me")).toEqual([]);
+    expect(await shown.names("/Team folders")).toEqual(["Atelier", "Studio"]);
   });
 });

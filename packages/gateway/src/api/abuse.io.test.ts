@@ -349,6 +349,26 @@ test("a guest cannot exceed their role, and learns of no other person or group",
   for (const granteeName of [email, eve.email]) await api().removeShare({ entryId, granteeName });
 });
 
+test("an editor who may link cannot reach members, other links or the setting", { timeout: 120_000 }, async () => {
+  const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
+  const admin = clientOf(edge, TeamAdminService, await signIn(ada, deviceToken));
+  const { teamId, entryId } = await admin.createTeamFolder({ name: "Studio", managerName: ada.email });
+  const { entry: linked } = await edge.gateway.files(edge.caller, edge.scope()).stat({ path: "/canary by link" });
+  const movedIds = [linked.entryId, must(victim.entryIds[0], "the victim has a folder")];
+  for (const id of movedIds) await api().moveEntry({ entryId: id, targetParentId: entryId });
+  await api().setShares({ entryId, granteeNames: [mallory.email], role: Role.EDITOR });
+  await admin.changeTeamFolder({ teamId, editorsMayLink: true });
+  const editor = { name: "an editor who may link", credential: async () => signIn(mallory), isSomebody: true };
+  const limits = { secrets: victim.secrets.slice(2, 3), collaboratorEvents: ["linkCreated", "shareHidden"] };
+  const aboutAccess = targets.filter(({ name }) => /link|share|transfer/i.test(name));
+  expect(await attack({ ...editor, ...limits }, aboutAccess)).toEqual([]);
+  const token = await editor.credential();
+  expect((await clientOf(edge, LinkService, token).listLinks({ entryId: linked.entryId })).links).toEqual([]);
+  await expect(clientOf(edge, TeamService, token).setEditorLinks({ entryId })).rejects.toThrow("Only the owner");
+  for (const id of movedIds) await api().moveEntry({ entryId: id, targetParentId: edge.caller.rootEntryId });
+  await api().removeShare({ entryId, granteeName: mallory.email });
+});
+
 test(
   "the attack requests succeed for the owner, which shows that they are valid requests",
   { timeout: 120_000 },
@@ -374,29 +394,5 @@ test(
           unnoticed.push(`${target.name}: ${JSON.stringify(events)}`);
     }
     expect({ worthless, unnoticed }).toEqual({ worthless: [], unnoticed: [] });
-  },
-);
-
-test(
-  "an editor who may create links cannot reach members, other links or the setting",
-  { timeout: 120_000 },
-  async () => {
-    const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
-    const session = await signIn(ada, deviceToken);
-    const admin = clientOf(edge, TeamAdminService, session);
-    const { teamId, entryId } = await admin.createTeamFolder({ name: "Studio", managerName: ada.email });
-    const linkedId = (await edge.gateway.files(edge.caller, edge.scope()).stat({ path: "/canary by link" })).entry
-      .entryId;
-    for (const id of [linkedId, must(victim.entryIds[0], "the victim has a folder")])
-      await api().moveEntry({ entryId: id, targetParentId: entryId });
-    await api().setShares({ entryId, granteeNames: [mallory.email], role: Role.EDITOR });
-    await admin.changeTeamFolder({ teamId, editorsMayLink: true });
-    const editor = { name: "an editor who may link", credential: async () => signIn(mallory), isSomebody: true };
-    const limits = { secrets: victim.secrets.slice(2, 3), collaboratorEvents: ["linkCreated", "shareHidden"] };
-    const aboutAccess = targets.filter(({ name }) => /link|share|transfer/i.test(name));
-    expect(await attack({ ...editor, ...limits }, aboutAccess)).toEqual([]);
-    const token = await editor.credential();
-    expect((await clientOf(edge, LinkService, token).listLinks({ entryId: linkedId })).links).toEqual([]);
-    await expect(clientOf(edge, TeamService, token).setEditorLinks({ entryId })).rejects.toThrow("Only the owner");
   },
 );

@@ -83,7 +83,7 @@ describe("every Connect method", () => {
       ...["CreateLink", "UpdateLink", "ListLinks", "ListLinkVisits", "RemoveLink", "TakeOverLink", "ReviewAccess"],
       ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListLocks", "BreakLocks"],
       ...["ListComments", "AddComment", "EditComment", "DeleteComment", "ResolveThread", "ListMentionablePeople"],
-      ...["WatchComments", "ListTeamFolders"],
+      ...["WatchComments", "ListTeamFolders", "SetEditorLinks"],
     ]);
   });
 });
