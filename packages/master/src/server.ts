@@ -142,6 +142,11 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
   }
 }
 
+function dropCaches({ store, derived }: Pick<Core, "store" | "derived">): void {
+  store.dropCachedRows();
+  derived.clear();
+}
+
 async function startMaster(
   config: MasterConfig,
   ports: MasterPorts,
@@ -203,10 +208,7 @@ async function startMaster(
     raft,
     foldedState: () => stateMachine.foldedState(),
     onApplied: (listener) => stateMachine.onApplied(listener),
-    dropCachedRows: () => {
-      store.dropCachedRows();
-      state.derived.clear();
-    },
+    dropCachedRows: () => dropCaches(state),
     setAddresses: (peers) => {
       raft.setAddresses(raftConfigOf({ ...config, peers }).peers);
       deps.fleet.onMastersChanged();

@@ -1,6 +1,7 @@
 /** Shows members the storage usage of their team folders, on the Storage page and in the share dialog. */
 import { roleName } from "@holdfast/base";
 import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
+import { Role } from "@holdfast/proto/model/v1/model";
 import { Link } from "@tanstack/react-router";
 import { useId, type ReactNode } from "react";
 import { formatExactDate, formatSize } from "../../lib/format.ts";
@@ -57,7 +58,7 @@ export function Ownership({ entryId, isInFolder }: OwnershipProps): ReactNode {
           {t("Your team folders could not be loaded.")} {problemOf(error)}
         </p>
       )}
-      {team !== undefined && isOwner && <EditorLinksSetting team={team} />}
+      {team?.role === Role.OWNER && <EditorLinksSetting team={team} />}
       {team !== undefined && <TeamRow team={team}>{t("Team folder")}</TeamRow>}
       {team === undefined && mayTransfer && <TransferButton entryId={entryId} />}
     </div>
