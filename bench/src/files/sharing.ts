@@ -21,11 +21,11 @@ export async function measureSharing(cluster: LocalCluster, shareCount: number):
   const entryCount = shareCount * entriesPerShare;
   const owner = await signIn(cluster.origin);
   const [collaborator, other] = [await signInAsNewUser(owner), await signInAsNewUser(owner)];
-  const [guestId, otherId] = [await userIdOf(collaborator), await userIdOf(other)];
+  const [collaboratorId, otherId] = [await userIdOf(collaborator), await userIdOf(other)];
   const { large, small, crowded, projects } = await fill(owner, shareCount);
   const share = (entryId: bigint, granteeId: bigint) =>
     owner.share.setShares({ entryId, granteeIds: [granteeId], role: Role.EDITOR });
-  await inParallel([large, crowded, ...projects], (entryId) => share(entryId, guestId));
+  await inParallel([large, crowded, ...projects], (entryId) => share(entryId, collaboratorId));
 
   let changeCount = 0;
   const rounds = Math.min(300, shareCount);
