@@ -61,6 +61,9 @@ export interface AddressedNotice {
   readonly actorId: number;
   readonly entryId: number;
   readonly role: number;
+  /** See `Notice`. These are empty and 0 if the notice did not have them. */
+  readonly sender: string;
+  readonly threadId: number;
   /** How often the action has happened since the reader last read the notification. */
   readonly count: number;
 }

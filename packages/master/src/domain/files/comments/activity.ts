@@ -7,6 +7,7 @@ import { actionOn } from "../activity/actions.ts";
 import { visitorActorId } from "../activity/actors.ts";
 import type { Writer } from "../tree/comments.ts";
 import { isVisitor } from "./access.ts";
+import { remainingComments, remainingThreads } from "./remaining.ts";
 
 interface ThreadEvent {
   readonly entryId: number;
@@ -48,7 +49,15 @@ export const resolvedActivity = [
 ];
 
 /** The e-mail is delayed, because people who review a file usually write several comments in a row. */
-function notificationKind(name: string, sentence: NotificationKind["sentence"]): NotificationKind {
+function notificationKind(
+  name: string,
+  sentenceOf: NotificationKind["sentence"],
+  remainingCount = remainingComments,
+): NotificationKind {
+  const sentence: NotificationKind["sentence"] = (notice, tables) => {
+    const count = remainingCount(tables, notice);
+    return count === 0 ? undefined : sentenceOf({ ...notice, count }, tables);
+  };
   return { name, sentence, roleMin: roles.commenter, emailDelayMs: 2 * minuteMs };
 }
 
@@ -72,8 +81,11 @@ const replied = notificationKind("replied", ({ item, count }) =>
 const commented = notificationKind("commented", ({ item, count }) =>
   phrase("{count, plural, one {commented on {item}} other {wrote # comments on {item}}}", { item, count }),
 );
-const resolved = notificationKind("threadResolved", ({ item, count }) =>
-  phrase("resolved {count, plural, one {a comment} other {# comments}} on {item}", { item, count }),
+const resolved = notificationKind(
+  "threadResolved",
+  ({ item, count }) =>
+    phrase("resolved {count, plural, one {a comment} other {# comments}} on {item}", { item, count }),
+  remainingThreads,
 );
 
 /** The notifications of a new comment or reply. Each person receives only one of them. */

@@ -205,6 +205,17 @@ describe("notifications and activity", () => {
     expect(studio.notifications(cy)).toEqual([]);
   });
 
+  test("a notification disappears when all the comments that it reports have been deleted", () => {
+    const studio = new Studio();
+    const [one, two] = [studio.add(cy, "one"), studio.add(cy, "two")];
+    const added = [studio.add(bob, "@Cy", { threadId: one, mentionedUserIds: [3] }), studio.add(studio.visitor(), "a")];
+    for (const commentId of [...added, two]) studio.remove(ann, commentId);
+    expect(studio.notifications(ann)).toEqual(["cy@example.org commented on “logo.png”"]);
+    studio.resolve(ann, one);
+    studio.remove(cy, one);
+    expect([ann, bob, cy].flatMap((reader) => studio.notifications(reader))).toEqual([]);
+  });
+
   test("in a team folder, the person who uploaded the file is notified", () => {
     const studio = new Studio();
     const team = { userId: 1, name: "Team", quotaBytes: 0, managerName: "ann@example.org" };
