@@ -1,5 +1,5 @@
 /**
- * Finds typed text in the text of a page. Case, accents, ligatures, hyphens and line breaks make no difference, because
+ * Finds typed text in the text of a page. Case, accents, ligatures, dashes and line breaks make no difference, because
  * a PDF stores text as it was typeset, and not as it was written.
  */
 
@@ -21,12 +21,11 @@ const marks = /[\p{Cf}\u0300-\u036f]|[\u0591-\u05bd]|[\u064b-\u0652]/gu;
 /** TeX writes an accent as a separate character before its letter. */
 const detachedAccent = /^[¨´`ˆ˜¸ˇ˘˙˚]$/;
 const hyphen = /^[-\u00ad\u2010\u2011]$/;
+/** People type a hyphen for a dash or a minus sign. These characters count as a space, which matches a hyphen. */
+const dash = /^[\p{Pd}\u2212]$/u;
 const plainForms: Readonly<Record<string, string>> = {
-  "‘": "'",
-  "’": "'",
-  "“": '"',
-  "”": '"',
-  "„": '"',
+  ...Object.fromEntries(Array.from("‘’‚‛‹›ʻʼ′", (quote) => [quote, "'"])),
+  ...Object.fromEntries(Array.from("“”„‟«»", (quote) => [quote, '"'])),
   "⁄": "/",
   æ: "ae",
   œ: "oe",
@@ -34,8 +33,9 @@ const plainForms: Readonly<Record<string, string>> = {
   ł: "l",
   đ: "d",
 };
-/** A letter or digit of a script that puts spaces between its words. */
-const spacedLetter = /(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{L}\p{N}]/u;
+/** A letter or digit of a script that breaks lines only between words. */
+const spacedLetter =
+  /(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}])[\p{L}\p{N}]/u;
 
 const forms = new Map<string, string>();
 
@@ -58,7 +58,7 @@ export function foldText(text: string): FoldedText {
     const start = offset;
     if (character !== "\n") offset += character.length;
     if (hyphen.test(character) || detachedAccent.test(character)) separator ||= separators.hyphen;
-    else if (character.trim() === "") separator ||= separators.space;
+    else if (character.trim() === "" || dash.test(character)) separator ||= separators.space;
     else
       for (const unit of formOf(character).split("")) {
         letters += unit;
