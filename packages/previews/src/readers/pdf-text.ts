@@ -3,8 +3,10 @@ import type { TextCollector } from "../core/document-text.ts";
 import { openPdf } from "../decoders/pdf.ts";
 import type { SourceFile } from "../decoders/source-file.ts";
 
-/** Matches a word that is hyphenated across lines. PDFium replaces some hyphens and their line break with U+FFFE. */
-const dividedWord = /(?<![\p{L}\p{M}])([\p{L}\p{M}]+)(?:\ufffe|[-\u00ad\u2010]\r?\n)(?=([\p{L}\p{M}]+))/gu;
+/** Matches the break in a word that is hyphenated across lines. PDFium replaces some hyphens and their line break with U+FFFE. */
+const division = /(?<=[\p{L}\p{M}])(?:\ufffe|[-\u00ad\u2010]\r?\n)(?=[\p{L}\p{M}])/gu;
+/** A divided word is stored with this much of the text on each side, so that a search for a phrase finds it too. */
+const context = { words: 3, lengthMax: 100 } as const;
 /**
  * The spacing accents, and the corresponding combining marks in the same order. TeX's usual fonts have no accented
  * letters, so a PDF from TeX contains "¨" followed by "u" instead of "ü".
@@ -65,13 +67,25 @@ export async function readPdf(file: SourceFile, collector: TextCollector): Promi
         collector.write(paragraph.trim());
         collector.separate("paragraph");
       }
-      for (const [, first, second] of text.matchAll(dividedWord)) collector.addHiddenWord(`${first}${second}`);
+      for (const joined of joinedWordsInContext(text)) collector.addHiddenWord(joined);
       // The displayed text is left unchanged, because "´" and "`" are also used as apostrophes.
       for (const word of wordsWithJoinedAccents(text)) collector.addHiddenWord(word);
       closePage(page);
     }
   } finally {
     document.destroy();
+  }
+}
+
+/** Returns each divided word in one piece, with its neighbours. No-break spaces keep them together as one hidden word. */
+function* joinedWordsInContext(text: string): Generator<string> {
+  const wordsBetween = (start: number, end: number) =>
+    text.slice(Math.max(0, start), end).replaceAll(division, "").split(/\s+/);
+  for (const { 0: gap, index } of text.matchAll(division)) {
+    const end = index + gap.length;
+    const before = wordsBetween(index - context.lengthMax, index).slice(-context.words - 1);
+    const after = wordsBetween(end, end + context.lengthMax).slice(0, context.words + 1);
+    yield `${before.join("\u00a0")}${after.join("\u00a0")}`.replaceAll("\ufffe", "-").trim();
   }
 }
 

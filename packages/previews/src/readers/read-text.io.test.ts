@@ -164,11 +164,11 @@ test("EPUB: chapters in reading order", async () => {
   expect(await sectionsOf(zipOf(book))).toEqual(["chapter |one = one…", "chapter |The end"]);
 });
 
-test("PDF: a divided word is found whole and in halves, also beside a scanned page", async () => {
+test("PDF: a divided word is found whole, in halves and in a phrase, also beside a scanned page", async () => {
   const lines = ["This line is long enough, and it ends with a hyphen-", "ated word that goes on in the next line."];
   expect(await read(pdfOf([], lines))).toMatchObject({
     sections: [{ kind: "page", title: "2", text: lines.join("\n") }],
-    hiddenWords: "hyphenated",
+    hiddenWords: "ends with a hyphenated word that goes".replaceAll(" ", "\u00a0"),
     needsOcr: true,
   });
   expect(await read(pdfOf(lines))).toMatchObject({ needsOcr: false });
