@@ -118,7 +118,7 @@ export class StoredBranding {
     if (outcome.kind === "made") return outcome.bytes;
     throw new HoldfastError(
       "invalidArgument",
-      "The logo could not be read as an image. Nothing was changed. Choose a PNG, JPEG, WebP or SVG file.",
+      "The logo could not be read as an image, or it is blank. Nothing was changed. Choose a PNG, JPEG, WebP or SVG file. If an SVG file is refused, export it as PNG.",
     );
   }
 }

@@ -28,6 +28,16 @@ test.each([
   expect((await png.raw().toBuffer())[0]).toBe(cornerRed);
 });
 
-test("refuses a file that is not an image", async () => {
-  expect(await make(fileInMemory("logo", Buffer.from("<html></html>")), "logo")).toBeUndefined();
+test("a small logo on an empty page fills the available space", async () => {
+  const page = svg(`<rect x="30" y="4" width="8" height="2" fill="#123"/>`);
+  const png = sharp(must(await make(fileInMemory("logo", page), "logo"), "the logo is rendered"));
+  const { width, height } = await png.metadata();
+  expect([width, height]).toEqual([504, 144]);
+});
+
+test.each([
+  ["is not an image", Buffer.from("<html></html>")],
+  ["shows nothing", svg(`<image width="80" height="10" href="logo.png"/>`)],
+])("refuses a file that %s", async (_name, bytes) => {
+  expect(await make(fileInMemory("logo", bytes), "logo")).toBeUndefined();
 });
