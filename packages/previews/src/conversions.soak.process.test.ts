@@ -17,7 +17,8 @@ const pictureOf = async (outcome: Outcome) => (outcome.kind === "made" ? seen(ou
 const textOf = (outcome: Outcome) =>
   outcome.kind === "made" ? searchableText(parseDocumentText(outcome.bytes)) : outcome;
 
-const drawing = `%%BoundingBox: 100 100 300 200
+const box = "100 100 300 200";
+const drawing = `%%BoundingBox: ${box}
 %AI5_FileFormat 3
 %%EndComments
 /Helvetica findfont 12 scalefont setfont 102 102 moveto (Harbour) show
@@ -44,6 +45,14 @@ async function hideConverters(): Promise<() => void> {
 
 test.skipIf(!postScript).each([
   ["logo.eps", eps],
+  [
+    "trailer.eps",
+    Buffer.from(`%!PS-Adobe-3.0 EPSF-3.0\n${drawing.replace(box, "(atend)")}%%Trailer\n%%BoundingBox: ${box}\n`),
+  ],
+  [
+    "printed.eps",
+    Buffer.from(`\x04%!\n%%BoundingBox: ${box}\n<< /PageSize [595 842] >> setpagedevice\n${drawing}showpage`),
+  ],
   ["logo.ai", Buffer.from(`%!PS-Adobe-3.0\n${drawing}`)],
 ])("%s is cropped to its bounding box, and its text is read", async (name, bytes) => {
   const source = sourceOf(name, bytes);

@@ -4,7 +4,7 @@ import { decodeText } from "@holdfast/text";
 import type { Converter } from "../core/conversion.ts";
 import { recogniseText } from "../core/document-kind.ts";
 import { TextCollector } from "../core/document-text.ts";
-import { isUnmarkedDrawing, sectionsOf, xmpThumbnailIn } from "../core/postscript.ts";
+import { frameOfDrawing, sectionsOf, xmpThumbnailIn } from "../core/postscript.ts";
 import { fallBack } from "../decoders/decoder-fallback.ts";
 import { make, sidePxBySize } from "../decoders/make.ts";
 import { DecodeFailure, fileInMemory, readWhole, type SourceFile } from "../decoders/source-file.ts";
@@ -15,7 +15,7 @@ import { openDocument, type OpenedDocument } from "./open-container.ts";
 import { readDocument } from "./read.ts";
 
 const documentBytesMax = 100 * 1024 * 1024;
-/** The comments and the metadata of a PostScript file are looked for in this many bytes. */
+/** The comments and the metadata of a PostScript file are looked for in this many bytes at each end. */
 const postScriptStartBytes = 1024 * 1024;
 /**
  * The formats that are passed to LibreOffice, although it supports many more. "odt" stands for all OpenDocument
@@ -96,7 +96,11 @@ async function convertDocument(job: Job, format: "pdf" | "png"): Promise<Uint8Ar
   if (!converters.includes(converter)) return "needsConverter";
   if (file.sizeBytes > documentBytesMax) throw new DecodeFailure("tooLarge", "the document is too large to convert");
   const bytes = "bytes" in document ? document.bytes : await readWhole(file);
-  const result = await convert(extension === "ps" ? programOf(bytes) : bytes, { converter, extension, format });
+  const result = await convert(extension === "ps" ? programOf(bytes, file.name) : bytes, {
+    converter,
+    extension,
+    format,
+  });
   if (typeof result !== "string") return result;
   // The only way to detect a password on an XLS workbook is to read the workbook's records. For a protected workbook,
   // SheetJS throws an error that is reported as "locked".
@@ -112,9 +116,8 @@ async function extensionOfFormat({ file, document: { kind } }: Job): Promise<str
   return isFlat ? "fodt" : kind.replace("openDocument", "odt");
 }
 
-function programOf(bytes: Uint8Array): Uint8Array {
+function programOf(bytes: Uint8Array, name: string): Uint8Array {
   const { program } = sectionsOf(bytes);
-  if (!isUnmarkedDrawing(startOf(program))) return program;
-  // The rest of the original first line becomes a comment.
-  return Buffer.concat([Buffer.from("%!PS-Adobe-3.0 EPSF-3.0\n%%"), program.subarray(2)]);
+  const frame = frameOfDrawing(name, startOf(program), startOf(program.subarray(-postScriptStartBytes)));
+  return frame === undefined ? program : Buffer.concat([Buffer.from(frame[0]), program, Buffer.from(frame[1])]);
 }
