@@ -26,7 +26,7 @@ export function OmissionNote({ omission, onPages }: Props): ReactNode {
       {omission === "incomplete"
         ? t("Parts of this file could not be displayed.")
         : t(
-            "Check boxes, data bars, embedded objects or pictures in shapes may be missing or wrong in this preview.",
+            "Check boxes, data bars, embedded objects or images in shapes may be missing or wrong in this preview.",
           )}{" "}
       {onPages !== undefined && data?.pages === true ? (
         <button type="button" onClick={onPages}>
