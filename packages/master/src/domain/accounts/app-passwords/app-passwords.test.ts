@@ -33,6 +33,7 @@ describe("an app password", () => {
       isReadOnly: true,
       mayDeletePermanently: false,
       mayLockObjects: false,
+      seesTeamFolders: true,
       folderId,
       createdAtMs,
       expiresAtMs: createdAtMs - 1 + hourMs,

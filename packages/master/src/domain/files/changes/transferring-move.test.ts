@@ -187,7 +187,7 @@ test("an editor sees and revokes the link that they brought along, but no other 
   expect([bobsId, annsId].map((linkId) => isAllowed({ kind: "removeLink", linkId }))).toEqual([true, false]);
   expect(isAllowed({ kind: "updateLink", linkId: bobsId, expiresAtMs: 0 })).toBe(false);
   share(ann, teamRootId, bob, viewer);
-  expect(() => linkIdsOf(bob)).toThrow("Only the owner and managers can share");
+  expect(() => linkIdsOf(bob)).toThrow("You are not allowed to create links");
 });
 
 test.each([
