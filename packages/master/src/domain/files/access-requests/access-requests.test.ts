@@ -66,11 +66,27 @@ it("neither a repeated nor a declined request reaches the owner again", () => {
   expect(world.run({ kind: "grantAccessRequest", ...answer, role: roles.viewer })).toBe("notFound");
 });
 
+it("a requester cannot raise the role of a request that the owner may be about to grant", () => {
+  const { world, ann, bob, fileId, share, request } = setUp();
+  const shownAfter = (role: number) => {
+    request(fileId, role);
+    return world.ask(asAccount(ann.userId), "listAccessRequests", {}).requests[0]?.role;
+  };
+  expect([roles.editor, roles.manager, roles.commenter, roles.editor].map(shownAfter)).toEqual([
+    roles.editor,
+    roles.editor,
+    roles.commenter,
+    roles.commenter,
+  ]);
+  share(fileId, bob, roles.commenter);
+  expect(shownAfter(roles.editor)).toBe(roles.editor);
+});
+
 it("the limit is the same whether the items exist, and whether requests were declined or their items deleted", () => {
   const { world, ann, folderId, fileId, request, pending, answer } = setUp();
   for (const entryId of [fileId, folderId, ann.rootId]) expect(request(entryId)).toEqual({});
   world.must({ kind: "declineAccessRequest", ...answer });
-  world.must({ kind: "trashEntry", userId: ann.userId, entryId: folderId, ifRevision: 0 });
+  world.must({ kind: "trashEntry", userId: ann.userId, entryId: folderId, onlyIfEmpty: false });
   for (let count = 3; count < perAccountMax; count++) expect(request(fileId + count - 2)).toEqual({});
   // A request for an id that did not exist yet does not apply to the entry that receives the id.
   const laterId = world.folder(ann.userId, ann.rootId, "Later");

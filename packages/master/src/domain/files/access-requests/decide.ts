@@ -1,5 +1,13 @@
 /** The decisions that create, grant, decline and expire access requests. */
-import { accessRequestLimits, dayMs, isGrantableRole, ok, phrase, type AccountPrincipal } from "@holdfast/base";
+import {
+  accessRequestLimits,
+  dayMs,
+  includesRole,
+  isGrantableRole,
+  ok,
+  phrase,
+  type AccountPrincipal,
+} from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
@@ -24,17 +32,17 @@ const noRequest = refuse("notFound", phrase("This request has already been answe
  */
 export function decideRequestAccess(
   tables: TableReader,
-  { entryId, role, message: typed }: CommandOf<"requestAccess">,
+  { entryId, role: wanted, message: typed }: CommandOf<"requestAccess">,
   { account, atMs }: DecideContext & { readonly account: AccountPrincipal },
 ): DecideResult {
   // A guest could otherwise send a message to everybody in the organisation by guessing ids.
   if (isGuestId(tables, account.userId))
     return refuse("denied", "Guests cannot request access. Ask the person who invited you to share the item.");
-  if (!isGrantableRole(role)) return invalidRole;
+  if (!isGrantableRole(wanted)) return invalidRole;
   if (typed.length > messageLengthMax)
     return invalid(phrase("The message can have at most {max} characters.", { max: messageLengthMax }));
   const key = { requesterId: account.userId, entryId };
-  if (hasRole(tables, key, role)) return unchanged;
+  if (hasRole(tables, key, wanted)) return unchanged;
   const former = findRequest(tables, key);
   if (former === undefined && requestsBy(tables, account.userId).length >= perAccountMax)
     return refuse(
@@ -47,6 +55,10 @@ export function decideRequestAccess(
         },
       ),
     );
+  // The share dialog preselects the requested role. A requester who could raise it would do so just before the owner
+  // clicks "Grant access".
+  const isRaised = former !== undefined && !includesRole(former.role, wanted) && !hasRole(tables, key, former.role);
+  const role = isRaised ? former.role : wanted;
   const found = locate(tables, entryId);
   const isPending = former?.isPending ?? (found?.isInTrash === false && checkShareable(tables, found) === undefined);
   const message = isPending ? asPlainLine(typed) : "";
