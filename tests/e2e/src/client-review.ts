@@ -44,6 +44,7 @@ export async function reviewWithClient(shown: ClusterPage, { width, input }: Way
 
   const thread = commentsOf(manager).getByRole("article", { name: `Comment by ${email} (Guest)` });
   await thread.getByText(`Make it <b>red</b> @${seedAccount.email}`).waitFor();
+  await thread.getByText("Guest", { exact: true }).waitFor();
   await expect.poll(() => pinPlace(manager, button(manager, `Pin 1: comment by ${email} (Guest)`))).toEqual(place);
 
   await press(button(manager, "More actions"), input);

@@ -37,6 +37,7 @@ export function CommentView(props: CommentViewProps): ReactNode {
   const slot: Slot = `edit.${commentId}`;
   const isEditing = useDraft(entryId, slot) !== undefined;
   const name = authorName(author);
+  const bareName = author?.name || author?.email || name;
   const createdAtMs = safeInteger(comment.createdAtMs);
   const mentions = mentionsOf(comment);
   return (
@@ -46,17 +47,19 @@ export function CommentView(props: CommentViewProps): ReactNode {
           profile={{
             id: author?.userId ?? 0n,
             kind: ProfileKind.PERSON,
-            name: author?.name || author?.email || name,
+            name: bareName,
             email: "",
           }}
           sizePx={28}
         />
         <div>
           <b title={author?.email} translate="no">
-            <bdi>{name}</bdi>
+            <bdi>{bareName}</bdi>
           </b>
           <small>
             {isVisitor(author) && <span className={styles["visitor"]}>{t("Visitor")}</span>}
+            {/* The label is separate from the name, because a long name is cut off. */}
+            {author?.isGuest === true && bareName !== name && <span className={styles["visitor"]}>{t("Guest")}</span>}
             <span title={formatMoment(createdAtMs)}>{formatWhen(createdAtMs, nowMs)}</span>
             {comment.editedAtMs > 0n && (
               <span title={formatMoment(safeInteger(comment.editedAtMs))}>{` · ${t("edited")}`}</span>

@@ -28,7 +28,9 @@ export function AuthorName({ author }: { readonly author: Author }): ReactNode {
       {author.userId !== 0n && (
         <Avatar profile={{ ...author, id: author.userId, kind: ProfileKind.PERSON }} sizePx={22} />
       )}
-      <bdi>{authorName(author)}</bdi>
+      <bdi>{authorName({ ...author, isGuest: false })}</bdi>
+      {/* The label is separate from the name, because a long name is cut off. */}
+      {author.isGuest && <small>{t("Guest")}</small>}
     </span>
   );
 }
