@@ -3,6 +3,7 @@
  * visitor's comment uses a small, separate part of the allowance of the link's creator.
  */
 import { commentLimits, judgeAccess, phrase, utf8Length } from "@holdfast/base";
+import { isGuest } from "../../kernel/guests.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -17,6 +18,8 @@ export const commentRate = { intervalMs: 3000, burstMax: 100 } as const;
 const nonEditorsPart = 0.8;
 /** The most that the comments of one account may use, however large its metadata allowance is. */
 const accountBytesMax = 50_000_000;
+/** Any user can create guests, so the limit for a guest is much lower. */
+const guestBytesMax = 1_000_000;
 /** The visitors of all of an account's links may use this part of its allowance. One link may use half as much. */
 const visitorsPart = 0.2;
 
@@ -63,7 +66,7 @@ function bytesLeftFor(tables: TableReader, { principal, chargedUserId }: Comment
   const user = tables.get(usersTable, [chargedUserId]);
   if (user === undefined) return 0;
   const allowanceBytes = metadataBytesMaxOf(user);
-  const bytesMax = Math.min(allowanceBytes, accountBytesMax);
+  const bytesMax = Math.min(allowanceBytes, isGuest(user) ? guestBytesMax : accountBytesMax);
   const usage = commentUsageOf(tables, chargedUserId);
   const ofAccount = Math.min(allowanceBytes - metadataBytesOf(tables, chargedUserId), bytesMax - usage.bytes);
   if (principal.kind === "account") return ofAccount;

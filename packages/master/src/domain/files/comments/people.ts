@@ -29,12 +29,17 @@ function seesComments(tables: TableReader, userId: number, entryId: number): boo
   return isEnabledPerson(tables, userId) && findFor(tables, asAccount(userId), "comment", entryId) !== undefined;
 }
 
+/** Guests, and app passwords that are limited to a folder, must not learn who else has access. */
+function mayListShares(tables: TableReader, { principal }: Commenter): boolean {
+  return principal.kind === "account" && principal.folderId === 0 && !isGuestId(tables, principal.userId);
+}
+
 /** Returns whether the commenter may mention all of these people. Visitors cannot mention anybody. */
 export function mayMention(tables: TableReader, commenter: Commenter, userIds: readonly number[]): boolean {
   const { principal, found } = commenter;
   if (userIds.length === 0) return true;
   if (principal.kind === "link") return false;
-  const knownIds = isGuestId(tables, principal.userId) ? new Set(peopleKnownToGuest(tables, commenter)) : undefined;
+  const knownIds = mayListShares(tables, commenter) ? undefined : new Set(knownPeople(tables, commenter));
   return userIds.every((userId) => knownIds?.has(userId) !== false && seesComments(tables, userId, found.entryId));
 }
 
@@ -47,7 +52,7 @@ export function* listMentionable(
   const wanted = fold(text.trim());
   const examinedIds = new Set([commenter.writer.userId]);
   const people = [];
-  const candidates = isGuestId(tables, commenter.writer.userId) ? peopleKnownToGuest : peopleWithShares;
+  const candidates = mayListShares(tables, commenter) ? peopleWithShares : knownPeople;
   for (const userId of candidates(tables, commenter)) {
     if (examinedIds.has(userId)) continue;
     if (examinedIds.add(userId).size % slicePeople === 0) yield;
@@ -66,10 +71,10 @@ function* peopleWithShares(tables: TableReader, { found }: Commenter): Generator
 }
 
 /**
- * A guest must not learn who else has access. Guests know only the file's owner, the people who shared it with them,
- * and the people who appear in its comments.
+ * Yields the people whom a commenter knows without seeing the shares: the file's owner, the people who shared it with
+ * the commenter, and the people who appear in its comments.
  */
-function* peopleKnownToGuest(tables: TableReader, { found, writer }: Commenter): Generator<number> {
+function* knownPeople(tables: TableReader, { found, writer }: Commenter): Generator<number> {
   const { entryId, ownerId, sharedIds } = found;
   yield ownerId;
   for (const sharedId of sharedIds) yield tables.get(shareTable, [sharedId, writer.userId])?.grantedById ?? 0;

@@ -21,8 +21,12 @@ import { excerptOf, parseCommentQuery, searchFilterBytes } from "./words.ts";
 
 const hitsMax = 200;
 const textLengthMax = 1024;
-/** The query yields to other work after it has scanned this many keys. */
-const sliceKeys = 512;
+const pageKeys = 512;
+/**
+ * The query yields to other work once its steps have cost `sliceMax`. The unit is the time that it takes to compare one
+ * character of a comment with one word of the search. Users control both, so counting only keys would not be enough.
+ */
+const cost = { key: 40, filter: 4, accessCheck: 200, sliceMax: 25_000 } as const;
 const idBytes = idKey(0).length;
 
 /** All comments, oldest first; keys by `searchKey`. */
@@ -39,6 +43,13 @@ function mayMatch(key: Uint8Array, wanted: Uint8Array): boolean {
   return true;
 }
 
+function* newestKeys(tables: TableReader): Generator<Uint8Array> {
+  for (let end = orderedCount(tables, commentSearchSet); end > 0; end -= pageKeys) {
+    const page = { offset: Math.max(0, end - pageKeys), limit: Math.min(end, pageKeys) };
+    yield* orderedPage(tables, commentSearchSet, page).toReversed();
+  }
+}
+
 /** Finds the files outside the trash on which an account can see a matching comment, newest comment first. */
 export function* searchComments(
   tables: TableReader,
@@ -47,23 +58,30 @@ export function* searchComments(
 ): Slices<SearchCommentsResponse> {
   if (text.length > textLengthMax) throw queryError(invalid("The search text is too long").error);
   const query = parseCommentQuery(text, loose);
-  const find = memoised((entryId) => findFor(tables, account, "comment", entryId));
+  const filterCount = query.words.reduce((count, { filters }) => count + filters.length, 0);
+  let sliceCost = 0;
+  const find = memoised((entryId) => {
+    sliceCost += cost.accessCheck;
+    return findFor(tables, account, "comment", entryId);
+  });
   const hits = new Map<number, object>();
-  let end = query.words.length === 0 ? 0 : orderedCount(tables, commentSearchSet);
-  for (; end > 0 && hits.size < hitsMax; end -= sliceKeys) {
-    const page = { offset: Math.max(0, end - sliceKeys), limit: Math.min(end, sliceKeys) };
-    for (const key of orderedPage(tables, commentSearchSet, page).toReversed()) {
-      const mayHaveWords = query.words.every(({ filters }) => filters.some((filter) => mayMatch(key, filter)));
-      if (!mayHaveWords || hits.size === hitsMax) continue;
-      const entryId = idAtEnd(key);
-      const found = hits.has(entryId) ? undefined : find(entryId);
-      if (found?.isInTrash !== false) continue;
-      const comment = tables.get(commentTable, [entryId, idAtEnd(key.subarray(0, idBytes))]);
-      const excerpt = comment && excerptOf(comment.text, query);
-      if (excerpt !== undefined)
-        hits.set(entryId, { entryId, versionId: found.entry.versionId, threadId: comment?.threadId, excerpt });
+  for (const key of query.words.length === 0 ? [] : newestKeys(tables)) {
+    if (sliceCost >= cost.sliceMax) {
+      sliceCost = 0;
+      yield;
     }
-    yield;
+    sliceCost += cost.key + filterCount * cost.filter;
+    if (!query.words.every(({ filters }) => filters.some((filter) => mayMatch(key, filter)))) continue;
+    const entryId = idAtEnd(key);
+    const found = hits.has(entryId) ? undefined : find(entryId);
+    if (found?.isInTrash !== false) continue;
+    const comment = tables.get(commentTable, [entryId, idAtEnd(key.subarray(0, idBytes))]);
+    if (comment === undefined) continue;
+    sliceCost += cost.accessCheck + comment.text.length * (filterCount + 1);
+    const excerpt = excerptOf(comment.text, query);
+    if (excerpt === undefined) continue;
+    hits.set(entryId, { entryId, versionId: found.entry.versionId, threadId: comment.threadId, excerpt });
+    if (hits.size === hitsMax) break;
   }
   return messageOf(SearchCommentsResponseSchema, { hits: [...hits.values()] });
 }

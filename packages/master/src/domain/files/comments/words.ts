@@ -18,6 +18,8 @@ const unspacedScript = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{s
 interface WantedWord {
   readonly typed: string;
   readonly isQuoted: boolean;
+  /** Whether the word is in a script without spaces. */
+  readonly isUnspaced: boolean;
   /** The typed word, its inflections and its other spellings. */
   readonly forms: readonly string[];
   /** For each form, the bits that are set in the search filter of a comment with that form. */
@@ -58,15 +60,16 @@ export function parseCommentQuery(text: string, loose: LooseSearch | undefined):
   const words = terms.flatMap(({ text, isQuoted, others }) =>
     wordsOf(text).map((typed, _, all) => {
       const forms = [typed, ...(all.length === 1 ? others : [])];
-      return { typed, isQuoted, forms, filters: forms.map((form) => filterOfWords([form])) };
+      const filters = forms.map((form) => filterOfWords([form]));
+      return { typed, isQuoted, isUnspaced: unspacedScript.test(typed), forms, filters };
     }),
   );
   const phrases = terms.filter(({ isQuoted }) => isQuoted).map((term) => wordsOf(term.text).join(" "));
   return { words, phrases };
 }
 
-function isMatch(word: string, { typed, isQuoted, forms }: WantedWord): boolean {
-  if (forms.includes(word) || (unspacedScript.test(typed) && word.includes(typed))) return true;
+function isMatch(word: string, { typed, isQuoted, isUnspaced, forms }: WantedWord): boolean {
+  if (forms.includes(word) || (isUnspaced && word.includes(typed))) return true;
   const tail = word.slice(compoundEnding.headLengthMin);
   const isEnding = (form: string) => form.length >= compoundEnding.lengthMin && tail.endsWith(form);
   return !isQuoted && (word.startsWith(typed) || forms.some(isEnding));
@@ -76,10 +79,12 @@ function isMatch(word: string, { typed, isQuoted, forms }: WantedWord): boolean 
 export function excerptOf(text: string, query: CommentQuery): readonly PlainOf<ExcerptPart>[] | undefined {
   const words = wordsOf(text);
   if (!query.words.every((wanted) => words.some((word) => isMatch(word, wanted)))) return undefined;
-  if (!query.phrases.every((phrase) => words.join(" ").includes(phrase))) return undefined;
+  const joined = words.join(" ");
+  if (!query.phrases.every((phrase) => joined.includes(phrase))) return undefined;
   const line = text.replaceAll(/\s+/g, " ");
   const all = Array.from(line.matchAll(wordPattern), ({ 0: word, index }) => ({ word, index }));
-  const matches = all.filter(({ word }) => query.words.some((wanted) => isMatch(fold(word), wanted)));
+  const isWanted = (word: string) => query.words.some((wanted) => isMatch(word, wanted));
+  const matches = all.filter(({ word }) => isWanted(fold(word)));
   const earliest = (matches[0]?.index ?? 0) - excerpt.beforeLength;
   const start = earliest <= 0 ? 0 : (all.find(({ index }) => index >= earliest)?.index ?? 0);
   const end = all.find(({ index }) => index >= start + excerpt.length)?.index ?? line.length;

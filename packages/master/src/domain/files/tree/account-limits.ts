@@ -1,4 +1,5 @@
 import { distinctBytesFormat, phrase, refused, type Phrase } from "@holdfast/base";
+import { isGuest } from "../../kernel/guests.ts";
 import { refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { usersTable, type UserRecord } from "../../kernel/users.ts";
@@ -16,6 +17,11 @@ const defaultEntries = { quotaBytesEach: 1000, min: 1000, max: 5_000_000 } as co
 /** An account may store 1 kB of metadata for each item that its limit allows, and at least 1 MB in total. */
 const metadataAllowance = { bytesEach: 1000, bytesMin: 1_000_000, bytesMax: 2 ** 52 } as const;
 const defaultUploadsMax = 1000;
+/**
+ * Any user can create guests, so their limits are low. A guest owns no entries, but the number of entries sets the
+ * metadata allowance, which must be enough for an upload with the largest number of parts.
+ */
+const guestDefaults = { entriesMax: 6000, uploadsMax: 100 } as const;
 /** If the cluster has this many unfinished uploads or more, each account is limited to `assuredUploads`. */
 export const clusterUploadsMax = 100_000;
 const assuredUploads = 16;
@@ -136,13 +142,15 @@ export function checkUploadLimit(tables: TableReader, userId: number): Refused |
 }
 
 /** Returns how many unfinished uploads an account may have. Uploads through its links are counted separately. */
-export function uploadsMaxOf({ uploadsMax }: UserRecord): number {
-  return uploadsMax || defaultUploadsMax;
+export function uploadsMaxOf(user: UserRecord): number {
+  return user.uploadsMax || (isGuest(user) ? guestDefaults.uploadsMax : defaultUploadsMax);
 }
 
 /** Returns how many files and folders an account may have. */
-export function entriesMaxOf({ entriesMax, quotaBytes }: UserRecord): number {
+export function entriesMaxOf(user: UserRecord): number {
+  const { entriesMax, quotaBytes } = user;
   if (entriesMax > 0) return entriesMax;
+  if (isGuest(user)) return guestDefaults.entriesMax;
   const { quotaBytesEach, min, max } = defaultEntries;
   return quotaBytes === 0 ? max : Math.min(max, Math.max(min, Math.floor(quotaBytes / quotaBytesEach)));
 }
