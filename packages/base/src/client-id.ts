@@ -24,6 +24,11 @@ export function linkClient(sharerId: number | bigint, linkId: number | bigint, i
   return `links ${sharerId}/${linkId}/${ip === undefined ? "unknown" : networkOf(ip)}` as ClientId;
 }
 
+/** Returns the client for a guest. Any user can create guests, so they are in the same share as their inviter's links. */
+export function guestClient(inviterId: number | bigint, userId: number | bigint): ClientId {
+  return `links ${inviterId}/guest ${userId}` as ClientId;
+}
+
 /**
  * Returns the client for a visitor who is not signed in. All such clients together get a single share of a resource.
  * That share is divided between sites (IPv4 /24, IPv6 /48) and then between addresses (IPv6 /64). `ip` is undefined if

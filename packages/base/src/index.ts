@@ -46,6 +46,7 @@ export { compareBytes, concatBytes, equalBytes, freeBytes, fromHex, joinBytes, p
 export {
   accountClient,
   anonymousClient,
+  guestClient,
   linkClient,
   networkOf,
   systemClient,

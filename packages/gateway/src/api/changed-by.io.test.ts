@@ -18,7 +18,7 @@ test("accounts see who last changed a shared file, in listings and live, but lin
   const { index } = await scene.api().listFolder({ folderId: parentId });
   const upload = { method: "PUT", body: "new" };
   await new Asker(scene.session()).send(`/api/v1/files?parent=${parentId}&name=${name}&conflict=replace`, upload);
-  const uploader = new Asker(await scene.link("subfolder", true));
+  const uploader = new Asker(await scene.link("subfolder", { isUploadOnly: true }));
   await uploader.send(`/api/v1/files?parent=${parentId}&name=sent`, upload);
 
   const { entries } = await scene.api().listFolder({ folderId: parentId });

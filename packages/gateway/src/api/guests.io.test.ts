@@ -1,8 +1,10 @@
+import { linkClient, topLevelOf } from "@holdfast/base";
 import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { GuestAdminService, GuestService } from "@holdfast/proto/sharing/v1/guests";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { clientOf as chargedClientOf } from "../fs/caller.ts";
 import { callMethod, sendRequest } from "../testing/abuse/raw-call.ts";
 import { newName, newPerson } from "../testing/access-table/scene.ts";
 import { apiOf } from "../testing/calls.ts";
@@ -163,4 +165,9 @@ test("only an explicit conversion gives a guest a password, and it keeps their s
   expect((await user.getEntry({ entryId })).entry?.role).toBe(Role.EDITOR);
   await user.createFolder({ name: "My own" });
   expect(mailbox.messages.filter(({ subject }) => subject.includes("Reset"))).toEqual([]);
+});
+
+test("guests use the same share of a gateway's resources as the links of their inviter", async () => {
+  const { caller } = await signInGuest(edge, mailbox, (await invite()).email);
+  expect(topLevelOf(chargedClientOf(caller))).toBe(topLevelOf(linkClient(edge.caller.userId, 1, undefined)));
 });

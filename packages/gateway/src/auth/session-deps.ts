@@ -49,10 +49,10 @@ const fullAccess: Access = { isApp: false, isReadOnly: false, mayDeletePermanent
 
 /** Returns the `Caller` for a session of an account. */
 export function callerOf(
-  { userId, email, name, isAdmin, isGuest, rootEntryId }: User,
+  { userId, email, name, isAdmin, isGuest, invitedById, rootEntryId }: User,
   session: Pick<Caller, "tokenSha256" | "expiresAtMs" | "idleMs" | "confirmedAtMs" | "lastUse">,
 ): Caller {
-  return { userId, email, name, isAdmin, isGuest, rootEntryId, access: fullAccess, ...session };
+  return { userId, email, name, isAdmin, isGuest, invitedById, rootEntryId, access: fullAccess, ...session };
 }
 
 /** Returns the `Caller` for a session that starts at `nowMs`. `address` is the client's IP address. */

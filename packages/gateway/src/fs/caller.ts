@@ -1,4 +1,4 @@
-import { accountClient, type ClientId } from "@holdfast/base";
+import { accountClient, guestClient, type ClientId } from "@holdfast/base";
 
 /** The access that a session or an app password grants. A session grants all of its account's permissions. */
 export interface Access {
@@ -46,6 +46,8 @@ export interface Caller {
   readonly isAdmin: boolean;
   /** Whether the caller is a guest, who may only send the requests that are declared open to guests. */
   readonly isGuest?: boolean | undefined;
+  /** For a guest, the user whose invitation created the account. */
+  readonly invitedById?: bigint | undefined;
   /** The user's root folder, or the folder to which access is limited. */
   readonly rootEntryId: bigint;
   readonly access: Access;
@@ -70,7 +72,8 @@ export interface Caller {
 }
 
 /** Returns the client that is charged for a caller's use of the gateway's resources. */
-export function clientOf({ userId, visitor }: Caller): ClientId {
+export function clientOf({ userId, visitor, invitedById }: Caller): ClientId {
+  if (invitedById !== undefined) return guestClient(invitedById, userId);
   return visitor?.client ?? accountClient(userId);
 }
 

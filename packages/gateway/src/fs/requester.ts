@@ -126,6 +126,7 @@ function createPrincipal(caller: Caller, lockTokens: readonly string[] = []): Pr
     appPasswordId: restrictedId(caller),
     mayLockObjects: access.mayLockObjects,
     seesTeamFolders: access.listsTeamsAsShares !== true,
+    invitedById: caller.invitedById,
     lockTokens: [...lockTokens],
   };
   return create(PrincipalSchema, { kind: { case: "account", value: account } });

@@ -3,6 +3,7 @@ import {
   FairQueue,
   HoldfastError,
   phrase,
+  guestClient,
   linkClient,
   systemClient,
   topLevelOf,
@@ -88,7 +89,10 @@ interface Waiter {
  */
 export function clientOfPrincipal(principal: Principal | undefined): ClientId {
   const kind = principal?.kind;
-  if (kind?.case === "account") return accountClient(kind.value.userId);
+  if (kind?.case === "account") {
+    const { userId, invitedById } = kind.value;
+    return invitedById === undefined ? accountClient(userId) : guestClient(invitedById, userId);
+  }
   if (kind?.case !== "link") return systemClient;
   return (kind.value.client as ClientId) || linkClient(0, kind.value.linkId, undefined);
 }

@@ -1,6 +1,6 @@
 import { asAccount, dayMs, featureLevels, must, roles } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { createUser, DomainWorld } from "../../../testing/domain-world.ts";
+import { createUser, DomainWorld, startUpload } from "../../../testing/domain-world.ts";
 import { decideDueEmails } from "../../files/notifications/emails.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import { accountByEmail } from "../../kernel/users.ts";
@@ -142,4 +142,26 @@ test("notifications are e-mailed to a guest only after the first sign-in", () =>
   expect(notificationCounts()).toEqual([0]);
   world.must(session(userId, true));
   expect(notificationCounts()).toEqual([1]);
+});
+
+test("the unfinished uploads of all guests together are limited by the quota of the folder's owner", () => {
+  const { world, ann, folderId, invite } = setUp();
+  world.must({ kind: "changeUser", userId: ann.userId, quotaBytes: 1000 });
+  const [kimId, leeId] = [invite().userId, invite("lee@client.example").userId];
+  const send = (userId: number, digit: string) => {
+    const upload = { userId, uploadId: digit.repeat(32) };
+    const started = world.run(startUpload({ ...upload, parentId: folderId, name: digit, partSizeBytes: 1024 }));
+    if (typeof started === "string") return started;
+    const content = { chunks: world.written(600), lengthBytes: 600, sha256: new Uint8Array(32) };
+    world.must({ kind: "storeUploadPart", ...upload, part: 0, ...content });
+    return "stored";
+  };
+  expect([send(kimId, "1"), send(kimId, "2")]).toEqual(["stored", "stored"]);
+  expect([send(kimId, "3"), send(leeId, "4"), send(ann.userId, "5")]).toEqual([
+    "quotaExceeded",
+    "quotaExceeded",
+    "stored",
+  ]);
+  for (const digit of "12") world.must({ kind: "abortUpload", userId: kimId, uploadId: digit.repeat(32) });
+  expect(send(leeId, "4")).toBe("stored");
 });

@@ -174,7 +174,7 @@ export function userToWire(userId: number, user: UserRecord, options: { readonly
     entriesMax: BigInt(user.entriesMax),
     uploadsMax: BigInt(user.uploadsMax),
     isInvited: user.passwordHash === "",
-    ...(isGuest(user) && { isGuest: true }),
+    ...(user.invitedById !== undefined && { isGuest: true, invitedById: BigInt(user.invitedById) }),
   });
 }
 

@@ -1,4 +1,5 @@
 import { distinctBytesFormat, formatBytes, joinSentences, phrase, type Phrase } from "@holdfast/base";
+import { isGuestId } from "../../kernel/guests.ts";
 import { refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -127,6 +128,30 @@ function versionsAdvice(size: string | undefined, writer: Writer | undefined): P
   return joinSentences(joinSentences(usage, reason), advice);
 }
 
+/** The account that sends an upload, and the owner of its destination folder. */
+interface UploadParties {
+  readonly userId: number;
+  readonly ownerId: number;
+  /** See `UploadRecord.hostId`. It is absent for an upload that is about to start. */
+  readonly hostId?: number | undefined;
+}
+
+/** Guests have no quota, and any user can create them. All guests of one owner therefore share that owner's quota. */
+function checkGuestUploads(
+  tables: TableReader,
+  { ownerId, hostId = ownerId }: UploadParties,
+  exceptBytes: number,
+): Refused | undefined {
+  const heldBytes = (tables.get(unfinishedTable, [hostId])?.guestBytes ?? 0) - exceptBytes;
+  if (heldBytes <= quotaLimitOf(tables, ownerId)) return undefined;
+  return refuseVerbatim(
+    "quotaExceeded",
+    phrase(
+      "Guests have too many unfinished uploads to this owner's folders, so this upload was not stored. Finish or cancel your other uploads, or try again later.",
+    ),
+  );
+}
+
 /**
  * Returns a refusal if an account's other unfinished uploads exceed both the account's quota and the folder owner's
  * quota. `exceptBytes` is the size of the upload that is being checked. Unfinished uploads do not count as used space,
@@ -134,9 +159,11 @@ function versionsAdvice(size: string | undefined, writer: Writer | undefined): P
  */
 export function checkUnfinishedUploads(
   tables: TableReader,
-  { userId, ownerId }: { readonly userId: number; readonly ownerId: number },
+  parties: UploadParties,
   exceptBytes: number,
 ): Refused | undefined {
+  const { userId, ownerId } = parties;
+  if (isGuestId(tables, userId)) return checkGuestUploads(tables, parties, exceptBytes);
   const heldBytes = (tables.get(unfinishedTable, [userId])?.bytes ?? 0) - exceptBytes;
   const quotaBytes = quotaLimitOf(tables, userId);
   if (heldBytes <= quotaBytes || heldBytes <= quotaLimitOf(tables, ownerId)) return undefined;

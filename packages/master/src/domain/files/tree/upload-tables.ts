@@ -51,6 +51,8 @@ export interface UploadRecord {
    * updated with each part.
    */
   readonly receiverId?: number | undefined;
+  /** For a guest's upload, the owner of the destination folder when the upload started. */
+  readonly hostId?: number | undefined;
   /** See `UploadStarted`. */
   readonly clientName?: string | undefined;
   /**
@@ -110,6 +112,7 @@ export const uploadTable = defineTable({
     clientName: later(optionalText),
     isMultipart: later(optionalFlag),
     activeAtMs: later(optionalUint),
+    hostId: later(optionalUint),
   }),
 });
 
@@ -132,6 +135,8 @@ export interface UnfinishedRecord {
   readonly linkBytes?: number | undefined;
   /** The number of uploads that visitors are sending. Zero is stored as undefined. */
   readonly linkUploadCount?: number | undefined;
+  /** The bytes in uploads that guests are sending to the owner. Zero is stored as undefined. */
+  readonly guestBytes?: number | undefined;
 }
 
 /** The totals of unfinished uploads; key: the id of an account, a team folder or a link. A row of zeros is deleted. */
@@ -143,6 +148,7 @@ export const unfinishedTable = defineTable({
     bytes: uint,
     linkBytes: later(optionalUint),
     linkUploadCount: later(optionalUint),
+    guestBytes: later(optionalUint),
   }),
 });
 

@@ -200,7 +200,11 @@ export function decideStoreUploadPart(
     checkTinyParts(upload, storedBytes + lengthBytes) ??
     (former === undefined ? checkUploadMetadata(tables, upload.ownerId) : undefined) ??
     checkPartialUpload(tables, ownerId, { ...upload, sizeBytes: storedBytes + lengthBytes }, context) ??
-    checkUnfinishedUploads(tables, { userId: upload.ownerId, ownerId }, upload.isCounted ? upload.storedBytes : 0);
+    checkUnfinishedUploads(
+      tables,
+      { userId: upload.ownerId, ownerId, hostId: upload.hostId },
+      upload.isCounted ? upload.storedBytes : 0,
+    );
   if (tooMuch !== undefined) return tooMuch;
   const written = decideChunksWritten(tables, chunks, context);
   if (!written.ok) return written;

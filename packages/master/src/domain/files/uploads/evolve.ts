@@ -2,6 +2,7 @@ import { must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { isGuestId } from "../../kernel/guests.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { linkTable } from "../tree/links.ts";
@@ -28,7 +29,8 @@ export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarte
   const { kind: _kind, uploadId, objectWrite, ...fields } = event;
   const isThroughLink = tables.get(linkTable, [event.ownerId]) !== undefined;
   const receiver = isThroughLink && { receiverId: locate(tables, event.parentId)?.ownerId };
-  const upload = { ...fields, ...receiver, partCount: 0, partLimit: 0, storedBytes: 0, isCounted: true };
+  const host = isGuestId(tables, event.ownerId) && { hostId: locate(tables, event.parentId)?.ownerId };
+  const upload = { ...fields, ...receiver, ...host, partCount: 0, partLimit: 0, storedBytes: 0, isCounted: true };
   const started = objectWrite === undefined ? upload : { ...upload, isMultipart: true };
   changeUpload(tables, uploadId, undefined, started);
   if (objectWrite !== undefined) tables.set(multipartUploadTable, [uploadId], { objectWrite });
@@ -158,9 +160,10 @@ function changeUpload(
   else tables.set(uploadTable, [uploadId], after);
   // For a new upload the caller updates the totals, because they depend on a row that is written later.
   if (before !== undefined) updateUploadTotals(tables, uploadId, before, after);
-  const { ownerId, isCounted } = must(before ?? after, "an upload changes");
+  const { ownerId, isCounted, hostId } = must(before ?? after, "an upload changes");
   const bytes = (after?.storedBytes ?? 0) - (before?.storedBytes ?? 0);
   if (isCounted && bytes !== 0) addUnfinished(tables, ownerId, { bytes });
+  if (hostId !== undefined && bytes !== 0) addUnfinished(tables, hostId, { bytes: 0, guestBytes: bytes });
   if (before?.receiverId !== undefined)
     addUnfinished(tables, before.receiverId, { bytes: 0, linkBytes: -before.storedBytes, linkUploadCount: -1 });
   if (after?.receiverId !== undefined)
@@ -170,7 +173,13 @@ function changeUpload(
 function addUnfinished(tables: Tables, ownerId: number, change: UnfinishedRecord): void {
   const row = tables.get(unfinishedTable, [ownerId]);
   const sum = (field: keyof UnfinishedRecord) => (row?.[field] ?? 0) + (change[field] ?? 0) || undefined;
-  const sums = { bytes: sum("bytes") ?? 0, linkBytes: sum("linkBytes"), linkUploadCount: sum("linkUploadCount") };
-  if (sums.bytes === 0 && sums.linkUploadCount === undefined) tables.delete(unfinishedTable, [ownerId]);
+  const sums = {
+    bytes: sum("bytes") ?? 0,
+    linkBytes: sum("linkBytes"),
+    linkUploadCount: sum("linkUploadCount"),
+    guestBytes: sum("guestBytes"),
+  };
+  if (sums.bytes === 0 && sums.linkUploadCount === undefined && sums.guestBytes === undefined)
+    tables.delete(unfinishedTable, [ownerId]);
   else tables.set(unfinishedTable, [ownerId], sums);
 }
