@@ -246,9 +246,9 @@ describe("visitors", () => {
     const [kim, other] = [studio.visitor(), studio.visitor()];
     const internalId = studio.add(bob, "internal");
     const threadId = studio.add(kim, "question");
-    studio.add(bob, "ask @cy@example.org.", { threadId, mentionedUserIds: [3] });
+    studio.add(bob, "ask @cy@example.org. 请@ann@example.org,@cy@example.org", { threadId, mentionedUserIds: [3, 1] });
     studio.resolve(ann, threadId);
-    expect([studio.texts(kim), studio.texts(other)]).toEqual([[["question", "ask @…."]], []]);
+    expect([studio.texts(kim), studio.texts(other)]).toEqual([[["question", "ask @…. 请@…,@…"]], []]);
     const told = JSON.stringify(studio.threads(kim), (_key, value: unknown) =>
       typeof value === "bigint" ? String(value) : value,
     );

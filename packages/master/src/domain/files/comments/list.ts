@@ -26,7 +26,7 @@ import {
 /** The query yields to other work after this many comments. */
 const sliceComments = 100;
 /** Matches a mention that consists of "@" and an e-mail address. */
-const mentionByAddress = /(?<![^\s([])@([^\s@]+@[^\s@]*[\p{L}\p{N}])/gu;
+const mentionByAddress = /(?<![\p{sc=Latin}\p{N}])@([^\s@]+@[^\s@]*[\p{L}\p{N}])/gu;
 
 /** Lists the threads that the reader may see, or only the thread with the id `onlyThreadId`. */
 export function* listComments(
@@ -77,7 +77,16 @@ function describeComment(tables: TableReader, reader: Commenter, comment: Commen
   };
   if (reader.principal.kind === "account") return described;
   const nameOf = (address: string) => publicName(mentions.find(({ email }) => email === address.toLowerCase())?.name);
-  const withNames = () => comment.text.replaceAll(mentionByAddress, (_, one: string) => `@${nameOf(one) || "…"}`);
+  const shown = (address: string) => `@${nameOf(address) || "…"}`;
+  // Known addresses are replaced first, because the pattern cannot tell where an address ends if no space follows.
+  const withNames = () =>
+    mentions
+      .toSorted((one, other) => other.email.length - one.email.length)
+      .reduce(
+        (text, { email }) => (email === "" ? text : text.replaceAll(`@${email}`, () => shown(email))),
+        comment.text,
+      )
+      .replaceAll(mentionByAddress, (_, address: string) => shown(address));
   return {
     ...described,
     text: isVisitor(comment.writer) ? comment.text : withNames(),
