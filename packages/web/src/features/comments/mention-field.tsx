@@ -12,7 +12,7 @@ import { isComposing } from "../../ui/use-window-event.ts";
 import { commentClient } from "./comment-client.ts";
 import styles from "./comment-form.module.css";
 import type { Draft } from "./drafts.ts";
-import { completeMention, typedMention } from "./model/mentions.ts";
+import { completeMention, fitsMention, typedMention } from "./model/mentions.ts";
 
 const typingMs = 80;
 
@@ -98,10 +98,7 @@ function usePeople(entryId: number, query: string | undefined): readonly Profile
     placeholderData: (previous) => previous,
   });
   // The last response may be for an earlier text, and Enter must never choose a person who no longer matches.
-  const wanted = query?.toLowerCase();
-  return wanted === undefined
-    ? []
-    : data.filter(({ name, email }) => `${name}\n${email}`.toLowerCase().includes(wanted));
+  return query === undefined ? [] : data.filter((person) => fitsMention(person, query));
 }
 
 interface SuggestionsProps {

@@ -1,3 +1,4 @@
+import { searchForm } from "@holdfast/base";
 import { ProfileKind, type Profile, type Role } from "@holdfast/proto/model/v1/model";
 import { useState, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
@@ -30,8 +31,8 @@ export function AccessList({ access: { owner, others }, onChange }: AccessListPr
   const [typed, setTyped] = useState("");
   const [shownCount, setShownCount] = useState(pageRows);
   const isLong = others.length > unfilteredMax;
-  const wanted = isLong ? typed.trim().toLowerCase() : "";
-  const matching = others.filter(({ grantee }) => `${grantee.name} ${grantee.email}`.toLowerCase().includes(wanted));
+  const wanted = isLong ? searchForm(typed.trim()) : "";
+  const matching = others.filter(({ grantee }) => searchForm(`${grantee.name} ${grantee.email}`).includes(wanted));
   const hasGroup = others.some(({ grantee }) => grantee.kind === ProfileKind.GROUP);
   return (
     <>

@@ -1,3 +1,4 @@
+import { searchForm } from "@holdfast/base";
 import type { Guest } from "@holdfast/proto/master/v1/guests";
 import type { ListGuestsResponse } from "@holdfast/proto/sharing/v1/guests";
 import { Link } from "@tanstack/react-router";
@@ -39,7 +40,7 @@ export function GuestsPage(): ReactNode {
     ],
   });
   const found = data?.guests.filter(({ email, name, invitedBy }) =>
-    [email, name, invitedBy?.email, invitedBy?.name].join(" ").toLowerCase().includes(wanted.trim().toLowerCase()),
+    searchForm([email, name, invitedBy?.email, invitedBy?.name].join(" ")).includes(searchForm(wanted.trim())),
   );
   const policyButton = data !== undefined && (
     <Button data-main-action onClick={() => show(<PolicyDialog list={data} onClose={close} />)}>

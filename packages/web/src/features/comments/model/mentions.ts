@@ -1,3 +1,5 @@
+import { searchForm } from "@holdfast/base";
+
 /** A person who can be mentioned. `name` is the text that follows the "@". */
 export interface Mention {
   readonly userId: number;
@@ -16,9 +18,23 @@ interface TextPart {
   readonly mention?: Mention;
 }
 
+/** A letter or digit of a script that has spaces between its words. A mention cannot be adjacent to one. */
+const wordLetter = String.raw`(?![\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{sc=Thai}])[\p{L}\p{N}]`;
+const mentionStart = new RegExp(`(?<!${wordLetter})@`, "gu");
+const mentionAtEnd = new RegExp(String.raw`${mentionStart.source}([^\s,]{0,80}|[^\s,]{1,80},? [^\s@]{1,80})$`, "u");
+const continuedWord = new RegExp(wordLetter, "u");
+
+/** Returns whether a person's name or address contains the typed text. Case and accents are ignored. */
+export function fitsMention(
+  { name, email }: { readonly name: string; readonly email: string },
+  query: string,
+): boolean {
+  return [name, email].some((one) => searchForm(one).includes(searchForm(query)));
+}
+
 /** Returns the mention that ends at the caret. It has at most two words, and its "@" must begin a word. */
 export function typedMention(text: string, caret: number): TypedMention | undefined {
-  const query = /(?:^|[\s(])@(\S{0,80}|\S{1,80} [^\s@]{1,80})$/.exec(text.slice(0, caret))?.[1];
+  const query = mentionAtEnd.exec(text.slice(0, caret))?.[1];
   return query === undefined ? undefined : { start: caret - query.length - 1, query };
 }
 
@@ -35,9 +51,9 @@ export function splitAtMentions(text: string, people: readonly Mention[]): TextP
     .sort((one, other) => other.name.length - one.name.length);
   const parts: TextPart[] = [];
   let end = 0;
-  for (const { index } of text.matchAll(/(?<![\p{L}\p{N}])@/gu)) {
+  for (const { index } of text.matchAll(mentionStart)) {
     const mention = longestFirst.find(
-      ({ name }) => text.startsWith(name, index + 1) && !/[\p{L}\p{N}]/u.test(text.charAt(index + 1 + name.length)),
+      ({ name }) => text.startsWith(name, index + 1) && !continuedWord.test(text.charAt(index + 1 + name.length)),
     );
     if (mention === undefined || index < end) continue;
     parts.push({ text: text.slice(end, index) }, { text: `@${mention.name}`, mention });
