@@ -2,8 +2,9 @@ import { HoldfastError } from "@holdfast/base";
 import { CommentAuthorKind, type Comment, type CommentAuthor } from "@holdfast/proto/model/v1/comment";
 import type { CommentPin, CommentThread } from "@holdfast/proto/model/v1/comment";
 import { defineCommand, type Command } from "../command.ts";
+import { threadDocument } from "../comment-document.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatDuration, formatTime, isoTime, isoTimeIfSet } from "../output.ts";
+import { formatDuration, formatTime } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
@@ -206,36 +207,4 @@ function authorLabel(author: CommentAuthor | undefined): string {
   if (author?.kind !== CommentAuthorKind.ACCOUNT) return "a deleted account";
   const label = author.name === "" ? author.email : `${author.name} <${author.email}>`;
   return author.isGuest ? `${label} (guest)` : label;
-}
-
-function authorDocument(author: CommentAuthor | undefined): Record<string, unknown> | null {
-  if (author === undefined) return null;
-  const { kind, name, email } = author;
-  if (kind === CommentAuthorKind.VISITOR) return { type: "visitor", name, email: null };
-  return kind === CommentAuthorKind.ACCOUNT
-    ? { type: author.isGuest ? "guest" : "account", name, email }
-    : { type: "deletedAccount", name: "", email: null };
-}
-
-function threadDocument(thread: CommentThread): Record<string, unknown> {
-  const { pin, isOnCurrentVersion, isVisibleToVisitors } = thread;
-  return {
-    threadId: String(thread.threadId),
-    isResolved: thread.resolvedAtMs !== 0n,
-    resolvedAt: isoTimeIfSet(thread.resolvedAtMs) ?? null,
-    resolvedBy: authorDocument(thread.resolver),
-    pin: pin === undefined ? null : { x: pin.x, y: pin.y, page: pin.page, timeMs: pin.timeMs },
-    versionId: String(thread.versionId),
-    versionStoredAt: isoTime(thread.versionAtMs),
-    isOnCurrentVersion,
-    isVisibleToVisitors,
-    comments: thread.comments.map(({ commentId, author, text, mentions, createdAtMs, editedAtMs }) => ({
-      commentId: String(commentId),
-      author: authorDocument(author),
-      text,
-      mentions: mentions.map(({ email }) => email),
-      createdAt: isoTime(createdAtMs),
-      editedAt: isoTimeIfSet(editedAtMs) ?? null,
-    })),
-  };
 }

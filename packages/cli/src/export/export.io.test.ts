@@ -35,6 +35,7 @@ let cluster: BackedUpCluster;
 let backup: string;
 let firstId: string;
 let miasFiles: Record<string, string>;
+let listedComments: object;
 
 beforeAll(async () => {
   cluster = await startBackedUpCluster();
@@ -54,6 +55,7 @@ beforeAll(async () => {
   await holdfastOk(`team create Design --manager ${ada.email}`);
   await put(edge.caller, "/Shared with me/Design/logo.svg", "logo");
   await put((await cluster.addUser(deep)).caller, deepPath, "bottom");
+  await commentOnFiles();
   await cluster.backUp();
   miasFiles = await cluster.tree(caller, "/");
   backup = path.join(cluster.folder, "backup");
@@ -65,6 +67,25 @@ afterAll(async () => {
   await cluster.stop();
   vi.unstubAllEnvs();
 });
+
+/** Leaves comments on a file in a team folder, and on a file in the trash. */
+async function commentOnFiles(): Promise<void> {
+  const logo = "/Team folders/Design/logo.svg";
+  const leaver = "leaver@example.org";
+  const { token } = await cluster.addUser(leaver);
+  await holdfastOk(["share", "add", "/Team folders/Design", leaver, "--role", "commenter"]);
+  cluster.use(token);
+  const { document } = await holdfast(["comment", "add", logo, "Größer,\nplease", "--point", "0.5,0.25"]);
+  const { threadId } = document as { threadId: string };
+  cluster.use();
+  await holdfastOk(["comment", "reply", logo, threadId, "Done"]);
+  await holdfastOk(["comment", "resolve", logo, threadId]);
+  await holdfastOk(["user", "delete", leaver, "--yes"]);
+  listedComments = (await holdfast(["comment", "ls", logo])).document as object;
+  await cluster.put(cluster.edge.caller, "/draft.txt", "draft");
+  await holdfastOk("comment add /draft.txt Outdated");
+  await holdfastOk("rm /draft.txt");
+}
 
 const newFolder = (): string => mkdtempSync(path.join(cluster.folder, "export-"));
 
@@ -107,6 +128,30 @@ test("snapshots are listed, and one snapshot, owner or path can be chosen, with 
     [expect.stringMatching(/^[\d-]{10} [\d.]{8} \(\d+\)\.txt$/), "first"],
   ]);
   expect(await exportTo(newFolder(), "--owner nobody@example.org")).toMatchObject({ code: 3 });
+});
+
+test("comments are exported as comment ls prints them, and a second run recognises them", async () => {
+  const folder = newFolder();
+  const commentsOn = (file: string): unknown =>
+    JSON.parse(readFileSync(path.join(folder, "Comments", file, "comments.json"), "utf8"));
+  expect(await exportTo(folder, "--owner Design")).toMatchObject({ code: 0, document: { filesDone: 2, filesTotal: 2 } });
+  const comments = [
+    { author: { type: "deletedAccount" }, text: "Größer,\nplease" },
+    { author: { type: "account", email: ada.email }, text: "Done" },
+  ];
+  expect(listedComments).toMatchObject({ threads: [{ isResolved: true, pin: { x: 0.5, y: 0.25 }, comments }] });
+  const place = { owner: "Design", path: "/logo.svg", isInTrash: false };
+  expect(commentsOn("Design/logo.svg")).toEqual({ ...listedComments, ...place });
+  expect(await exportTo(folder, "--owner Design")).toMatchObject({ code: 0, document: { filesUnchanged: 2 } });
+
+  await exportTo(folder, `--owner ${ada.email}`);
+  expect(readdirSync(path.join(folder, "Comments"))).toEqual(["Design"]);
+  expect(statSync(path.join(folder, "Comments")).mode & 0o777).toBe(0o700);
+  await exportTo(folder, `--owner ${ada.email} --trash`);
+  expect(commentsOn(`Trash/${ada.email}/draft.txt`)).toMatchObject({
+    isInTrash: true,
+    threads: [{ comments: [{ text: "Outdated" }] }],
+  });
 });
 
 test("names that Windows refuses or treats as equal are exported under distinct names and listed", async () => {

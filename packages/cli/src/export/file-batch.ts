@@ -15,7 +15,7 @@ import {
 } from "node:fs";
 import { open } from "node:fs/promises";
 import { equalBytes, errorCodeOf, HoldfastError } from "@holdfast/base";
-import type { CatalogueChunk, CatalogueExtent, CatalogueVersion } from "@holdfast/master/catalogue";
+import type { CatalogueChunk, CatalogueExtent } from "@holdfast/master/catalogue";
 import { displayPath } from "../local/escaped-name.ts";
 import { fileTime } from "../local/file-time.ts";
 import { isUnchanged } from "../local/plan.ts";
@@ -23,7 +23,7 @@ import type { FileProgress } from "../progress.ts";
 import { syncFileSystem } from "./export-folder.ts";
 import type { Exported, ExportReport } from "./report.ts";
 import type { ExportSource } from "./sources.ts";
-import type { ExportStep } from "./walk.ts";
+import type { ExportContent, ExportStep } from "./walk.ts";
 
 /** A file that is being written under a temporary name. */
 interface Part {
@@ -195,7 +195,7 @@ function nameTaken({ localPath }: Exported): HoldfastError {
  * Whether an existing file is the result of an earlier run. If only the times differ, the contents are compared,
  * because some file systems round times or limit their range.
  */
-async function isSameFile(localPath: Buffer, present: Stats, version: CatalogueVersion): Promise<boolean> {
+async function isSameFile(localPath: Buffer, present: Stats, version: ExportContent): Promise<boolean> {
   if (!present.isFile() || present.size !== version.sizeBytes) return false;
   if (isUnchanged({ sizeBytes: present.size, modifiedAtMs: present.mtimeMs }, version)) return true;
   await using file = await open(localPath);

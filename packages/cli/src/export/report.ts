@@ -12,7 +12,7 @@ import { Progress } from "../progress.ts";
 export interface Exported {
   /** The e-mail address of the account, or the name of the team folder. */
   readonly owner: string;
-  /** The original path. For the trash and for older versions, a remark in parentheses follows it. */
+  /** The original path. For the trash, older versions and comments, a remark in parentheses follows it. */
   readonly path: string;
   readonly localPath: Buffer;
 }

@@ -1,5 +1,7 @@
 /** Decides where each item of an export goes, and creates the folders. */
+import { encodeUtf8 } from "@holdfast/base";
 import type { Catalogue, CatalogueItem, CatalogueOwner, CatalogueVersion } from "@holdfast/master/catalogue";
+import { threadDocument } from "../comment-document.ts";
 import { joinLocal } from "../local/walk-local.ts";
 import { makeFolder, workFolderName } from "./export-folder.ts";
 import { extensionOf, LocalNames, type NameRules } from "./local-names.ts";
@@ -15,9 +17,12 @@ export interface Selection {
   readonly withTrash: boolean;
 }
 
-/** A version that is to be written, or a folder whose contents have all been listed. */
+/** The content of a file that is to be written. */
+export type ExportContent = Pick<CatalogueVersion, "sizeBytes" | "modifiedAtMs" | "extents" | "inlineContent">;
+
+/** A file that is to be written, or a folder whose contents have all been listed. */
 export type ExportStep =
-  | (Exported & { readonly version: CatalogueVersion })
+  | (Exported & { readonly version: ExportContent })
   | (Exported & { readonly version?: undefined; readonly modifiedAtMs: number });
 
 /** A place in the export. `isInTrash` applies to everything below it. */
@@ -25,7 +30,7 @@ interface Place extends Exported {
   readonly isInTrash: boolean;
 }
 
-const ownFolders = { versions: "Older versions", trash: "Trash", longPaths: "Long paths" } as const;
+const ownFolders = { versions: "Older versions", trash: "Trash", longPaths: "Long paths", comments: "Comments" } as const;
 /**
  * A folder with a longer path is exported to "Long paths" instead. The limit leaves room for a file name, and for the
  * longer path of an older version, within the system's limit of 4,096 or 1,024 bytes.
@@ -118,6 +123,7 @@ export class ExportWalk {
         if (name.isChanged)
           this.#report.renamed(described({ ...hiddenPlace, localPath: this.#versionsPath(localPath) }));
         yield* this.#olderVersions(hidden, this.#catalogue.versions(hidden), { ...hiddenPlace, localPath });
+        yield* this.#comments(hidden, { ...hiddenPlace, localPath });
       }
     yield { ...described(place), modifiedAtMs: folder.modifiedAtMs };
   }
@@ -126,6 +132,29 @@ export class ExportWalk {
     yield { ...described(place), version: this.#catalogue.currentVersion(file) };
     if (this.#selection.withVersions && file.entry.versionCount > 1)
       yield* this.#olderVersions(file, this.#catalogue.versions(file).slice(0, -1), place);
+    yield* this.#comments(file, place);
+  }
+
+  /** Each file gets a folder for its comments, because adding ".json" to its name could make it too long or ambiguous. */
+  *#comments(file: CatalogueItem, place: Place): Generator<ExportStep> {
+    const threads = this.#catalogue.comments(file);
+    if (threads.length === 0) return;
+    const folder = joinLocal(this.#ownFolder("comments"), this.#relative(place.localPath));
+    const localPath = joinLocal(folder, Buffer.from("comments.json"));
+    const target = { ...place, path: `${place.path} (comments)`, localPath };
+    if (!this.#makeFolders(target, folder)) return;
+    const { owner, path, isInTrash } = place;
+    const document = { owner, path, isInTrash, entryId: String(file.entryId), threads: threads.map(threadDocument) };
+    const inlineContent = encodeUtf8(`${JSON.stringify(document, undefined, 2)}\n`);
+    const timesMs = threads.flatMap(({ resolvedAtMs, comments }) => [
+      resolvedAtMs,
+      ...comments.flatMap(({ createdAtMs, editedAtMs }) => [createdAtMs, editedAtMs]),
+    ]);
+    const sizeBytes = inlineContent.length;
+    const { counts } = this.#report.progress;
+    this.#report.progress.setTotals(counts.filesTotal + 1, counts.bytesTotal + sizeBytes);
+    const version = { sizeBytes, modifiedAtMs: Math.max(...timesMs.map(Number)), extents: [], inlineContent };
+    yield { ...described(target), version };
   }
 
   *#olderVersions(file: CatalogueItem, versions: readonly CatalogueVersion[], place: Place): Generator<ExportStep> {

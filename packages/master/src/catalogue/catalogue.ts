@@ -1,14 +1,16 @@
 import { checkPath, HoldfastError, must, normaliseName } from "@holdfast/base";
+import type { CommentThread } from "@holdfast/proto/model/v1/comment";
 import { chunkTable, type ChunkRow } from "../domain/cluster/chunks/tables.ts";
 import { holdersOf } from "../domain/files/changes/holders.ts";
 import { trashCount } from "../domain/files/changes/purge.ts";
 import { extentsOf } from "../domain/files/changes/version-content.ts";
+import { exportedThreads } from "../domain/files/comments/list.ts";
 import { archivedThreadsOf, type ArchivedThread } from "../domain/files/comments/restore.ts";
 import { childNamed } from "../domain/files/tree/children.ts";
 import { propertiesOf, type DeadProperty } from "../domain/files/tree/dead-properties.ts";
 import { childrenSet, entryKind, entryTable, trashSet } from "../domain/files/tree/entries.ts";
 import { arrivalOf } from "../domain/files/tree/entry-message.ts";
-import type { EntryRecord, VersionRecord } from "../domain/files/tree/entry-record.ts";
+import { hasComments, type EntryRecord, type VersionRecord } from "../domain/files/tree/entry-record.ts";
 import { hiddenAfter, hiddenKind } from "../domain/files/tree/hidden-set.ts";
 import { placeOfVersion, type VersionPlace } from "../domain/files/tree/version-place.ts";
 import { sumsOf } from "../domain/files/tree/sums.ts";
@@ -164,7 +166,12 @@ export class Catalogue implements AsyncDisposable {
     return propertiesOf(this.#tables, entryId, entry);
   }
 
-  /** Returns the comment threads of a file. Unless `keepsAccounts` is set, their authors count as deleted accounts. */
+  /** Returns the comment threads of a file, with the names and e-mail addresses of their authors. */
+  comments(file: CatalogueItem): readonly CommentThread[] {
+    return hasComments(file.entry) ? exportedThreads(this.#tables, file) : [];
+  }
+
+  /** Returns a file's threads for a restore. Unless `keepsAccounts` is set, their authors count as deleted accounts. */
   threads(
     { entryId }: CatalogueItem,
     { keepsAccounts }: { readonly keepsAccounts: boolean },

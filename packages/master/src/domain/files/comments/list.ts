@@ -1,6 +1,7 @@
 /** Describes a file's comments for one reader. Visitors are never given e-mail addresses or the ids of accounts. */
+import { must } from "@holdfast/base";
 import { ListCommentsResponseSchema, type ListCommentsResponse } from "@holdfast/proto/master/v1/comments";
-import { CommentAuthorKind } from "@holdfast/proto/model/v1/comment";
+import { CommentAuthorKind, CommentThreadSchema, type CommentThread } from "@holdfast/proto/model/v1/comment";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
@@ -9,7 +10,8 @@ import { isGuestId } from "../../kernel/guests.ts";
 import { personOf } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { mayReadHistory } from "../tree/access.ts";
-import { commentsOfFile, type Writer } from "../tree/comments.ts";
+import { commentsOfFile, threadTable, type Writer } from "../tree/comments.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
 import { readVersion } from "../tree/versions.ts";
 import {
   commentsOf,
@@ -22,6 +24,8 @@ import {
   type Commenter,
   type Thread,
 } from "./access.ts";
+
+type FileRow = Pick<LocatedEntry, "entryId" | "entry">;
 
 /** The query yields to other work after this many comments. */
 const sliceComments = 100;
@@ -48,26 +52,52 @@ export function* listComments(
   return messageOf(ListCommentsResponseSchema, { threads });
 }
 
-function describeThread(tables: TableReader, reader: Commenter, thread: Thread) {
-  const { found, principal } = reader;
-  const { pin, versionId, resolvedAtMs, resolver } = thread;
-  const comments = commentsOf(tables, found.entryId, thread);
-  const isOnCurrentVersion = versionId === found.entry.versionId;
-  const hasOlderVersion = mayReadHistory(principal, found) && readVersion(tables, versionId)?.entryId === found.entryId;
+/** Returns all threads of a file for an export. It checks no access rights, and says nothing about what a reader may do. */
+export function exportedThreads(tables: TableReader, file: FileRow): CommentThread[] {
+  return commentsOfFile(tables, file.entryId).threadIds.map((threadId) => {
+    const thread = { ...must(tables.get(threadTable, [file.entryId, threadId]), "a listed thread exists"), threadId };
+    const comments = commentsOf(tables, file.entryId, thread).map((comment) => ({
+      ...comment,
+      author: identifyAuthor(tables, comment.writer),
+      mentions: mentionsOf(tables, comment),
+    }));
+    const resolver = thread.resolvedAtMs === 0 ? undefined : identifyAuthor(tables, thread.resolver);
+    return messageOf(CommentThreadSchema, { ...threadFacts(file, thread), comments, resolver });
+  });
+}
+
+/** Returns the fields of a thread that are the same for every reader. */
+function threadFacts({ entry }: FileRow, thread: Thread) {
+  const { pin, versionId, linkId } = thread;
   return {
     ...thread,
-    comments: comments.map((comment) => describeComment(tables, reader, comment)),
     pin: (pin.x ?? pin.page ?? pin.timeMs) === undefined ? undefined : pin,
-    isOnCurrentVersion,
-    canOpenVersion: isOnCurrentVersion || hasOlderVersion,
+    isOnCurrentVersion: versionId === entry.versionId,
+    isVisibleToVisitors: linkId !== 0,
+  };
+}
+
+function describeThread(tables: TableReader, reader: Commenter, thread: Thread) {
+  const { found, principal } = reader;
+  const { versionId, resolvedAtMs, resolver } = thread;
+  const comments = commentsOf(tables, found.entryId, thread);
+  const facts = threadFacts(found, thread);
+  const hasOlderVersion = mayReadHistory(principal, found) && readVersion(tables, versionId)?.entryId === found.entryId;
+  return {
+    ...facts,
+    comments: comments.map((comment) => describeComment(tables, reader, comment)),
+    canOpenVersion: facts.isOnCurrentVersion || hasOlderVersion,
     resolver: resolvedAtMs === 0 ? undefined : describeAuthor(tables, reader, resolver),
-    isVisibleToVisitors: thread.linkId !== 0,
     canResolve: mayResolve(reader, comments),
   };
 }
 
+function mentionsOf(tables: TableReader, comment: Comment) {
+  return comment.mentionedUserIds.flatMap((id) => profileOf(tables, id) ?? []);
+}
+
 function describeComment(tables: TableReader, reader: Commenter, comment: Comment) {
-  const mentions = comment.mentionedUserIds.flatMap((id) => profileOf(tables, id) ?? []);
+  const mentions = mentionsOf(tables, comment);
   const described = {
     ...comment,
     author: describeAuthor(tables, reader, comment.writer),
@@ -95,13 +125,22 @@ function describeComment(tables: TableReader, reader: Commenter, comment: Commen
 }
 
 function describeAuthor(tables: TableReader, reader: Commenter, writer: Writer) {
-  const isCaller = isOwnWriter(reader, writer);
-  if (isVisitor(writer)) return { kind: CommentAuthorKind.VISITOR, name: writer.visitorName, isCaller };
-  const person = personOf(tables, writer.userId);
-  if (person === undefined) return { kind: CommentAuthorKind.DELETED_ACCOUNT };
-  const account = { kind: CommentAuthorKind.ACCOUNT, isGuest: isGuestId(tables, writer.userId) };
-  if (reader.principal.kind === "link") return { ...account, name: publicName(person.name) };
-  return { ...account, name: person.name, userId: writer.userId, email: person.email, isCaller };
+  const author = identifyAuthor(tables, writer);
+  const { kind, name, isGuest } = author;
+  if (kind === CommentAuthorKind.DELETED_ACCOUNT) return author;
+  if (kind === CommentAuthorKind.ACCOUNT && reader.principal.kind === "link")
+    return { kind, isGuest, name: publicName(name) };
+  return { ...author, isCaller: isOwnWriter(reader, writer) };
+}
+
+/** Describes an author in full, including an account's id and e-mail address. */
+function identifyAuthor(tables: TableReader, writer: Writer) {
+  if (isVisitor(writer)) return { kind: CommentAuthorKind.VISITOR, name: writer.visitorName, isGuest: false };
+  const { userId } = writer;
+  const person = personOf(tables, userId);
+  if (person === undefined) return { kind: CommentAuthorKind.DELETED_ACCOUNT, name: "", isGuest: false };
+  const { name, email } = person;
+  return { kind: CommentAuthorKind.ACCOUNT, name, isGuest: isGuestId(tables, userId), userId, email };
 }
 
 /** Returns an account's name as visitors see it. Some identity providers use the e-mail address as the name. */
