@@ -165,3 +165,8 @@ export const howToMakeRoom = phrase(
 export const makingRoomMessage = phrase(
   "The server is still freeing up the space of deleted files. Nothing was changed. Try again in a moment.",
 );
+
+/** The `precondition` message for a request that some machines of the cluster are too old to support. */
+export const upgradePendingMessage = phrase(
+  "This feature is not available until an administrator has upgraded every machine in the cluster.",
+);

@@ -86,6 +86,7 @@ export {
   isFailedPrecondition,
   isHoldfastError,
   makingRoomMessage,
+  upgradePendingMessage,
   s3ReasonOf,
   webReasonOf,
 } from "./errors.ts";

@@ -1,7 +1,8 @@
-import { create } from "@bufbuild/protobuf";
+import { create, fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import { CommandService, ExecuteGroupResponseSchema, ExecuteResponseSchema } from "@holdfast/proto/master/v1/commands";
+import { CommandSchema, CommandService, ExecuteGroupResponseSchema, ExecuteResponseSchema } from "@holdfast/proto/master/v1/commands";
 import { GetEntryRequestSchema, GetEntryResponseSchema } from "@holdfast/proto/master/v1/entries";
+import { Role } from "@holdfast/proto/model/v1/model";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { EndSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { GetMasterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
@@ -14,7 +15,7 @@ import type { Timers } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import { createMasterClient } from "./master-client.ts";
-import type { MasterClient } from "./master-client.ts";
+import type { CommandCase, MasterClient } from "./master-client.ts";
 
 /** A watch that starts at this index receives no messages from m2, which simulates a paused master. */
 const silentIndex = 99n;
@@ -22,14 +23,14 @@ const silentIndex = 99n;
 async function withMasters(
   body: (subject: {
     client: MasterClient;
-    leader: { name: string; delayMs: number };
+    leader: { name: string; delayMs: number; featureLevel: number };
     executed: [string, ExecuteRequest][];
     timers: Timers;
   }) => Promise<void>,
 ): Promise<void> {
   const world = createSimWorld(2);
   const hub = createSimNetwork(world);
-  const leader = { name: "m2", delayMs: 0 };
+  const leader = { name: "m2", delayMs: 0, featureLevel: 10 };
   const executed: [string, ExecuteRequest][] = [];
   const assertLeader = (name: string): void => {
     if (leader.name !== name)
@@ -42,13 +43,17 @@ async function withMasters(
         executeGroup: async () => create(ExecuteGroupResponseSchema),
         execute: async (request) => {
           assertLeader(name);
+          if (leader.featureLevel === 9 && request.command?.command.case === "addComment") {
+            const message = "The request holds no command that this master knows. Nothing was changed.";
+            throw new HoldfastError("invalidArgument", message);
+          }
           executed.push([name, request]);
           await master.timers.sleep(leader.delayMs);
           return create(ExecuteResponseSchema, { index: 7n });
         },
       };
       const queries = {
-        getMasterStatus: async () => create(GetMasterStatusResponseSchema, { isReadyLeader: leader.name === name }),
+        getMasterStatus: async () => create(GetMasterStatusResponseSchema, { isReadyLeader: leader.name === name, master: { featureLevel: leader.featureLevel } }),
         getEntry: async () => {
           assertLeader(name);
           return create(GetEntryResponseSchema, { index: 8n });
@@ -113,6 +118,26 @@ describe("MasterClient", () => {
       expect(await Promise.race([waiting, timers.sleep(300)])).toMatchObject({ index: 7n });
       expect(executed.map(([name]) => name)).toEqual(["m2", "m1"]);
     }));
+
+  it.each<[string, JsonObject]>([
+    ["addComment", {}],
+    ["createLink", { allowsComments: true }],
+    ["updateLink", { allowsComments: true }],
+    ["changeTeamFolder", { editorsMayLink: true }],
+    ["setShares", { role: Role.COMMENTER }],
+  ])("says that %s needs the upgrade while a master of version 0.1.0 leads", (name, fields) =>
+    withMasters(async ({ client, leader, executed }) => {
+      const newer = fromJson(CommandSchema, { [name]: fields }).command as CommandCase;
+      leader.featureLevel = 9;
+      await expect(client.execute(newer, scope)).rejects.toMatchObject({
+        kind: "precondition",
+        message: expect.stringContaining("upgraded every machine") as string,
+      });
+      expect(executed).toEqual([]);
+      leader.featureLevel = 10;
+      expect((await client.execute(newer, scope)).index).toBe(7n);
+    }),
+  );
 
   it("sends queries to the leader", () =>
     withMasters(async ({ client }) => {

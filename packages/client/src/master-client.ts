@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
-import { decodePhrase, errorReasonOf, HoldfastError, must } from "@holdfast/base";
+import { decodePhrase, errorReasonOf, featureLevels, HoldfastError, must } from "@holdfast/base";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { HistoryService } from "@holdfast/proto/history/v1/history";
@@ -24,6 +24,7 @@ import type { Principal } from "@holdfast/proto/master/v1/principal";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { createLeaderCaller, errorKindFromWire } from "@holdfast/rpc";
 import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceClient } from "@holdfast/rpc";
+import { explainUnknownCommand, hasNewerSetting, upgradePending } from "./older-leader.ts";
 import { isFollowerQuery, OwnMaster } from "./own-master.ts";
 import type { RequestScope } from "./request-scope.ts";
 import { watchChanges } from "./watch-changes.ts";
@@ -125,11 +126,10 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
   return {
     async execute(command, scope) {
       const request = requestOf(command, scope);
-      const done = await caller.call(
-        CommandService,
-        (client, call) => client.execute(request, call),
-        commandCall(scope),
-      );
+      if (hasNewerSetting(command)) await requireUpgradedLeader(caller, commandCall(scope));
+      const done = await caller
+        .call(CommandService, (client, call) => client.execute(request, call), commandCall(scope))
+        .catch(explainUnknownCommand);
       takesStaged = done.takesStaged ?? takesStaged;
       return done;
     },
@@ -164,6 +164,12 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
       for await (const { data } of client.backup(create(BackupRequestSchema, { recipient }), { signal })) yield data;
     },
   };
+}
+
+async function requireUpgradedLeader(caller: LeaderCaller, options: Parameters<LeaderCaller["call"]>[2]): Promise<void> {
+  const request = create(GetMasterStatusRequestSchema);
+  const { master } = await caller.call(QueryService, (client, call) => client.getMasterStatus(request, call), options);
+  if ((master?.featureLevel ?? 0) < featureLevels.isolation) throw upgradePending();
 }
 
 async function isLeading(network: Network, address: string): Promise<boolean> {

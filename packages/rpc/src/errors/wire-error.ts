@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { decodePhrase, encodePhrase, errorReasonOf, HoldfastError, phrase, stackOf, toHex } from "@holdfast/base";
+import { decodePhrase, encodePhrase, errorReasonOf, HoldfastError, phrase, stackOf, toHex, upgradePendingMessage } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ErrorDetailSchema, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import type { Random } from "@holdfast/runtime";
@@ -93,12 +93,9 @@ export function noAnswerInTime(): HoldfastError {
   return new HoldfastError("deadline", "The request timed out. It may or may not have been carried out.");
 }
 
-/** The error of a call to a method that the server does not implement. */
+/** The error of a call to a method that the server does not implement, because it runs an older version. */
 export function unknownMethod(): HoldfastError {
-  return new HoldfastError(
-    "precondition",
-    "The server does not support this request. It may be running a different version.",
-  );
+  return new HoldfastError("precondition", upgradePendingMessage);
 }
 
 export interface IncidentPorts {

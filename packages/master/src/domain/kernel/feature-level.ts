@@ -1,4 +1,4 @@
-import { featureLevels, phrase } from "@holdfast/base";
+import { featureLevels, upgradePendingMessage } from "@holdfast/base";
 import type { EventOf } from "./events.ts";
 import { refuse, type Refused } from "./refusals.ts";
 import { readCounter, setCounter } from "./state.ts";
@@ -30,10 +30,7 @@ export function hasLevel(tables: TableReader, level: number): boolean {
 /** Refuses a command that requires a feature level that the cluster has not reached. Returns undefined otherwise. */
 export function checkFeatureLevel(tables: TableReader, level: number): Refused | undefined {
   if (hasLevel(tables, level)) return undefined;
-  return refuse(
-    "precondition",
-    phrase("This feature is not available until an administrator has upgraded every machine in the cluster."),
-  );
+  return refuse("precondition", upgradePendingMessage);
 }
 
 /**
