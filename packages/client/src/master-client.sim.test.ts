@@ -1,6 +1,11 @@
 import { create, fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import { CommandSchema, CommandService, ExecuteGroupResponseSchema, ExecuteResponseSchema } from "@holdfast/proto/master/v1/commands";
+import {
+  CommandSchema,
+  CommandService,
+  ExecuteGroupResponseSchema,
+  ExecuteResponseSchema,
+} from "@holdfast/proto/master/v1/commands";
 import { GetEntryRequestSchema, GetEntryResponseSchema } from "@holdfast/proto/master/v1/entries";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -53,7 +58,11 @@ async function withMasters(
         },
       };
       const queries = {
-        getMasterStatus: async () => create(GetMasterStatusResponseSchema, { isReadyLeader: leader.name === name, master: { featureLevel: leader.featureLevel } }),
+        getMasterStatus: async () =>
+          create(GetMasterStatusResponseSchema, {
+            isReadyLeader: leader.name === name,
+            master: { featureLevel: leader.featureLevel },
+          }),
         getEntry: async () => {
           assertLeader(name);
           return create(GetEntryResponseSchema, { index: 8n });

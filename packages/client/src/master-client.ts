@@ -166,7 +166,10 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
   };
 }
 
-async function requireUpgradedLeader(caller: LeaderCaller, options: Parameters<LeaderCaller["call"]>[2]): Promise<void> {
+async function requireUpgradedLeader(
+  caller: LeaderCaller,
+  options: Parameters<LeaderCaller["call"]>[2],
+): Promise<void> {
   const request = create(GetMasterStatusRequestSchema);
   const { master } = await caller.call(QueryService, (client, call) => client.getMasterStatus(request, call), options);
   if ((master?.featureLevel ?? 0) < featureLevels.isolation) throw upgradePending();

@@ -134,7 +134,10 @@ test("comments are exported as comment ls prints them, and a second run recognis
   const folder = newFolder();
   const commentsOn = (file: string): unknown =>
     JSON.parse(readFileSync(path.join(folder, "Comments", file, "comments.json"), "utf8"));
-  expect(await exportTo(folder, "--owner Design")).toMatchObject({ code: 0, document: { filesDone: 2, filesTotal: 2 } });
+  expect(await exportTo(folder, "--owner Design")).toMatchObject({
+    code: 0,
+    document: { filesDone: 2, filesTotal: 2 },
+  });
   const comments = [
     { author: { type: "deletedAccount" }, text: "Größer,\nplease" },
     { author: { type: "account", email: ada.email }, text: "Done" },

@@ -30,7 +30,12 @@ interface Place extends Exported {
   readonly isInTrash: boolean;
 }
 
-const ownFolders = { versions: "Older versions", trash: "Trash", longPaths: "Long paths", comments: "Comments" } as const;
+const ownFolders = {
+  versions: "Older versions",
+  trash: "Trash",
+  longPaths: "Long paths",
+  comments: "Comments",
+} as const;
 /**
  * A folder with a longer path is exported to "Long paths" instead. The limit leaves room for a file name, and for the
  * longer path of an older version, within the system's limit of 4,096 or 1,024 bytes.

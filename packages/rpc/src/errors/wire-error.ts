@@ -1,5 +1,14 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { decodePhrase, encodePhrase, errorReasonOf, HoldfastError, phrase, stackOf, toHex, upgradePendingMessage } from "@holdfast/base";
+import {
+  decodePhrase,
+  encodePhrase,
+  errorReasonOf,
+  HoldfastError,
+  phrase,
+  stackOf,
+  toHex,
+  upgradePendingMessage,
+} from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ErrorDetailSchema, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import type { Random } from "@holdfast/runtime";
