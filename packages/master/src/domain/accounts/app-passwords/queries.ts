@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { asAccount, HoldfastError } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import {
   AppPasswordSchema,
   GetAppPasswordResponseSchema,
@@ -17,6 +17,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import { viewOf } from "../../files/tree/access.ts";
 import { ownerOfSuspendedShare } from "../../files/tree/held-shares.ts";
 import { shownFormerPath } from "../../files/tree/shown.ts";
+import { asSession } from "../../files/tree/team-folders.ts";
 import {
   appPasswordTable,
   isAppPasswordValid,
@@ -88,7 +89,7 @@ export function listAppPasswords(
 ): ListAppPasswordsResponse {
   const appPasswords: AppPassword[] = [];
   const userId = requestInteger(request.userId, "user_id");
-  const view = viewOf(tables, asAccount(userId));
+  const view = viewOf(tables, asSession(userId));
   for (const tokenSha256 of appPasswordsOf(tables, userId)) {
     const found = tables.get(appPasswordTable, [tokenSha256]);
     if (found === undefined) continue;

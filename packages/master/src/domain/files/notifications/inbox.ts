@@ -1,5 +1,5 @@
 /** Reads a person's notifications, and puts them into words. */
-import { asAccount, includesRole, must, phrase, roleOf, type Phrase } from "@holdfast/base";
+import { includesRole, must, phrase, roleOf, type Phrase } from "@holdfast/base";
 import { quoted } from "../../kernel/activity.ts";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
@@ -14,6 +14,7 @@ import { viewOf } from "../tree/access.ts";
 import { holderOf } from "../tree/held-shares.ts";
 import { inboxTable, recipientOf, type StoredNotification } from "../tree/notifications.ts";
 import { entryWithFolderPath } from "../tree/shown.ts";
+import { asSession } from "../tree/team-folders.ts";
 
 /** The maximum number of notifications that an inbox stores, and that a person is shown. */
 export const inboxMax = 100;
@@ -133,7 +134,7 @@ function toMessage(tables: TableReader, worded: Worded, readerId: number): Plain
  * Describes a notification's entry as the reader sees it. Returns undefined if they no longer have the required role.
  */
 function readableTarget(tables: TableReader, { kind, readerId, entryId }: Received): NoticeTarget | undefined {
-  const view = viewOf(tables, asAccount(readerId));
+  const view = viewOf(tables, asSession(readerId));
   const found = view.find(entryId);
   const { entry, folderPath } = entryWithFolderPath(tables, view, entryId) ?? {};
   if (entry === undefined || found === undefined || !includesRole(roleOf(readerId, found), kind.roleMin ?? 0))

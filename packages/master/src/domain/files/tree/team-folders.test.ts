@@ -50,6 +50,17 @@ function newPasswordSeesTeamFolders(): boolean {
   return world.tables.get(appPasswordTable, [tokenSha256])?.seesTeamFolders === true;
 }
 
+test("notifications and the list of app passwords show a team folder at the path that the web app uses", () => {
+  start();
+  const { entryId: folderId } = joinNewTeam("Studio");
+  const access = { isReadOnly: false, folderId, lifetimeMs: 0 };
+  world.must({ kind: "createAppPassword", tokenSha256: world.token(), userId: bob, name: "scanner", ...access });
+  const path = "/Team folders/Studio";
+  expect.soft(world.ask(current, "listNotifications", {}).notifications).toMatchObject([{ path }]);
+  const { appPasswords } = world.ask(current, "listAppPasswords", { userId: BigInt(bob) });
+  expect(appPasswords).toMatchObject([{ folderPath: path }]);
+});
+
 test("a team folder is listed once, under its own name, and its path in Shared with me still works", () => {
   start();
   share(world.folder(ann, ann, "Studio"));

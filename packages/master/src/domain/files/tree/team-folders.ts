@@ -1,5 +1,5 @@
 /** Decides who is shown the virtual folder "Team folders", which entries belong in it, and who may link them (ADR 104). */
-import { teamFoldersName, type AccessTarget, type AccountPrincipal } from "@holdfast/base";
+import { asAccount, teamFoldersName, type AccessTarget, type AccountPrincipal } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import { usersTable } from "../../kernel/users.ts";
@@ -27,6 +27,11 @@ export function hasTeamFolders(tables: TableReader, { userId, seesTeamFolders, f
   // Guests find everything in "Shared with me", including team folders.
   if (isGuestId(tables, userId)) return false;
   return seesTeamFolders === true && folderId === 0 && hasLevel(tables, featureLevels.isolation);
+}
+
+/** Returns the principal that sees the same paths as an account's sessions, for paths that the web app will show. */
+export function asSession(userId: number): AccountPrincipal {
+  return { ...asAccount(userId), seesTeamFolders: true };
 }
 
 /** Whether a shared entry is a team folder. Team folders are the only root folders that can be shared. */
