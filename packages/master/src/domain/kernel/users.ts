@@ -50,8 +50,10 @@ export interface UserRecord extends Credential {
   readonly appointedAtMs?: number | undefined;
   /** The user who invited this account. It is set if and only if the account is a guest (see `isGuest`). */
   readonly invitedById?: number | undefined;
-  /** Whether the editors of a team folder may create public links. */
+  /** Whether the editors of a team folder were allowed to create public links. See `mayEditorsLink`. */
   readonly editorsMayLink?: boolean | undefined;
+  /** The epoch in which that setting was last changed (see `currentEpoch`). */
+  readonly editorLinksEpoch?: number | undefined;
 }
 
 /** The owners of files, by user id. Use `personOf` to read an account and `teamOf` to read a team folder. */
@@ -80,6 +82,7 @@ export const usersTable = defineTable({
     accessEpoch: accessEpochField,
     invitedById: later(optionalUint),
     editorsMayLink: later(optionalFlag),
+    editorLinksEpoch: accessEpochField,
   }),
 });
 

@@ -107,7 +107,11 @@ function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: numb
  * have revoked the link after the backup was made.
  */
 function linkDetail(tables: TableReader, account: AccountPrincipal, link: LinkRecord): Phrase {
-  const purpose = link.isUploadOnly ? phrase("Allows uploads only.") : phrase("Allows viewing and downloading.");
+  const reading =
+    link.allowsComments === true
+      ? phrase("Allows viewing, downloading and commenting.")
+      : phrase("Allows viewing and downloading.");
+  const purpose = link.isUploadOnly ? phrase("Allows uploads only.") : reading;
   const access = link.passwordHash === "" ? purpose : joinSentences(purpose, phrase("Requires a password."));
   if (link.userId === account.userId) return access;
   const name = profileName(tables, link.userId);

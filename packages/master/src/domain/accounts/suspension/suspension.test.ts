@@ -37,8 +37,8 @@ function confirm(userId: number, credentialId: string): boolean {
   return result.ok;
 }
 
-function createLink(userId: number, { isUploadOnly = false, passwordHash = "" } = {}): number {
-  const settings = { isUploadOnly, passwordHash, expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
+function createLink(userId: number, { isUploadOnly = false, passwordHash = "", allowsComments = false } = {}): number {
+  const settings = { isUploadOnly, passwordHash, allowsComments, expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
   const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
   const command = { kind: "createLink", userId, entryId: folderId, ...settings, ...tokens } as const;
   return world.must(command).linkId ?? 0;
@@ -142,12 +142,12 @@ test("a suspended share does not pause the app passwords of a person who has hid
 
 test("a suspended link says what it allows, and names its creator to the other people who can confirm it", () => {
   createLink(bob, { isUploadOnly: true });
-  createLink(cy, { passwordHash: "hash" });
+  createLink(cy, { passwordHash: "hash", allowsComments: true });
   suspend();
   const links = listOf(bob).filter(({ linkId }) => linkId !== 0n);
   expect(links.map(({ detail }) => detail)).toEqual([
     "Allows uploads only.",
-    "Allows viewing and downloading. Requires a password. cy@example.org created this link. Ask them whether they had revoked it.",
+    "Allows viewing, downloading and commenting. Requires a password. cy@example.org created this link. Ask them whether they had revoked it.",
   ]);
   expect(links.map(isConfirmedWithAll)).toEqual([true, false]);
 });

@@ -7,6 +7,7 @@ import { decideSetShares, findGrantee } from "../../files/changes/sharing.ts";
 import { findFor } from "../../files/tree/access.ts";
 import { locateFolder, type LocatedEntry } from "../../files/tree/locate.ts";
 import { shareTable } from "../../files/tree/shares.ts";
+import { mayEditorsLink } from "../../files/tree/team-folders.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { createDraft, type Draft } from "../../kernel/draft.ts";
@@ -56,7 +57,7 @@ export function decideChangeTeamFolder(tables: TableReader, command: CommandOf<"
   const name = chooseTeamName(tables, command.name ?? team.name, teamId);
   if (!name.ok) return name;
   const { quotaBytes = team.quotaBytes, entriesMax = team.entriesMax } = command;
-  const events = editorLinksEvents(teamId, team, command.editorsMayLink);
+  const events = editorLinksEvents(tables, teamId, team, command.editorsMayLink);
   if (name.value !== team.name || quotaBytes !== team.quotaBytes || entriesMax !== team.entriesMax)
     events.push({ kind: "teamFolderChanged", teamId, name: name.value, quotaBytes, entriesMax });
   return ok({ events, outcome: {} });
@@ -70,11 +71,18 @@ export function decideSetEditorLinks(
 ): DecideResult {
   const team = teamOf(tables, ownerId);
   if (team?.rootEntryId !== entryId) return invalid("The folder is not a team folder");
-  return ok({ events: editorLinksEvents(ownerId, team, editorsMayLink), outcome: {} });
+  return ok({ events: editorLinksEvents(tables, ownerId, team, editorsMayLink), outcome: {} });
 }
 
-function editorLinksEvents(teamId: number, team: UserRecord, editorsMayLink: boolean | undefined): DomainEvent[] {
-  if (editorsMayLink === undefined || editorsMayLink === (team.editorsMayLink ?? false)) return [];
+function editorLinksEvents(
+  tables: TableReader,
+  teamId: number,
+  team: UserRecord,
+  editorsMayLink: boolean | undefined,
+): DomainEvent[] {
+  if (editorsMayLink === undefined) return [];
+  // A suspended setting is neither on nor off, so both choices change it.
+  if (editorsMayLink === mayEditorsLink(tables, teamId, { includesSuspended: !editorsMayLink })) return [];
   return [{ kind: "editorLinksSet", teamId, entryId: team.rootEntryId, editorsMayLink }];
 }
 

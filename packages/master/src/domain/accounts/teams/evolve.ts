@@ -10,6 +10,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { noteId } from "../../kernel/state.ts";
+import { currentEpoch } from "../../kernel/suspension.ts";
 import { teamOf, teamsSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -49,7 +50,10 @@ export function evolveTeamFolderChanged(
 
 /** Stores the link setting, and changes the team folder's ETag, so that sync clients reread their permissions. */
 export function evolveEditorLinksSet(tables: Tables, event: EventOf<"editorLinksSet">, context: EvolveContext): void {
-  changeTeam(tables, event.teamId, { editorsMayLink: event.editorsMayLink || undefined });
+  changeTeam(tables, event.teamId, {
+    editorsMayLink: event.editorsMayLink || undefined,
+    editorLinksEpoch: currentEpoch(tables),
+  });
   touchFolders(tables, event.entryId, context);
 }
 

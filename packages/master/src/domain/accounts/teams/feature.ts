@@ -9,6 +9,7 @@ import { limitsOf } from "../../files/tree/account-limits.ts";
 import { sortedByText } from "../../files/tree/collation.ts";
 import { granteesSet } from "../../files/tree/shares.ts";
 import { noSums } from "../../files/tree/sums.ts";
+import { mayEditorsLink } from "../../files/tree/team-folders.ts";
 import { trashSumsTable } from "../../files/tree/usage.ts";
 import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -173,7 +174,7 @@ function describeTeam(tables: TableReader, teamId: number, team: UserRecord): Om
     trashBytes: trash.bytes + trash.oldBytes,
     entryCount,
     entriesMax,
-    editorsMayLink: team.editorsMayLink ?? false,
+    editorsMayLink: mayEditorsLink(tables, teamId),
     memberCount: orderedCount(tables, granteesSet(entryId)),
     managers: managersOf(tables, entryId)
       .slice(0, managersShownMax)

@@ -3,6 +3,7 @@ import { LinkState } from "@holdfast/proto/model/v1/link";
 import { afterEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
+import { suspendAccess } from "../../accounts/suspension/suspend.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { accountByEmail } from "../../kernel/users.ts";
 import { readLink, stateOf } from "../changes/link-access.ts";
@@ -141,4 +142,26 @@ test("the setting changes the ETags that tell a sync client to reread its permis
   expect(tags().filter((tag) => before.includes(tag))).toEqual([]);
   const { entries } = world.ask(asAccount(bob), "listFolder", { folderId: BigInt(studioId) });
   expect(entries).toMatchObject([{ tag: tags()[3], editorsMayLink: true }]);
+});
+
+test("after a restore that may have lost revocations, editors cannot link until a manager allows it again", () => {
+  start();
+  allow(true);
+  const linkId = link(bob);
+  const confirm = (userId: number, credentialId: string) =>
+    world.run(by(userId, { kind: "confirmSuspended", credentialIds: [credentialId] }));
+  const isShownAsOn = () => world.ask(asAccount(bob), "getEntry", { entryId: BigInt(studioId) }).entry?.editorsMayLink;
+  world.fold(suspendAccess(world.tables, "unverified"));
+  expect(state(linkId)).toBe(LinkState.SUSPENDED);
+  world.fold([{ kind: "accessResumed" }]);
+  expect([state(linkId), isShownAsOn()]).toEqual([LinkState.ACTIVE, true]);
+
+  world.must({ kind: "changeUser", userId: ann, isAdmin: true });
+  world.fold(suspendAccess(world.tables, "recordsMissing"));
+  for (const granteeId of [ann, bob]) confirm(ann, `share-${studioId}-${granteeId}`);
+  confirm(bob, `link-${linkId}`);
+  expect([world.run(creation(bob)), state(linkId), isShownAsOn()]).toEqual(["denied", LinkState.SUSPENDED, undefined]);
+  allow(true);
+  confirm(bob, `link-${linkId}`);
+  expect([state(link(bob)), state(linkId), isShownAsOn()]).toEqual([LinkState.ACTIVE, LinkState.ACTIVE, true]);
 });

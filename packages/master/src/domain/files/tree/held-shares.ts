@@ -120,7 +120,7 @@ export function mayShare(
   if (userId === located.ownerId) return true;
   if (!isEnabledPerson(tables, userId)) return false;
   const shares = sharesAmong(tables, holderOf(tables, userId), located, { includesSuspended: true });
-  const facts = linkFacts(tables, userId, located.ownerId);
+  const facts = linkFacts(tables, userId, located.ownerId, { includesSuspended: true });
   return judgeAccess(asAccount(userId), action, { ...located, ...facts, shares }) === "allowed";
 }
 

@@ -27,6 +27,7 @@ import {
   type VirtualFolder,
 } from "./received-shares.ts";
 import { receivedNames } from "./share-names.ts";
+import { mayEditorsLink } from "./team-folders.ts";
 
 /** A requested entry together with the view of the principal who requested it. */
 export interface SeenEntry {
@@ -102,7 +103,7 @@ function showRole(message: Entry, role: ReturnType<typeof roleOf>, holder: () =>
 /** Tells a collaborator that editors may create links. Like the role, this setting is part of a folder's ETag. */
 function showEditorLinks(tables: TableReader, userId: number, message: Entry): void {
   const ownerId = Number(message.ownerId);
-  if (tables.get(usersTable, [ownerId])?.editorsMayLink !== true || isGuestId(tables, userId)) return;
+  if (!mayEditorsLink(tables, ownerId) || isGuestId(tables, userId)) return;
   message.editorsMayLink = true;
   if (message.kind === EntryKind.FOLDER) message.tag += "l";
 }

@@ -2,6 +2,7 @@
 import { asAccount, teamFoldersName, type AccessTarget, type AccountPrincipal } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { isGuestId } from "../../kernel/guests.ts";
+import { isSuspended } from "../../kernel/suspension.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
@@ -39,13 +40,24 @@ export function isTeamFolder(entry: EntryRecord | undefined): boolean {
   return entry?.parentId === 0 && !isTrashedItself(entry);
 }
 
+/**
+ * Whether the editors of a team folder may create links. A suspension turns the setting off, because the restore may
+ * have lost a manager's decision to turn it off (ADR 80).
+ */
+export function mayEditorsLink(tables: TableReader, teamId: number, { includesSuspended = false } = {}): boolean {
+  const team = tables.get(usersTable, [teamId]);
+  if (team?.editorsMayLink !== true) return false;
+  return includesSuspended || !isSuspended(tables, { accessEpoch: team.editorLinksEpoch });
+}
+
 /** Returns the facts that `judgeAccess` needs to decide whether a person may create links to an owner's entries. */
 export function linkFacts(
   tables: TableReader,
   userId: number,
   ownerId: number,
+  options: { readonly includesSuspended?: boolean } = {},
 ): Pick<AccessTarget, "editorsMayLink" | "isForGuest"> {
-  return { editorsMayLink: tables.get(usersTable, [ownerId])?.editorsMayLink, isForGuest: isGuestId(tables, userId) };
+  return { editorsMayLink: mayEditorsLink(tables, ownerId, options), isForGuest: isGuestId(tables, userId) };
 }
 
 /**
