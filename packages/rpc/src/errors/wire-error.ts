@@ -25,6 +25,8 @@ const messageLengthMax = 2048;
  * trailers, and the error is then shown in English.
  */
 const phraseLengthMax = 2048;
+/** The message with which version 0.1.0 refuses a method that it lacks. Users would not understand it. */
+const formerUnknownMethodMessage = "the other side does not know this request; is it of another version?";
 
 export interface WireError {
   readonly status: number;
@@ -70,6 +72,7 @@ export function fromWireError(status: number, message: string, detail: Uint8Arra
   if (detail !== undefined) {
     try {
       const sent = fromBinary(ErrorDetailSchema, detail);
+      if (sent.message === formerUnknownMethodMessage) return unknownMethod();
       const { kind, phraseJson, requestId, leaderAddress, reason } = sent;
       return new HoldfastError(errorKindFromWire(kind), decodePhrase(phraseJson) ?? sent.message, {
         requestId,
