@@ -176,6 +176,12 @@ test("custom properties are listed as metadata, and can be removed from a whole 
   expect(await linesOf("metadata", "ls", "/tagged")).toBe("No items in this location use metadata.");
 });
 
+test("the list of metadata includes the size of comments", async () => {
+  await run(["put", await localFile("draft"), "/discussed"]);
+  await run(["comment", "add", "/discussed", "Darker"]);
+  expect(await linesOf("metadata", "ls")).toContain("Comments use 256 B of metadata in total.");
+});
+
 test("logout ends the session", async () => {
   useToken(undefined, "ada");
   await logIn(ada.email, ada.password);

@@ -9,7 +9,7 @@ export const metadataLs = defineCommand({
   name: "metadata ls",
   summary: "list the files and folders that use the most metadata",
   details:
-    'Metadata includes custom properties, S3 tags, older versions, shares and links. "holdfast df" shows your limit.',
+    'Metadata includes custom properties, S3 tags, older versions, shares, links and comments. "holdfast df" shows your limit.',
   arguments: { path: { value: remoteEntry, default: "/", help: "a file, or a folder including its contents" } },
   examples: ["holdfast metadata ls"],
   async run({ path }, { output }) {
@@ -21,10 +21,15 @@ export const metadataLs = defineCommand({
       metadataBytes: Number(use.metadataBytes),
       propertyBytes: Number(use.propertyBytes),
     }));
-    output.document({ entries });
-    if (entries.length === 0) return output.line("No items in this location use metadata.");
+    const commentBytes = Number(listed.commentBytes);
+    output.document({ entries, commentBytes });
     const rows = entries.map((use) => [formatBytes(use.metadataBytes), formatBytes(use.propertyBytes), use.path]);
-    output.line(formatTable(["METADATA", "PROPERTIES", "PATH"], rows));
+    output.line(
+      rows.length === 0
+        ? "No items in this location use metadata."
+        : formatTable(["METADATA", "PROPERTIES", "PATH"], rows),
+    );
+    if (commentBytes > 0) output.line(`Comments use ${formatBytes(commentBytes)} of metadata in total.`);
   },
 });
 

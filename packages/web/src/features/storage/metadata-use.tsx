@@ -44,6 +44,7 @@ export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
       onConfirm: () => mutate(entryId),
     });
   const uses = query.data?.entries ?? [];
+  const commentBytes = query.data?.commentBytes ?? 0n;
   const problem = problemOf(error ?? query.error);
   return (
     <section className={styles["uploads"]} aria-label={t("Metadata")}>
@@ -65,11 +66,19 @@ export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
       </header>
       <p className={styles["quiet"]}>
         {t(
-          "Custom properties, S3 tags, older versions, shares and links count as metadata, even in the trash. When you reach the limit, you can’t add more metadata or save new versions. These items use the most metadata.",
+          "Custom properties, S3 tags, older versions, shares, links and comments count as metadata, even in the trash. When you reach the limit, you can’t add more metadata or save new versions. These items use the most metadata.",
         )}
       </p>
       {problem !== "" && <p role="alert">{problem}</p>}
       <ul tabIndex={0} aria-label={t("Items with the most metadata")}>
+        {commentBytes > 0n && (
+          <li>
+            <span className={styles["name"]}>
+              {t("Comments by you and by the visitors of your links")}
+              <small>{formatSize(commentBytes)}</small>
+            </span>
+          </li>
+        )}
         {uses.map((use, index) => (
           <li key={use.entry?.entryId ?? `row-${index}`}>
             <span className={styles["name"]}>

@@ -22,8 +22,8 @@ export interface Usage {
    */
   readonly entries: { readonly count: number; readonly max: number } | undefined;
   /**
-   * The total size of properties, S3 tags, older versions, shares and links. This and `metadataBytesMax` are 0 if the
-   * server omits them.
+   * The total size of properties, S3 tags, older versions, shares, links and comments. This and `metadataBytesMax` are 0
+   * if the server omits them.
    */
   readonly metadataBytes: number;
   readonly metadataBytesMax: number;

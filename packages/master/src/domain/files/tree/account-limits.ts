@@ -101,7 +101,7 @@ export function checkMetadataLimit(tables: TableReader, userId: number, moreByte
   return refuseOverLimit(
     userId,
     phrase(
-      'This needs {needed} of metadata, but the account already uses {used} of its {limit}. Nothing was changed. Metadata includes custom properties, S3 tags, older versions, shares and links. To see what uses it, open the Storage page or run "holdfast metadata ls". An administrator can also raise the limit of files and folders, which allows more metadata.',
+      'This needs {needed} of metadata, but the account already uses {used} of its {limit}. Nothing was changed. Metadata includes custom properties, S3 tags, older versions, shares, links and comments. To see what uses it, open the Storage page or run "holdfast metadata ls". An administrator can also raise the limit of files and folders, which allows more metadata.',
       { needed: format(moreBytes), used: format(usedBytes), limit: format(bytesMax) },
     ),
   );

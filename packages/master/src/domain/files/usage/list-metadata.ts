@@ -12,10 +12,12 @@ import {
 } from "@holdfast/proto/master/v1/usage";
 import type { Slices } from "../../kernel/feature.ts";
 import { pageLimit } from "../../kernel/request.ts";
+import { usersTable } from "../../kernel/users.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import type { View } from "../tree/access.ts";
+import { commentUsageOf } from "../tree/comments.ts";
 import { propertiesOf, propertyBytes } from "../tree/dead-properties.ts";
 import { childrenSet, entryTable } from "../tree/entries.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
@@ -71,7 +73,9 @@ export function* listMetadata(
     entries.push(toWire(tables, view, measured));
     yield;
   }
-  return create(ListMetadataResponseSchema, { entries });
+  const isRoot = tables.get(usersTable, [top.ownerId])?.rootEntryId === top.entryId;
+  const commentBytes = BigInt(isRoot ? commentUsageOf(tables, top.ownerId).bytes : 0);
+  return create(ListMetadataResponseSchema, { entries, commentBytes });
 }
 
 function* childrenOf(tables: TableReader, folderId: number): Generator<readonly MeasuredEntry[], void, undefined> {

@@ -3,6 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, startUpload } from "../../../testing/domain-world.ts";
+import { decide } from "../../features.ts";
 import { evolve, rulesOfEvent } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
@@ -162,6 +163,17 @@ test("the owner can list what uses the most metadata, but an editor cannot", () 
   expect(() => world.ask(asAccount(editorId), "listMetadata", { entryId: BigInt(entryId) })).toThrow(
     "Only the owner and managers",
   );
+});
+
+test("the list of metadata includes the total size of the account's comments, but only for its root folder", () => {
+  const { world, userId, rootId } = smallAccount();
+  const folderId = world.folder(userId, rootId, "folder");
+  const entryId = world.file(userId, folderId, "logo.png");
+  const comment = { entryId, threadId: 0, mentionedUserIds: [], versionId: 0, text: "Darker" };
+  const added = decide(world.tables, { kind: "addComment", ...comment }, asAccount(userId), world.context);
+  world.fold(added.ok ? added.value.events : []);
+  const listed = (id: number) => world.ask(asAccount(userId), "listMetadata", { entryId: BigInt(id) }).commentBytes;
+  expect([listed(0), listed(folderId)]).toEqual([256n, 0n]);
 });
 
 test("an account that has filled somebody's limit of received shares does not keep others from sharing", () => {
