@@ -19,6 +19,8 @@ export interface GatewayConfig {
   readonly firstAccounts: FirstAccounts;
   /** The URL of the web app for links in messages, without a trailing slash. */
   readonly pageUrl: string;
+  /** Whether `pageUrl` was set with `--public-url`. Otherwise it is only a guess at the URL that users open. */
+  readonly hasPublicUrl: boolean;
   /** The domain that passkeys are bound to. If it is empty, the host at which the web app was opened is used. */
   readonly passkeyDomain: string;
   /** Files up to this size are stored in their event instead of in chunks. */
@@ -66,6 +68,7 @@ export const defaultGatewayConfig = {
   clusterId: "",
   firstAccounts: { defaultUser: undefined, imported: [] },
   pageUrl: "http://127.0.0.1:8080",
+  hasPublicUrl: false,
   passkeyDomain: "",
   inlineBytesMax: inlineContentBytesMax,
   partSizeBytes: 8 * mebibyte,

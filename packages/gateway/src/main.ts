@@ -69,6 +69,7 @@ async function gatewayConfigOf(
     installation: installation(),
     firstAccounts: { ...(await readFirstAccounts(values)), ...recoveryOf(values, http) },
     pageUrl: pageUrlOf(values, http),
+    hasPublicUrl: http.publicAddress !== undefined,
     passkeyDomain: values.passkeyDomain,
     signInPace: { ...defaultGatewayConfig.signInPace, perSecond: availableParallelism() / 2 },
     partSizeBytes: values.partSizeBytes,

@@ -54,7 +54,7 @@ export async function inviteUser(request: InviteUserRequest, { gateway, caller, 
   const { name, isAdmin, quotaBytes, convertsGuest } = request;
   requireEmail(request.email);
   const email = normaliseEmail(request.email);
-  const page = requirePageUrl(request.pageUrl);
+  const page = pageUrlOf(gateway, request.pageUrl);
   const isSent = await gateway.messages.isSet("email");
   const token = newToken(gateway.random);
   const expiresAtMs = gateway.clock.wallMs() + invitationLifetimeMs;
@@ -69,7 +69,7 @@ export async function inviteUser(request: InviteUserRequest, { gateway, caller, 
 
 /** Handles `CreatePasswordLink`. The link can be shown only once, because only its hash is stored. */
 export async function createPasswordLink({ userId, pageUrl }: CreatePasswordLinkRequest, { gateway, execute }: Call) {
-  const page = requirePageUrl(pageUrl);
+  const page = pageUrlOf(gateway, pageUrl);
   const token = newToken(gateway.random);
   const expiresAtMs = BigInt(gateway.clock.wallMs() + handedLinkLifetimeMs);
   const secret = { tokenSha256: tokenSha256(token), lifetimeMs: BigInt(handedLinkLifetimeMs) };
@@ -77,9 +77,13 @@ export async function createPasswordLink({ userId, pageUrl }: CreatePasswordLink
   return { link: `${page}/reset#${token}`, expiresAtMs };
 }
 
-/** Validates the URL of the web app, and returns it without a trailing slash. Errors: invalidArgument. */
-function requirePageUrl(text: string): string {
-  const url = URL.parse(text);
+/**
+ * Returns the URL of the web app without a trailing slash. The public URL takes precedence over the requested one,
+ * because the recipient may not be able to reach the address that the administrator uses. Errors: invalidArgument.
+ */
+function pageUrlOf({ config }: Call["gateway"], requestedUrl: string): string {
+  if (config.hasPublicUrl) return config.pageUrl;
+  const url = URL.parse(requestedUrl);
   if (url !== null && /^https?:$/.test(url.protocol)) return `${url.origin}${url.pathname.replace(/\/+$/, "")}`;
   throw new HoldfastError(
     "invalidArgument",

@@ -1,7 +1,7 @@
 import { createClient, type Client } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { AdminService, DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
 const pageUrl = "https://drive.example.org/files/";
@@ -17,9 +17,9 @@ beforeAll(async () => {
 });
 afterAll(async () => edge.stop());
 
-function transportOf(authorization?: string) {
+function transportOf(authorization?: string, baseUrl = edge.origin) {
   return createConnectTransport({
-    baseUrl: edge.origin,
+    baseUrl,
     httpVersion: "1.1",
     interceptors: [
       (next) => (request) => {
@@ -59,6 +59,18 @@ test("an invited user chooses a password, and cannot exceed the storage quota", 
   const { users, activities } = await admin.listUsers({});
   const position = users.findIndex((user) => user.userId === userId);
   expect(activities[position]).toMatchObject({ usedBytes: 2_000_000n, sessionCount: 1, invitationExpiresAtMs: 0n });
+});
+
+test("invitation and password links use the public URL, even if the administrator connects to another address", async () => {
+  const other = await startHttpGateway({ gateway: { pageUrl: "https://public.example.org", hasPublicUrl: true } });
+  onTestFinished(() => other.stop());
+  const client = createClient(AdminService, transportOf(other.bearer.Authorization, other.origin));
+  const invited = await client.inviteUser({ email: "hana@example.org", pageUrl: other.origin });
+  const reset = await client.createPasswordLink({ userId: other.caller.userId, pageUrl: other.origin });
+  expect([invited, reset].map(({ link }) => link.split("#")[0])).toEqual([
+    "https://public.example.org/invite",
+    "https://public.example.org/reset",
+  ]);
 });
 
 test("users can change their own name, but not their role or quota", async () => {
