@@ -71,6 +71,9 @@ describe.skipIf(mustSkipBrowser("guests"))("guests in the web app", () => {
     await rowOf(page, "2026").waitFor();
     await expect.poll(() => page.getByText("My files").count()).toBe(0);
     expect(await axeFindingsInBothThemes(page)).toEqual([]);
+    await page.goto("/search?q=zzyzx");
+    await page.getByRole("heading", { name: "Nothing found for “zzyzx”" }).waitFor();
+    await expect.poll(() => page.getByRole("button", { name: "Open the trash" }).count()).toBe(0);
     expect(problems).toEqual([]);
 
     await owner.goto("/admin/guests");

@@ -82,7 +82,9 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     const api = apiOf(shown.cluster.gateway, shown.cluster.caller, shown.cluster.scope());
     await api.setShares({ entryId, granteeNames: [collaborator.email], role: Role.EDITOR });
     await goWithin(member, `/f/${await shown.makeFolder("Logos", entryId)}`);
-    await member.getByRole("button", { name: /^Access/ }).waitFor();
+    await member.getByRole("button", { name: /^Access/ }).click();
+    await member.getByText("ask a manager to turn on “Editors can create public links”").waitFor();
+    await press(member, "Close");
     await goWithin(admin, `/f/${entryId}`);
     await press(admin, "Share");
     const setting = admin.getByRole("checkbox", { name: "Editors can create public links" });

@@ -10,6 +10,7 @@ import { delay, nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { EmptyNote } from "../../ui/empty-note.tsx";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
+import { isGuest } from "../auth/session.ts";
 import { entryFromWire } from "../files/model/entry.ts";
 import { conditionsOf, type ChosenFilters } from "../files/model/filters.ts";
 import styles from "./search-page.module.css";
@@ -24,15 +25,17 @@ const pauseMs = 150;
 interface NoResultsProps {
   readonly text: string;
   readonly chosen: ChosenFilters;
+  /** Whether results may still appear because some files have not been indexed yet. */
+  readonly isIndexing: boolean;
   readonly onClearFilters: () => void;
 }
 
 /** Says that a search found nothing, and suggests names that differ from the search text by one typo. */
-export function NoResults({ text, chosen, onClearFilters }: NoResultsProps): ReactNode {
+export function NoResults({ text, chosen, isIndexing, onClearFilters }: NoResultsProps): ReactNode {
   const navigate = useNavigate();
   const filter = conditionsOf(chosen, nowMs());
   const near = useQuery({
-    queryKey: ["near names", text, chosen],
+    queryKey: ["near names", text, chosen, isIndexing],
     queryFn: async ({ signal }) => {
       if (text === "") return [];
       await delay(pauseMs, signal);
@@ -53,6 +56,16 @@ export function NoResults({ text, chosen, onClearFilters }: NoResultsProps): Rea
       ))}
     </ul>
   );
+  if (isIndexing) {
+    const waiting = t("Holdfast is still indexing your files. Results will appear here as they are found.");
+    return (
+      <EmptyNote
+        title={t("No results yet")}
+        text={list === false ? waiting : t("These names are similar:")}
+        list={list}
+      />
+    );
+  }
   return (
     <EmptyNote
       title={filter === undefined ? t("Nothing found for “{text}”", { text }) : t("Nothing matches your filters")}
@@ -60,7 +73,7 @@ export function NoResults({ text, chosen, onClearFilters }: NoResultsProps): Rea
       list={list}
     >
       {filter !== undefined && <Button onClick={onClearFilters}>{t("Search without filters")}</Button>}
-      <Button onClick={() => void navigate({ to: "/trash" })}>{t("Open the trash")}</Button>
+      {!isGuest() && <Button onClick={() => void navigate({ to: "/trash" })}>{t("Open the trash")}</Button>}
     </EmptyNote>
   );
 }

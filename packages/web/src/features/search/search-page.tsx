@@ -69,13 +69,9 @@ export function SearchPage(): ReactNode {
   });
   const isOutdated = found.isOutdated === true || text !== typed;
   useSubmitted(q, isOutdated ? undefined : found.rows.count);
-  const noResults = found.isIncomplete ? (
-    <EmptyNote
-      title={t("No results yet")}
-      text={t("Holdfast is still indexing your files. Results will appear here as they are found.")}
-    />
-  ) : (
-    !isOutdated && <NoResults text={text} chosen={chosen} onClearFilters={() => choose(noFilters)} />
+  const isIndexing = found.isIncomplete === true;
+  const noResults = !isOutdated && (
+    <NoResults text={text} chosen={chosen} isIndexing={isIndexing} onClearFilters={() => choose(noFilters)} />
   );
   const source = {
     ...found,

@@ -1,6 +1,6 @@
 import { Dialog } from "@base-ui/react/dialog";
 import { includesRole, isHoldfastError, must, roleName, roles } from "@holdfast/base";
-import type { Profile, Role } from "@holdfast/proto/model/v1/model";
+import { ProfileKind, type Profile, type Role } from "@holdfast/proto/model/v1/model";
 import { X } from "lucide-react";
 import { useRef, useState, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
@@ -25,7 +25,7 @@ import { CarriedLinks, LinkSection } from "./link-section.tsx";
 import { noRole, type Access } from "./model/access.ts";
 import styles from "./share-dialog.module.css";
 import { Ownership } from "./team-folders.tsx";
-import { reloadAccess, useAccess } from "./use-access.ts";
+import { reloadAccess, useAccess, type EntryAccess } from "./use-access.ts";
 
 /** Shows who has access to a file or folder. The owner and managers can also change that access here. */
 export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNode {
@@ -62,18 +62,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
               </p>
             )}
             {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
-            {access !== undefined && mayShare && (
-              <p className={styles["status"]}>
-                {t("Editors and managers can see the version history. Everyone else sees only the current version.")}
-              </p>
-            )}
-            {access !== undefined && !mayShare && (
-              <p className={styles["status"]}>
-                {mayLink
-                  ? t("You can create public links. Only managers can add people.")
-                  : t("Only the owner and managers can share this item.")}
-              </p>
-            )}
+            {access !== undefined && <p className={styles["status"]}>{describeRights(access)}</p>}
             {access !== undefined && <CopyLinkRow entryId={entryId} />}
           </div>
           {mayLink && entry !== undefined && <LinkSection entry={entry} />}
@@ -102,6 +91,17 @@ function useEntry(entryId: number): { readonly entry: DriveEntry | undefined; re
     enabled: known === undefined,
   });
   return { entry: known ?? data, error };
+}
+
+function describeRights({ owner, role, mayLink }: EntryAccess): string {
+  if (includesRole(role, roles.manager))
+    return t("Editors and managers can see the version history. Everyone else sees only the current version.");
+  if (mayLink) return t("You can create public links. Only managers can add people.");
+  return owner?.kind === ProfileKind.TEAM && role === roles.editor && !isGuest()
+    ? t(
+        "Only managers can share this item. To send it to someone outside the team, ask a manager to turn on “Editors can create public links” for this team folder.",
+      )
+    : t("Only the owner and managers can share this item.");
 }
 
 function titleOf(entry: DriveEntry | undefined, mayShare: boolean): string {

@@ -1,6 +1,5 @@
 import { roleName, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
-import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { Eye } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formatFolderPath } from "../../lib/format.ts";
@@ -92,14 +91,13 @@ function ReceivedPage({ folderId }: { readonly folderId: number }): ReactNode {
 }
 
 function receivedRow({ entry, owner }: ReceivedShare) {
-  const from = owner?.kind === ProfileKind.TEAM ? t("Team folder") : nameOf(owner);
   const role = t(
     "{role, select, viewer {You can view} commenter {You can comment} editor {You can edit} other {You can manage}}",
     {
       role: roleName(entry?.role),
     },
   );
-  return { entry, note: `${from} · ${role}`, place: folderName(Number(entry?.parentId)) };
+  return { entry, note: `${nameOf(owner)} · ${role}`, place: folderName(Number(entry?.parentId)) };
 }
 
 /** `/shared-by-me`: the files and folders that the user has shared. */
