@@ -21,6 +21,8 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
   afterAll(async () => shown.stop());
 
   const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
+  const closeDialog = (page: Page) =>
+    page.getByRole("dialog").getByRole("button", { name: "Close", exact: true }).click();
   const fill = (label: string, text: string) => admin.getByLabel(label, { exact: true }).fill(text);
   const submit = async (verb: string) => {
     await press(admin, verb);
@@ -84,7 +86,7 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await goWithin(member, `/f/${await shown.makeFolder("Logos", entryId)}`);
     await member.getByRole("button", { name: /^Access/ }).click();
     await member.getByText("ask a manager to turn on “Editors can create public links”").waitFor();
-    await press(member, "Close");
+    await closeDialog(member);
     await goWithin(admin, `/f/${entryId}`);
     await press(admin, "Share");
     const setting = admin.getByRole("checkbox", { name: "Editors can create public links" });
@@ -94,8 +96,8 @@ describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", 
     await press(member, "Share");
     await member.getByRole("switch", { name: "Create a public link" }).click();
     await member.getByText("Anyone with the link can view and download").waitFor();
-    await press(member, "Close");
-    await press(admin, "Close");
+    await closeDialog(member);
+    await closeDialog(admin);
   });
 
   test("a folder is offered and accepted, and the former owner's open page updates", async () => {
