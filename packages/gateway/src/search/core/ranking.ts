@@ -8,7 +8,16 @@
  */
 import { sumOf } from "@holdfast/base";
 import { limitedTo, looseness, type Pattern, type Term } from "./terms.ts";
-import { hasWeight, longTextToken, matchOfAll, matchOfAny, weights, weightToken, weightTokenRanges } from "./tokens.ts";
+import {
+  hasWeight,
+  longTextToken,
+  matchOfAll,
+  matchOfAny,
+  tokenOfShortPrefix,
+  weights,
+  weightToken,
+  weightTokenRanges,
+} from "./tokens.ts";
 
 /** Only this many words of a query count towards the score. Any additional words must still match. */
 const rankedWordsMax = 6;
@@ -258,10 +267,13 @@ function forEachWeight(
 ): void {
   const typed = patterns[0]?.words[0];
   if (typed === undefined) return;
-  // The typed word is often frequent. For a frequent word, a query for each weight is faster than a scan of the tokens.
-  for (const weight of weights)
-    for (const entryId of matcher.all(`"${weightToken(typed, weight)}"`)) report(entryId, weight);
-  const others = patterns.filter(({ kind, words }) => kind === "prefix" || words[0] !== typed);
+  // The typed word and short prefixes are often frequent, so a query for each weight is faster than a scan of the tokens.
+  for (const token of [typed, ...patterns.flatMap((pattern) => tokenOfShortPrefix(pattern) ?? [])])
+    for (const weight of weights)
+      for (const entryId of matcher.all(`"${weightToken(token, weight)}"`)) report(entryId, weight);
+  const others = patterns.filter((pattern) =>
+    pattern.kind === "prefix" ? tokenOfShortPrefix(pattern) === undefined : pattern.words[0] !== typed,
+  );
   for (const range of others.flatMap(weightTokenRanges)) {
     const occurrences = matcher.weights(...range);
     for (let at = 0; at < occurrences.length; at += 2) report(occurrences[at] ?? 0, occurrences[at + 1] ?? 0);

@@ -4,6 +4,8 @@
  *
  * - `§budget§3` for each repeated word. The digit is the word's weight: the logarithm of its count, corrected for the
  *   text's length as in BM25.
+ * - `›bud` for the first three letters of each word, and `§›bud§3` with the highest weight of these words. So many words
+ *   begin with a prefix this short that a prefix query would read a large part of the index.
  * - `¶gnuralkreeu` for each long word such as "Steuererklärung". The word is reversed, so that a prefix query finds its
  *   ending, and its first letters are omitted.
  * - `¤0301234567` for each number that is written in groups.
@@ -34,14 +36,31 @@ export function tokensOf(text: string): string {
   for (const { form } of words) counts.set(form, (counts.get(form) ?? 0) + 1);
   const length = 1 - lengthShare + (lengthShare * words.length) / usualWords;
   const weightOf = (count: number) => Math.min(weights.length, Math.ceil(1.5 * Math.log2(1 + count / length)));
-  const weighted = [...counts]
+  const prefixCounts = new Map<string, number>();
+  for (const [form, count] of counts) {
+    const token = shortPrefixToken(form);
+    if (token !== undefined) prefixCounts.set(token, Math.max(count, prefixCounts.get(token) ?? 0));
+  }
+  const weighted = [...counts, ...prefixCounts]
     .filter(([, count]) => count > 1)
     .map(([form, count]) => weightToken(form, weightOf(count)));
   const endings = [...counts.keys()]
     .filter(isCompound)
     .map((form) => endingToken(form.slice(compoundEnding.headLengthMin)));
   const marks = words.length > longTextWords ? [longTextToken] : [];
-  return [...words.map(({ form }) => form), ...weighted, ...endings, ...numberTokens(text, words), ...marks].join(" ");
+  const derived = [...prefixCounts.keys(), ...weighted, ...endings, ...numberTokens(text, words), ...marks];
+  return [...words.map(({ form }) => form), ...derived].join(" ");
+}
+
+function shortPrefixToken(form: string): string | undefined {
+  const [prefix] = /^\p{L}{3}/u.exec(form) ?? [];
+  return prefix && `›${prefix}`;
+}
+
+/** Returns the one token that stands for a pattern if it is a prefix of three letters, and otherwise undefined. */
+export function tokenOfShortPrefix({ kind, words: [word = "", ...rest] }: Pattern): string | undefined {
+  const token = kind === "prefix" && rest.length === 0 ? shortPrefixToken(word) : undefined;
+  return token?.slice(1) === word ? token : undefined;
 }
 
 /** Returns whether a word in its search form is long enough to be found by its last part. */
@@ -86,7 +105,10 @@ export function matchOfAny(patterns: readonly Pattern[]): string {
   const isCovered = ({ kind, words }: Pattern) =>
     kind === "words" && prefixes.some((prefix) => words.join(" ").startsWith(prefix));
   const needed = patterns.filter((pattern) => !isCovered(pattern));
-  const matches = needed.map(({ kind, words }) => {
+  const matches = needed.map((pattern) => {
+    const { kind, words } = pattern;
+    const shortPrefix = tokenOfShortPrefix(pattern);
+    if (shortPrefix !== undefined) return `"${shortPrefix}"`;
     const text = words.join(" ");
     const tokens = kind === "ending" ? endingToken(text) : kind === "number" ? `¤${text}` : text;
     return `"${tokens}"${kind === "words" ? "" : "*"}`;

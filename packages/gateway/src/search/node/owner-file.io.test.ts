@@ -158,6 +158,14 @@ test("a word that is repeated in a short text counts most", () => {
   expect(found("tax")).toEqual([1, 3, 2, 4]);
 });
 
+test.each(["bud", "budg", "дом", "дома"])("the prefix %s ranks a text by its most frequent matching word", (prefix) => {
+  const [one, other] = [`${prefix}et `, `${prefix}ot `];
+  const texts = [one.repeat(20) + other, one + other, one.repeat(2) + other.repeat(2), `x${one}`];
+  fill(texts.map((text) => `${text}${"lorem ".repeat(400)}`));
+  expect(found(prefix)).toEqual([1, 3, 2]);
+  expect(found(`lorem ${prefix}`)).toEqual([1, 3, 2]);
+});
+
 test.each(["tax", "tax*", "tax law", '"tax law"'])("the pages of %s follow each other, also within a score", (text) => {
   const counts = [1, 9, 2, 1, 9, 4, 2, 1, 9];
   fill([...counts.map((count) => `${"tax ".repeat(count)}law ${"lorem ".repeat(400 - count)}`), "law"]);
