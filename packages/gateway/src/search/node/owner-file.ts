@@ -41,8 +41,8 @@ const weightsQuery =
 
 /** The number of 4 KiB pages to write in one erase step. A step of this size takes tens of milliseconds. */
 const erasePages = 250;
-/** The number of tokens to look up in one scrub step. A step of this size takes tens of milliseconds. */
-const scrubStepTokens = 1000;
+/** The number of tokens to look up in one scrub step. Searches wait for a step, which takes about 10 milliseconds. */
+const scrubStepTokens = 200;
 /** The number of tokens that a scrub looks up in one query. */
 const scrubPhraseTokens = 200;
 

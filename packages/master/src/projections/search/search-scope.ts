@@ -51,9 +51,10 @@ export function* searchScope(
     if (name !== found.entry.name) aliases.set(found.entryId, name);
   const slice = { reads: 0 };
   const isEverywhere = belowId === 0;
+  const mightSeeFolder = folderFilter(names, topId === 0 ? sharedIds : [topId], (id) => view.find(id) !== undefined);
   const seesFolder = memoised((folderId) => {
     slice.reads++;
-    const found = view.find(folderId);
+    const found = mightSeeFolder(folderId) ? view.find(folderId) : undefined;
     return found !== undefined && (isEverywhere || folderId === belowId || found.ancestorIds.includes(belowId));
   });
   return {
@@ -76,5 +77,30 @@ export function* searchScope(
       const alias = aliases.get(entryId);
       return alias !== undefined && test(searchForm(alias), () => searchForm(nameParts(alias).join(" ")));
     },
+  };
+}
+
+/**
+ * Returns a quick test that rejects most of the folders that other owners have not shared with the caller. It follows
+ * the parent ids in the index instead of reading the tables, and grants no access. A folder passes if it is at or below
+ * one of `startIds`, or if `sees` accepts its nearest ancestor that is not in the index, which is usually a root folder.
+ */
+function folderFilter(names: NameIndex, startIds: Iterable<number>, sees: (folderId: number) => boolean) {
+  const verdicts = new Map([...startIds].map((id) => [id, true]));
+  return (folderId: number): boolean => {
+    const visitedIds: number[] = [];
+    let id = folderId;
+    while (!verdicts.has(id)) {
+      const block = names.blockOf(id);
+      if (block?.hasName(id % blockEntries) === true) {
+        // The placeholder ends the walk if the ids form a cycle, which they can while the index is being filled.
+        verdicts.set(id, true);
+        visitedIds.push(id);
+        id = block.parentIds[id % blockEntries] ?? 0;
+      } else verdicts.set(id, sees(id));
+    }
+    const verdict = verdicts.get(id) === true;
+    for (const visitedId of visitedIds) verdicts.set(visitedId, verdict);
+    return verdict;
   };
 }
