@@ -132,11 +132,11 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     await rate.fill("80");
     await page.getByText("A node copies 100 GB in 21 min for repair").waitFor();
     await press("Save");
-    await page.getByRole("button", { name: "Save" }).waitFor({ state: "detached" });
+    await page.getByRole("button", { name: "Save", exact: true }).waitFor({ state: "detached" });
     await untilFocused(page.locator("main section").filter({ has: rate }));
     await page.getByLabel("Days in the trash").fill("7");
     expect(await axeFindings(page)).toEqual([]);
-    await page.getByRole("button", { name: "Save", disabled: false }).waitFor();
+    await page.getByRole("button", { name: "Save", exact: true, disabled: false }).waitFor();
     await page.keyboard.press("Enter");
     await expect
       .poll(() => shown.fleet())
