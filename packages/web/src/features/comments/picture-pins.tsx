@@ -18,7 +18,7 @@ import { changeDraft, useDraft, type Draft } from "./drafts.ts";
 import { focusNewComment } from "./focus.ts";
 import styles from "./marks.module.css";
 import { describePin, pointPin, type PointPin } from "./model/pins.ts";
-import { useStage } from "./stage.ts";
+import { usePlace, useStage } from "./stage.ts";
 
 /** The distance that an arrow key moves the pin on the screen, without and with Shift. */
 const stepPx = 8;
@@ -38,6 +38,8 @@ interface PicturePinsProps {
   readonly picture: RefObject<HTMLImageElement | null>;
   /** The element that receives the pointer events for zooming and panning. */
   readonly stage: RefObject<HTMLElement | null>;
+  /** The centre of the visible part of the image, if it is known. */
+  readonly centre: Omit<PointPin, "kind"> | undefined;
   /** Pans an enlarged image so that a point is visible. */
   readonly reveal: (point: PointPin) => void;
 }
@@ -46,7 +48,9 @@ interface PicturePinsProps {
  * Draws the pins on an image, and lets the user place a new one. The layer has the size of the image and shares its
  * transform, so the pins follow zooming and panning.
  */
-export function PicturePins({ entry, picture, stage, reveal }: PicturePinsProps): ReactNode {
+export function PicturePins({ entry, picture, stage, centre, reveal }: PicturePinsProps): ReactNode {
+  // This layer reports the place, so that the panel does not offer to add a pin before the layer has loaded.
+  usePlace(centre && { kind: "point", ...centre }, reveal);
   const marks = useStage((state) => state.marks);
   const canPlace = useMay("comment", entry.id);
   const draftPin = useDraft(entry.id, "new")?.pin;

@@ -3,7 +3,7 @@ import { lazy, Suspense, useState, type CSSProperties, type ReactNode } from "re
 import { t } from "../../../lib/i18n.ts";
 import { IconButton } from "../../../ui/button.tsx";
 import { contentUrl, thumbnailUrl } from "../../../lib/addresses.ts";
-import { usePlace, useStage } from "../../comments/stage.ts";
+import { useStage } from "../../comments/stage.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { useThumbnail, useThumbnailState } from "../../../ui/thumbnail.tsx";
 import { TypeTile } from "../../../ui/type-tile.tsx";
@@ -31,7 +31,6 @@ export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode
   const largeState = useThumbnailState(usesThumbnail ? large : undefined);
   const [isReady, setReady] = useState(false);
   const { stage, picture, zoom, realScale, centre, reveal, zoomBy, toggle, handlers } = useZoom();
-  usePlace(isReady && centre !== undefined ? { kind: "point", ...centre } : undefined, reveal);
   const hasPins = useStage(({ marks }) => marks !== undefined) && isReady;
   const standIn = useThumbnail(entry);
   if (usesThumbnail && largeState === "none")
@@ -71,7 +70,7 @@ export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode
             />
           )}
           <Suspense key={`pins ${source}`}>
-            {hasPins && <PicturePins entry={entry} picture={picture} stage={stage} reveal={reveal} />}
+            {hasPins && <PicturePins entry={entry} picture={picture} stage={stage} centre={centre} reveal={reveal} />}
           </Suspense>
         </div>
       </div>
