@@ -356,6 +356,8 @@ test("an editor who may link cannot reach members, other links or the setting", 
   const { entry: linked } = await edge.gateway.files(edge.caller, edge.scope()).stat({ path: "/canary by link" });
   const movedIds = [linked.entryId, must(victim.entryIds[0], "the victim has a folder")];
   for (const id of movedIds) await api().moveEntry({ entryId: id, targetParentId: entryId });
+  // The files change their owner in the background, which must not be mistaken for an effect of the attack.
+  await expect.poll(() => JSON.stringify(batches.map(({ events }) => events))).toContain('"transferAdvanced"');
   await api().setShares({ entryId, granteeNames: [mallory.email], role: Role.EDITOR });
   await admin.changeTeamFolder({ teamId, editorsMayLink: true });
   const editor = { name: "an editor who may link", credential: async () => signIn(mallory), isSomebody: true };
