@@ -21,7 +21,6 @@ const mallory = { email: "mallory@example.org", password: "battery staple" };
 const eve = { email: "eve@example.org", password: "battery staple" };
 /** The id of the second account. */
 const malloryId = 2;
-
 /** The events that a commenter may cause, even on a locked file. Editing or deleting the victim's comment is not one. */
 const commentEvents = ["commentAdded", "threadResolved"];
 

@@ -50,9 +50,9 @@ const table = `
   former editor                | -        -         -             -             -        -             -       -
   former member of a group     | -        -         -             -             -        -             -       -       | soak
   stranger                     | -        -         -             -             -        -             -       -       | soak
-  guest editor                   | rvwa     rvwam     rvhwcemnk     rvhwcenk      -        -             -       -
-  guest commenter                | rvw      rvw       rvwcnk        rvwcnk        -        -             -       -       | soak
-  guest viewer                   | rvw      rvw       rvwc          rvwc          -        -             -       -       | soak
+  guest editor                 | rvwa     rvwam     rvhwcemnk     rvhwcenk      -        -             -       -
+  guest commenter              | rvw      rvw       rvwcnk        rvwcnk        -        -             -       -       | soak
+  guest viewer                 | rvw      rvw       rvwc          rvwc          -        -             -       -       | soak
   administrator                | -        -         -             -             -        -             -       -
   team folder: manager         | rvwamsbp rvwamsbp  rvhwcemsbpnkd rvhwcemsbpnkd rvwamsbp rvhwcemsbpnkd rvhmp   rvhmp
   team folder: editor          | rvwam    rvwam     rvhwcemnk     rvhwcemnk     rvwam    rvhwcemnk     -       rvhm    | soak
@@ -61,7 +61,7 @@ const table = `
   team folder: commenter       | rvw      rvw       rvwcnk        rvwcnk        rvw      rvwcnk        -       -       | soak
   team folder: viewer          | rvw      rvw       rvwc          rvwc          rvw      rvwc          -       -       | soak
   team folder: administrator   | -        -         -             -             -        -             -       -       | soak
-  team folder: restricted app  | rvwamsb  rvwamsb   rvhwcemsbnk   rvhwcemsbnk   rvwamsb  rvhwcemsbnk   rvhm    rvhm    | soak
+  team folder: restricted app  | rvwamsb  rvwamsb   rvhwcemsbnkd  rvhwcemsbnkd  rvwamsb  rvhwcemsbnkd  rvhm    rvhm    | soak
   manager's read-only app      | rvw      rvw       rvhwn         rvhwn         -        -             -       rvh
   editor's app that may delete | rvwa     rvwam     rvhwcemnk     rvhwcenk      -        -             -       rvhm    | soak
   manager's app for the folder | rvab     rvamb     rvhcembnk     -             -        -             -       -
@@ -127,6 +127,7 @@ const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> =
   "team folder: linking viewer": withEditorLinks(Role.VIEWER),
   "team folder: viewer": asMember(Role.VIEWER),
   "team folder: administrator": asAdministrator,
+  // This app password belongs to the author of the "owner's comment", so it may delete that comment.
   "team folder: restricted app": (scene) => scene.appPassword(scene.owner, {}),
   "manager's read-only app": withApp(Role.MANAGER, () => ({ isReadOnly: true })),
   "editor's app that may delete": withApp(Role.EDITOR, () => ({ mayDeletePermanently: true })),
