@@ -1,4 +1,4 @@
-/** Finds the access requests that await an answer. */
+/** Finds the access requests that nobody has answered yet. */
 import { asAccount, includesRole, judgeAccess, roleOf } from "@holdfast/base";
 import {
   ListAccessRequestsResponseSchema,

@@ -185,7 +185,7 @@ export function isTrashedItself({ trashedAtMs }: Pick<EntryRecord, "trashedAtMs"
   return trashedAtMs !== 0;
 }
 
-/** Returns whether a file has any comments, whether they are resolved or not. */
+/** Returns whether a file has comments. Its count is 0 if all threads are resolved, and absent if it has none. */
 export function hasComments({ openThreadCount }: EntryRecord): boolean {
   return openThreadCount !== undefined;
 }
