@@ -4,7 +4,7 @@
  * any work limit either, so a response reveals nothing about files that the caller cannot see.
  */
 import { create } from "@bufbuild/protobuf";
-import { compareBytes, isHoldfastError, must } from "@holdfast/base";
+import { compareBytes, handledElsewhere, isHoldfastError, must } from "@holdfast/base";
 import { IndexState, type SearchRequest } from "@holdfast/proto/drive/v1/drive";
 import { ExcerptPartSchema, type FoundEntry } from "@holdfast/proto/master/v1/entries";
 import {
@@ -131,8 +131,14 @@ async function* textHitsAfter(search: Search, rank: Rank): AsyncGenerator<Hit[]>
   const { indexer, ownerIds, query, requester } = search;
   if (indexer === undefined) return;
   let start = rank.score < commentScore ? rank : startOfTier(looseness.exact);
+  let named = Promise.resolve<NamedTerm[]>([]);
   for (const tierMax of stages) {
-    const namedTerms = tierMax === incompleteTier ? await namedTermsOf(search) : [];
+    if (tierMax === looseness.part) {
+      // The masters prepare the last stage while the index works on this one. A full page never awaits their answer.
+      named = namedTermsOf(search);
+      named.catch(handledElsewhere);
+    }
+    const namedTerms = tierMax === incompleteTier ? await named : [];
     if (tierMax === incompleteTier && namedTerms.length === 0) return;
     const request = { terms: query.terms, tierMax, namedTerms };
     const ask = async (ownerId: number, after: Rank, limit: number) =>

@@ -8,7 +8,7 @@ import {
 } from "@holdfast/proto/master/v1/search";
 import { sortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
 import { entryTable } from "../../domain/files/tree/entries.ts";
-import { entryWithFolderPath } from "../../domain/files/tree/shown.ts";
+import { entryDescriber } from "../../domain/files/tree/shown.ts";
 import type { Slices } from "../../domain/kernel/feature.ts";
 import { pageLimit } from "../../domain/kernel/request.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
@@ -56,9 +56,9 @@ export function* judgeHits(
     if (row === undefined) yield;
     else visibleIds.push(row.entryId);
   }
-  const knownPaths = new Map<bigint, string>();
+  const describe = entryDescriber(tables, asker.view);
   for (const entryId of visibleIds.sort((one, other) => positionOf(one) - positionOf(other))) {
-    const found = isCurrent(entryId) ? entryWithFolderPath(tables, asker.view, entryId, knownPaths) : undefined;
+    const found = isCurrent(entryId) ? describe(entryId) : undefined;
     if (found !== undefined) answer.entries.push(found);
     if (answer.entries.length === limit) break;
   }

@@ -8,7 +8,7 @@ import {
   type SearchResponse,
 } from "@holdfast/proto/master/v1/search";
 import { sortedPage, type SortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
-import { entryWithFolderPath } from "../../domain/files/tree/shown.ts";
+import { entryDescriber } from "../../domain/files/tree/shown.ts";
 import type { Slices } from "../../domain/kernel/feature.ts";
 import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
@@ -43,8 +43,7 @@ export function* search(
     );
   const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
   const answer = create(SearchResponseSchema, { isIncomplete: !names.isComplete, knowsFilters: true });
-  const knownPaths = new Map<bigint, string>();
-  const describe = (entryId: number) => entryWithFolderPath(tables, asker.view, entryId, knownPaths);
+  const describe = entryDescriber(tables, asker.view);
   if (request.newest !== undefined) {
     const entryIds = yield* newestMatches(tables, names, { request, page: request.newest }, asker);
     return { ...answer, entries: entryIds.flatMap((id) => describe(id) ?? []), knowsNewest: true };
@@ -92,8 +91,7 @@ export function describePage(
   { view }: Asker,
   { entryIds, keys, totalCount }: SortedPage,
 ): Pick<SearchResponse, "entries" | "sortKeys" | "totalCount"> {
-  const knownPaths = new Map<bigint, string>();
-  const found = entryIds.map((entryId) => entryWithFolderPath(tables, view, entryId, knownPaths));
+  const found = entryIds.map(entryDescriber(tables, view));
   const sortKeys = keys.filter((_key, position) => found[position] !== undefined);
   return { entries: found.filter((one) => one !== undefined), sortKeys, totalCount };
 }

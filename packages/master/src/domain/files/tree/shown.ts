@@ -185,21 +185,25 @@ export function rootOf(tables: TableReader, userId: number): Entry {
 
 /**
  * Returns an entry together with the path of its parent folder. Returns undefined if the principal cannot read the
- * entry, or if the entry is the top entry of the principal's app password or link. To compute each folder's path only
- * once, pass the same `knownPaths` to all calls that use the same view and tables.
+ * entry, or if the entry is the top entry of the principal's app password or link.
  */
-export function entryWithFolderPath(
-  tables: TableReader,
-  view: View,
-  entryId: number,
-  knownPaths = new Map<bigint, string>(),
-): FoundEntry | undefined {
-  const found = entryId === topIdOf(view.principal) ? undefined : view.find(entryId);
-  if (found === undefined) return undefined;
-  const entry = shownEntry(tables, view, found);
-  const folderPath = knownPaths.get(entry.parentId) ?? `/${namesDownTo(tables, view, found).slice(0, -1).join("/")}`;
-  knownPaths.set(entry.parentId, folderPath);
-  return create(FoundEntrySchema, { entry, folderPath });
+export function entryWithFolderPath(tables: TableReader, view: View, entryId: number): FoundEntry | undefined {
+  return entryDescriber(tables, view)(entryId);
+}
+
+/** Returns `entryWithFolderPath` for many entries. It computes each folder's path and each share's name only once. */
+export function entryDescriber(tables: TableReader, view: View): (entryId: number) => FoundEntry | undefined {
+  const folderPaths = new Map<bigint, string>();
+  const topNames = new Map<number, string>();
+  return (entryId) => {
+    const found = entryId === topIdOf(view.principal) ? undefined : view.find(entryId);
+    if (found === undefined) return undefined;
+    const entry = shownEntry(tables, view, found);
+    const folderPath =
+      folderPaths.get(entry.parentId) ?? `/${namesDownTo(tables, view, found, topNames).slice(0, -1).join("/")}`;
+    folderPaths.set(entry.parentId, folderPath);
+    return create(FoundEntrySchema, { entry, folderPath });
+  };
 }
 
 /**
@@ -219,13 +223,21 @@ export function shownFormerPath(tables: TableReader, view: View, folderId: numbe
   return `/${[...namesDownTo(tables, view, found), ...location.trashed.map(({ name }) => name)].join("/")}`;
 }
 
-/** Returns the names in the path of an entry outside the trash. */
-function namesDownTo(tables: TableReader, { principal }: View, found: LocatedEntry): readonly string[] {
+/** Returns the names in the path of an entry outside the trash. `topNames` caches the names of shares by entry id. */
+function namesDownTo(
+  tables: TableReader,
+  { principal }: View,
+  found: LocatedEntry,
+  topNames = new Map<number, string>(),
+): readonly string[] {
   const top = topFor(tables, principal, found);
   const ids = [found.entryId, ...found.ancestorIds];
   const nameOf = (entryId: number) => must(tables.get(entryTable, [entryId]), "a located entry has its folders").name;
   const names = ids.slice(0, top.entryId === 0 ? -1 : ids.indexOf(top.entryId)).map(nameOf);
-  if (top.parent !== undefined)
-    names.push(nameOfTop(tables, top, nameOf(top.entryId)), virtualFolderName(tables, top.parent));
+  if (top.parent !== undefined) {
+    const topName = topNames.get(top.entryId) ?? nameOfTop(tables, top, nameOf(top.entryId));
+    topNames.set(top.entryId, topName);
+    names.push(topName, virtualFolderName(tables, top.parent));
+  }
   return names.reverse();
 }
