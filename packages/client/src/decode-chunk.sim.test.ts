@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { must, sumOf } from "@holdfast/base";
+import { accountClient, must, sumOf } from "@holdfast/base";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -84,6 +84,19 @@ describe("reading from stripes", () => {
       masters.offlineIds.add(1);
       await read(locate(), 2 * chunkBytes + 70_001, 1000);
       expect(sentBytes()).toBe(2000);
+    }));
+
+  it("does not make one client wait for all the decodings of another", () =>
+    withStripes(1, async ({ bytes, masters, locate, scope }) => {
+      masters.offlineIds.add(must(locate().chunks[0]?.places[0], "the chunk has a replica").nodeId);
+      const finishedUserIds: number[] = [];
+      const readAs = async (userId: number) => {
+        const file = { layout: locate(), userId: BigInt(userId) };
+        await bytes.readAtOnce(file, { offsetBytes: 1, lengthBytes: 100 }, { ...scope, client: accountClient(userId) });
+        finishedUserIds.push(userId);
+      };
+      await Promise.all([...Array.from({ length: 200 }, () => readAs(1)), readAs(2)]);
+      expect(finishedUserIds.indexOf(2)).toBeLessThan(100);
     }));
 
   it("waits once for a silent node, and uses it again as soon as it answers", () =>

@@ -1,9 +1,9 @@
 /** Decodes a chunk from the other members of its stripe, for a read that cannot use the chunk's own replica (ADR 110). */
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError, sumOf, unreadableWords, weightsOf, type Term } from "@holdfast/base";
+import { equalBytes, HoldfastError, sumOf, systemClient, unreadableWords, weightsOf, type Term } from "@holdfast/base";
 import type { Stripe, StripeMember } from "@holdfast/proto/chunk/v1/stripe";
 import { ChunkLayoutSchema, GetStripeRequestSchema } from "@holdfast/proto/master/v1/content";
-import { Semaphore } from "@holdfast/runtime";
+import { FairSemaphore } from "@holdfast/runtime";
 import type { StartHash } from "@holdfast/runtime/hashes";
 import { firstResults, type Attempt, type StartAttempt } from "./attempts.ts";
 import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
@@ -31,11 +31,17 @@ type ReadReplicas = (wanted: WantedChunk, scope: RequestScope) => Attempt<ChunkF
 /**
  * A decoded chunk counts as its download's read-ahead, but the members that are read only for decoding do not. The
  * number of concurrent decodings limits their memory. Short ranges have their own queue, so that they never wait for
- * whole chunks.
+ * whole chunks. In both queues, clients take turns.
  */
 const longDecodingsMax = 3;
 const shortDecodingsMax = 8;
 const shortRangeBytesMax = 256 * 1024;
+
+/** The queue has no limit of its own, because a gateway already limits each client's downloads and read-ahead. */
+function newQueue(runningMax: number): FairSemaphore {
+  const waiting = { perClientMax: Infinity, totalMax: Infinity };
+  return new FairSemaphore({ runningMax, waiting }, () => new Error("A queue without a limit has refused work."));
+}
 
 /** The bytes of a member, from the offset at which the wanted range begins. */
 interface Source {
@@ -60,8 +66,8 @@ interface Decoding {
 export class ChunkDecoder {
   readonly #options: DecoderOptions;
   readonly #readReplicas: ReadReplicas;
-  readonly #longDecodings = new Semaphore(longDecodingsMax);
-  readonly #shortDecodings = new Semaphore(shortDecodingsMax);
+  readonly #longDecodings = newQueue(longDecodingsMax);
+  readonly #shortDecodings = newQueue(shortDecodingsMax);
 
   constructor(options: DecoderOptions, readReplicas: ReadReplicas) {
     this.#options = options;
@@ -86,7 +92,7 @@ export class ChunkDecoder {
     const range = { offsetBytes: layout.offsetBytes + read.offsetBytes, lengthBytes: read.lengthBytes };
     const decoding = { wanted, range, stripe, target, borrowed };
     const queue = range.lengthBytes > shortRangeBytesMax ? this.#longDecodings : this.#shortDecodings;
-    return queue.run(async () => {
+    return queue.run(scope.client ?? systemClient, async () => {
       const sources = await this.#readSources(decoding, scope);
       const frames = await this.#combine(decoding, sources);
       // Once a read is cancelled, the memory that it has borrowed may change.

@@ -59,7 +59,8 @@ export async function* readBytes(
   const reads = readsOf(file, range);
   throwIfCancelled(scope);
   const stop = linkAbort(scope.signal);
-  const inner = { requestId: scope.requestId, signal: stop.signal, retryForMs: scope.retryForMs, span: scope.span };
+  const { requestId, retryForMs, span, client } = scope;
+  const inner = { requestId, signal: stop.signal, retryForMs, span, client };
   const ahead = new ReadAhead({
     reads,
     chunkIdOf: (read) => chunkAt(file.layout, read).chunkId,

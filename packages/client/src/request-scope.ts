@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, phrase, type ClientId } from "@holdfast/base";
 import type { Span } from "@holdfast/observability";
 import type { Timer, Timers } from "@holdfast/runtime";
 
@@ -8,6 +8,8 @@ export interface RequestScope {
   readonly requestId: string;
   /** Aborts when the caller no longer needs the result. */
   readonly signal: AbortSignal;
+  /** The client whose turn a read waits for if chunks have to be decoded. By default, it is the cluster's own work. */
+  readonly client?: ClientId | undefined;
   /** The WebDAV lock tokens that the client sent. They are included in every command of the request. */
   readonly lockTokens?: readonly string[];
   /** The action that the request is part of. See `AccountPrincipal.actionId`. */

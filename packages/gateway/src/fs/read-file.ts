@@ -141,7 +141,9 @@ export function openLayout(
       const release = readAheadMemory.tryAcquire(client, range.lengthBytes)?.release;
       try {
         const piece =
-          layout.chunks.length === 0 ? inlineRange(layout, range) : await bytes.readAtOnce(file, range, readScope);
+          layout.chunks.length === 0
+            ? inlineRange(layout, range)
+            : await bytes.readAtOnce(file, range, { ...readScope, client });
         if (isCheckDue({ clock, checkedAtMs })) await checkIn(readScope)();
         return piece;
       } catch (error) {
@@ -194,7 +196,7 @@ export async function* boundedRead(
       const rest = { offsetBytes, lengthBytes: endBytes - offsetBytes };
       const { lengthBytes, ahead } = nextRead(deps, client, file.layout, rest);
       try {
-        const read = () => deps.bytes.read(file, { offsetBytes, lengthBytes }, scope);
+        const read = () => deps.bytes.read(file, { offsetBytes, lengthBytes }, { ...scope, client });
         const isCrowded = downloadCountOf(deps, client) > chunkwiseDownloadsMax;
         yield* isCrowded && lengthBytes <= leanPieceBytes
           ? await deps.crowdedReads.run(client, () => collect(read()))
