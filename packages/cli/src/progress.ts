@@ -90,12 +90,17 @@ export class Progress {
     this.#output.note(text);
   }
 
-  /** Removes the block and prints a summary. */
-  finish(): void {
+  /** Removes the block. Returns the duration of the transfer in seconds. */
+  stop(): number {
     clearInterval(this.#timer);
     this.#erase();
+    return this.#seconds();
+  }
+
+  /** Removes the block and prints a summary. */
+  finish(): void {
     const { counts } = this;
-    const seconds = this.#seconds();
+    const seconds = this.stop();
     const bytesPerSecond = Math.round(counts.bytesDone / seconds);
     this.#output.record({ messageType: "summary", ...counts, seconds, bytesPerSecond });
     if (this.#output.isJson) return;

@@ -21,6 +21,11 @@ const endingKinds: readonly ErrorKind[] = [
   "cancelled",
 ];
 
+/** Whether an error ends the whole command instead of only one file. */
+export function endsTransfer(error: HoldfastError): boolean {
+  return isHoldfastError(error, ...endingKinds) && !(error instanceof FinalError);
+}
+
 /** The file or folder that a line of the report is about. */
 export interface Subject {
   /** The path on the server. */
@@ -74,8 +79,7 @@ export class TransferReport {
     const error = toHoldfastError(thrown);
     const { kind, message } = error;
     const isReadOnly = isSystemError(error.cause) && error.cause.code === "EROFS";
-    const isEnding = isHoldfastError(error, ...endingKinds) && !(error instanceof FinalError);
-    if (signal.aborted || isReadOnly || isEnding) throw error;
+    if (signal.aborted || isReadOnly || endsTransfer(error)) throw error;
     this.#progress.counts.errorCount++;
     output.record({ messageType: "error", ...shown(subject), kind, message });
     if (output.isJson) return;
