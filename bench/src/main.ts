@@ -5,6 +5,7 @@ import { parseArgs } from "node:util";
 import { measureAppPasswords } from "./accounts/app-passwords.ts";
 import { measureMetadataSize } from "./versus/metadata-size.ts";
 import { measureEncryption } from "./files/encryption.ts";
+import { measureExtract } from "./files/extract.ts";
 import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
@@ -52,6 +53,12 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
   "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
   encryption: ({ gibibytes }) => measureEncryption(gibibytes, Math.ceil(numberOf(values.runs, "runs"))),
+  extract: () =>
+    measureExtract({
+      scale: numberOf(values.scale, "scale"),
+      runCount: Math.max(3, Math.ceil(numberOf(values.runs, "runs"))),
+      isOnLoopback: values.loopback,
+    }),
   "small-files": (options) => withCluster((cluster) => measureSmallFiles(cluster, options.files)),
   "real-input": (options) =>
     withCluster(
@@ -163,7 +170,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "erasure", "tracing", "encryption", "search-inside", "search-quality", "search-latency", "webdav", "offsite", "rewind" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "webdav", "offsite", "rewind" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated.
                       "rewind" uses only the first
@@ -181,6 +188,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
   --chart FILE        "versus" writes its comparison with the peers as an SVG
   --scale N           "versus", "erasure" and "tracing" multiply times and sizes by this, such as 0.1 to try it out (1);
                       "noisy-neighbour" multiplies only its times; "offsite", which needs restic and 21 GB or more, multiplies its input
+                      "extract", which needs zip, multiplies its 20,000 files, and also takes --loopback and --runs (at least 3)
   --cold              "offsite" empties the page cache before each measurement, which needs root
   --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
                       ${attackNames.join(", ")}
@@ -328,6 +336,7 @@ const rare = [
   "erasure",
   "tracing",
   "encryption",
+  "extract",
   "search-inside",
   "search-quality",
   "search-latency",

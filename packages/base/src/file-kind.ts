@@ -25,7 +25,7 @@ const extensions: Readonly<Partial<Record<FileKind, string>>> = {
   document: "doc docx docm dotx odt odg rtf pages epub ps vsd vsdx vsdm",
   sheet: "xls xlsx xlsm xlsb xltx ods csv tsv numbers",
   slides: "ppt pptx pptm pps ppsx potx odp key",
-  archive: "zip gz tar tgz xz zst 7z rar bz2 iso dmg deb rpm jar",
+  archive: "zip gz tar tgz xz zst tzst 7z rar bz2 iso dmg deb rpm jar",
   font: "ttf otf woff woff2",
   text: "txt md markdown log tex bib srt vtt",
   code:

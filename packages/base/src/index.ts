@@ -34,6 +34,7 @@ export {
   userIdOfActor,
 } from "./actor.ts";
 export { joinAddress, splitAddress } from "./address.ts";
+export { archiveStem, isExtractable } from "./archive-names.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
 export { AsyncQueue } from "./async-queue.ts";
 export { commentLimits } from "./comment-limits.ts";
@@ -104,6 +105,8 @@ export {
   ignoringPrecondition,
 } from "./expected-errors.ts";
 export { extensionOf, isConvertedFormat, fileKinds, kindOf, mayBeTransportStream, type FileKind } from "./file-kind.ts";
+export { extractionLimits } from "./extraction-limits.ts";
+export { labelledName, shortenedName } from "./labelled-name.ts";
 export { counted } from "./counted.ts";
 export { dayMs, hourMs, minuteMs, secondMs } from "./durations.ts";
 export { sumOf } from "./sum-of.ts";

@@ -66,6 +66,7 @@ import { completion } from "./commands/completion.ts";
 import { cp } from "./commands/copy.ts";
 import { encrypt, unlock } from "./commands/encrypt.ts";
 import { exportCommand } from "./commands/export.ts";
+import { extract, extractCancel, extractLs } from "./commands/extract.ts";
 import { cat, get } from "./commands/get.ts";
 import {
   groupAddMember,
@@ -152,6 +153,7 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Browsing and searching", commands: [ls, stat, search, du, df, metadataLs, activity, notifications] },
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak, metadataClear] },
+  { title: "Extracting archives", commands: [extract, extractLs, extractCancel] },
   { title: "Warnings about mass changes", commands: [warningsLs, warningsRewind, warningsDismiss] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareReview, shareHide, shareUnhide] },
   {

@@ -55,6 +55,8 @@ export interface GatewayConfig {
    * time.
    */
   readonly downloadsHeldBytesMax: number;
+  /** The number of extractions of archives that the gateway runs at the same time. */
+  readonly extractionsMax: number;
   readonly sessionCache: SessionCacheLimits;
   readonly signInPace: SignInPaceLimits;
   readonly changeFeed: ChangeFeedLimits;
@@ -81,6 +83,7 @@ export const defaultGatewayConfig = {
   downloadSlotsMax: 192,
   downloadHeldBytesMax: 20 * mebibyte,
   downloadsHeldBytesMax: 160 * mebibyte,
+  extractionsMax: 2,
   sessionCache: { freshMsMax: 10_000, staleMsMax: 30_000, sessionsMax: 10_000 },
   signInPace: { burstMax: 20, perSecond: 1 },
   changeFeed: { replayMessagesMax: 4096, behindMessagesMax: 1024, watchersMax: 1000, silenceMsMax: 15_000 },

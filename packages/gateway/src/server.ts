@@ -40,6 +40,7 @@ import { createSessions } from "./auth/sessions.ts";
 import { SignInPace } from "./auth/sign-in-pace.ts";
 import { createSingleSignOn, type SignInProvider } from "./auth/single-sign-on/single-sign-on.ts";
 import { EarlyThumbnails } from "./early-thumbnails.ts";
+import { Extractions } from "./extraction/extractions.ts";
 import { FailureReporter } from "./failure-reporter.ts";
 import { createArchives } from "./fs/archive/archives.ts";
 import { ChangeFeed } from "./fs/change-feed.ts";
@@ -145,6 +146,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   feed.listen((message) => emails.onChange(message));
   feed.start();
   const offsite = new Offsite({ ...deps, feed, encryptor, s3Keys: signIn.s3Keys, signal: stopping.signal });
+  const extractions = new Extractions({ ...deps, ...files, ...signIn, config, feed, signal: stopping.signal });
   const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
   const secrets = [
     signIn.linkSecrets,
@@ -182,6 +184,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       signIn.messages.stop();
       await Promise.all([early, cleaner, files.indexer, files.hasher, thumbnails].map(async (part) => part?.stop()));
       statusFeed.stop();
+      await extractions.stopped();
       await feed.stop();
       await Promise.all([accounts, compaction.stop(), emails.stopped(), offsite.stopped(), failures.stop()]);
       masters.stop();

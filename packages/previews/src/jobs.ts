@@ -13,7 +13,7 @@ export type PictureJob = "small" | "large" | "tags" | "logo";
  * The jobs that read a document's content. Their results are never written to disk.
  * - `text`: the document's text, as JSON for `parseDocumentText`.
  * - `ocr`: the text that tesseract recognises in an image or on scanned pages, in the same form.
- * - `contents`: the list of files in a zip, as JSON.
+ * - `contents`: the list of files in a zip or tar archive, as JSON.
  * - `pages`: the document converted to PDF by LibreOffice or Ghostscript.
  */
 export type DocumentJob = "text" | "ocr" | "contents" | "pages";

@@ -31,7 +31,8 @@ async function innerServices(): Promise<readonly Service[]> {
   const folder = path.join(root, "proto");
   for (const file of await readdir(folder, { recursive: true })) {
     // Gateways serve these to people, over HTTP.
-    if (!file.endsWith(".proto") || /^holdfast.(drive|sharing|devices|offsite|rewind)\b/.test(file)) continue;
+    if (!file.endsWith(".proto") || /^holdfast.(drive|sharing|devices|extraction|offsite|rewind)\b/.test(file))
+      continue;
     const text = await readFile(path.join(folder, file), "utf8");
     const [, packageName = ""] = /^package ([\w.]+);/m.exec(text) ?? [];
     for (const [, name = "", body = ""] of text.matchAll(/^service (\w+) \{(.*?)^\}/gms)) {

@@ -32,6 +32,7 @@ import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { RawAnswer } from "../testing/abuse/raw-call.ts";
 import { commentWays } from "../testing/access-table/comment-ways.ts";
 import { davWays, prepareForDav, syncWays } from "../testing/access-table/dav-ways.ts";
+import { extractionWays } from "../testing/access-table/extraction-ways.ts";
 import { rewindWays } from "../testing/access-table/rewind-ways.ts";
 import { newName, newPerson, placeNames, Scene, type Entrance, type Place } from "../testing/access-table/scene.ts";
 import { Asker, ways, type Way } from "../testing/access-table/ways.ts";
@@ -77,7 +78,7 @@ const table = `
  * The requests that are refused to guests even if their cell has the letter. Guests have no app passwords, no folder of
  * their own to copy or move to, and no insight into the cluster or into what other people do.
  */
-const closedToGuests = /^(WebDAV .*|sync .*|rewind: .*|replicas|activity|copy|move)$/;
+const closedToGuests = /^(WebDAV .*|sync .*|rewind: .*|replicas|activity|copy|move|extract)$/;
 
 const mailbox = new Mailbox();
 const collaboratorId = ({ collaborator }: Scene) => collaborator.caller.userId;
@@ -188,7 +189,7 @@ test.each(rows)("%s", async (who, row) => {
     await asker.call(method, {}, service);
     checkTold(method);
   }
-  for (const way of [...davWays, ...syncWays, ...commentWays, ...rewindWays, ...ways]) {
+  for (const way of [...davWays, ...syncWays, ...commentWays, ...rewindWays, ...extractionWays, ...ways]) {
     if (way.needsAccount === true && asker.entrance.credential === undefined) continue;
     wrong.push(...(await checkWay(way, { scene, asker }, cells)));
     checkTold(way.name);
@@ -220,6 +221,7 @@ const lists = [
   ["ListNotifications", "activity"],
   ["GetLastAction", "activity"],
   ["ListRewinds", "rewind"],
+  ["ListExtractions", "extraction"],
   ["ListWarnings", "warning"],
 ] as const;
 
@@ -235,6 +237,9 @@ const harmlessEvents = new Set([
   "lockSet",
   "unlocked",
   "accessRequested",
+  // An extraction that an earlier request was allowed to start runs in the background.
+  "extractionLeased",
+  "extractionEnded",
 ]);
 
 async function checkWay(way: Way, who: { readonly scene: Scene; readonly asker: Asker }, cells: readonly Cell[]) {

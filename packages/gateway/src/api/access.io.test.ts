@@ -83,7 +83,9 @@ describe("every Connect method", () => {
       ...["CreateLink", "UpdateLink", "ListLinks", "ListLinkVisits", "RemoveLink", "TakeOverLink", "ReviewAccess"],
       ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListWarnings", "ListLocks", "BreakLocks"],
       ...["ListComments", "AddComment", "EditComment", "DeleteComment", "ResolveThread", "ListMentionablePeople"],
-      ...["WatchComments", "ListTeamFolders", "SetEditorLinks"],
+      "WatchComments",
+      ...["StartExtraction", "GetExtraction", "ListExtractions", "CancelExtraction"],
+      ...["ListTeamFolders", "SetEditorLinks"],
     ]);
   });
 });

@@ -3,6 +3,7 @@ import { must } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
+import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
@@ -37,6 +38,7 @@ import {
 import { commentHandlers } from "./comment-service.ts";
 import { deviceHandlers } from "./device-service.ts";
 import { driveHandlers } from "./drive-service.ts";
+import { extractionHandlers } from "./extraction-service.ts";
 import { folderRestoreHandlers } from "./folder-restore-service.ts";
 import { guestAdminHandlers, guestHandlers } from "./guest-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
@@ -89,6 +91,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(LockService, lockHandlers),
   ...methodsOf(CommentService, commentHandlers),
   ...methodsOf(RewindService, rewindHandlers),
+  ...methodsOf(ExtractionService, extractionHandlers),
   ...methodsOf(AdminService, adminHandlers),
   ...methodsOf(TeamService, teamHandlers),
   ...methodsOf(TeamAdminService, teamAdminHandlers),

@@ -2,6 +2,7 @@ import { Code } from "@connectrpc/connect";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Requester } from "../fs/requester.ts";
 import { apiOf } from "../testing/calls.ts";
@@ -135,6 +136,24 @@ describe("an app password that is limited to one folder", () => {
         uploadId: places.outsideUploadId,
       }),
     ).toBe("done");
+  });
+
+  test("cannot extract an archive from or to the outside, or see the account's other extractions", async () => {
+    const { limitId, insideId, outsideFileId, outsideFolderId } = places;
+    const insideFileId = BigInt(await storeIn(insideId, "photo.txt"));
+    const own = clientOf(edge, ExtractionService, edge.bearer.Authorization.slice(7));
+    const { extractionId } = await own.startExtraction({ entryIds: [outsideFileId] });
+    const client = clientOf(edge, ExtractionService, app);
+    for (const [method, request] of [
+      ["startExtraction", { entryIds: [insideFileId, outsideFileId], folderId: limitId }],
+      ["startExtraction", { entryIds: [insideFileId], folderId: outsideFolderId }],
+      ["getExtraction", { extractionId }],
+      ["cancelExtraction", { extractionId }],
+    ] as const)
+      expect(await outcomeOf(client, method, request)).toBe("notFound");
+    const upwards = { entryIds: [insideFileId], folderId: limitId, subfolderPath: "../secret" };
+    expect(await outcomeOf(client, "startExtraction", upwards)).toBe("invalidArgument");
+    expect((await client.listExtractions({})).extractions).toEqual([]);
   });
 
   test("cannot store files outside the folder with PutFiles", async () => {

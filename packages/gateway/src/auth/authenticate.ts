@@ -64,6 +64,16 @@ export async function authenticate(
   return caller;
 }
 
+/** Implements `Sessions.findCaller`. */
+export async function findCallerByHash(
+  deps: SessionsDeps,
+  { tokenSha256: hash, isApp }: { readonly tokenSha256: Uint8Array; readonly isApp: boolean },
+  scope: RequestScope,
+): Promise<Caller | undefined> {
+  const findCaller = isApp ? findAppCaller : findSessionCaller;
+  return deps.cache.get(toHex(hash)) ?? refreshCaller(deps, hash, () => findCaller(deps, hash, scope));
+}
+
 /**
  * Asks the masters who owns a credential that is not cached, and caches the result. If the masters are unreachable, a
  * stale cache entry is used instead. Returns undefined if the credential gives no access. Errors: unavailable.

@@ -13,7 +13,7 @@ import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { keysOf } from "./attempts.ts";
-import { authenticate, authorise, type AccessRequest } from "./authenticate.ts";
+import { authenticate, authorise, findCallerByHash, type AccessRequest } from "./authenticate.ts";
 import { requirePassword } from "./credentials.ts";
 import { continueSignIn, sendCode, type CodeProof, type CodeRequest, type TwoFactorChallenge } from "./two-factor.ts";
 import { needsSetUp } from "./first-accounts.ts";
@@ -47,6 +47,11 @@ export interface Sessions {
   continueSignIn(proof: CodeProof, scope: RequestScope): Promise<StartedSession>;
   /** Returns the owner of a token or an app password. Errors: unauthenticated, unavailable. */
   authenticate(token: string | undefined, scope: RequestScope): Promise<Caller>;
+  /**
+   * Returns the owner of a session or an app password that started background work, or undefined if that credential no
+   * longer gives access. Never pass it a hash that a client has sent. Errors: unavailable.
+   */
+  findCaller(credential: Parameters<typeof findCallerByHash>[1], scope: RequestScope): Promise<Caller | undefined>;
   /**
    * Authenticates a request and checks that the caller has the required permission. Errors: unauthenticated, denied,
    * passwordNeeded, unavailable.
@@ -112,6 +117,7 @@ export function createSessions(deps: SessionsDeps): Sessions {
     sendCode: async (request, scope) => sendCode(deps, request, scope),
     continueSignIn: async (proof, scope) => continueSignIn(deps, proof, scope),
     authenticate: async (token, scope) => authenticate(deps, token, scope),
+    findCaller: async (credential, scope) => findCallerByHash(deps, credential, scope),
     authorise: async (request, scope) => authorise(deps, request, scope),
     signOut: async (caller, scope) => end(caller, caller.tokenSha256, scope),
     setUp: async (request, scope) => setUp(deps, request, scope),

@@ -35,6 +35,7 @@ import { contentFeature } from "./files/content/feature.ts";
 import { judgeCopies } from "./files/copy/judge-copies.ts";
 import { copyFeature } from "./files/copy/feature.ts";
 import { entriesFeature } from "./files/entries/feature.ts";
+import { extractionsFeature } from "./files/extractions/feature.ts";
 import { folderClassesFeature } from "./files/folder-classes/feature.ts";
 import { folderRestoresFeature } from "./files/folder-restores/feature.ts";
 import { historyFeature } from "./files/history/feature.ts";
@@ -123,6 +124,7 @@ const features = [
   ...starsFeature,
   ...recentFeature,
   ...zipFeature,
+  ...extractionsFeature,
   ...pastFeature,
   ...usageFeature,
   ...changeCountsFeature,

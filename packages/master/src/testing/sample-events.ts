@@ -9,6 +9,7 @@ import { rollbackSampleEvents } from "./sample-rollback-events.ts";
 import { attributeSampleEvents } from "./sample-attribute-events.ts";
 import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
+import { extractionSampleEvents } from "./sample-extraction-events.ts";
 import { folderRestoreSampleEvents } from "./sample-folder-restore-events.ts";
 import { lockSampleEvents } from "./sample-lock-events.ts";
 import { namedUploadSampleEvents } from "./sample-named-upload-events.ts";
@@ -388,6 +389,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "warningExpired", warningId: 1 },
   { kind: "tallyReviewed", ownerId: 1, userId: 2, deviceId: 3, dueAtMs: 9, dropsChanges: true },
   ...stripeSampleEvents,
+  ...extractionSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -14,16 +14,33 @@ export interface ZipRecord {
   readonly headerOffsetBytes: number;
   /** The date in the upper 16 bits and the time in the lower ones, without a time zone. */
   readonly dosTime: number;
+  /** The modification time in ms since 1970, if an extra field records it with its time zone. */
+  readonly modifiedAtMs: number | undefined;
+  readonly crc32: number;
+  /** The file type and permissions, or 0 if the zip was not created on a Unix system. */
+  readonly unixMode: number;
 }
 
 export interface ZipDirectory {
   readonly records: readonly ZipRecord[];
   /** Whether the zip has more records than were read. */
   readonly isTruncated: boolean;
+  /** Whether reading stopped at an invalid record, rather than at a limit. */
+  readonly isDamaged: boolean;
 }
 
+/** How much of a directory is read. */
+export interface ZipDirectoryLimits {
+  readonly recordsMax: number;
+  readonly directoryBytesMax: number;
+}
+
+/** The compression methods that can be read. */
+export const zipMethods = { stored: 0, deflated: 8 } as const;
+/** The length of a local header, without its name and extra fields. */
+export const localHeaderBytes = 30;
+
 const tailBytes = 128 * 1024;
-const directoryBytesMax = 16 * 1024 * 1024;
 const endBytes = 22;
 const recordHeadBytes = 46;
 /** The size of the Zip64 end record and its locator. In an empty zip, nothing else precedes the end record. */
@@ -31,14 +48,21 @@ const zip64EndBytes = 76;
 /** A field with this value has its real value in the Zip64 extra field. */
 const inZip64 = 0xffff_ffff;
 const signatures = { record: 0x02014b50, localHeader: 0x04034b50, end: 0x06054b50, zip64Locator: 0x07064b50 };
-const extraIds = { zip64: 0x0001, unicodePath: 0x7075 };
+const extraIds = { zip64: 0x0001, ntfs: 0x000a, timestamp: 0x5455, oldUnix: 0x5855, unicodePath: 0x7075 };
+/** The values of "version made by" whose external attributes contain a Unix mode: Unix and macOS. */
+const unixHosts = [3, 19];
+/** NTFS counts from 1601, in units of 100 ns. */
+const ntfsEpochMs = Date.UTC(1601, 0);
 
 /**
  * Reads up to `recordsMax` records from a zip file's directory, or returns undefined if there is no directory. The file
  * may contain other data before or after the archive. The record count stated in the archive is ignored, because some
  * zip writers let it overflow.
  */
-export function* readZipDirectory(fileBytes: number, recordsMax: number): BytePlan<ZipDirectory | undefined> {
+export function* readZipDirectory(
+  fileBytes: number,
+  { recordsMax, directoryBytesMax }: ZipDirectoryLimits,
+): BytePlan<ZipDirectory | undefined> {
   const tailOffsetBytes = Math.max(0, fileBytes - tailBytes);
   const tail = viewOf(yield { offsetBytes: tailOffsetBytes, lengthBytes: fileBytes - tailOffsetBytes });
   for (let at = tail.byteLength - endBytes; at >= 0; at--) {
@@ -59,8 +83,10 @@ export function* readZipDirectory(fileBytes: number, recordsMax: number): BytePl
           ? bytesAt(tail, startBytes - tailOffsetBytes, lengthBytes)
           : yield { offsetBytes: startBytes, lengthBytes: Math.min(lengthBytes, directoryBytesMax) };
       const { records, usedBytes } = parseRecords(viewOf(bytes), recordsMax, startBytes - offsetBytes);
-      if (records.length > 0 || lengthBytes === 0)
-        return { records, isTruncated: lengthBytes - usedBytes >= recordHeadBytes };
+      if (records.length === 0 && lengthBytes > 0) continue;
+      const isTruncated = lengthBytes - usedBytes >= recordHeadBytes;
+      const isAtLimit = records.length === recordsMax || lengthBytes > directoryBytesMax;
+      return { records, isTruncated, isDamaged: isTruncated && !isAtLimit };
     }
     return undefined;
   }
@@ -68,10 +94,20 @@ export function* readZipDirectory(fileBytes: number, recordsMax: number): BytePl
 }
 
 /** Returns the offset of a record's compressed data, or undefined if its local header is missing. */
-export function* findZipData({ headerOffsetBytes }: ZipRecord): BytePlan<number | undefined> {
-  const header = viewOf(yield { offsetBytes: headerOffsetBytes, lengthBytes: 30 });
-  if (header.byteLength < 30 || header.getUint32(0, true) !== signatures.localHeader) return undefined;
-  return headerOffsetBytes + 30 + header.getUint16(26, true) + header.getUint16(28, true);
+export function zipDataOffsetOf({ headerOffsetBytes }: ZipRecord, localHeader: Uint8Array): number | undefined {
+  const header = viewOf(localHeader);
+  if (header.byteLength < localHeaderBytes || header.getUint32(0, true) !== signatures.localHeader) return undefined;
+  return headerOffsetBytes + localHeaderBytes + header.getUint16(26, true) + header.getUint16(28, true);
+}
+
+/**
+ * Converts an MS-DOS time to ms since 1970, as if it were UTC. Returns undefined if it is invalid. Its fields, from the
+ * highest bit: years since 1980, month, day, hour, minute, seconds / 2.
+ */
+export function localTimeMsOf(dosTime: number): number | undefined {
+  const bits = (shift: number, count: number): number => (dosTime >>> shift) & ((1 << count) - 1);
+  if (bits(21, 4) === 0 || bits(16, 5) === 0) return undefined;
+  return Date.UTC(1980 + bits(25, 7), bits(21, 4) - 1, bits(16, 5), bits(11, 5), bits(5, 6), bits(0, 5) * 2);
 }
 
 function parseRecords(
@@ -97,12 +133,16 @@ function parseRecords(
       return uint64(wide, wideAt - 8);
     });
     const flags = view.getUint16(at + 8, true);
+    const dosTime = view.getUint32(at + 12, true);
     records.push({
       name: unicodeName?.length ? unicodeName : bytesAt(view, at + recordHeadBytes, nameBytes),
       isUtf8: Boolean(unicodeName?.length) || (flags & 0x800) !== 0,
       isEncrypted: (flags & 1) !== 0,
       method: view.getUint16(at + 10, true),
-      dosTime: view.getUint32(at + 12, true),
+      dosTime,
+      modifiedAtMs: exactTimeMsOf(extra, dosTime),
+      crc32: view.getUint32(at + 16, true),
+      unixMode: unixHosts.includes(view.getUint8(at + 5)) ? view.getUint16(at + 40, true) : 0,
       packedBytes,
       sizeBytes,
       headerOffsetBytes: headerOffsetBytes + shiftBytes,
@@ -110,6 +150,20 @@ function parseRecords(
     at = next;
   }
   return { records, usedBytes: at };
+}
+
+/** Reads the modification time from the extra field of 7-Zip and Windows, of Info-ZIP, or of the Finder. */
+function exactTimeMsOf(extra: DataView, dosTime: number): number | undefined {
+  const ntfs = extraField(extra, extraIds.ntfs);
+  const ticks = ntfs !== undefined && ntfs.length >= 16 ? viewOf(ntfs).getBigUint64(8, true) : 0n;
+  if (ticks > 0n) return ntfsEpochMs + Number(ticks / 10_000n);
+  const timestamp = extraField(extra, extraIds.timestamp);
+  const hasTimestamp = ((timestamp?.[0] ?? 0) & 1) === 1;
+  const seconds = hasTimestamp ? timestamp?.subarray(1) : extraField(extra, extraIds.oldUnix)?.subarray(4);
+  if (seconds === undefined || seconds.length < 4) return undefined;
+  // The highest bit means either "before 1970" or "after January 2038". The MS-DOS year says which.
+  const isLate = 1980 + (dosTime >>> 25) >= 2038;
+  return 1000 * (isLate ? viewOf(seconds).getUint32(0, true) : viewOf(seconds).getInt32(0, true));
 }
 
 function extraField(extra: DataView, id: number): Uint8Array | undefined {

@@ -3,7 +3,15 @@ import { isUtf8 } from "node:buffer";
 import { createInflateRaw } from "node:zlib";
 import { errorMessageOf } from "@holdfast/base";
 import { createDecoder, detectEncoding } from "@holdfast/text";
-import { findZipData, readZipDirectory, type ZipRecord } from "../core/zip-directory.ts";
+import {
+  localHeaderBytes,
+  readZipDirectory,
+  zipDataOffsetOf,
+  zipMethods,
+  type ZipDirectory,
+  type ZipDirectoryLimits,
+  type ZipRecord,
+} from "../core/zip-directory.ts";
 import { DecodeFailure, fileInMemory, readWhole, runPlan, type SourceFile } from "./source-file.ts";
 
 /** A file or folder in a zip. Its path is separated by "/", and ends with "/" for a folder. */
@@ -11,11 +19,27 @@ export interface ZipEntry extends ZipRecord {
   readonly path: string;
 }
 
-const entriesMax = 50_000;
+const previewLimits = { recordsMax: 50_000, directoryBytesMax: 16 * 1024 * 1024 };
 /** A zip up to this size is fetched in one read, which is faster than two reads for each of its entries. */
 const smallBytesMax = 2 * 1024 * 1024;
 const pieceBytes = 1024 * 1024;
-const methods = { stored: 0, deflated: 8 } as const;
+
+/** Reads the directory of a zip, and decodes its names. Throws `DecodeFailure` if the directory is missing. */
+export async function readZipEntries(
+  file: SourceFile,
+  limits: ZipDirectoryLimits,
+): Promise<Omit<ZipDirectory, "records"> & { readonly entries: readonly ZipEntry[] }> {
+  const directory = await runPlan(file, readZipDirectory(file.sizeBytes, limits));
+  if (directory === undefined) throw new DecodeFailure("damaged", "the zip has no central directory");
+  const utf8 = createDecoder("utf-8");
+  const isLegacy = (record: ZipRecord): boolean => !record.isUtf8 && !isUtf8(record.name);
+  const decodeLegacy = await decoderOfNames(directory.records.filter(isLegacy).map(({ name }) => name));
+  const entries = directory.records.map((record) => {
+    const path = isLegacy(record) ? decodeLegacy(record.name) : utf8.decode(record.name);
+    return { ...record, path: path.replaceAll("\\", "/") };
+  });
+  return { entries, isTruncated: directory.isTruncated, isDamaged: directory.isDamaged };
+}
 
 /** A zip archive. Only its directory and the requested entries are read. */
 export class ZipArchive {
@@ -35,16 +59,8 @@ export class ZipArchive {
   /** Reads the directory of a zip. Throws `DecodeFailure` if the directory is missing. */
   static async open(source: SourceFile): Promise<ZipArchive> {
     const file = source.sizeBytes > smallBytesMax ? source : fileInMemory(source.name, await readWhole(source));
-    const directory = await runPlan(file, readZipDirectory(file.sizeBytes, entriesMax));
-    if (directory === undefined) throw new DecodeFailure("damaged", "the zip has no central directory");
-    const utf8 = createDecoder("utf-8");
-    const isLegacy = (record: ZipRecord): boolean => !record.isUtf8 && !isUtf8(record.name);
-    const decodeLegacy = await decoderOfNames(directory.records.filter(isLegacy).map(({ name }) => name));
-    const entries = directory.records.map((record) => {
-      const path = isLegacy(record) ? decodeLegacy(record.name) : utf8.decode(record.name);
-      return { ...record, path: path.replaceAll("\\", "/") };
-    });
-    return new ZipArchive(file, entries, directory.isTruncated);
+    const { entries, isTruncated } = await readZipEntries(file, previewLimits);
+    return new ZipArchive(file, entries, isTruncated);
   }
 
   /** Finds an entry by its path. Case is ignored, as in Office. */
@@ -58,10 +74,11 @@ export class ZipArchive {
    */
   async *unpack(entry: ZipEntry): AsyncGenerator<Uint8Array> {
     if (entry.isEncrypted) throw new DecodeFailure("locked", "the zip is encrypted");
-    const isDeflated = entry.method === methods.deflated;
-    if (entry.method !== methods.stored && !isDeflated)
+    const isDeflated = entry.method === zipMethods.deflated;
+    if (entry.method !== zipMethods.stored && !isDeflated)
       throw new DecodeFailure("unknown", `zip method ${entry.method}`);
-    const startBytes = await runPlan(this.#file, findZipData(entry));
+    const header = await this.#file.read({ offsetBytes: entry.headerOffsetBytes, lengthBytes: localHeaderBytes });
+    const startBytes = zipDataOffsetOf(entry, header);
     if (startBytes === undefined) throw new DecodeFailure("damaged", "an entry of the zip has no header");
     const stopBytes = Math.min(startBytes + entry.packedBytes, this.#file.sizeBytes);
     const file = this.#file;

@@ -26,7 +26,7 @@ export async function readDocument(
   const jobs = {
     text: async () => (await import("./read-text.ts")).readText(file, isTimeUp),
     ocr: async () => (await import("./ocr.ts")).readScans(file, isTimeUp),
-    contents: async () => (await import("./zip-contents.ts")).listZip(file),
+    contents: async () => (await import("./archive-contents.ts")).listArchive(file),
   };
   const result = await jobs[job]();
   return result === undefined ? undefined : new TextEncoder().encode(JSON.stringify(result));

@@ -139,6 +139,8 @@ export function machineOfNode(nodeName: string): string {
 export function gatewayOf(id: number, shape: WorldShape, ports: HostPorts): [GatewayConfig, GatewayPorts] {
   const config: GatewayConfig = {
     ...defaultGatewayConfig,
+    // Decompression uses the thread pool, which virtual time does not wait for.
+    extractionsMax: 0,
     name: `gateway-${id}`,
     masterAddresses: addressesOf(shape),
     clusterId,

@@ -122,6 +122,7 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
     case "upload":
     case "account":
     case "branding":
+    case "extractions":
     case "placement":
     case "offsiteJobs":
     case undefined:

@@ -1,5 +1,6 @@
 import { assert, must, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { ChangeService } from "@holdfast/proto/rewind/v1/changes";
@@ -81,6 +82,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   const { commentId } = await clientOf(edge, CommentService, token).addComment(comment);
   await requestAccessAsEve(edge, folderId);
   const rewindId = await createRewind(edge, token, { folderId, userId: caller.userId });
+  const extractionId = await createExtraction(edge, token, comment.entryId);
   const sharing = new Sharing(gateway, { caller, scope: scope(), address: `${edge.origin}/` });
   return {
     userId: caller.userId,
@@ -102,6 +104,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
       [/^upload_id$/, [uploadId]],
       [/^(comment|thread)_id$/, [String(commentId)]],
       [/^rewind_id$/, [String(rewindId)]],
+      [/^extraction_id$/, [String(extractionId)]],
       [/^link_id$/, [String(link.linkId)]],
       [/^path$/, [`/${victimFolderName}`, `/${victimFolderName}/${victimFileName}`]],
     ],
@@ -119,6 +122,15 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
 async function requestAccessAsEve(edge: HttpGateway, entryId: bigint): Promise<void> {
   const { execute } = new Requester(edge.masters, { ...edge.caller, userId: 3n }, edge.scope());
   await execute("requestAccess", { entryId, role: Role.MANAGER, message: `${canary} of the request` });
+}
+
+/** Leaves the record of an extraction that has failed, because the file is no archive. Returns its id. */
+async function createExtraction(edge: HttpGateway, token: string, entryId: bigint): Promise<bigint> {
+  const extractions = clientOf(edge, ExtractionService, token);
+  const { extractionId } = await extractions.startExtraction({ entryIds: [entryId] });
+  while ((await extractions.getExtraction({ extractionId })).extraction?.endedAtMs === 0n)
+    await edge.process.timers.sleep(5);
+  return extractionId;
 }
 
 /** Leaves the record of a finished rewind, and returns its id. */

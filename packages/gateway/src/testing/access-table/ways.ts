@@ -13,6 +13,7 @@ const services = {
   change: "holdfast.rewind.v1.ChangeService",
   warning: "holdfast.rewind.v1.WarningService",
   rewind: "holdfast.rewind.v1.RewindService",
+  extraction: "holdfast.extraction.v1.ExtractionService",
   lock: "holdfast.sharing.v1.LockService",
   comment: "holdfast.sharing.v1.CommentService",
   teamAdmin: "holdfast.sharing.v1.TeamAdminService",

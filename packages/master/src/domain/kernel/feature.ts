@@ -105,6 +105,7 @@ export type FeedChange =
   | { readonly kind: "node"; readonly nodeId: number }
   | { readonly kind: "account"; readonly userId: number }
   | { readonly kind: "sessionGone"; readonly tokenSha256: Uint8Array }
+  | { readonly kind: "extractions" }
   | { readonly kind: "branding" }
   | { readonly kind: "placement" }
   | { readonly kind: "offsiteJobs" };

@@ -41,6 +41,7 @@ const notFoundMessages = {
   comment: phrase("The comment does not exist. Somebody may have deleted it."),
   copy: phrase("The copy operation does not exist or has already finished."),
   credential: phrase("The link, key, share or account does not exist."),
+  extraction: phrase("The extraction does not exist or has expired."),
   file: phrase("The file does not exist."),
   folder: phrase("The folder does not exist."),
   group: phrase("The group does not exist."),

@@ -134,6 +134,7 @@ export type IdKind =
   | "version"
   | "place"
   | "rewind"
+  | "extraction"
   | "user"
   | "chunk"
   | "grant"

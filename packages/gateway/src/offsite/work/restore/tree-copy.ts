@@ -11,9 +11,9 @@ import type { Catalogue, CatalogueChunk, CatalogueItem, CatalogueVersion } from 
 import type { Repository } from "@holdfast/offsite";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { once } from "../../../fs/incoming-bytes.ts";
+import { TaskPool } from "../../../fs/task-pool.ts";
 import type { StoredFile } from "../../../fs/write/file-commit.ts";
 import { optionalBigInt, type OwnerFiles } from "./owner-files.ts";
-import { TaskPool } from "./task-pool.ts";
 
 /** Receives the results of a copy. */
 export interface CopyObserver {
@@ -46,6 +46,8 @@ interface FileCopy {
 
 /** Small files are collected up to this number, so that their chunks can be read once, in the order of the target. */
 const waitingFilesMax = 4096;
+/** Enough small files to fill a pack and a log entry, within a limit on the memory that their contents take. */
+const taskLimits = { tasksMax: 128, heldBytesMax: 48 * 1024 * 1024 };
 const foldersAtOnce = 64;
 /** The number of chunks of a large file that are read ahead of the one that is being stored. */
 const chunksAhead = 3;
@@ -62,7 +64,7 @@ function isAboutItem(error: unknown): error is HoldfastError {
  */
 export class TreeCopy {
   readonly #options: CopyOptions;
-  readonly #pool = new TaskPool();
+  readonly #pool = new TaskPool(taskLimits);
   /** The chunks of the waiting files that consist of a single extent, by chunk id. */
   readonly #waiting = new Map<number, CatalogueChunk & { readonly copies: FileCopy[] }>();
   /** The folders that become implied folders once their files have been stored. */
@@ -76,17 +78,13 @@ export class TreeCopy {
   /** Copies the contents of a folder, or a single file. Throws if the target or the cluster fails as a whole. */
   async run(item: CatalogueItem, path: string, folderId: bigint): Promise<void> {
     const { catalogue, files } = this.#options;
-    try {
+    await this.#pool.within(async () => {
       const [items, folderPath] = item.isFolder
         ? [catalogue.children(item), path]
         : [[item], path.slice(0, path.lastIndexOf("/"))];
       await this.#copyItems(items, folderPath, folderId, await files.list(folderId));
       await this.#flush();
-    } catch (error) {
-      // The running tasks end first, so that nothing is stored after the job has ended.
-      await this.#pool.finish().catch(handledElsewhere);
-      throw error;
-    }
+    });
   }
 
   async #copyItems(

@@ -2,6 +2,7 @@ import { must, ok, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { forgetAccessRequests } from "../../files/access-requests/state.ts";
 import { forgetActions } from "../../files/activity/recent-actions.ts";
+import { forgetExtractions } from "../../files/extractions/state.ts";
 import { checkInheritedDepth } from "../../files/changes/depth.ts";
 import { chooseName } from "../../files/changes/new-entries.ts";
 import { trashCount } from "../../files/changes/purge.ts";
@@ -129,6 +130,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   forgetLanguages(tables, userId);
   forgetDevices(tables, userId);
   forgetActions(tables, userId);
+  forgetExtractions(tables, userId);
   forgetStars(tables, userId);
   forgetAccessRequests(tables, userId);
   forgetRecent(tables, userId);

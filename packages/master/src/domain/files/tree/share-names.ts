@@ -8,7 +8,7 @@
  * The names in "Team folders" follow the same rules, but only team folders compete for them, and a later team folder
  * always gets its id appended.
  */
-import { nameCollisionKey, sharedWithMeId, teamFoldersId } from "@holdfast/base";
+import { labelledName, nameCollisionKey, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { Slices } from "../../kernel/feature.ts";
 import { peopleOf } from "../../kernel/groups.ts";
 import { idsIn, orderedCount } from "../../store/ordered-index.ts";
@@ -16,7 +16,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { entryTable } from "./entries.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
 import { holderOf, type Holder } from "./held-shares.ts";
-import { keepBothName, labelledName } from "./keep-both.ts";
+import { keepBothName } from "./keep-both.ts";
 import { mayBeLostName, mayHaveLostShares } from "./lost-shares.ts";
 import {
   formerlyNamedSet,

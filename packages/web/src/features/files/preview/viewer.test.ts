@@ -16,6 +16,7 @@ test.each([
   ]),
   ["photos.zip", "zip"],
   ["song.flac", "audio"],
-  ["backup.tar.gz", "none"],
+  ["backup.tar.gz", "zip"],
+  ["notes.txt.gz", "none"],
   ["without", "text"],
 ])("%s opens as %s", (name, viewer) => expect(viewerOf({ kind: "file", name })).toBe(viewer));

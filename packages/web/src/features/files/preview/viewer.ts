@@ -1,4 +1,4 @@
-import { extensionOf, isConvertedFormat, kindOf } from "@holdfast/base";
+import { extensionOf, isConvertedFormat, isExtractable, kindOf } from "@holdfast/base";
 import type { Format } from "./documents/messages.ts";
 
 /** The kinds of viewer. `converted` is for image formats that browsers do not support, and shows a large thumbnail. */
@@ -45,7 +45,7 @@ export function viewerOf(entry: { readonly kind: "folder" | "file"; readonly nam
     case "font":
       return "font";
     case "archive":
-      return extension === "zip" || extension === "jar" ? "zip" : "none";
+      return isExtractable(entry.name) || extension === "jar" ? "zip" : "none";
     default:
       // The text viewer decides from the content whether a file such as "LICENSE" is text.
       return drawnFormatOf(entry.name) !== undefined || otherDocuments.has(extension) ? "document" : "text";

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/watch.proto.
  */
 export const file_holdfast_master_v1_watch: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIvAFCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEjgKCGJyYW5kaW5nGPQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5CcmFuZGluZ0NoYW5nZWRIABI/CgxvZmZzaXRlX2pvYnMYwAwgASgLMiYuaG9sZGZhc3QubWFzdGVyLnYxLk9mZnNpdGVKb2JzQ2hhbmdlZEgAEjgKCGNvbW1lbnRzGKQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5Db21tZW50c0NoYW5nZWRIAEIICgZjaGFuZ2UiNAoTUGVyc29uYWxMaXN0Q2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEEgwKBGxpc3QYAiABKAkiiAEKD0NvbW1lbnRzQ2hhbmdlZBIQCghlbnRyeV9pZBgBIAEoBBIZChFvcGVuX3RocmVhZF9jb3VudBgCIAEoDRIQCghvd25lcl9pZBgDIAEoBBIRCglwYXJlbnRfaWQYBCABKAQSEgoKc2hhcmVkX2lkcxgFIAMoBBIPCgdsaW5rX2lkGAYgASgEIhEKD0JyYW5kaW5nQ2hhbmdlZCISChBQbGFjZW1lbnRDaGFuZ2VkIhQKEk9mZnNpdGVKb2JzQ2hhbmdlZCKAAQoMRW50cnlDaGFuZ2VkEicKBWVudHJ5GAEgASgLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnkSGAoQc291cmNlX3BhcmVudF9pZBgCIAEoBBISCgpzaGFyZWRfaWRzGAMgAygEEhkKEXNvdXJjZV9zaGFyZWRfaWRzGAQgAygEIl0KCUVudHJ5R29uZRIQCghlbnRyeV9pZBgBIAEoBBIRCglwYXJlbnRfaWQYAiABKAQSEAoIb3duZXJfaWQYAyABKAQSGQoRc291cmNlX3NoYXJlZF9pZHMYBCADKAQiHQoJVHJhc2hHb25lEhAKCG93bmVyX2lkGAEgASgEIjQKC05vZGVDaGFuZ2VkEiUKBG5vZGUYASABKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5Ob2RlIiMKC1Nlc3Npb25Hb25lEhQKDHRva2VuX3NoYTI1NhgBIAEoDCIhCg5BY2NvdW50Q2hhbmdlZBIPCgd1c2VyX2lkGAEgASgEIiIKDVVwbG9hZENoYW5nZWQSEQoJdXBsb2FkX2lkGAEgASgJIiMKDUFjY2Vzc0NoYW5nZWQSEgoKZ3JhbnRlZV9pZBgBIAEoBDJeCgxXYXRjaFNlcnZpY2USTgoFV2F0Y2gSIC5ob2xkZmFzdC5tYXN0ZXIudjEuV2F0Y2hSZXF1ZXN0GiEuaG9sZGZhc3QubWFzdGVyLnYxLldhdGNoUmVzcG9uc2UwAWIGcHJvdG8z", [file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIrAGCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEjgKCGJyYW5kaW5nGPQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5CcmFuZGluZ0NoYW5nZWRIABI/CgxvZmZzaXRlX2pvYnMYwAwgASgLMiYuaG9sZGZhc3QubWFzdGVyLnYxLk9mZnNpdGVKb2JzQ2hhbmdlZEgAEjgKCGNvbW1lbnRzGKQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5Db21tZW50c0NoYW5nZWRIABI+CgtleHRyYWN0aW9ucxj0EiABKAsyJi5ob2xkZmFzdC5tYXN0ZXIudjEuRXh0cmFjdGlvbnNDaGFuZ2VkSABCCAoGY2hhbmdlIjQKE1BlcnNvbmFsTGlzdENoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBBIMCgRsaXN0GAIgASgJIogBCg9Db21tZW50c0NoYW5nZWQSEAoIZW50cnlfaWQYASABKAQSGQoRb3Blbl90aHJlYWRfY291bnQYAiABKA0SEAoIb3duZXJfaWQYAyABKAQSEQoJcGFyZW50X2lkGAQgASgEEhIKCnNoYXJlZF9pZHMYBSADKAQSDwoHbGlua19pZBgGIAEoBCIRCg9CcmFuZGluZ0NoYW5nZWQiEgoQUGxhY2VtZW50Q2hhbmdlZCIUChJPZmZzaXRlSm9ic0NoYW5nZWQiFAoSRXh0cmFjdGlvbnNDaGFuZ2VkIoABCgxFbnRyeUNoYW5nZWQSJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRIYChBzb3VyY2VfcGFyZW50X2lkGAIgASgEEhIKCnNoYXJlZF9pZHMYAyADKAQSGQoRc291cmNlX3NoYXJlZF9pZHMYBCADKAQiXQoJRW50cnlHb25lEhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIQCghvd25lcl9pZBgDIAEoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCIdCglUcmFzaEdvbmUSEAoIb3duZXJfaWQYASABKAQiNAoLTm9kZUNoYW5nZWQSJQoEbm9kZRgBIAEoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLk5vZGUiIwoLU2Vzc2lvbkdvbmUSFAoMdG9rZW5fc2hhMjU2GAEgASgMIiEKDkFjY291bnRDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQiIgoNVXBsb2FkQ2hhbmdlZBIRCgl1cGxvYWRfaWQYASABKAkiIwoNQWNjZXNzQ2hhbmdlZBISCgpncmFudGVlX2lkGAEgASgEMl4KDFdhdGNoU2VydmljZRJOCgVXYXRjaBIgLmhvbGRmYXN0Lm1hc3Rlci52MS5XYXRjaFJlcXVlc3QaIS5ob2xkZmFzdC5tYXN0ZXIudjEuV2F0Y2hSZXNwb25zZTABYgZwcm90bzM", [file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.master.v1.WatchRequest
@@ -163,6 +163,12 @@ export type Change = Message<"holdfast.master.v1.Change"> & {
      */
     value: CommentsChanged;
     case: "comments";
+  } | {
+    /**
+     * @generated from field: holdfast.master.v1.ExtractionsChanged extractions = 2420;
+     */
+    value: ExtractionsChanged;
+    case: "extractions";
   } | { case: undefined; value?: undefined };
 };
 
@@ -300,6 +306,21 @@ export const OffsiteJobsChangedSchema: GenMessage<OffsiteJobsChanged> = /*@__PUR
   messageDesc(file_holdfast_master_v1_watch, 7);
 
 /**
+ * An extraction may be waiting for a gateway. For gateways only.
+ *
+ * @generated from message holdfast.master.v1.ExtractionsChanged
+ */
+export type ExtractionsChanged = Message<"holdfast.master.v1.ExtractionsChanged"> & {
+};
+
+/**
+ * Describes the message holdfast.master.v1.ExtractionsChanged.
+ * Use `create(ExtractionsChangedSchema)` to create a new message.
+ */
+export const ExtractionsChangedSchema: GenMessage<ExtractionsChanged> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_watch, 8);
+
+/**
  * An entry was created or changed.
  *
  * @generated from message holdfast.master.v1.EntryChanged
@@ -336,7 +357,7 @@ export type EntryChanged = Message<"holdfast.master.v1.EntryChanged"> & {
  * Use `create(EntryChangedSchema)` to create a new message.
  */
 export const EntryChangedSchema: GenMessage<EntryChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 8);
+  messageDesc(file_holdfast_master_v1_watch, 9);
 
 /**
  * An entry was deleted or moved to the trash.
@@ -374,7 +395,7 @@ export type EntryGone = Message<"holdfast.master.v1.EntryGone"> & {
  * Use `create(EntryGoneSchema)` to create a new message.
  */
 export const EntryGoneSchema: GenMessage<EntryGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 9);
+  messageDesc(file_holdfast_master_v1_watch, 10);
 
 /**
  * A user's trash was emptied.
@@ -393,7 +414,7 @@ export type TrashGone = Message<"holdfast.master.v1.TrashGone"> & {
  * Use `create(TrashGoneSchema)` to create a new message.
  */
 export const TrashGoneSchema: GenMessage<TrashGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 10);
+  messageDesc(file_holdfast_master_v1_watch, 11);
 
 /**
  * A node was added or changed.
@@ -412,7 +433,7 @@ export type NodeChanged = Message<"holdfast.master.v1.NodeChanged"> & {
  * Use `create(NodeChangedSchema)` to create a new message.
  */
 export const NodeChangedSchema: GenMessage<NodeChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 11);
+  messageDesc(file_holdfast_master_v1_watch, 12);
 
 /**
  * A session was signed out or an app password was revoked. Gateways remove it from their caches.
@@ -433,7 +454,7 @@ export type SessionGone = Message<"holdfast.master.v1.SessionGone"> & {
  * Use `create(SessionGoneSchema)` to create a new message.
  */
 export const SessionGoneSchema: GenMessage<SessionGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 12);
+  messageDesc(file_holdfast_master_v1_watch, 13);
 
 /**
  * An account was created or disabled, or its permissions changed. Gateways remove its sessions and app passwords from
@@ -453,7 +474,7 @@ export type AccountChanged = Message<"holdfast.master.v1.AccountChanged"> & {
  * Use `create(AccountChangedSchema)` to create a new message.
  */
 export const AccountChangedSchema: GenMessage<AccountChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 13);
+  messageDesc(file_holdfast_master_v1_watch, 14);
 
 /**
  * No longer sent.
@@ -472,7 +493,7 @@ export type UploadChanged = Message<"holdfast.master.v1.UploadChanged"> & {
  * Use `create(UploadChangedSchema)` to create a new message.
  */
 export const UploadChangedSchema: GenMessage<UploadChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 14);
+  messageDesc(file_holdfast_master_v1_watch, 15);
 
 /**
  * The shares of a person or group have changed. Gateways reset the affected watches.
@@ -493,7 +514,7 @@ export type AccessChanged = Message<"holdfast.master.v1.AccessChanged"> & {
  * Use `create(AccessChangedSchema)` to create a new message.
  */
 export const AccessChangedSchema: GenMessage<AccessChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 15);
+  messageDesc(file_holdfast_master_v1_watch, 16);
 
 /**
  * Streams changes.

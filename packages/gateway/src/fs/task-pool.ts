@@ -1,16 +1,24 @@
-/** Enough small files to fill a pack and a log entry, within a limit on the memory that their contents take. */
-const tasksMax = 128;
-const heldBytesMax = 48 * 1024 * 1024;
+/** How many tasks may run at the same time, and how much memory they may hold together. */
+interface TaskLimits {
+  readonly tasksMax: number;
+  readonly heldBytesMax: number;
+}
 
 /** Runs a limited number of tasks at the same time. After a task has failed, no more tasks are started. */
 export class TaskPool {
+  readonly #limits: TaskLimits;
   #runningCount = 0;
   #heldBytes = 0;
   #failure: { readonly error: unknown } | undefined;
   #onEnded: (() => void) | undefined;
 
+  constructor(limits: TaskLimits) {
+    this.#limits = limits;
+  }
+
   /** Waits until there is room, and starts the task. Throws the error of an earlier task. Calls must not overlap. */
   async start(heldBytes: number, task: () => Promise<void>): Promise<void> {
+    const { tasksMax, heldBytesMax } = this.#limits;
     const isFull = () => this.#runningCount >= tasksMax || this.#heldBytes + heldBytes > heldBytesMax;
     while (this.#runningCount > 0 && isFull()) await this.#nextEnd();
     if (this.#failure !== undefined) throw this.#failure.error;
@@ -29,6 +37,16 @@ export class TaskPool {
   async finish(): Promise<void> {
     while (this.#runningCount > 0) await this.#nextEnd();
     if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  /** Runs work that starts tasks, and returns when they have all ended, even if the work or a task has failed. */
+  async within(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      this.#failure ??= { error };
+    }
+    await this.finish();
   }
 
   #nextEnd(): Promise<void> {

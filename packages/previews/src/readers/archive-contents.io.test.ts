@@ -1,16 +1,21 @@
+import { gzipSync } from "node:zlib";
 import { encodeText, type Encoding } from "@holdfast/text";
 import { expect, test } from "vitest";
 import { fileInMemory } from "../decoders/source-file.ts";
 import { zipOf } from "../testing/documents.ts";
-import { listZip } from "./zip-contents.ts";
+import { tarOf } from "../testing/tar-archives.ts";
+import { listArchive } from "./archive-contents.ts";
 
-const list = (zip: Uint8Array) => listZip(fileInMemory("", zip));
+const list = (zip: Uint8Array) => listArchive(fileInMemory("", zip));
 
 test("a zip is listed by its directory alone, also if it has a password", async () => {
   const zip = zipOf({ "a/": "", "a\\film": Buffer.alloc(5_000_000) }, { flags: 1, isStored: true });
   const file = fileInMemory("", zip);
   let readBytes = 0;
-  const contents = await listZip({ ...file, read: (range) => ((readBytes += range.lengthBytes), file.read(range)) });
+  const contents = await listArchive({
+    ...file,
+    read: (range) => ((readBytes += range.lengthBytes), file.read(range)),
+  });
   expect(contents).toMatchObject({
     entries: [
       { path: "a", isFolder: true },
@@ -24,8 +29,8 @@ test("a zip is listed by its directory alone, also if it has a password", async 
 
 test("a zip may follow other bytes, and another format under its name is not damaged", async () => {
   const joined = Buffer.concat([Buffer.alloc(100), zipOf({ a: "words" })]);
-  expect(await listZip(fileInMemory("a.zip", joined))).toMatchObject({ entries: [{ path: "a", sizeBytes: 5 }] });
-  await expect(listZip(fileInMemory("a.zip", Buffer.from("Rar!")))).rejects.toMatchObject({ reason: "unknown" });
+  expect(await listArchive(fileInMemory("a.zip", joined))).toMatchObject({ entries: [{ path: "a", sizeBytes: 5 }] });
+  await expect(listArchive(fileInMemory("a.zip", Buffer.from("Rar!")))).rejects.toMatchObject({ reason: "unknown" });
 });
 
 test("names are read in the encoding of the machine that wrote them", async () => {
@@ -49,4 +54,16 @@ test("a long list is cut and says so, whatever number of entries the zip states"
   zip.writeUInt32LE(0x0004_0004, zip.length - 14);
   const contents = await list(zip);
   expect([contents?.entries.length, contents?.isTruncated]).toEqual([10_000, true]);
+});
+
+test("a compressed tar archive is listed too", async () => {
+  const tgz = gzipSync(await tarOf({ "./": { type: "directory" }, "./a/": { type: "directory" }, "./a/b": "words" }));
+  expect(await listArchive(fileInMemory("a.tgz", tgz))).toEqual({
+    entries: [
+      { path: "a", isFolder: true, sizeBytes: 0, isLocked: false, modifiedAt: "2020-02-03T04:05:06" },
+      { path: "a/b", isFolder: false, sizeBytes: 5, isLocked: false, modifiedAt: "2020-02-03T04:05:06" },
+    ],
+    isTruncated: false,
+  });
+  await expect(listArchive(fileInMemory("a.tgz", tgz.subarray(0, -9)))).rejects.toMatchObject({ reason: "damaged" });
 });

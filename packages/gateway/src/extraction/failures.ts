@@ -1,0 +1,78 @@
+/** The reasons why an extraction fails. The API adds a sentence that says whether any files were extracted. */
+import { extractionLimits, formatBytes, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
+import { DecodeFailure } from "@holdfast/previews/archives";
+import { shownPath } from "./core/item-path.ts";
+
+/** Returns the failure for a credential that no longer gives access. */
+export function signedOut(): HoldfastError {
+  return new HoldfastError(
+    "denied",
+    phrase("The extraction was stopped, because the session or app password that started it is no longer valid."),
+  );
+}
+
+/** Returns the failure for an archive with an item that would be stored outside the destination. */
+export function pathOutsideFolder(archive: string, path: string): HoldfastError {
+  return new HoldfastError(
+    "invalidArgument",
+    phrase(
+      '"{archive}" contains the path "{path}", which points outside the destination folder. Such an archive may have been created to cause harm.',
+      { archive, path: shownPath(path) },
+    ),
+  );
+}
+
+/** Returns the failure for archives that exceed the limits on the number of items or the length of their paths. */
+export function tooManyItems(): HoldfastError {
+  return new HoldfastError(
+    "tooLarge",
+    phrase(
+      "One extraction can contain at most {limit} files and folders, and fewer if their paths are very long. Extract the archives one at a time, or split them.",
+      { limit: extractionLimits.itemsMax },
+    ),
+  );
+}
+
+/** Explains an error from reading an archive. `path` is the item that was being read, if any. */
+export function explainUnreadable(
+  thrown: unknown,
+  { archive, path, expandedBytesMax }: { archive: string; path: string | undefined; expandedBytesMax: number },
+): unknown {
+  if (!(thrown instanceof DecodeFailure)) return thrown;
+  if (thrown.reason === "tooMuchMemory") return tooManyItems();
+  if (thrown.reason === "tooLarge")
+    return new HoldfastError(
+      "tooLarge",
+      phrase(
+        '"{archive}" expands to more than {size}, which is too much for an archive of its size. If you trust it, extract it on your computer and upload the files.',
+        { archive, size: formatBytes(expandedBytesMax) },
+      ),
+    );
+  if (thrown.reason === "unknown")
+    return new HoldfastError(
+      "invalidArgument",
+      phrase('"{archive}" is not in a format that can be extracted. The formats are zip, tar, tar.gz and tar.zst.', {
+        archive,
+      }),
+    );
+  return new HoldfastError(
+    "checksumMismatch",
+    path === undefined
+      ? phrase('"{archive}" is damaged or incomplete. Download or create it again.', { archive })
+      : phrase('"{archive}" is damaged or incomplete at "{path}". Download or create it again.', {
+          archive,
+          path: shownPath(path),
+        }),
+  );
+}
+
+/** Converts the error that ended an extraction to the failure that its user sees. */
+export function explainFailure(thrown: unknown): HoldfastError {
+  if (!isHoldfastError(thrown))
+    return new HoldfastError("internal", phrase("The extraction failed unexpectedly. Tell your administrator."));
+  if (!isHoldfastError(thrown, "notFound", "denied")) return thrown;
+  return new HoldfastError(
+    thrown.kind,
+    phrase("The extraction was stopped, because an archive or a folder was deleted, or you lost access to it."),
+  );
+}

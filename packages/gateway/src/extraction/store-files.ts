@@ -1,0 +1,82 @@
+/** The second pass of an extraction, which creates the folders and stores the files of a layout. */
+import { concatBytes, fromHex, HoldfastError, mebibyte, must, phrase, plainBytes, sumOf } from "@holdfast/base";
+import type { ArchiveItem } from "@holdfast/previews/archives";
+import { collect, once } from "../fs/incoming-bytes.ts";
+import { TaskPool } from "../fs/task-pool.ts";
+import type { CheckedArchive } from "./check-archives.ts";
+import type { Attempt } from "./deps.ts";
+import type { Folder, NewFile } from "./destination.ts";
+import type { Layout } from "./layout.ts";
+import { visitItems } from "./stored-archive.ts";
+
+/** Files that are written at the same time share packs and log entries. This many fill four log entries. */
+const writeLimits = { tasksMax: 512, heldBytesMax: 24 * mebibyte };
+/** A file up to this size is read into memory, so that the next files can be read while it is being stored. */
+const bufferedBytesMax = 8 * mebibyte;
+/** For the progress, storing a file costs as much as this many bytes in addition to its content. */
+const fileCostBytes = 32 * 1024;
+
+/** Creates folders level by level, so that those of one level share log entries. */
+export async function createFolders(attempt: Attempt, folders: readonly Folder[]): Promise<void> {
+  const pool = new TaskPool(writeLimits);
+  const createFolder = async (folder: Folder): Promise<void> => {
+    const options = { modifiedAtMs: BigInt(folder.modifiedAtMs) };
+    const target = { parent: { id: must(folder.parent?.entryId, "the parent was created first") }, name: folder.name };
+    folder.entryId = (await attempt.files().mkdir(target, options)).entryId;
+  };
+  for (const [, level] of [...Map.groupBy(folders, ({ depth }) => depth)].toSorted(([one], [other]) => one - other))
+    await pool.within(async () => {
+      for (const folder of level) await pool.start(0, () => createFolder(folder));
+    });
+}
+
+/**
+ * Stores the new files of a layout. A file is stored only if its name is still free and its content has the SHA-256
+ * that the first pass found. No write is in progress once this function has returned or thrown.
+ */
+export async function storeFiles(attempt: Attempt, archives: readonly CheckedArchive[], layout: Layout): Promise<void> {
+  const { progress } = attempt.status;
+  const totalCost = sumOf([...layout.newFiles.keys()], ({ sizeBytes }) => sizeBytes + fileCostBytes);
+  const advance = (cost: number): void => void (progress.fraction = Math.min(1, progress.fraction + cost / totalCost));
+  const pool = new TaskPool(writeLimits);
+  const store = async (file: NewFile, source: AsyncIterable<Uint8Array>): Promise<void> => {
+    const { sizeBytes: lengthBytes, sha256 = "" } = file.item;
+    const target = { parent: { id: must(file.folder.entryId, "the folder has been created") }, name: file.name };
+    const body = { source, lengthBytes, sha256: fromHex(sha256), modifiedAtMs: BigInt(file.modifiedAtMs) };
+    await attempt.files().write(target, body);
+    progress.extractedFileCount++;
+    progress.extractedBytes += lengthBytes;
+    advance(fileCostBytes);
+  };
+  async function* contentOf(item: ArchiveItem): AsyncGenerator<Uint8Array> {
+    for await (const piece of item.content()) {
+      advance(piece.length);
+      yield plainBytes(piece);
+    }
+  }
+  const start = async (file: NewFile, item: ArchiveItem): Promise<void> => {
+    if (item.sizeBytes > bufferedBytesMax) return store(file, contentOf(item));
+    // The pieces are copied, because a small piece would keep a whole chunk of the archive in memory.
+    const content = concatBytes(await collect(contentOf(item)));
+    await pool.start(content.length, () => store(file, once(content)));
+  };
+  await pool.within(async () => {
+    for (const archive of archives) {
+      const files = archive.items.map((item) => layout.newFiles.get(item));
+      const lastPosition = files.findLastIndex((file) => file !== undefined);
+      if (lastPosition < 0) continue;
+      await visitItems(attempt, await openUnchanged(attempt, archive), async (item, position) => {
+        const file = files[position];
+        if (file !== undefined) await start(file, item);
+        return position < lastPosition;
+      });
+    }
+  });
+}
+
+async function openUnchanged(attempt: Attempt, { entryId, versionId }: CheckedArchive) {
+  const file = await attempt.files().open({ id: entryId });
+  if (file.versionId === versionId) return file;
+  const message = phrase('"{archive}" was replaced while it was being extracted.', { archive: file.entry.name });
+  throw new HoldfastError("versionConflict", message);
+}

@@ -1,0 +1,44 @@
+import { extractionLimits } from "@holdfast/base";
+import { readArchive, type ArchiveFile, type ArchiveItem } from "@holdfast/previews/archives";
+import type { OpenFile } from "../fs/read-file.ts";
+import type { Attempt } from "./deps.ts";
+import { explainUnreadable } from "./failures.ts";
+
+/** Handles one item. It returns false if the rest of the archive is not needed. */
+type Visit = (item: ArchiveItem, position: number) => Promise<boolean>;
+
+/**
+ * Reads an archive with the rights of the extraction's user, and visits its items in order. `onRead` receives the number
+ * of the archive's bytes that were read. Throws the errors of `visit`, and a failure if the archive is unreadable.
+ */
+export async function visitItems(
+  attempt: Attempt,
+  file: OpenFile,
+  visit: Visit,
+  onRead?: (lengthBytes: number) => void,
+): Promise<void> {
+  const { itemsMax, expansionMax, expandedBytesMin } = extractionLimits;
+  const expandedBytesMax = Math.max(expandedBytesMin, expansionMax * file.sizeBytes);
+  const archive: ArchiveFile = {
+    name: file.entry.name,
+    sizeBytes: file.sizeBytes,
+    async *read(range) {
+      for await (const piece of file.read(range, attempt.scope())) {
+        onRead?.(piece.length);
+        yield piece;
+      }
+    },
+  };
+  let position = 0;
+  let path: string | undefined;
+  try {
+    for await (const item of readArchive(archive, { itemsMax, expandedBytesMax })) {
+      await attempt.yieldToOthers();
+      path = item.path;
+      if (!(await visit(item, position++))) return;
+      path = undefined;
+    }
+  } catch (thrown) {
+    throw explainUnreadable(thrown, { archive: archive.name, path, expandedBytesMax });
+  }
+}

@@ -1,0 +1,86 @@
+/** The types and helpers that the readers of all archive formats share. */
+import type { Writable } from "node:stream";
+import { errorMessageOf, isHoldfastError } from "@holdfast/base";
+import type { ByteRange } from "../core/byte-plan.ts";
+import { DecodeFailure } from "../decoders/source-file.ts";
+
+/** An archive that is read in long sequential ranges. */
+export interface ArchiveFile {
+  readonly name: string;
+  readonly sizeBytes: number;
+  /** Reads a range, which is within the file. The memory of the pieces must not be reused. */
+  read(range: ByteRange): AsyncIterable<Uint8Array>;
+}
+
+/** A reader throws `DecodeFailure` with the reason `tooMuchMemory` above `itemsMax`, and `tooLarge` above the size. */
+export interface ArchiveLimits {
+  readonly itemsMax: number;
+  /** The largest size of the uncompressed content. */
+  readonly expandedBytesMax: number;
+}
+
+/** An item of an archive. */
+export interface ArchiveItem {
+  /** The path as it is stored, separated by "/". It may be absolute or contain "..". */
+  readonly path: string;
+  /** The content of an `encrypted` or `unsupported` file cannot be read. */
+  readonly kind: "file" | "folder" | "link" | "special" | "encrypted" | "unsupported";
+  readonly sizeBytes: number;
+  /** In ms since 1970, or undefined if the archive has no valid time. */
+  readonly modifiedAtMs: number | undefined;
+  /** Set if the archive does not record a time zone. `modifiedAtMs` is then the local time, treated as UTC. */
+  readonly isLocalTime: boolean;
+  /**
+   * Reads a file's content. It can be called once, before the next item is requested. It throws `DecodeFailure` instead
+   * of ending if the content does not match its size or checksum.
+   */
+  content(): AsyncIterable<Uint8Array>;
+}
+
+/** zlib's default of 16 KiB would cost a trip to the thread pool for every small piece. */
+export const decompressedPieceBytes = 256 * 1024;
+
+/** Reads a range into one array. */
+export async function readRange(file: ArchiveFile, range: ByteRange): Promise<Uint8Array> {
+  const bytes = new Uint8Array(range.lengthBytes);
+  let filledBytes = 0;
+  for await (const piece of file.read(range)) {
+    bytes.set(piece, filledBytes);
+    filledBytes += piece.length;
+  }
+  return bytes;
+}
+
+/** Treats an error of a decompressor or a parser as damage. An error from reading the file stays what it is. */
+export function asDamage(thrown: unknown): unknown {
+  const isOwn = isHoldfastError(thrown) || thrown instanceof DecodeFailure;
+  return isOwn ? thrown : new DecodeFailure("damaged", errorMessageOf(thrown));
+}
+
+/**
+ * Writes `input` to a decompressor or a parser, and yields its output. Unlike `pipeline`, it has stopped reading the
+ * input by the time it ends, so that the caller can continue to read from the same source.
+ */
+export async function* through<T>(
+  input: AsyncIterable<Uint8Array>,
+  stream: Pick<Writable, "write" | "end" | "destroy" | "destroyed" | "on"> & AsyncIterable<T>,
+): AsyncGenerator<T> {
+  let wake: (() => void) | undefined;
+  for (const event of ["drain", "close"]) stream.on(event, () => wake?.());
+  const feed = async (): Promise<void> => {
+    for await (const piece of input) {
+      if (stream.destroyed) return;
+      if (!stream.write(piece)) await new Promise<void>((resolve) => (wake = resolve));
+    }
+    stream.end();
+  };
+  const feeding = feed().catch((error: Error) => void stream.destroy(error));
+  try {
+    yield* stream;
+  } catch (thrown) {
+    throw asDamage(thrown);
+  } finally {
+    stream.destroy();
+    await feeding;
+  }
+}

@@ -1,0 +1,3 @@
+export { DecodeFailure } from "../decoders/source-file.ts";
+export type { ArchiveFile, ArchiveItem } from "./archive.ts";
+export { readArchive } from "./read-archive.ts";

@@ -1,0 +1,24 @@
+import { DecodeFailure } from "../decoders/source-file.ts";
+import { readRange, type ArchiveFile, type ArchiveItem, type ArchiveLimits } from "./archive.ts";
+import { readTar } from "./tar.ts";
+import { readZip } from "./zip.ts";
+
+const tarSignatureOffset = 257;
+
+/**
+ * Yields the items of a zip or tar archive, in the same order every time. The format is recognised by the content, and
+ * by the name only if the content has no signature. Throws the errors of `file.read`, and `DecodeFailure` with the
+ * reason `unknown` (another format), `damaged`, or one of those that `ArchiveLimits` describes.
+ */
+export async function* readArchive(file: ArchiveFile, limits: ArchiveLimits): AsyncGenerator<ArchiveItem> {
+  const head = await readRange(file, { offsetBytes: 0, lengthBytes: Math.min(file.sizeBytes, 512) });
+  const start = Buffer.from(head).toString("latin1");
+  if (start.startsWith("\x1f\x8b")) return yield* readTar(file, limits, "gzip");
+  if (start.startsWith("\x28\xb5\x2f\xfd")) return yield* readTar(file, limits, "zstd");
+  const isZip = ["PK\x03\x04", "PK\x05\x06", "PK\x07\x08", "PK00PK"].some((signature) => start.startsWith(signature));
+  if (isZip) return yield* readZip(file, limits, { hasPrefix: false });
+  if (start.startsWith("ustar", tarSignatureOffset) || /\.tar$/i.test(file.name))
+    return yield* readTar(file, limits, "none");
+  if (/\.zip$/i.test(file.name)) return yield* readZip(file, limits, { hasPrefix: true });
+  throw new DecodeFailure("unknown", "the file is neither a zip nor a tar archive");
+}

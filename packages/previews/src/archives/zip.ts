@@ -1,0 +1,115 @@
+import { crc32, createInflateRaw, inflateRawSync } from "node:zlib";
+import { sumOf } from "@holdfast/base";
+import { clampRange } from "../core/byte-plan.ts";
+import { localHeaderBytes, localTimeMsOf, zipDataOffsetOf, zipMethods } from "../core/zip-directory.ts";
+import { DecodeFailure } from "../decoders/source-file.ts";
+import { readZipEntries, type ZipEntry } from "../decoders/zip-archive.ts";
+import {
+  asDamage,
+  decompressedPieceBytes,
+  readRange,
+  through,
+  type ArchiveFile,
+  type ArchiveItem,
+  type ArchiveLimits,
+} from "./archive.ts";
+import { SequentialReader } from "./sequential-reader.ts";
+
+const directoryBytesMax = 64 * 1024 * 1024;
+/** A file up to this size is decompressed with one synchronous call, which is several times faster than a stream. */
+const smallBytesMax = 256 * 1024;
+/** The first entry follows a marker of this length if a zip was written to be split, but fitted into one part. */
+const splitMarkerBytes = 4;
+const unixTypes = { mask: 0o170000, none: 0, folder: 0o040000, file: 0o100000, link: 0o120000 };
+
+/**
+ * Yields the items of a zip in the order of their data. It checks the whole directory before it yields the first item.
+ * Set `hasPrefix` if other data precedes the zip, as in a self-extracting archive.
+ */
+export async function* readZip(
+  file: ArchiveFile,
+  limits: ArchiveLimits,
+  { hasPrefix }: { readonly hasPrefix: boolean },
+): AsyncGenerator<ArchiveItem> {
+  const entries = await readDirectory(file, limits);
+  // If a truncated zip ends inside a zip that it contains, the directory that was found belongs to that inner zip.
+  if (!hasPrefix && (entries[0]?.headerOffsetBytes ?? 0) > splitMarkerBytes)
+    throw new DecodeFailure("damaged", "the directory does not belong to the zip");
+  const endOf = (position: number): number => entries[position + 1]?.headerOffsetBytes ?? file.sizeBytes;
+  // A zip bomb lets many entries share the same compressed data.
+  if (entries.some((one, position) => one.headerOffsetBytes + localHeaderBytes + one.packedBytes > endOf(position)))
+    throw new DecodeFailure("damaged", "entries of the zip overlap");
+  if (sumOf(entries, ({ sizeBytes }) => sizeBytes) > limits.expandedBytesMax)
+    throw new DecodeFailure("tooLarge", "the zip expands too much");
+  const reader = new SequentialReader(file);
+  try {
+    for (const [position, entry] of entries.entries())
+      yield {
+        path: entry.path,
+        kind: kindOf(entry),
+        sizeBytes: entry.sizeBytes,
+        modifiedAtMs: entry.modifiedAtMs ?? localTimeMsOf(entry.dosTime),
+        isLocalTime: entry.modifiedAtMs === undefined,
+        content: () => verified(entry, unpack(reader, entry, endOf(position))),
+      };
+  } finally {
+    await reader.close();
+  }
+}
+
+async function readDirectory(file: ArchiveFile, { itemsMax }: ArchiveLimits): Promise<readonly ZipEntry[]> {
+  const { name, sizeBytes } = file;
+  const { entries, isTruncated, isDamaged } = await readZipEntries(
+    { name, sizeBytes, head: new Uint8Array(), read: (range) => readRange(file, clampRange(range, sizeBytes)) },
+    { recordsMax: itemsMax, directoryBytesMax },
+  );
+  if (isDamaged) throw new DecodeFailure("damaged", "the directory of the zip is damaged");
+  if (isTruncated) throw new DecodeFailure("tooMuchMemory", "the zip has too many entries");
+  return entries.toSorted((one, other) => one.headerOffsetBytes - other.headerOffsetBytes);
+}
+
+function kindOf({ path, sizeBytes, unixMode, isEncrypted, method }: ZipEntry): ArchiveItem["kind"] {
+  const type = unixMode & unixTypes.mask;
+  if (sizeBytes === 0 && (path.endsWith("/") || type === unixTypes.folder)) return "folder";
+  if (type === unixTypes.link) return "link";
+  // `zip` marks the data from its standard input as a pipe, so an entry with content is a file whatever its type.
+  if (sizeBytes === 0 && type !== unixTypes.none && type !== unixTypes.file) return "special";
+  if (isEncrypted) return "encrypted";
+  return method === zipMethods.stored || method === zipMethods.deflated ? "file" : "unsupported";
+}
+
+/** Yields the uncompressed data of an entry that must end at or before `endBytes`. */
+async function* unpack(reader: SequentialReader, entry: ZipEntry, endBytes: number): AsyncGenerator<Uint8Array> {
+  const { headerOffsetBytes, packedBytes, sizeBytes } = entry;
+  const startBytes = zipDataOffsetOf(entry, await reader.read(headerOffsetBytes, localHeaderBytes));
+  if (startBytes === undefined || startBytes + packedBytes > endBytes)
+    throw new DecodeFailure("damaged", "an entry of the zip has no valid header");
+  if (entry.method === zipMethods.stored || packedBytes === 0) return yield* reader.stream(startBytes, packedBytes);
+  if (Math.max(packedBytes, sizeBytes) > smallBytesMax)
+    return yield* through<Uint8Array>(
+      reader.stream(startBytes, packedBytes),
+      createInflateRaw({ chunkSize: decompressedPieceBytes }),
+    );
+  yield inflateSmall(await reader.read(startBytes, packedBytes), sizeBytes);
+}
+
+function inflateSmall(packed: Uint8Array, sizeBytes: number): Uint8Array {
+  try {
+    // One spare byte lets zlib finish without allocating a second buffer.
+    return inflateRawSync(packed, { chunkSize: Math.max(64, sizeBytes + 1), maxOutputLength: sizeBytes + 1 });
+  } catch (thrown) {
+    throw asDamage(thrown);
+  }
+}
+
+async function* verified(entry: ZipEntry, content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let [leftBytes, checksum] = [entry.sizeBytes, 0];
+  for await (const piece of content) {
+    leftBytes -= piece.length;
+    if (leftBytes < 0) break;
+    checksum = crc32(piece, checksum);
+    yield piece;
+  }
+  if (leftBytes !== 0 || checksum !== entry.crc32)
+    throw new DecodeFailure("damaged", "an entry of the zip does not match its size or checksum");
+}
