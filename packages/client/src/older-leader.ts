@@ -28,6 +28,10 @@ export function hasNewerSetting(command: Command["command"]): boolean {
       return command.value.allowsComments === true;
     case "changeTeamFolder":
       return command.value.editorsMayLink === true;
+    case "createBucket":
+      return command.value.settings !== undefined;
+    case "setBucketSettings":
+      return !command.value.replacesTags && !command.value.replacesCorsRules;
     case "setShares":
       return command.value.role === Role.COMMENTER;
     default:

@@ -50,6 +50,11 @@ export type ObjectConditions = Partial<PlainOf<WireConditions>>;
 export type ObjectLock = PlainOf<WireLock>;
 export type Versioning = PlainOf<WireVersioning>;
 
+/** The settings with which a bucket is created. */
+export interface NewBucket extends Partial<Pick<PlainOf<BucketSettings>, "tags" | "objectOwnership">> {
+  readonly hasObjectLock?: boolean;
+}
+
 export interface ObjectInfo extends Omit<ListedObject, "key"> {
   readonly metadata: ObjectMetadata;
   /** The version id as S3 writes it: digits, or "null". It is undefined if the bucket has never had versioning. */
@@ -148,8 +153,10 @@ export class Bucket {
   }
 
   /** Errors: invalidArgument (InvalidBucketName), nameTaken (BucketAlreadyOwnedByYou, BucketAlreadyExists). */
-  async create({ hasObjectLock = false } = {}): Promise<void> {
-    await this.#requester.execute("createBucket", { bucket: this.#name, hasObjectLock });
+  async create({ hasObjectLock = false, tags = [], objectOwnership }: NewBucket = {}): Promise<void> {
+    const hasSettings = tags.length > 0 || objectOwnership !== undefined;
+    const settings = hasSettings ? messageOf(BucketSettingsSchema, { tags, objectOwnership }) : undefined;
+    await this.#requester.execute("createBucket", { bucket: this.#name, hasObjectLock, settings });
   }
 
   /** Returns the bucket with its settings. */
@@ -169,13 +176,16 @@ export class Bucket {
     await this.#requester.execute("deleteBucket", { bucket: this.#name });
   }
 
-  /** Replaces the given settings. An empty list removes a setting. Errors: denied, tooLarge. */
+  /** Replaces the given settings. An empty list or an explicit undefined removes a setting. Errors: denied, tooLarge. */
   async configure(settings: Partial<PlainOf<BucketSettings>>): Promise<void> {
     await this.#requester.execute("setBucketSettings", {
       bucket: this.#name,
       settings: messageOf(BucketSettingsSchema, settings),
       replacesTags: settings.tags !== undefined,
       replacesCorsRules: settings.corsRules !== undefined,
+      replacesPublicAccessBlock: "publicAccessBlock" in settings,
+      replacesObjectOwnership: "objectOwnership" in settings,
+      replacesAcceleration: "isAccelerationSuspended" in settings,
     });
   }
 

@@ -1,4 +1,7 @@
-/** Parses the URL of an S3 request. Paths are never normalised: `a//b` and `a/../b` are distinct keys. */
+/**
+ * Parses the URL of an S3 request. Apart from a leading slash, keys are never normalised: `a//b` and `a/../b` are not
+ * the same as `a/b` and `b`.
+ */
 import { S3Error } from "./errors.ts";
 
 export interface Address {
@@ -14,9 +17,13 @@ export interface Address {
   readonly key: string;
   /** The decoded query. A parameter without a value maps to the empty string. */
   readonly query: ReadonlyMap<string, string>;
+  /** A parameter that appears more than once. Such a request must be refused. */
+  readonly repeatedParameter?: string | undefined;
 }
 
-const noQuery: ReadonlyMap<string, string> = new Map();
+type Query = Pick<Address, "query" | "repeatedParameter">;
+
+const noQuery: Query = { query: new Map() };
 
 /**
  * Returns the domains whose subdomains are treated as bucket names, longest first. `s3.NAME` is included because
@@ -26,23 +33,37 @@ export function serviceNamesOf(ownNames: readonly string[]): readonly string[] {
   return [...ownNames, "localhost"].flatMap((name) => [`s3.${name}`, name]).sort((a, b) => b.length - a.length);
 }
 
-/** Parses a request's target in path style or host style. Errors: InvalidURI, InvalidArgument. */
+/** Parses a request's target in path style or host style. Errors: InvalidURI. */
 export function parseAddress(host: string, target: string, serviceNames: readonly string[]): Address {
   const mark = target.indexOf("?");
   const sentPath = mark < 0 ? target : target.slice(0, mark);
   if (!sentPath.startsWith("/")) throw invalidUri();
-  const query = mark < 0 ? noQuery : parseQuery(target.slice(mark + 1));
+  const query = mark < 0 ? noQuery : readQuery(target.slice(mark + 1));
   const path = percentDecoded(sentPath.slice(1));
   const hostBucket = bucketOfHost(host, serviceNames);
-  if (hostBucket !== undefined) return { host, sentPath, isHostStyle: true, bucket: hostBucket, key: path, query };
+  if (hostBucket !== undefined)
+    return { host, sentPath, isHostStyle: true, bucket: hostBucket, key: keyOf(path), ...query };
   if (path.startsWith("/")) throw invalidUri();
-  return { host, sentPath, isHostStyle: false, ...splitPath(path), query };
+  return { host, sentPath, isHostStyle: false, ...splitPath(path), ...query };
 }
 
 /** Splits "bucket/key" at its first slash. */
 export function splitPath(path: string): Pick<Address, "bucket" | "key"> {
   const slash = path.indexOf("/");
-  return slash < 0 ? { bucket: path, key: "" } : { bucket: path.slice(0, slash), key: path.slice(slash + 1) };
+  return slash < 0 ? { bucket: path, key: "" } : { bucket: path.slice(0, slash), key: keyOf(path.slice(slash + 1)) };
+}
+
+/**
+ * Returns the key that a client means. Some apps begin their keys with a slash, and rely on servers such as MinIO to drop
+ * it. The key "/" is left as it is, because a request without a key would apply to the bucket.
+ */
+export function keyOf(sent: string): string {
+  return sent === "/" ? sent : withoutLeadingSlash(sent);
+}
+
+/** Drops one leading slash from a key prefix or a marker. See `keyOf`. */
+export function withoutLeadingSlash(text: string): string {
+  return text.startsWith("/") ? text.slice(1) : text;
 }
 
 /** Returns a host without its port. */
@@ -61,16 +82,27 @@ function bucketOfHost(host: string, serviceNames: readonly string[]): string | u
 
 /** Parses a query such as `a=1&b`. Errors: InvalidURI, InvalidArgument (a parameter appears twice). */
 export function parseQuery(text: string): ReadonlyMap<string, string> {
+  const { query, repeatedParameter } = readQuery(text);
+  if (repeatedParameter !== undefined) throw repeatedParameterError(repeatedParameter);
+  return query;
+}
+
+/** Returns the error for a query parameter that appears more than once. */
+export function repeatedParameterError(name: string): S3Error {
+  return new S3Error("InvalidArgument", `The parameter "${name}" appears twice. Nothing was changed.`);
+}
+
+function readQuery(text: string): Query {
   const query = new Map<string, string>();
+  let repeatedParameter: string | undefined;
   for (const pair of text.replaceAll("+", " ").split("&")) {
     if (pair === "") continue;
     const equals = pair.indexOf("=");
     const name = percentDecoded(equals < 0 ? pair : pair.slice(0, equals));
-    if (query.has(name))
-      throw new S3Error("InvalidArgument", `The parameter "${name}" appears twice. Nothing was changed.`);
+    if (query.has(name)) repeatedParameter = name;
     query.set(name, equals < 0 ? "" : percentDecoded(pair.slice(equals + 1)));
   }
-  return query;
+  return { query, repeatedParameter };
 }
 
 /**

@@ -31,6 +31,15 @@ export function claimOf(exchange: S3Exchange): Claim {
   throw new S3Error("AccessDenied", "This is Holdfast's S3 endpoint. Sign requests with an S3 key (Signature V4).");
 }
 
+/** Returns the access key id that a request names, even if the rest of its signature is invalid or has expired. */
+export function claimedKeyIdOf({ address: { query }, headers: { authorization = "" } }: S3Exchange): string | undefined {
+  return (
+    query.get("X-Amz-Credential")?.split("/", 1)[0] ??
+    query.get("AWSAccessKeyId") ??
+    /(?:^AWS |[ ,]Credential=)([^:/]+)/.exec(authorization)?.[1]
+  );
+}
+
 /** Looks up a valid S3 key. Errors: InvalidAccessKeyId, tooBusy, unavailable. */
 export async function findKey({ gateway, ip, scope }: S3Exchange, accessKeyId: string): Promise<S3Key> {
   const key = await gateway.s3Keys.find(accessKeyId, ip, scope);

@@ -1,15 +1,17 @@
 /** The operations that list, create and delete buckets. */
 import { isHoldfastError } from "@holdfast/base";
+import type { Bucket, NewBucket } from "../fs/bucket.ts";
 import { readWholeBody } from "./body.ts";
-import { notImplemented } from "./errors.ts";
 import { afterOfToken, countOf, ownerXml, tokenOf } from "./listing.ts";
+import { ownershipOfHeader } from "./ownership.ts";
 import type { S3Request } from "./request.ts";
-import { element, field, parseDocument, sendDocument, sendEmpty, timeField } from "./xml.ts";
+import { tagsOfNewBucket } from "./tagging.ts";
+import { element, field, parseDocument, requireOnly, sendDocument, sendEmpty, timeField } from "./xml.ts";
 
 /** The region that clients use by default. Signatures for any other region are also accepted. */
 const region = "us-east-1";
 const pageBucketsMax = 10_000;
-const configurationBytesMax = 16_384;
+const configurationBytesMax = 64 * 1024;
 
 /** The header with which CreateBucket enables Object Lock. */
 export const objectLockHeader = "x-amz-bucket-object-lock-enabled";
@@ -37,26 +39,35 @@ export async function listBuckets({ address: { query }, files, caller, response 
   );
 }
 
-/** Serves CreateBucket. As in Amazon's us-east-1 region, the request succeeds if the caller already owns the bucket. */
+/**
+ * Serves CreateBucket. As in Amazon's us-east-1 region, the request succeeds if the caller already owns the bucket. The
+ * existing bucket is not changed, so the request fails if that bucket lacks a setting that the request asks for.
+ */
 export async function createBucket(request: S3Request): Promise<void> {
   const { address, files, response } = request;
   const hasObjectLock = request.headers[objectLockHeader]?.toLowerCase() === "true";
   const body = await readWholeBody(request, configurationBytesMax);
-  const settings = body.length === 0 ? [] : parseDocument(body, "CreateBucketConfiguration").content;
-  for (const setting of settings) {
-    if (typeof setting !== "string" && setting.name !== "LocationConstraint" && setting.content.length > 0)
-      throw notImplemented(`${setting.name} in CreateBucket`);
-  }
+  const root = body.length === 0 ? undefined : parseDocument(body, "CreateBucketConfiguration");
+  if (root !== undefined) requireOnly(root, ["LocationConstraint", "Tags"]);
+  const wanted = { hasObjectLock, tags: tagsOfNewBucket(root), objectOwnership: ownershipOfHeader(request) };
   try {
-    await files.bucket(address.bucket).create({ hasObjectLock });
+    await files.bucket(address.bucket).create(wanted);
   } catch (thrown) {
     if (!isHoldfastError(thrown) || thrown.reason !== "BucketAlreadyOwnedByYou") throw thrown;
-    // Fail the request if it asks for Object Lock but the existing bucket does not have Object Lock enabled. Otherwise,
-    // the client would believe that its objects are protected.
-    if (hasObjectLock && (await files.bucket(address.bucket).stat()).versioning?.hasObjectLock !== true) throw thrown;
+    if (!(await hasSettings(files.bucket(address.bucket), wanted))) throw thrown;
   }
   response.setHeader("Location", `/${encodeURIComponent(address.bucket)}`);
   sendEmpty(response, 200);
+}
+
+async function hasSettings(bucket: Bucket, { hasObjectLock, tags = [], objectOwnership }: NewBucket): Promise<boolean> {
+  if (hasObjectLock !== true && tags.length === 0 && objectOwnership === undefined) return true;
+  const { versioning, settings } = await bucket.stat();
+  return (
+    (hasObjectLock !== true || versioning?.hasObjectLock === true) &&
+    (objectOwnership === undefined || objectOwnership === settings.objectOwnership) &&
+    tags.every((tag) => settings.tags.some(({ name, value }) => name === tag.name && value === tag.value))
+  );
 }
 
 /** Serves HeadBucket. Errors: NoSuchBucket. */

@@ -7,6 +7,7 @@ import type { CorsRule } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { FileSystem } from "../fs/file-system.ts";
 import type { XmlElement } from "../http/xml-parser.ts";
+import { claimedKeyIdOf } from "./authenticate.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import {
@@ -95,25 +96,42 @@ export async function allowOrigin(request: S3Request): Promise<void> {
 }
 
 /**
+ * Sets the CORS headers for a request whose signature was refused, so that a page can tell an expired URL from a network
+ * failure. `accessKeyId` is the key that the request claims to use.
+ */
+export async function allowOriginOfRefusal(
+  exchange: S3Exchange,
+  refusal: unknown,
+  accessKeyId: string | undefined,
+): Promise<void> {
+  // Other errors mean that the masters cannot be asked for the rules.
+  if (exchange.headers["origin"] === undefined || accessKeyId === undefined || !(refusal instanceof S3Error)) return;
+  const rules = refusal.code === "InvalidAccessKeyId" ? [allowAll] : await rulesOfKey(exchange, accessKeyId);
+  applyRules(exchange, rules, exchange.request.method ?? "", []);
+}
+
+/**
  * Responds to a browser's preflight request. Different accounts can use the same bucket name, so the gateway can find
  * the bucket's CORS rules only if a presigned URL identifies the account. All other preflight requests are allowed.
  * This is safe, because the actual request still needs a signature and is checked against the bucket's rules.
  */
 export async function preflight(exchange: S3Exchange): Promise<void> {
-  const { address, headers, gateway, ip, scope } = exchange;
+  const { headers } = exchange;
   const method = headers["access-control-request-method"];
   if (headers["origin"] === undefined || method === undefined)
     throw new S3Error("BadRequest", "OPTIONS needs the headers Origin and Access-Control-Request-Method.");
-  const accessKeyId = address.query.get("X-Amz-Credential")?.split("/", 1)[0] ?? address.query.get("AWSAccessKeyId");
-  let rules: readonly Rule[] = [allowAll];
-  if (accessKeyId !== undefined) {
-    const key = await gateway.s3Keys.find(accessKeyId, ip, scope);
-    rules = key === undefined ? [] : await rulesOf(gateway.files(key.caller, scope), address.bucket);
-  }
+  const accessKeyId = claimedKeyIdOf(exchange);
+  const rules = accessKeyId === undefined ? [allowAll] : await rulesOfKey(exchange, accessKeyId);
   const names = headers["access-control-request-headers"]?.toLowerCase().match(/[^, ]+/g) ?? [];
   if (!applyRules(exchange, rules, method, names))
     throw new S3Error("AccessForbidden", "No CORS rule of the bucket allows this origin, method and headers.");
   sendEmpty(exchange.response, 200);
+}
+
+/** A key that is unknown or revoked has no buckets. Every origin may then read the error, which reveals nothing else. */
+async function rulesOfKey({ gateway, ip, scope, address }: S3Exchange, accessKeyId: string): Promise<readonly Rule[]> {
+  const key = await gateway.s3Keys.find(accessKeyId, ip, scope);
+  return key === undefined ? [allowAll] : rulesOf(gateway.files(key.caller, scope), address.bucket);
 }
 
 async function rulesOf(files: FileSystem, bucket: string): Promise<readonly Rule[]> {

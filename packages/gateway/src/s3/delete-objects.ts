@@ -2,6 +2,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { ObjectConditions } from "../fs/bucket.ts";
 import type { XmlElement } from "../http/xml-parser.ts";
+import { keyOf } from "./address.ts";
 import { etagsOf, timeOf } from "./conditions.ts";
 import { notImplemented, S3Error, s3ErrorOf } from "./errors.ts";
 import { headerValueOf } from "./headers.ts";
@@ -37,7 +38,8 @@ export async function deleteObjects(request: S3Request): Promise<void> {
   if (objects.length === 0 || objects.length > objectsMax)
     throw malformedXml(`it must list 1 to ${objectsMax} objects.`);
   const isQuiet = textOf(root, "Quiet")?.trim().toLowerCase() === "true";
-  const deletions = await request.files.bucket(request.address.bucket).deleteMany(objects, bypassOf(request.headers));
+  const named = objects.map((object) => ({ ...object, key: keyOf(object.key) }));
+  const deletions = await request.files.bucket(request.address.bucket).deleteMany(named, bypassOf(request.headers));
   const results = objects.map((object, position) => {
     const which = field("Key", object.key) + field("VersionId", object.versionId);
     const result = deletions[position];

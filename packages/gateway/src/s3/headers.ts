@@ -7,6 +7,7 @@ export type S3Headers = Readonly<Record<string, string | undefined>>;
 
 /** The header with which a write asks for server-side encryption, and with which a response reports it. */
 export const encryptionHeader = "x-amz-server-side-encryption";
+const customerAlgorithmHeader = `${encryptionHeader}-customer-algorithm`;
 
 /** Whether a presigned URL may carry this header in its query. `name` is in lower case. */
 export function isHeaderInQuery(name: string): boolean {
@@ -52,18 +53,25 @@ const alwaysAllowed = new RegExp(
     "date|content-sha256|algorithm|credential|expires|signedheaders|signature|security-token",
     "decoded-content-length|trailer|sdk-checksum-algorithm|checksum-.+|mp-object-size",
     "meta-.+|tagging|metadata-directive|tagging-directive|bypass-governance-retention",
+    "website-redirect-location|expected-bucket-owner|source-expected-bucket-owner",
     "user-agent|api-version|te|cf-id|request-payer|object-annotation-directive",
   ].join("|")})$`,
 );
 
-/** These header values are accepted, because they request behaviour that Holdfast provides by default. */
+/**
+ * Amazon's storage classes. Holdfast stores every object as `STANDARD`, which is what the other classes offer without
+ * their reduced redundancy, delays or minimum durations.
+ */
+const storageClasses = `STANDARD REDUCED_REDUNDANCY STANDARD_IA ONEZONE_IA INTELLIGENT_TIERING GLACIER GLACIER_IR
+  DEEP_ARCHIVE EXPRESS_ONEZONE OUTPOSTS SNOW`.split(/\s+/);
+
+/** These header values are accepted, because they ask for no more than Holdfast provides by default. */
 const allowedValues = new Map([
   ["x-amz-acl", ["", "private", "bucket-owner-read", "bucket-owner-full-control"]],
-  ["x-amz-storage-class", ["", "STANDARD"]],
-  ["x-amz-object-ownership", ["BucketOwnerEnforced", "BucketOwnerPreferred"]],
+  ["x-amz-storage-class", ["", ...storageClasses]],
   ["x-amz-bucket-namespace", ["global"]],
   ["x-amz-object-lock-legal-hold", ["OFF"]],
-  ["x-amz-server-side-encryption-bucket-key-enabled", ["false"]],
+  ["x-amz-server-side-encryption-bucket-key-enabled", ["false", "true"]],
 ]);
 
 /** The standard HTTP headers that change the meaning of a write. */
@@ -80,9 +88,28 @@ export function requireSupportedHeaders(headers: S3Headers, extraHeaders: readon
     if (name.startsWith("x-amz-") ? alwaysAllowed.test(name) : !meaningfulInHttp.has(name)) continue;
     if (extraHeaders.includes(name)) continue;
     const values = allowedValues.get(name);
-    if (values === undefined) throw unsupportedHeader(name);
-    if (!values.includes(headers[name] ?? "")) throw notImplemented(`${name}: ${headers[name]}`);
+    if (values === undefined) throw contradictionIn(headers) ?? unsupportedHeader(name);
+    if (!values.includes(headers[name] ?? "")) throw unsupportedValue(name, headers[name] ?? "");
   }
+}
+
+function unsupportedValue(name: string, value: string): S3Error {
+  if (name !== "x-amz-storage-class") return notImplemented(`${name}: ${value}`);
+  return new S3Error("InvalidStorageClass", `"${value}" is not a storage class. Use STANDARD. Nothing was changed.`);
+}
+
+/** Returns the error for encryption headers that no server could obey, as opposed to those that Holdfast lacks. */
+function contradictionIn(headers: S3Headers): S3Error | undefined {
+  const invalid = (problem: string) => new S3Error("InvalidArgument", `${problem}. Nothing was changed.`);
+  const algorithm = headers[encryptionHeader];
+  const customerAlgorithm = headers[customerAlgorithmHeader];
+  if (algorithm !== undefined && customerAlgorithm !== undefined)
+    return invalid(`${encryptionHeader} can't be combined with customer-provided keys`);
+  if (headers[`${encryptionHeader}-customer-key`] !== undefined && customerAlgorithm === undefined)
+    return invalid(`A customer-provided key needs ${customerAlgorithmHeader}`);
+  if (headers[`${encryptionHeader}-aws-kms-key-id`] !== undefined && algorithm?.startsWith("aws:kms") !== true)
+    return invalid(`KMS keys need ${encryptionHeader}: aws:kms, which Holdfast does not support`);
+  return undefined;
 }
 
 function unsupportedHeader(name: string): S3Error {
@@ -100,10 +127,11 @@ export function unsupportedKeys(keys: "KMS keys (SSE-KMS)" | "customer-provided 
 }
 
 /**
- * Refuses a read that supplies a customer encryption key, because Holdfast never encrypts objects with such a key.
- * Errors: NotImplemented.
+ * Refuses a read that names an encryption key, because Holdfast never encrypts objects with a customer's key or a KMS
+ * key. Errors: NotImplemented, InvalidArgument.
  */
-export function requireNoCustomerKey(headers: S3Headers): void {
-  const name = "x-amz-server-side-encryption-customer-algorithm";
-  if (headers[name] !== undefined) throw unsupportedHeader(name);
+export function requireNoEncryptionKey(headers: S3Headers): void {
+  if (headers[customerAlgorithmHeader] !== undefined) throw unsupportedHeader(customerAlgorithmHeader);
+  if (headers[encryptionHeader]?.startsWith("aws:kms") === true)
+    throw new S3Error("InvalidArgument", `A read can't ask for a KMS key. Remove the header ${encryptionHeader}.`);
 }

@@ -23,6 +23,9 @@ export const contentHeaders = [
   "expires",
 ];
 
+/** As in an Amazon bucket that is not a website, this header is stored and returned, but redirects nothing. */
+const redirectHeader = "x-amz-website-redirect-location";
+
 /** The header in which rclone and s3fs store a file's modification time, in fractional seconds since 1970. */
 export const mtimeHeader = "x-amz-meta-mtime";
 
@@ -38,7 +41,7 @@ export function keptHeadersOf(headers: S3Headers): NamedText[] {
   let sizeBytes = 0;
   for (const name in headers) {
     const isUserDefined = name.startsWith("x-amz-meta-");
-    if (!isUserDefined && !contentHeaders.includes(name)) continue;
+    if (!isUserDefined && !contentHeaders.includes(name) && name !== redirectHeader) continue;
     const sent = headers[name] ?? "";
     const value = name === "content-encoding" ? withoutFraming(sent) : sent;
     if (isUserDefined || value !== "") kept.push({ name, value });

@@ -1,15 +1,16 @@
 import type { Gateway } from "../gateway.ts";
 import { header, type BareExchange, type IncomingMessage } from "../http/exchange.ts";
 import type { PortMount } from "../http/http-handler.ts";
-import { parseAddress, serviceNamesOf } from "./address.ts";
-import { authenticate, claimOf, findKey } from "./authenticate.ts";
-import { allowOrigin } from "./cors.ts";
+import { parseAddress, repeatedParameterError, serviceNamesOf } from "./address.ts";
+import { authenticate, claimedKeyIdOf, claimOf, findKey } from "./authenticate.ts";
+import { allowOrigin, allowOriginOfRefusal } from "./cors.ts";
 import { EncryptionStatus } from "./encryption-status.ts";
 import { acceptEncryption } from "./encryption.ts";
 import { notImplemented } from "./errors.ts";
-import { encryptionHeader, headersOf, requireNoCustomerKey, requireSupportedHeaders } from "./headers.ts";
+import { encryptionHeader, headersOf, requireNoEncryptionKey, requireSupportedHeaders } from "./headers.ts";
 import { operations } from "./operations.ts";
-import type { Operation, S3Exchange } from "./request.ts";
+import { expectedOwnerHeader, requireExpectedOwner } from "./ownership.ts";
+import type { Operation, S3Exchange, S3Request } from "./request.ts";
 import { createRouter, isReading } from "./routing.ts";
 import { sendS3Error } from "./xml.ts";
 
@@ -70,14 +71,28 @@ function setCommonHeaders({ response, scope }: BareExchange): void {
 }
 
 async function serve(exchange: S3Exchange, operation: Operation | undefined): Promise<void> {
+  const { bucket, repeatedParameter } = exchange.address;
+  // MinIO's own operations repeat parameters, and its clients give up on them only if they get 501.
+  if (repeatedParameter !== undefined)
+    throw operation === undefined ? notImplemented("This operation") : repeatedParameterError(repeatedParameter);
   if (operation !== undefined && "serveUnsigned" in operation) return operation.serveUnsigned(exchange);
-  const claim = claimOf(exchange);
-  const key = exchange.gateway.s3Keys.cached(claim.accessKeyId) ?? (await findKey(exchange, claim.accessKeyId));
-  const request = authenticate(exchange, claim, key);
+  const request = await verifySignature(exchange);
   if (request.headers["origin"] !== undefined) await allowOrigin(request);
   if (operation === undefined) throw notImplemented("This operation");
-  if (isReading(operation.method)) requireNoCustomerKey(request.headers);
+  if (isReading(operation.method)) requireNoEncryptionKey(request.headers);
   else requireSupportedHeaders(request.headers, operation.extraHeaders);
+  if (request.headers[expectedOwnerHeader] !== undefined) await requireExpectedOwner(request, expectedOwnerHeader, bucket);
   if (operation.extraHeaders?.includes(encryptionHeader) === true) await acceptEncryption(request);
   return operation.serve(request);
+}
+
+async function verifySignature(exchange: S3Exchange): Promise<S3Request> {
+  try {
+    const claim = claimOf(exchange);
+    const key = exchange.gateway.s3Keys.cached(claim.accessKeyId) ?? (await findKey(exchange, claim.accessKeyId));
+    return authenticate(exchange, claim, key);
+  } catch (thrown) {
+    await allowOriginOfRefusal(exchange, thrown, claimedKeyIdOf(exchange));
+    throw thrown;
+  }
 }

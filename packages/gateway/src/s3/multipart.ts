@@ -1,4 +1,5 @@
 /** Creating, listing and aborting multipart uploads (ADR 67). */
+import { withoutLeadingSlash } from "./address.ts";
 import { partsMax } from "../fs/uploads/multipart-upload.ts";
 import { parseAlgorithm } from "./checksums.ts";
 import { checksumTypeOf } from "./complete-upload.ts";
@@ -99,7 +100,7 @@ function uploadXml({ caller }: S3Request, checksum: { algorithm: string; type: s
 export async function listMultipartUploads(request: S3Request): Promise<void> {
   const { bucket, query } = request.address;
   const { prefix, delimiter, limit, encodingType, keyField } = listingQueryOf(request, "max-uploads");
-  const after = query.get("key-marker") ?? "";
+  const after = withoutLeadingSlash(query.get("key-marker") ?? "");
   const idMarker = query.get("upload-id-marker") ?? "";
   const asked = { prefix, delimiter, limit, after, afterUploadId: parseUploadId(idMarker).uploadId };
   const { uploads, commonPrefixes, nextAfter } = await request.files.bucket(bucket).listUploads(asked);

@@ -1,3 +1,4 @@
+import { absentFeatureOperations } from "./absent-features.ts";
 import { createBucket, deleteBucket, getBucketLocation, headBucket, listBuckets, objectLockHeader } from "./buckets.ts";
 import { completeMultipartUpload } from "./complete-upload.ts";
 import { writeConditionHeaders } from "./conditions.ts";
@@ -17,7 +18,14 @@ import {
   putObjectLockConfiguration,
   putObjectRetention,
 } from "./object-lock.ts";
+import {
+  deleteBucketOwnershipControls,
+  getBucketOwnershipControls,
+  ownershipHeader,
+  putBucketOwnershipControls,
+} from "./ownership.ts";
 import { postObject } from "./post-object.ts";
+import { deletePublicAccessBlock, getPublicAccessBlock, putPublicAccessBlock } from "./public-access-block.ts";
 import { copyObject, copySourceHeaders, putObject } from "./put-object.ts";
 import type { Operation } from "./request.ts";
 import {
@@ -34,20 +42,24 @@ import { getBucketVersioning, listObjectVersions, putBucketVersioning } from "./
 const onBucket = { on: "bucket" } as const;
 const onLock = { on: "bucket", selector: "object-lock" } as const;
 const onEncryption = { on: "bucket", selector: "encryption" } as const;
+const onBlock = { on: "bucket", selector: "publicAccessBlock" } as const;
+const onOwnership = { on: "bucket", selector: "ownershipControls" } as const;
+const listing = { method: "GET", on: "bucket", isListing: true } as const;
 const onObject = { on: "object" } as const;
 const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
 const onUpload = { on: "object", selector: "uploadId" } as const;
 const toPart = { method: "PUT", ...onUpload, parameters: ["partNumber"] } as const;
+const newBucketHeaders = [objectLockHeader, ownershipHeader];
 const partCopyHeaders = [...copySourceHeaders, "x-amz-copy-source-range", encryptionHeader];
 const writeHeaders = [...writeConditionHeaders, ...lockHeaders, encryptionHeader];
 const copyHeaders = [...writeHeaders, ...copySourceHeaders];
 
 /** The S3 operations that Holdfast supports. Any other request gets status 501 and changes nothing. */
 export const operations: readonly Operation[] = [
-  { name: "ListBuckets", method: "GET", on: "service", serve: listBuckets },
+  { name: "ListBuckets", ...listing, on: "service", serve: listBuckets },
 
-  { name: "CreateBucket", method: "PUT", ...onBucket, extraHeaders: [objectLockHeader], serve: createBucket },
+  { name: "CreateBucket", method: "PUT", ...onBucket, extraHeaders: newBucketHeaders, serve: createBucket },
   { name: "HeadBucket", method: "HEAD", ...onBucket, serve: headBucket },
   { name: "DeleteBucket", method: "DELETE", ...onBucket, serve: deleteBucket },
   { name: "GetBucketLocation", method: "GET", ...onBucket, selector: "location", serve: getBucketLocation },
@@ -63,9 +75,17 @@ export const operations: readonly Operation[] = [
   { name: "Preflight", method: "OPTIONS", ...onBucket, serveUnsigned: preflight },
   { name: "Preflight", method: "OPTIONS", ...onObject, serveUnsigned: preflight },
 
-  { name: "ListObjects", method: "GET", ...onBucket, serve: listObjects },
-  { name: "ListObjectsV2", method: "GET", ...onBucket, selector: "list-type", serve: listObjectsV2 },
-  { name: "ListObjectVersions", method: "GET", ...onBucket, selector: "versions", serve: listObjectVersions },
+  { name: "GetPublicAccessBlock", method: "GET", ...onBlock, serve: getPublicAccessBlock },
+  { name: "PutPublicAccessBlock", method: "PUT", ...onBlock, serve: putPublicAccessBlock },
+  { name: "DeletePublicAccessBlock", method: "DELETE", ...onBlock, serve: deletePublicAccessBlock },
+  { name: "GetBucketOwnershipControls", method: "GET", ...onOwnership, serve: getBucketOwnershipControls },
+  { name: "PutBucketOwnershipControls", method: "PUT", ...onOwnership, serve: putBucketOwnershipControls },
+  { name: "DeleteBucketOwnershipControls", method: "DELETE", ...onOwnership, serve: deleteBucketOwnershipControls },
+  ...absentFeatureOperations,
+
+  { name: "ListObjects", ...listing, serve: listObjects },
+  { name: "ListObjectsV2", ...listing, selector: "list-type", serve: listObjectsV2 },
+  { name: "ListObjectVersions", ...listing, selector: "versions", serve: listObjectVersions },
 
   { name: "GetObject", method: "GET", ...onPart, serve: getObject },
   { name: "HeadObject", method: "HEAD", ...onPart, serve: getObject },
@@ -98,7 +118,7 @@ export const operations: readonly Operation[] = [
   },
   { name: "AbortMultipartUpload", method: "DELETE", ...onUpload, serve: abortMultipartUpload },
   { name: "ListParts", method: "GET", ...onUpload, serve: listParts },
-  { name: "ListMultipartUploads", method: "GET", ...onBucket, selector: "uploads", serve: listMultipartUploads },
+  { name: "ListMultipartUploads", ...listing, selector: "uploads", serve: listMultipartUploads },
 
   { name: "GetBucketVersioning", method: "GET", ...onBucket, selector: "versioning", serve: getBucketVersioning },
   { name: "PutBucketVersioning", method: "PUT", ...onBucket, selector: "versioning", serve: putBucketVersioning },

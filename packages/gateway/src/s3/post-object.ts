@@ -1,13 +1,14 @@
 /** Serves uploads from HTML forms. Source: Amazon S3 API Reference, "POST Object". */
 import { openForm, type Form } from "../http/form.ts";
-import { percentEncoded } from "./address.ts";
+import { keyOf, percentEncoded } from "./address.ts";
 import { authenticate, findKey } from "./authenticate.ts";
 import { verifiedFile } from "./body.ts";
-import { allowOrigin } from "./cors.ts";
+import { allowOrigin, allowOriginOfRefusal } from "./cors.ts";
 import { acceptEncryption } from "./encryption.ts";
 import { S3Error } from "./errors.ts";
 import { encryptionHeader, headerValueOf, requireSupportedHeaders, type S3Headers } from "./headers.ts";
 import { contentHeaders } from "./metadata.ts";
+import { expectedOwnerHeader, requireExpectedOwner } from "./ownership.ts";
 import { judgePolicy, type SizeLimits } from "./post-policy.ts";
 import { locationOf, storeObject } from "./put-object.ts";
 import type { S3Exchange } from "./request.ts";
@@ -25,12 +26,18 @@ export async function postObject(exchange: S3Exchange): Promise<void> {
   try {
     const fields = fieldsOf(form, exchange.address.bucket);
     const claim = claimOf(fields);
-    const key = required(fields, "key");
-    const request = authenticate(exchange, claim, await findKey(exchange, claim.accessKeyId));
+    const key = keyOf(required(fields, "key"));
+    const request = await findKey(exchange, claim.accessKeyId)
+      .then((s3Key) => authenticate(exchange, claim, s3Key))
+      .catch(async (thrown: unknown) => {
+        await allowOriginOfRefusal(exchange, thrown, claim.accessKeyId);
+        throw thrown;
+      });
     if (exchange.headers["origin"] !== undefined) await allowOrigin(request);
     const limits = judgePolicy(required(fields, "policy"), fields, exchange.gateway.clock.wallMs());
     const headers = headersOfFields(fields);
     requireSupportedHeaders(headers, [encryptionHeader]);
+    await requireExpectedOwner({ ...request, headers }, expectedOwnerHeader, exchange.address.bucket);
     await acceptEncryption({ ...request, headers });
     const tagging = fields.get("tagging");
     const tags =

@@ -9,6 +9,7 @@ import { S3Error } from "./errors.ts";
 import { encryptionHeader, type S3Headers } from "./headers.ts";
 import { keptHeadersOf, modifiedAtMsOf, setChecksumHeaders, type NamedText } from "./metadata.ts";
 import { lockOfHeaders } from "./object-lock.ts";
+import { expectedSourceOwnerHeader, requireExpectedOwner } from "./ownership.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import { tagsOfHeader } from "./tagging.ts";
 import { setNewVersionHeader } from "./versions.ts";
@@ -60,9 +61,15 @@ interface CopySource {
 /**
  * Parses `x-amz-copy-source`. Amazon reads "+" in this header as a space, but MinIO reads it as a plus sign, and there
  * are clients that depend on each behaviour. Holdfast therefore tries a space first, and uses the plus sign if no
- * object has the resulting key. Errors: InvalidArgument, InvalidURI.
+ * object has the resulting key. Errors: InvalidArgument, InvalidURI, and those of `requireExpectedOwner`.
  */
-export async function copySourceOf({ headers, files }: S3Request): Promise<CopySource> {
+export async function copySourceOf(request: S3Request): Promise<CopySource> {
+  const source = await findCopySource(request);
+  await requireExpectedOwner(request, expectedSourceOwnerHeader, source.bucket);
+  return source;
+}
+
+async function findCopySource({ headers, files }: S3Request): Promise<CopySource> {
   const text = headers["x-amz-copy-source"] ?? "";
   if (!text.includes("+")) return parseCopySource(text);
   const spaced = parseCopySource(text.replaceAll("+", " "));

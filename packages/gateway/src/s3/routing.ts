@@ -14,6 +14,10 @@ export interface Route {
    * target.
    */
   readonly selector?: string;
+  /** A query parameter that must be present in addition to the selector. It names one of several configurations. */
+  readonly idParameter?: string;
+  /** Whether the operation is a listing, which refuses query parameters that no listing has. */
+  readonly isListing?: boolean;
   /** Whether the request has the header `x-amz-copy-source`. */
   readonly isCopy?: boolean;
   /** Other parameters that the query may have. */
@@ -34,6 +38,15 @@ export const subresources: ReadonlySet<string> = new Set(
 
 const commonParameters = new Set(["x-id", "AWSAccessKeyId", "Expires", "Signature"]);
 
+/**
+ * The query parameters of all listings. The last two are extensions of MinIO and Ceph, which clients send to any server
+ * and which are safe to ignore.
+ */
+const listingParameters: ReadonlySet<string> = new Set(
+  `bucket-region continuation-token delimiter encoding-type fetch-owner key-marker list-type marker max-buckets max-keys
+  max-uploads prefix start-after upload-id-marker version-id-marker metadata allow-unordered`.split(/\s+/),
+);
+
 /** Whether a method only reads. */
 export function isReading(method: string): boolean {
   return method === "GET" || method === "HEAD";
@@ -43,8 +56,8 @@ export function isReading(method: string): boolean {
 export function createRouter<R extends Route>(
   routes: readonly R[],
 ): (method: string, address: Address, headers: S3Headers) => R | undefined {
-  const defaultsLast = routes.toSorted((a, b) => Number(a.selector === undefined) - Number(b.selector === undefined));
-  const groups = Map.groupBy(defaultsLast, ({ method, on }) => `${method} ${on}`);
+  const specificFirst = routes.toSorted((a, b) => requiredCountOf(b) - requiredCountOf(a));
+  const groups = Map.groupBy(specificFirst, ({ method, on }) => `${method} ${on}`);
   return (method, { bucket, key, query }, headers) => {
     const below = key === "" ? "bucket" : "object";
     const isCopy = headers["x-amz-copy-source"] !== undefined;
@@ -57,16 +70,26 @@ export function createRouter<R extends Route>(
   };
 }
 
-function isSelectedBy({ selector }: Route, query: Address["query"]): boolean {
-  return selector === undefined || query.has(selector);
+function requiredCountOf({ selector, idParameter }: Route): number {
+  return Number(selector !== undefined) + Number(idParameter !== undefined);
+}
+
+function isSelectedBy({ selector, idParameter }: Route, query: Address["query"]): boolean {
+  return (selector === undefined || query.has(selector)) && (idParameter === undefined || query.has(idParameter));
 }
 
 function allows(route: Route, parameter: string): boolean {
   // Allow any parameter in a CORS preflight request, because its URL is the URL of the actual request.
   if (route.method === "OPTIONS") return true;
-  if (parameter === route.selector || route.parameters?.includes(parameter) === true) return true;
-  // Ignore unknown query parameters in reads, because browsers and caches add their own parameters.
-  if (isReading(route.method)) return !subresources.has(parameter);
+  if (parameter === route.selector || parameter === route.idParameter) return true;
+  if (route.parameters?.includes(parameter) === true) return true;
+  // An unknown parameter on a bucket selects another server's operation, whose client would misread a listing.
+  if (route.isListing === true) return listingParameters.has(parameter) || isCommon(parameter);
+  // Other reads ignore unknown parameters, because browsers and caches add their own.
+  return isReading(route.method) ? !subresources.has(parameter) : isCommon(parameter);
+}
+
+function isCommon(parameter: string): boolean {
   return (
     commonParameters.has(parameter) || parameter.startsWith("response-") || isHeaderInQuery(parameter.toLowerCase())
   );

@@ -79,8 +79,8 @@ export function queryClaimV4(parts: SignedParts, nowMs: number): Claim {
   const signedAtMs = parseBasicTime(time);
   const expires = required("X-Amz-Expires");
   if (Number.isNaN(signedAtMs)) throw new S3Error(code, "X-Amz-Date must look like 20130524T000000Z.");
-  if (!/^\d+$/.test(expires) || Number(expires) > expiresSecondsMax)
-    throw new S3Error(code, `X-Amz-Expires must be from 0 to ${expiresSecondsMax} seconds.`);
+  if (!/^-?\d+$/.test(expires) || Number(expires) > expiresSecondsMax)
+    throw new S3Error(code, `X-Amz-Expires must be a number of at most ${expiresSecondsMax} seconds.`);
   if (signedAtMs > nowMs + skewMsMax) throw new S3Error("AccessDenied", "Request is not valid yet.");
   requireUnexpired(signedAtMs + Number(expires) * secondMs, nowMs);
   const signedHeaders = required("X-Amz-SignedHeaders");

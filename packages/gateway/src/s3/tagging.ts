@@ -25,6 +25,15 @@ export function tagsOfHeader(headers: S3Headers): NamedText[] {
 export function tagsOfDocument(root: XmlElement, countMax = objectTagsMax): NamedText[] {
   const [set] = childrenNamed(root, "TagSet");
   if (set === undefined) throw malformedXml("it needs a TagSet.");
+  return tagsIn(set, countMax);
+}
+
+/** Parses the tags in a `CreateBucketConfiguration` document, if there are any. Errors: InvalidTag. */
+export function tagsOfNewBucket(root: XmlElement | undefined): NamedText[] {
+  return tagsIn(childrenNamed(root, "Tags")[0], bucketTagsMax);
+}
+
+function tagsIn(set: XmlElement | undefined, countMax: number): NamedText[] {
   const tagOf = (tag: XmlElement) => ({ name: textOf(tag, "Key") ?? "", value: textOf(tag, "Value") ?? "" });
   return validTags(childrenNamed(set, "Tag").map(tagOf), countMax);
 }

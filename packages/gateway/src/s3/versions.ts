@@ -6,10 +6,11 @@ import type { ObjectInfo } from "../fs/bucket.ts";
 import type { StoredFile } from "../fs/write/file-commit.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";
+import { withoutLeadingSlash } from "./address.ts";
 import { notImplemented, S3Error } from "./errors.ts";
 import { listingQueryOf, ownerXml } from "./listing.ts";
 import type { S3Request } from "./request.ts";
-import { element, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf, timeField } from "./xml.ts";
+import { element, exactTimeField, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf } from "./xml.ts";
 
 /** Returns the version that a request names, or undefined for the current one. Errors: InvalidArgument. */
 export function versionIdOf({ address }: S3Request): string | undefined {
@@ -64,11 +65,14 @@ export async function putBucketVersioning(request: S3Request): Promise<void> {
   sendEmpty(request.response, 200);
 }
 
-/** Serves ListObjectVersions. Without versioning, every object has one version with the id "null". */
+/**
+ * Serves ListObjectVersions. Without versioning, every object has one version with the id "null". The times have
+ * milliseconds, because rclone tells the versions of a key apart by their times.
+ */
 export async function listObjectVersions(request: S3Request): Promise<void> {
   const { address, caller, files, response } = request;
   const { prefix, delimiter, limit, encodingType, keyField } = listingQueryOf(request);
-  const after = address.query.get("key-marker") ?? "";
+  const after = withoutLeadingSlash(address.query.get("key-marker") ?? "");
   const afterVersionId = address.query.get("version-id-marker") || undefined;
   if (after === "" && afterVersionId !== undefined)
     throw new S3Error("InvalidArgument", "A version-id-marker needs a key-marker.");
@@ -76,7 +80,7 @@ export async function listObjectVersions(request: S3Request): Promise<void> {
   const owner = ownerXml(caller, page.ownerId);
   const versions = page.versions.map(({ key, versionId, isLatest, isDeleteMarker, etag, sizeBytes, storedAtMs }) => {
     const which = keyField("Key", key) + field("VersionId", versionId) + field("IsLatest", isLatest);
-    const common = which + timeField("LastModified", storedAtMs) + owner;
+    const common = which + exactTimeField("LastModified", storedAtMs) + owner;
     if (isDeleteMarker) return element("DeleteMarker", common);
     return element(
       "Version",

@@ -7,7 +7,7 @@ import type { ServerResponse } from "../http/exchange.ts";
 import { parseXml, type XmlElement } from "../http/xml-parser.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import { readWholeBody, type BodyOptions } from "./body.ts";
-import { S3Error, s3ErrorOf } from "./errors.ts";
+import { notImplemented, S3Error, s3ErrorOf } from "./errors.ts";
 import type { S3Request } from "./request.ts";
 
 export interface DocumentLimits {
@@ -44,6 +44,16 @@ export function parseDocument(bytes: Uint8Array, rootName: string, { elementsMax
 /** Returns the error for a document that cannot be used. `reason` ends with a full stop. */
 export function malformedXml(reason: string): S3Error {
   return new S3Error("MalformedXML", `The request's XML can't be used: ${reason} Nothing was changed.`);
+}
+
+/**
+ * Throws `NotImplemented` if an element has a child that is neither empty nor listed in `names`. Such a child could be a
+ * setting that the client relies on.
+ */
+export function requireOnly(parent: XmlElement, names: readonly string[]): void {
+  for (const child of parent.content)
+    if (typeof child !== "string" && child.content.length > 0 && !names.includes(child.name))
+      throw notImplemented(`${child.name} in ${parent.name}`);
 }
 
 /** Returns the children with this name. */
@@ -88,6 +98,11 @@ export function timeField(name: string, atMs: number | bigint): string {
   return `<${name}>${isoDateTimeOf(atMs)}.000Z</${name}>`;
 }
 
+/** Like `timeField`, but keeps the milliseconds. */
+export function exactTimeField(name: string, atMs: number | bigint): string {
+  return `<${name}>${isoDateTimeOf(atMs)}.${String(Number(atMs) % 1000).padStart(3, "0")}Z</${name}>`;
+}
+
 /** Sends a document in S3's namespace. The status is 200 unless the caller has set another. */
 export function sendDocument(response: ServerResponse, rootName: string, ...children: readonly string[]): void {
   send(response, `<${rootName} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${children.join("")}</${rootName}>`);
@@ -103,7 +118,7 @@ export function sendEmpty(response: ServerResponse, status: 200 | 204): void {
  * Matches the response headers that describe an object. They must be removed if an error is sent instead of the object.
  */
 const objectHeaderPattern =
-  /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp|server-side)-|etag|expires|last-modified|cache-control)/;
+  /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp|server-side|website)-|etag|expires|last-modified|cache-control)/;
 
 /** Sends an error response. The response headers must not have been sent yet. */
 export function sendS3Error(response: ServerResponse, thrown: unknown, requestId: string): void {

@@ -6,6 +6,7 @@ import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { Slices } from "../../kernel/feature.ts";
+import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { decided, refuse, type Refused } from "../../kernel/refusals.ts";
 import { teamOf, teamsSet } from "../../kernel/users.ts";
 import { idsIn, orderedRank } from "../../store/ordered-index.ts";
@@ -38,7 +39,7 @@ const settingsBytesMax = 128 * 1024;
  */
 export function decideCreateBucket(
   tables: TableReader,
-  { bucket, hasObjectLock }: CommandOf<"createBucket">,
+  { bucket, hasObjectLock, settings }: CommandOf<"createBucket">,
   { top, target, writer }: { readonly top: TopFolder; readonly target: Destination; readonly writer: AccountPrincipal },
 ): DecideResult {
   // Check whether the bucket already exists before validating its name, because rclone tries to create its bucket
@@ -53,7 +54,8 @@ export function decideCreateBucket(
       "InvalidBucketName",
     );
   if (present !== undefined) return refuse("nameTaken", "A file with this name already exists.", "BucketAlreadyExists");
-  const created = checkNoTeamBucket(tables, writer, bucket) ?? decideNewFolder(tables, target.folder, bucket, {});
+  const folder = checkNoTeamBucket(tables, writer, bucket) ?? decideNewFolder(tables, target.folder, bucket, {});
+  const created = withFirstSettings(tables, folder, settings);
   if (!created.ok || hasObjectLock !== true) return created;
   if (versioningIn(tables, top.entryId) !== undefined) return versioningIsInherited;
   const refusal = checkConsent({ folder: target.folder, writer }, "create a bucket with Object Lock", {
@@ -63,6 +65,21 @@ export function decideCreateBucket(
   const { events, outcome } = created.value;
   const entryId = must(outcome.entryId, "a folder has an id");
   return ok({ events: [...events, { kind: "versioningSet", entryId, hasObjectLock }], outcome });
+}
+
+/** Adds the tags and the object ownership to a decision that creates a bucket. */
+function withFirstSettings(
+  tables: TableReader,
+  created: DecideResult,
+  settings: PlainOf<BucketSettings> | undefined,
+): DecideResult {
+  if (!created.ok || settings === undefined) return created;
+  const { events, outcome } = created.value;
+  const { tags, objectOwnership } = settings;
+  const configured =
+    checkFeatureLevel(tables, featureLevels.isolation) ??
+    decideSettings(must(outcome.entryId, "a folder has an id"), { tags, objectOwnership });
+  return configured.ok ? ok({ events: [...events, ...configured.value.events], outcome }) : configured;
 }
 
 /**
@@ -82,18 +99,32 @@ function isBucketName(name: string): boolean {
   return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) && !/\.\.|\.-|-\.|^\d+\.\d+\.\d+\.\d+$/.test(name);
 }
 
-/** Replaces a bucket's tags, its CORS rules or both, and keeps the other settings. */
+/** Replaces the settings of a bucket that the command selects, and keeps the others. */
 export function decideSetBucketSettings(
   tables: TableReader,
   command: CommandOf<"setBucketSettings">,
   { bucket }: { readonly bucket: LocatedEntry },
 ): DecideResult {
-  const present = settingsOf(tables, bucket);
-  const { tags = [], corsRules = [] } = command.settings ?? {};
-  const wanted = { ...present, ...(command.replacesTags && { tags }), ...(command.replacesCorsRules && { corsRules }) };
+  const stated: Partial<PlainOf<BucketSettings>> = command.settings ?? {};
+  const original = {
+    ...(command.replacesTags && { tags: stated.tags ?? [] }),
+    ...(command.replacesCorsRules && { corsRules: stated.corsRules ?? [] }),
+  };
+  const sinceLevel10 = {
+    ...(command.replacesPublicAccessBlock === true && { publicAccessBlock: stated.publicAccessBlock }),
+    ...(command.replacesObjectOwnership === true && { objectOwnership: stated.objectOwnership }),
+    ...(command.replacesAcceleration === true && { isAccelerationSuspended: stated.isAccelerationSuspended }),
+  };
+  const tooNew = Object.keys(sinceLevel10).length > 0 ? checkFeatureLevel(tables, featureLevels.isolation) : undefined;
+  const wanted = { ...settingsOf(tables, bucket), ...original, ...sinceLevel10 };
+  return tooNew ?? decideSettings(bucket.entryId, wanted);
+}
+
+/** Replaces all settings of a folder. Errors: `tooLarge`. */
+export function decideSettings(entryId: number, wanted: Partial<PlainOf<BucketSettings>>): DecideResult {
   const settings = toBinary(BucketSettingsSchema, messageOf(BucketSettingsSchema, wanted));
   if (settings.length > settingsBytesMax) return refuse("tooLarge", "The bucket configuration is too large.");
-  return decided({ kind: "bucketSettingsSet", entryId: bucket.entryId, settings });
+  return decided({ kind: "bucketSettingsSet", entryId, settings });
 }
 
 /** Returns the bucket settings of a folder, which are empty by default. */
