@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { Requester } from "../../packages/gateway/src/fs/requester.ts";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, type Visitor } from "./src/browser.ts";
@@ -85,6 +86,12 @@ describe.skipIf(mustSkipBrowser("versions"))("version history, folder sizes and 
     await page.keyboard.press("Alt+Enter");
     await page.getByText("3 replicas, checked just now").click();
     await page.getByRole("list", { name: "Nodes with replicas" }).getByRole("listitem").nth(2).waitFor();
+    await rowOf(page, "Flat").click();
+    await page.getByText("Files replaced by S3 clients").press("Enter");
+    await page.getByRole("checkbox", { name: "Keep files that S3 clients overwrite or delete" }).press("Space");
+    await page.getByText("They become older versions or go to the trash").waitFor();
+    const setting = () => new Requester(gateway.masters, caller, scope()).query("getKeepReplaced", { entryId: flat });
+    await expect.poll(async () => (await setting()).isOn).toBe(true);
   });
 
   test("a star appears in another tab, and an opened file moves to the top of Recent", async () => {

@@ -82,6 +82,7 @@ import { init } from "./commands/init.ts";
 import { join } from "./commands/join.ts";
 import { locksBreak, locksLs } from "./commands/locks.ts";
 import { login } from "./commands/login.ts";
+import { keepReplaced } from "./commands/keep-replaced.ts";
 import { masterRecover } from "./commands/master-recover.ts";
 import { metadataClear, metadataLs } from "./commands/metadata.ts";
 import { nodeStart } from "./commands/node.ts";
@@ -145,6 +146,7 @@ export const commandGroups: readonly CommandGroup[] = [
       s3KeyCreate,
       s3KeyLs,
       s3KeyRevoke,
+      keepReplaced,
       objectLockEnable,
       suspendedLs,
       suspendedConfirm,

@@ -42,8 +42,8 @@ export interface WantedChunk {
   readonly layout: ChunkLayout;
   readonly read: ChunkRead;
   /**
-   * Whether to read from quarantined replicas in order to salvage the intact files in them. The read must cover a whole
-   * extent, so that the client can verify it.
+   * Whether to read from replicas that are in quarantine or in a node's trash. The read must cover a whole extent, so
+   * that the client can verify it.
    */
   readonly isFromQuarantine?: boolean;
   /** Whether the read has the priority of repair, so that the node slows it down while clients are using that node. */

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import {
   backOffMs,
+  concatBytes,
   HoldfastError,
   ignoreHoldfastError,
   isHoldfastError,
@@ -10,7 +11,8 @@ import {
 } from "@holdfast/base";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/content";
 import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
-import type { Principal } from "@holdfast/proto/master/v1/principal";
+import { PrincipalSchema, type Principal } from "@holdfast/proto/master/v1/principal";
+import { GetEntryRequestSchema } from "@holdfast/proto/master/v1/entries";
 import { linkAbort, type Clock, type Timers } from "@holdfast/runtime";
 import { planChunkReads } from "./chunk-plan.ts";
 import type { ByteRange, ChunkRead } from "./chunk-plan.ts";
@@ -132,10 +134,42 @@ async function readFromAnyReplica(
       // The first retry does not wait, because the chunk may simply have moved.
       if (retries > 0 || isHoldfastError(error, "tooBusy"))
         await options.timers.sleep(backOffMs(layoutRetryPauses, Math.max(0, retries - 1)), scope.signal);
-      await locateAgain(options, file, scope);
+      try {
+        await locateAgain(options, file, scope);
+      } catch (refusal) {
+        if (!isHoldfastError(refusal, "notFound")) throw refusal;
+        return readReplaced(options, file, read, scope).catch((failure: unknown) => {
+          throw isHoldfastError(failure, "cancelled") ? failure : refusal;
+        });
+      }
       requireStored(chunkAt(layout, read));
     }
   }
+}
+
+/**
+ * Reads from a version that has been deleted since the download began, as happens when an S3 client overwrites the
+ * file. The nodes still have its replicas in their trash, where they do not verify them, so the whole extent is read
+ * and verified here. Errors: notFound (the file itself is gone, or the reader has lost access), and those of
+ * `ChunkReader.read`.
+ */
+async function readReplaced(
+  { masters, chunks }: FileReaderOptions,
+  file: LocatedFile,
+  read: ChunkRead,
+  scope: RequestScope,
+): Promise<ChunkFrames> {
+  const { clusterId, entry } = file.layout;
+  const request = create(GetEntryRequestSchema, { entryId: entry?.entryId ?? 0n, principal: principalOf(file) });
+  await masters.queries.getEntry(request, scope);
+  const layout = chunkAt(file.layout, read);
+  const whole = { ...read, offsetBytes: 0, lengthBytes: layout.lengthBytes, isWhole: true };
+  const frames = await chunks.read({ clusterId, layout, read: whole, isFromQuarantine: true }, scope);
+  return [concatBytes(frames).subarray(read.offsetBytes, read.offsetBytes + read.lengthBytes)];
+}
+
+function principalOf({ userId, visitor }: LocatedFile): Principal {
+  return visitor ?? create(PrincipalSchema, { kind: { case: "account", value: { userId } } });
 }
 
 /** Updates the layout of a long download in the background, so that it learns of offline nodes, stripes and repairs. */
@@ -149,11 +183,8 @@ function refreshIfDue(options: FileReaderOptions, file: LocatedFile, scope: Requ
 }
 
 /** Asks the masters where the extents are now, and updates the layout. Compaction may have moved one to another chunk. */
-async function locateAgain(
-  options: FileReaderOptions,
-  { layout, userId, visitor }: LocatedFile,
-  scope: RequestScope,
-): Promise<void> {
+async function locateAgain(options: FileReaderOptions, file: LocatedFile, scope: RequestScope): Promise<void> {
+  const { layout } = file;
   // A layout without an entry belongs to an unfinished upload. The masters would answer `notFound` because there is no
   // file yet, so keep using the known locations.
   if (layout.entry === undefined) return;
@@ -162,7 +193,7 @@ async function locateAgain(
     entryId: layout.entry.entryId,
     versionId: layout.versionId,
     isContinuing: true,
-    principal: visitor ?? { kind: { case: "account", value: { userId } } },
+    principal: principalOf(file),
   });
   const { chunks } = await options.masters.queries.getFileLayout(request, scope);
   if (chunks.length === layout.chunks.length) Object.assign(layout.chunks, chunks);

@@ -38,6 +38,14 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
     requires: "confirmedPerson",
     handle: (request, { execute }) => execute("enableObjectLock", request),
   },
+  getKeepReplaced: {
+    requires: "person",
+    handle: (request, { query }) => query("getKeepReplaced", request),
+  },
+  setKeepReplaced: {
+    requires: "person",
+    handle: (request, { execute }) => execute("setKeepReplaced", request),
+  },
   getDeviceRequest: {
     requires: "person",
     async handle({ request }, { gateway, scope, info }) {

@@ -64,7 +64,7 @@ test("an authenticator app and an S3 key still work after the encryption key is 
   const code = app.generate({ timestamp: Date.now() + 30_000 });
   expect((await sessions().continueSignIn({ ticket, code, way: "authenticator" })).account?.isAdmin).toBe(true);
   // Only a correctly signed request gets this response.
-  expect((await new S3Client(cluster.s3Endpoint, s3Key).send("GET", "/b?policy")).outcome).toBe("501 NotImplemented");
+  expect((await new S3Client(cluster.s3Endpoint, s3Key).send("GET", "/b?session")).outcome).toBe("501 NotImplemented");
 });
 
 test("a recovery link changes nothing until it is used, and then gives access once without the authenticator app", async () => {

@@ -25,6 +25,15 @@ const bodies: Readonly<Record<string, string>> = {
   PutBucketCors: `<CORSConfiguration><CORSRule><AllowedMethod>GET</AllowedMethod><AllowedOrigin>https://${canary}</AllowedOrigin></CORSRule></CORSConfiguration>`,
   PutBucketEncryption:
     "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>",
+  PutPublicAccessBlock: "<PublicAccessBlockConfiguration/>",
+  PutBucketOwnershipControls:
+    "<OwnershipControls><Rule><ObjectOwnership>ObjectWriter</ObjectOwnership></Rule></OwnershipControls>",
+  PutBucketAbac: "<AbacStatus><Status>Disabled</Status></AbacStatus>",
+  PutBucketAccelerateConfiguration: "<AccelerateConfiguration><Status>Suspended</Status></AccelerateConfiguration>",
+  PutBucketDefaultStorageClass:
+    "<DefaultStorageClassConfiguration><DefaultStorageClass>STANDARD</DefaultStorageClass></DefaultStorageClassConfiguration>",
+  PutBucketLogging: "<BucketLoggingStatus/>",
+  PutBucketRequestPayment: "<RequestPaymentConfiguration><Payer>BucketOwner</Payer></RequestPaymentConfiguration>",
   PutBucketVersioning: "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
   PutObjectLockConfiguration:
     "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>",
@@ -73,6 +82,8 @@ async function fillBucket(bucket: string): Promise<Required<Aim>> {
   for (const name of [
     "PutBucketTagging",
     "PutBucketCors",
+    "PutPublicAccessBlock",
+    "PutBucketOwnershipControls",
     "PutObjectTagging",
     "PutObjectRetention",
     "PutObjectLegalHold",
@@ -104,10 +115,11 @@ beforeAll(async () => {
 afterAll(() => http.stop());
 
 function send(s3: S3Client, operation: Operation, aim: Aim): Promise<S3Answer> {
-  const { name, method, on, selector, isCopy, parameters = [] } = operation;
+  const { name, method, on, selector, idParameter, isCopy, parameters = [] } = operation;
   if (name === "PostObject") return s3.postForm(aim.bucket, { key: aim.key });
   const values: Record<string, string> = { uploadId: aim.uploadId, "list-type": "2" };
   const query = new URLSearchParams(selector === undefined ? {} : { [selector]: values[selector] ?? "" });
+  if (idParameter !== undefined) query.set(idParameter, "1");
   if (selector === "uploadId" && parameters.includes("partNumber")) query.set("partNumber", "1");
   if (aim.versionId !== undefined && parameters.includes("versionId")) query.set("versionId", aim.versionId);
   const path = { service: "/", bucket: `/${aim.bucket}`, object: `/${aim.bucket}/${aim.key}` }[on];
@@ -227,5 +239,16 @@ test("the same requests succeed with the owner's key", async () => {
     const { status, outcome } = await send(owner, operation, { ...aim, uploadId });
     if (status >= 300) refused.push(`${operation.name}: ${outcome}`);
   }
-  expect(refused).toEqual(["DeleteBucket: 409 BucketNotEmpty"]);
+  expect(refused).toEqual([
+    "GetBucketWebsite: 404 NoSuchWebsiteConfiguration",
+    "GetBucketReplication: 404 ReplicationConfigurationNotFoundError",
+    "GetBucketMetadataConfiguration: 404 MetadataConfigurationNotFound",
+    "GetBucketMetadataTableConfiguration: 404 MetadataTableConfigurationNotFound",
+    ...["Analytics", "Inventory", "Metrics", "IntelligentTiering"].map(
+      (name) => `GetBucket${name}Configuration: 404 NoSuchConfiguration`,
+    ),
+    "GetObjectAnnotation: 404 NoSuchAnnotation",
+    "RestoreObject: 403 InvalidObjectState",
+    "DeleteBucket: 409 BucketNotEmpty",
+  ]);
 });

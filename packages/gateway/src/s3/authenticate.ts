@@ -32,7 +32,10 @@ export function claimOf(exchange: S3Exchange): Claim {
 }
 
 /** Returns the access key id that a request names, even if the rest of its signature is invalid or has expired. */
-export function claimedKeyIdOf({ address: { query }, headers: { authorization = "" } }: S3Exchange): string | undefined {
+export function claimedKeyIdOf({
+  address: { query },
+  headers: { authorization = "" },
+}: S3Exchange): string | undefined {
   return (
     query.get("X-Amz-Credential")?.split("/", 1)[0] ??
     query.get("AWSAccessKeyId") ??

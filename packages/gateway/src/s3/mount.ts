@@ -81,7 +81,8 @@ async function serve(exchange: S3Exchange, operation: Operation | undefined): Pr
   if (operation === undefined) throw notImplemented("This operation");
   if (isReading(operation.method)) requireNoEncryptionKey(request.headers);
   else requireSupportedHeaders(request.headers, operation.extraHeaders);
-  if (request.headers[expectedOwnerHeader] !== undefined) await requireExpectedOwner(request, expectedOwnerHeader, bucket);
+  if (request.headers[expectedOwnerHeader] !== undefined)
+    await requireExpectedOwner(request, expectedOwnerHeader, bucket);
   if (operation.extraHeaders?.includes(encryptionHeader) === true) await acceptEncryption(request);
   return operation.serve(request);
 }

@@ -53,6 +53,7 @@ import { checkObjectLock, sparingProtected } from "./files/s3/judge-object-lock.
 import { multipartFeature } from "./files/s3/multipart-feature.ts";
 import { objectsFeature } from "./files/s3/objects-feature.ts";
 import { pastObjectsFeature } from "./files/s3/past-feature.ts";
+import { replacedObjectsFeature } from "./files/s3/replaced-objects-feature.ts";
 import { versioningFeature } from "./files/s3/versioning-feature.ts";
 import { savingFeature } from "./files/saving/feature.ts";
 import { isRewindDevice } from "./kernel/changer.ts";
@@ -120,6 +121,7 @@ const features = [
   ...objectsFeature,
   ...pastObjectsFeature,
   ...multipartFeature,
+  ...replacedObjectsFeature,
   ...versioningFeature,
   ...starsFeature,
   ...recentFeature,

@@ -18,6 +18,8 @@ import { writeClientTable, type TableHeading } from "./client-table.ts";
 import { allChecksOf, Workplace, type Client, type Drive } from "./client.ts";
 import { tryClient, versionOf } from "./try-clients.ts";
 
+execFileSync(path.resolve(import.meta.dirname, "../../../../.ci/install-s3-clients"), ["--soak"], { stdio: "inherit" });
+
 const passed: { readonly client: Client; readonly check: string }[] = [];
 
 function tryAll(clients: readonly Client[], drive: () => Drive): void {

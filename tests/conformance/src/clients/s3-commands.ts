@@ -5,8 +5,8 @@
 import { readFile, rm, utimes } from "node:fs/promises";
 import path from "node:path";
 import { expect } from "vitest";
-import { waitFor } from "../wait-for.ts";
 import type { Client, Workplace } from "./client.ts";
+import { sdkOf } from "./s3-libraries.ts";
 import {
   condaBin,
   expectLocal,
@@ -148,11 +148,16 @@ export const rcloneForS3: Client = {
       await shell(workplace, "rclone mkdir holdfast:vault", "rclone backend versioning holdfast:vault Enabled");
       await shell(workplace, "rclone copy photos/a holdfast:vault");
       const before = new Date().toISOString();
-      // S3 reports times in whole seconds.
-      await waitFor("the next second", () => new Date().toISOString().slice(0, 19) > before.slice(0, 19));
       await shell(workplace, "rclone copyto photos/B holdfast:vault/b --ignore-times", "rclone delete holdfast:vault");
       await shell(workplace, `rclone copy --s3-version-at ${before} holdfast:vault rescued`);
       await expectLocal(workplace, "rescued", { b: "this is a/b" });
+    },
+    async "copy all versions"(workplace) {
+      const s3 = sdkOf(workplace, { maxAttempts: 10 });
+      const bodies = ["1", "2", "3", "4", "5", "6", "7", "8"];
+      await Promise.all(bodies.map((Body) => s3.putObject({ Bucket: "vault", Key: "many/key", Body })));
+      await shell(workplace, "rclone copy --s3-versions holdfast:vault/many all");
+      expect(await shell(workplace, "cat all/* | fold -w 1 | sort -u | tr -d '\\n'")).toBe(bodies.join(""));
     },
   },
 };
@@ -209,6 +214,9 @@ export const mc: Client = {
       "cat large | mc pipe --part-size 5MiB holdfast/data/large",
       "mc mv holdfast/data/large holdfast/data/moved/large",
     ),
+    async "`stat` of a bucket"(workplace) {
+      expect(await shell(workplace, "mc stat holdfast/data")).toMatch(/Anonymous: Disabled\s+ILM: Disabled/);
+    },
     async "versions, undo a deletion"(workplace) {
       await shell(workplace, "mc version enable holdfast/data", "mc rm holdfast/data/photos/a0");
       expect(await workplace.stored("/data/photos/a0")).toBeUndefined();

@@ -44,7 +44,9 @@ function oldFile(tables: TableReader, entry: EntryRecord, change: Change): OldFi
   if (entry.versionId === 0 || entry.isTransient === true || !(hasOldTime || isOld(entry.createdAtMs))) return none;
   const version = currentVersionOf(tables, entry);
   const isOwn = isSameChanger(changerOfVersion(version, entry.ownerId), change);
-  const isReplacedByChanger = isOwn && entry.versionCount > 1;
+  // An S3 write may have deleted the version that it replaced.
+  const isReplaced = entry.versionCount > 1 || (version.isFromS3 === true && version.createdAtMs > entry.createdAtMs);
+  const isReplacedByChanger = isOwn && isReplaced;
   if (!isOld(version.createdAtMs) && (!hasOldTime || isReplacedByChanger)) return none;
   return wasJustCounted(tables, entry, change) ? none : { fileCount: 1, storedDateMs: isOwn ? version.createdAtMs : 0 };
 }

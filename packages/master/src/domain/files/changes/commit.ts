@@ -48,6 +48,8 @@ export interface Content extends IncomingContent, MayBeSaving, Omit<WriteTarget,
   readonly restoredVersionId?: number;
   /** Set if the source file is deleted by the same command, so the content needs no additional space. */
   readonly isMoved?: boolean;
+  /** Set if the content is stored through S3. */
+  readonly isFromS3?: boolean;
   /** Set if the content comes from an off-site snapshot. */
   readonly restored?: RestoredAttributes | undefined;
 }
@@ -190,9 +192,10 @@ function decideNewVersion(
   content: Content,
   context: ContentContext,
 ): DecideResult {
-  const { parent, sizeBytes, restoredVersionId, clientId } = content;
+  const { parent, sizeBytes, restoredVersionId, clientId, isFromS3 } = content;
   const needsSpace = restoredVersionId === undefined && content.isMoved !== true;
-  const purges = decideSpaceForVersion(tables, { ownerId: parent.ownerId, entry, sizeBytes, needsSpace }, context);
+  const added = { ownerId: parent.ownerId, entry, sizeBytes, needsSpace, isFromS3 };
+  const purges = decideSpaceForVersion(tables, added, context);
   if (!purges.ok) return purges;
   const isReplacedPurged = purges.value.some(
     (one) => one.kind === "versionPurged" && one.versionId === entry.versionId,

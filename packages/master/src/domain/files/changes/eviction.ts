@@ -158,8 +158,8 @@ function* evictable(tables: TableReader, request: RoomRequest): Generator<Versio
       for (const versionId of indexedVersionIds(tables, set, { rank, replacedBeforeMs }))
         yield { ...must(tables.get(versionTable, [versionId]), "an indexed version exists"), versionId };
     // The version being replaced by this save is not in the index yet. It is yielded last because it is the newest
-    // version of its rank.
-    if (replaced === undefined || saved === undefined || !isDispensable(replaced)) continue;
+    // version of its rank. It is missing from the list if the save deletes it anyway.
+    if (replaced?.newerVersionId !== 0 || saved === undefined || !isDispensable(replaced)) continue;
     if (isRestricted && replaced.appPasswordId !== appPasswordId) continue;
     if (rank !== lastOfDay && rank === rankOf(replaced, saved)) yield replaced;
   }

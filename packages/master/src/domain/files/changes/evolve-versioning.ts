@@ -57,7 +57,8 @@ export function retainArrived(tables: Tables, entryId: number, sourceId: number,
 export function evolveMarkerAdded(tables: Tables, event: EventOf<"deleteMarkerAdded">, context: EvolveContext): void {
   noteId(tables, "version", event.markerId);
   const kind = event.isNull ? hiddenKind.nullMarker : hiddenKind.marker;
-  changeHidden(tables, event.bucketId, hiddenKeyOf({ ...event, kind, createdAtMs: dateOf(context) }), 1);
+  const createdAtMs = event.storedAtMs ?? dateOf(context);
+  changeHidden(tables, event.bucketId, hiddenKeyOf({ ...event, kind, createdAtMs }), 1);
   addMetadata(tables, event.bucketId, markerBytes(event.key));
 }
 

@@ -116,7 +116,7 @@ function rowOfNewVersion(event: EventOf<"versionCommitted">, createdAtMs: number
     appPasswordId: event.appPasswordId,
     objectEtag: event.objectEtag,
     objectMetadata: event.objectMetadata,
-    storedAtMs: event.isFromS3 === true ? createdAtMs : undefined,
+    storedAtMs: event.storedAtMs ?? (event.isFromS3 === true ? createdAtMs : undefined),
     isFromS3: event.isFromS3,
   };
 }

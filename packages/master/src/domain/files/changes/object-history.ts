@@ -4,6 +4,7 @@
  */
 import { checkKey, compareBytes, encodeUtf8, must, ok, type Action } from "@holdfast/base";
 import type { ListedObject } from "@holdfast/proto/packed-objects";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { findFirst, takeFirst } from "../../kernel/sequences.ts";
 import { refuse } from "../../kernel/refusals.ts";
@@ -198,6 +199,17 @@ export function summaryOfItem(tables: TableReader, item: Item): Omit<ListedObjec
   return item.entry === undefined
     ? { etag: "", sizeBytes: 0, storedAtMs: item.atMs }
     : summaryOf(tables, entryAt(item));
+}
+
+/**
+ * Returns the time for a new item of a key, if `atMs` would not be later than the time of the key's newest item. That
+ * happens when several requests are committed in one millisecond. Clients such as rclone identify versions by their
+ * times, and skip a version that has the same time as another.
+ */
+export function distinctTimeAfter(tables: TableReader, place: KeyInBucket, atMs: number): number | undefined {
+  const newest = hasLevel(tables, featureLevels.isolation) ? findItem(tables, place, undefined) : undefined;
+  const newestMs = newest === undefined ? 0 : summaryOfItem(tables, newest).storedAtMs;
+  return newestMs < atMs ? undefined : newestMs + 1;
 }
 
 /** Identifies a version of an object. Without `versionId` it identifies the current version. */

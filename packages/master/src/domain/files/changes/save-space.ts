@@ -15,6 +15,7 @@ import { olderBytesOf, versionsOf, type Version } from "../tree/versions.ts";
 import { decideRoom } from "./eviction.ts";
 import { purgesOfOneBatch } from "./purge.ts";
 import { checkQuota, fitsQuota } from "./quota.ts";
+import { replacedObjects } from "./replaced-objects.ts";
 
 /** The time of a save, and the principal who makes it. */
 export interface SaveContext {
@@ -31,6 +32,7 @@ interface NewVersion {
   readonly sizeBytes: number;
   /** False if the quota already counts the content, as it does for a restored version. */
   readonly needsSpace: boolean;
+  readonly isFromS3?: boolean | undefined;
 }
 
 /** Returns a refusal unless a new file fits without deleting older versions. */
@@ -49,22 +51,23 @@ export function decideSpaceForFile(
 }
 
 /**
- * Returns the events that delete older versions to make way for a new version. Versions beyond the file's limit of
- * recent versions are deleted first, followed by as many others as the quota requires. Refuses with `quotaExceeded` if
- * the new version still does not fit.
+ * Returns the events that delete older versions to make way for a new version. The objects that an S3 write replaces
+ * and the versions beyond the file's limit of recent versions are deleted first, followed by as many others as the
+ * quota requires. Refuses with `quotaExceeded` if the new version still does not fit.
  */
 export function decideSpaceForVersion(
   tables: TableReader,
   added: NewVersion,
   context: SaveContext,
 ): Result<readonly DomainEvent[], Refusal> {
-  const { ownerId, entry, sizeBytes, needsSpace } = added;
+  const { ownerId, entry, sizeBytes, needsSpace, isFromS3 = false } = added;
   const fits = !needsSpace || fitsQuota(tables, ownerId, sizeBytes);
-  if (fits && entry.versionCount < recentVersionsMax) return ok([]);
+  if (fits && !isFromS3 && entry.versionCount < recentVersionsMax) return ok([]);
   const request = { ownerId, writer: context.writer, atMs: context.atMs };
   if (isVersioningEnabled(tables, entry.parentId)) return needsSpace ? decideRoom(tables, request, sizeBytes) : ok([]);
   const all = versionsAfterSave(tables, added, context);
-  const surplus = pushedOut(tables, all);
+  const replaced = isFromS3 ? replacedObjects(tables, all, context.writer) : [];
+  const surplus = [...new Set([...replaced, ...pushedOut(tables, all)])];
   const purges = purgesOfOneBatch(surplus);
   if (!needsSpace) return ok(purges);
   const purged = new Set(surplus.slice(0, purges.length));
@@ -78,11 +81,11 @@ export function decideSpaceForVersion(
 /** Returns a file's versions followed by a stand-in for the new version, which has no id yet. */
 function versionsAfterSave(
   tables: TableReader,
-  { entry, sizeBytes }: NewVersion,
+  { entry, sizeBytes, isFromS3 }: NewVersion,
   { atMs: createdAtMs, writer: { appPasswordId } }: SaveContext,
 ): readonly Version[] {
   const stored = [...versionsOf(tables, entry)];
   const current = must(stored.at(-1), "a file has a version");
   const unset = { versionId: 0, contentId: undefined, listedAs: undefined };
-  return [...stored, { ...current, ...unset, sizeBytes, createdAtMs, appPasswordId }];
+  return [...stored, { ...current, ...unset, sizeBytes, createdAtMs, appPasswordId, isFromS3 }];
 }

@@ -21,7 +21,15 @@ import { checkNotLost } from "./lost-content.ts";
 import { decideCreateFolder, decideIn, type PathFolder } from "./new-entries.ts";
 import { bucketNamed } from "./object-access.ts";
 import { checkConditions, checkConditionsAt } from "./object-conditions.ts";
-import { findItem, idText, isLastListed, keyIn, nullVersionId, type StoredItem } from "./object-history.ts";
+import {
+  distinctTimeAfter,
+  findItem,
+  idText,
+  isLastListed,
+  keyIn,
+  nullVersionId,
+  type StoredItem,
+} from "./object-history.ts";
 import { checkStatedLock, folderHasNoLock, isOwnerOf } from "./object-lock.ts";
 import {
   checkMetadata,
@@ -32,6 +40,7 @@ import {
   summaryOf,
 } from "./object-metadata.ts";
 import { purgeEvents, versionPurged } from "./purge.ts";
+import { isDeletableByS3 } from "./replaced-objects.ts";
 import type { SaveContext } from "./save-space.ts";
 import { contentOf, type VersionContent } from "./version-content.ts";
 
@@ -40,6 +49,7 @@ interface ObjectPlace {
   readonly parent: LocatedEntry;
   readonly name: string;
   readonly conflict: number;
+  readonly isFromS3: true;
 }
 
 type Write = PlainOf<ObjectWrite> & { readonly sizeBytes: number };
@@ -67,12 +77,26 @@ export function decideStoreObject(
     decideAtKey(tables, write, context, decideFile);
   if (!stored.ok || versioning === undefined) return stored;
   if (stored.value.events.length === 0 || write.key.endsWith("/")) return stored;
-  const { events, outcome } = stored.value;
+  const { outcome } = stored.value;
+  const events = withDistinctTime(tables, stored.value.events, write, context);
   if (versioning.isSuspended !== true) return ok({ events, outcome: { ...outcome, isVersioned: true } });
   const draft = createDraft(tables, context);
   draft.add(events);
   const removal = formerNullRemoval({ before: tables, after: draft.tables }, write, context.writer);
   return ok({ events: [...events, ...removal], outcome });
+}
+
+/** Dates the new version among these events after the newest item in its key's history. */
+function withDistinctTime(
+  tables: TableReader,
+  events: readonly DomainEvent[],
+  { bucket: name, key }: Write,
+  { writer, atMs }: StoreContext,
+): readonly DomainEvent[] {
+  const bucket = bucketNamed("read", name)(tables, writer);
+  const storedAtMs = bucket.ok ? distinctTimeAfter(tables, keyIn(tables, bucket.value, key), atMs) : undefined;
+  if (storedAtMs === undefined) return events;
+  return events.map((event) => (event.kind === "versionCommitted" ? { storedAtMs, ...event } : event));
 }
 
 /**
@@ -96,14 +120,6 @@ function formerNullRemoval(
   // There is nothing to delete if the save kept the version because the content is identical, or if the save has
   // already deleted the version.
   return entry.versionId === former.id || readVersion(after, former.id) === undefined ? [] : [versionPurged(version)];
-}
-
-/**
- * Returns whether an S3 request may delete a version permanently. The version must have been stored through S3, and
- * must not be pinned.
- */
-export function isDeletableByS3({ isFromS3, isKept }: Version): boolean {
-  return isFromS3 === true && !isKept;
 }
 
 /**
@@ -135,7 +151,7 @@ function decideLastName(tables: TableReader, write: Write, parent: LocatedEntry,
     objectMetadata: storedMetadata(write.metadata),
     isFromS3: true,
   };
-  return withEvents(decideFile(tables, { parent, name, conflict: ConflictPolicy.REPLACE }), (event) => {
+  return withEvents(decideFile(tables, { parent, name, conflict: ConflictPolicy.REPLACE, isFromS3: true }), (event) => {
     if (event.kind === "fileCreated" && name !== spelled) return { ...event, spelling: spelled };
     if (event.kind === "versionCommitted") return { ...event, ...fields, ...write.lock, skipsRecent: true };
     return event.kind === "versionResaved" ? { ...event, ...fields } : event;

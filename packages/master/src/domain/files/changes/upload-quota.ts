@@ -15,7 +15,11 @@ import { mayBeResave } from "./resave.ts";
 import { decideSpaceForFile, decideSpaceForVersion, type SaveContext } from "./save-space.ts";
 import { replacedBy, type WriteTarget } from "./write-target.ts";
 
-type PlannedFile = WriteTarget & { readonly sizeBytes: number };
+type PlannedFile = WriteTarget & {
+  readonly sizeBytes: number;
+  /** Set if the file is stored through S3. */
+  readonly object?: object | undefined;
+};
 
 /**
  * Returns a refusal if committing a file of this size now would exceed the owner's limits. No version is deleted until
@@ -32,10 +36,11 @@ export function checkPlannedQuota(
   const entry = replacedBy(tables, file)?.entry;
   if (entry !== undefined && mayBeResave(tables, entry, sizeBytes)) return undefined;
   if (entry !== undefined && !mayReplace(file)) return nameTaken(file.name);
+  const isFromS3 = file.object !== undefined;
   const purges =
     entry === undefined
       ? decideSpaceForFile(tables, ownerId, sizeBytes, context)
-      : decideSpaceForVersion(tables, { ownerId, entry, sizeBytes, needsSpace: true }, context);
+      : decideSpaceForVersion(tables, { ownerId, entry, sizeBytes, needsSpace: true, isFromS3 }, context);
   if (!purges.ok) return purges;
   // Deleting versions also frees metadata, so in that case only the commit can check the metadata limit.
   if (purges.value.length > 0) return undefined;

@@ -13,6 +13,7 @@ import { createNestedFolders } from "../changes/new-entries.ts";
 import { freeWayTo } from "../changes/object-access.ts";
 import { checkConditions } from "../changes/object-conditions.ts";
 import {
+  distinctTimeAfter,
   entryAt,
   findItem,
   historyOf,
@@ -25,7 +26,8 @@ import {
 } from "../changes/object-history.ts";
 import { isOwnerOf } from "../changes/object-lock.ts";
 import { purgeEvents, versionPurged } from "../changes/purge.ts";
-import { impliedFolder, isDeletableByS3 } from "../changes/store-object.ts";
+import { isDeletableByS3 } from "../changes/replaced-objects.ts";
+import { impliedFolder } from "../changes/store-object.ts";
 import { trashing } from "../changes/trashing.ts";
 import { findFor } from "../tree/access.ts";
 import { checkEntryLimit, checkMarkerLimit, checkMetadataLimit } from "../tree/account-limits.ts";
@@ -61,6 +63,7 @@ interface DeleteContext extends MayDraft, SparesFolders {
 interface Deletion extends DeleteContext, Removal {
   /** Whether the writer has asked to bypass governance mode and is allowed to. */
   readonly isBypassing: boolean;
+  readonly atMs: number;
 }
 
 type ObjectToDelete = CommandOf<"deleteObjects">["objects"][number];
@@ -161,7 +164,8 @@ function addMarker(deletion: Deletion, key: string, isNull: boolean): Deleted {
   if (tooMany !== undefined) return refused(refusalFor(deletion.writer, tooMany.error));
   const markerId = nextId(draft.tables, "version");
   const marker = { bucketId: bucket.entryId, key, markerId };
-  draft.add([{ kind: "deleteMarkerAdded", ...marker, isNull }]);
+  const storedAtMs = distinctTimeAfter(draft.tables, placeOf(deletion, key), deletion.atMs);
+  draft.add([{ kind: "deleteMarkerAdded", ...marker, isNull, storedAtMs }]);
   const { object } = placeOf(deletion, key);
   if (object !== undefined) {
     const { entryId, entry } = object;

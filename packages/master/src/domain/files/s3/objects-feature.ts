@@ -1,3 +1,4 @@
+import { fromBinary } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import {
   GetBucketResponseSchema,
@@ -5,6 +6,7 @@ import {
   type GetObjectRequest,
   type GetObjectResponse,
 } from "@holdfast/proto/master/v1/s3";
+import { BucketSettingsSchema } from "@holdfast/proto/model/v1/objects";
 import { messageOf } from "@holdfast/proto/plain";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
@@ -72,7 +74,8 @@ function evolveBucketSettingsSet(tables: Tables, { entryId, settings }: EventOf<
   const hasBucketSettings = settings.length > 0 || undefined;
   if (hasBucketSettings) tables.set(bucketSettingsTable, [entryId], { settings });
   else tables.delete(bucketSettingsTable, [entryId]);
-  tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), hasBucketSettings });
+  const { keepsReplacedObjects } = fromBinary(BucketSettingsSchema, settings);
+  tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), hasBucketSettings, keepsReplacedObjects });
 }
 
 /**

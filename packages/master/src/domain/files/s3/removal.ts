@@ -5,9 +5,8 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { purgeEvents } from "../changes/purge.ts";
-import { isDeletableByS3 } from "../changes/store-object.ts";
+import { isDeletableByS3, mayDiscardObjects } from "../changes/replaced-objects.ts";
 import { trashing } from "../changes/trashing.ts";
-import { findFor } from "../tree/access.ts";
 import { entryTable, hasSharesOrLinks } from "../tree/entries.ts";
 import { entryKind, hasComments, type EntryRecord } from "../tree/entry-record.ts";
 import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
@@ -63,7 +62,9 @@ function rowOf(tables: TableReader, folderId: number): EntryRecord {
 
 /**
  * Returns the events that remove an entry. S3 permanently deletes only entries that were stored through S3, and moves
- * everything else to the trash. A folder also goes to the trash if an item that still exists came from it, because
+ * everything else to the trash, as well as the files in a folder that keeps replaced objects.
+ *
+ * A folder also goes to the trash if an item that still exists came from it, because
  * restoring that item or reading the past needs the folder. Even a collaborator may permanently delete any other empty
  * folder that S3 created, because nothing is lost.
  */
@@ -76,8 +77,7 @@ export function removalEvents(
   const isDispensable =
     entry.kind === entryKind.folder
       ? isDispensableFolder(tables, entryId)
-      : findFor(tables, writer, "purge", entryId) !== undefined &&
-        [...versionsOf(tables, entry)].every(isDeletableByS3);
+      : mayDiscardObjects(tables, writer, entryId) && [...versionsOf(tables, entry)].every(isDeletableByS3);
   const isPermanent = isDispensable && !isUsed && !hasAdditions(entry);
   return isPermanent ? purgeEvents(tables, entryId, entry) : [trashing(found, writer.userId)];
 }

@@ -157,6 +157,8 @@ export interface EntryRecord extends ObjectFields {
   readonly trashedChildCount?: number | undefined;
   /** Set if the folder has a row in `bucketSettingsTable`. */
   readonly hasBucketSettings?: boolean | undefined;
+  /** A copy of the folder's `BucketSettings.keepsReplacedObjects`, so that a write need not decode the settings. */
+  readonly keepsReplacedObjects?: boolean | undefined;
   /** Set if the folder has a row in `versioningTable`. */
   readonly hasVersioning?: boolean | undefined;
   /** Buckets only: the size of the bucket's `hiddenSet`. Zero is stored as undefined. */
@@ -267,6 +269,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   creatorId: later(optionalUint),
   creatorDeviceId: later(optionalUint),
   returnedAtMs: later(optionalUint),
+  keepsReplacedObjects: later(optionalFlag),
 });
 
 /** Fields that have a fixed value in a file with one version, and so need not be stored. */
@@ -277,6 +280,7 @@ type FolderField =
   | "hasKeyIndex"
   | "trashedChildCount"
   | "hasBucketSettings"
+  | "keepsReplacedObjects"
   | "creatorId"
   | "creatorDeviceId";
 /** Fields of S3 versioning and Object Lock. The versions of a file that uses either feature have their own rows. */

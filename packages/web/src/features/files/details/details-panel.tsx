@@ -1,4 +1,4 @@
-import { isVirtualFolder, sumOf } from "@holdfast/base";
+import { includesRole, isVirtualFolder, roles, sumOf } from "@holdfast/base";
 import { useNavigate } from "@tanstack/react-router";
 import { Boxes, Download, History, MessageSquare, X } from "lucide-react";
 import { type ReactNode } from "react";
@@ -27,6 +27,7 @@ import { useMay } from "../permissions.ts";
 import { Picture } from "../picture.tsx";
 import { useTags, type Tags } from "../preview/use-tags.ts";
 import { Checksum } from "./checksum.tsx";
+import { KeepReplaced } from "./keep-replaced.tsx";
 import { ReplicaStatus } from "./replica-status.tsx";
 import { itemCountOf, type List, type RowSource } from "../row-source.ts";
 import { toggleDetails, useSelection } from "../selection-store.ts";
@@ -101,6 +102,7 @@ function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<Details
   const hasAccountDetails = !isInTrash && !isLinkPage && entry.past === undefined;
   const openHistory = useOpenHistory();
   const hasComments = useMay("comment", entry.id) && isFile && !isInTrash;
+  const isOwned = !isGuest() && !isVirtualFolder(entry.id) && includesRole(entry.role ?? roles.owner, roles.owner);
   const count = entry.openThreadCount ?? 0;
   return (
     <div className={styles["body"]}>
@@ -134,6 +136,7 @@ function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<Details
       {!isRoot && hasAccountDetails && <AccessSummary entry={entry} />}
       <Facts entry={entry} place={place} tags={tags} />
       {isFile && (entry.past === undefined || entry.sha256 !== "") && <Checksum entry={entry} />}
+      {!isFile && hasAccountDetails && isOwned && <KeepReplaced folderId={entry.id} />}
       {isFile && hasAccountDetails && <VersionTimeline entry={entry} />}
       {hasAccountDetails && !isGuest() && !isVirtualFolder(entry.id) && <ActivityList entryId={entry.id} />}
     </div>

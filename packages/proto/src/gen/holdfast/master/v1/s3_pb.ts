@@ -22,7 +22,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/s3.proto.
  */
 export const file_holdfast_master_v1_s3: GenFile = /*@__PURE__*/
-  fileDesc("Chtob2xkZmFzdC9tYXN0ZXIvdjEvczMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSJ8ChBFbmFibGVPYmplY3RMb2NrEhAKCGVudHJ5X2lkGAEgASgEEhkKDGRlZmF1bHRfbW9kZRgCIAEoCUgAiAEBEhkKDGRlZmF1bHRfZGF5cxgDIAEoDUgBiAEBQg8KDV9kZWZhdWx0X21vZGVCDwoNX2RlZmF1bHRfZGF5cyKMAwoVU3RvcmVNdWx0aXBhcnRTZWdtZW50Eg8KB3VzZXJfaWQYASABKAQSNgoGdXBsb2FkGAIgASgLMiYuaG9sZGZhc3QubW9kZWwudjEuTXVsdGlwYXJ0VXBsb2FkTmFtZRIOCgZudW1iZXIYAyABKA0SEAoId3JpdGVfaWQYBCABKAQSDwoHc2VnbWVudBgFIAEoDRIUCgxsZW5ndGhfYnl0ZXMYBiABKA0SMAoGY2h1bmtzGAcgAygLMiAuaG9sZGZhc3QubWFzdGVyLnYxLldyaXR0ZW5DaHVuaxIWCg5pbmxpbmVfY29udGVudBgIIAEoDBIVCg1pbmxpbmVfc2hhMjU2GAkgASgMEi8KBnNoYXJlZBgKIAEoCzIfLmhvbGRmYXN0Lm1vZGVsLnYxLlNoYXJlZENodW5rcxIRCgRldGFnGAsgASgJSACIAQESMwoIY2hlY2tzdW0YDCABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bUIHCgVfZXRhZyLSAQoXQ29tcGxldGVNdWx0aXBhcnRVcGxvYWQSDwoHdXNlcl9pZBgBIAEoBBIRCgl1cGxvYWRfaWQYAiABKAkSLgoGb2JqZWN0GAMgASgLMh4uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0V3JpdGUSLgoFcGFydHMYBCADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuU3RvcmVkUGllY2USMwoIY2hlY2tzdW0YBSABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bSKqAQoZR2V0TXVsdGlwYXJ0VXBsb2FkUmVxdWVzdBI2CgZ1cGxvYWQYASABKAsyJi5ob2xkZmFzdC5tb2RlbC52MS5NdWx0aXBhcnRVcGxvYWROYW1lEhQKDGFmdGVyX251bWJlchgCIAEoDRINCgVsaW1pdBgDIAEoDRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsInwKGkdldE11bHRpcGFydFVwbG9hZFJlc3BvbnNlEi4KBm9iamVjdBgBIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFdyaXRlEi4KBXBhcnRzGAIgAygLMh8uaG9sZGZhc3QubW9kZWwudjEuVXBsb2FkZWRQYXJ0IrkBChtMaXN0TXVsdGlwYXJ0VXBsb2Fkc1JlcXVlc3QSDgoGYnVja2V0GAEgASgJEg4KBnByZWZpeBgCIAEoCRIRCglkZWxpbWl0ZXIYAyABKAkSDQoFYWZ0ZXIYBCABKAkSDQoFbGltaXQYBSABKA0SFwoPYWZ0ZXJfdXBsb2FkX2lkGAYgASgJEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwilAEKHExpc3RNdWx0aXBhcnRVcGxvYWRzUmVzcG9uc2USMwoHdXBsb2FkcxgBIAMoCzIiLmhvbGRmYXN0Lm1vZGVsLnYxLk11bHRpcGFydFVwbG9hZBIXCg9jb21tb25fcHJlZml4ZXMYAiADKAkSFwoKbmV4dF9hZnRlchgDIAEoCUgAiAEBQg0KC19uZXh0X2FmdGVyIkYKEkxpc3RCdWNrZXRzUmVxdWVzdBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIkEKE0xpc3RCdWNrZXRzUmVzcG9uc2USKgoHYnVja2V0cxgBIAMoCzIZLmhvbGRmYXN0Lm1vZGVsLnYxLkJ1Y2tldCJUChBHZXRCdWNrZXRSZXF1ZXN0Eg4KBmJ1Y2tldBgBIAEoCRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIqcBChFHZXRCdWNrZXRSZXNwb25zZRIpCgZidWNrZXQYASABKAsyGS5ob2xkZmFzdC5tb2RlbC52MS5CdWNrZXQSMwoIc2V0dGluZ3MYAiABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5CdWNrZXRTZXR0aW5ncxIyCgp2ZXJzaW9uaW5nGJQFIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLlZlcnNpb25pbmcizQEKEEdldE9iamVjdFJlcXVlc3QSDgoGYnVja2V0GAEgASgJEgsKA2tleRgCIAEoCRITCgt3aXRoX2xheW91dBgDIAEoCBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsEhgKCnZlcnNpb25faWQYlAUgASgJSACIAQESGgoNaXNfY29udGludWluZxh4IAEoCEgBiAEBQg0KC192ZXJzaW9uX2lkQhAKDl9pc19jb250aW51aW5nItUCChFHZXRPYmplY3RSZXNwb25zZRIMCgRldGFnGAEgASgJEhIKCnNpemVfYnl0ZXMYAiABKAQSFAoMc3RvcmVkX2F0X21zGAMgASgEEhAKCG1ldGFkYXRhGAQgASgMEjkKBmxheW91dBgFIAEoCzIpLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRGaWxlTGF5b3V0UmVzcG9uc2USHAoObW9kaWZpZWRfYXRfbXMY/wQgASgESACIAQESGAoKdmVyc2lvbl9pZBiUBSABKAlIAYgBARIeChBpc19kZWxldGVfbWFya2VyGJUFIAEoCEgCiAEBEiwKBGxvY2sYlgUgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0TG9ja0IRCg9fbW9kaWZpZWRfYXRfbXNCDQoLX3ZlcnNpb25faWRCEwoRX2lzX2RlbGV0ZV9tYXJrZXIilwEKEkxpc3RPYmplY3RzUmVxdWVzdBIOCgZidWNrZXQYASABKAkSDgoGcHJlZml4GAIgASgJEhEKCWRlbGltaXRlchgDIAEoCRINCgVhZnRlchgEIAEoCRINCgVsaW1pdBgFIAEoDRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsItIBChlMaXN0T2JqZWN0VmVyc2lvbnNSZXF1ZXN0Eg4KBmJ1Y2tldBgBIAEoCRIOCgZwcmVmaXgYAiABKAkSEQoJZGVsaW1pdGVyGAMgASgJEg0KBWFmdGVyGAQgASgJEg0KBWxpbWl0GAUgASgNEh0KEGFmdGVyX3ZlcnNpb25faWQYBiABKAlIAIgBARIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsQhMKEV9hZnRlcl92ZXJzaW9uX2lkIpsCChpMaXN0T2JqZWN0VmVyc2lvbnNSZXNwb25zZRIyCgh2ZXJzaW9ucxgBIAMoCzIgLmhvbGRmYXN0Lm1vZGVsLnYxLkxpc3RlZFZlcnNpb24SFwoPY29tbW9uX3ByZWZpeGVzGAIgAygJEhcKCm5leHRfYWZ0ZXIYAyABKAlIAIgBARIiChVuZXh0X2FmdGVyX3ZlcnNpb25faWQYBCABKAlIAYgBARIQCghvd25lcl9pZBgFIAEoBBIgChN1bmluZGV4ZWRfZm9sZGVyX2lkGAYgASgESAKIAQFCDQoLX25leHRfYWZ0ZXJCGAoWX25leHRfYWZ0ZXJfdmVyc2lvbl9pZEIWChRfdW5pbmRleGVkX2ZvbGRlcl9pZCK6AQoTTGlzdE9iamVjdHNSZXNwb25zZRIWCg5wYWNrZWRfb2JqZWN0cxgBIAEoDBIXCg9jb21tb25fcHJlZml4ZXMYAiADKAkSFwoKbmV4dF9hZnRlchgDIAEoCUgAiAEBEhAKCG93bmVyX2lkGAQgASgEEiAKE3VuaW5kZXhlZF9mb2xkZXJfaWQYBSABKARIAYgBAUINCgtfbmV4dF9hZnRlckIWChRfdW5pbmRleGVkX2ZvbGRlcl9pZGIGcHJvdG8z", [file_holdfast_master_v1_content, file_holdfast_master_v1_principal, file_holdfast_master_v1_uploads, file_holdfast_model_v1_multipart, file_holdfast_model_v1_objects]);
+  fileDesc("Chtob2xkZmFzdC9tYXN0ZXIvdjEvczMucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSJ8ChBFbmFibGVPYmplY3RMb2NrEhAKCGVudHJ5X2lkGAEgASgEEhkKDGRlZmF1bHRfbW9kZRgCIAEoCUgAiAEBEhkKDGRlZmF1bHRfZGF5cxgDIAEoDUgBiAEBQg8KDV9kZWZhdWx0X21vZGVCDwoNX2RlZmF1bHRfZGF5cyIyCg9TZXRLZWVwUmVwbGFjZWQSEAoIZW50cnlfaWQYASABKAQSDQoFaXNfb24YAiABKAgiXAoWR2V0S2VlcFJlcGxhY2VkUmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIlYKF0dldEtlZXBSZXBsYWNlZFJlc3BvbnNlEg0KBWlzX29uGAEgASgIEhQKDGlzX2luaGVyaXRlZBgCIAEoCBIWCg5oYXNfdmVyc2lvbmluZxgDIAEoCCKMAwoVU3RvcmVNdWx0aXBhcnRTZWdtZW50Eg8KB3VzZXJfaWQYASABKAQSNgoGdXBsb2FkGAIgASgLMiYuaG9sZGZhc3QubW9kZWwudjEuTXVsdGlwYXJ0VXBsb2FkTmFtZRIOCgZudW1iZXIYAyABKA0SEAoId3JpdGVfaWQYBCABKAQSDwoHc2VnbWVudBgFIAEoDRIUCgxsZW5ndGhfYnl0ZXMYBiABKA0SMAoGY2h1bmtzGAcgAygLMiAuaG9sZGZhc3QubWFzdGVyLnYxLldyaXR0ZW5DaHVuaxIWCg5pbmxpbmVfY29udGVudBgIIAEoDBIVCg1pbmxpbmVfc2hhMjU2GAkgASgMEi8KBnNoYXJlZBgKIAEoCzIfLmhvbGRmYXN0Lm1vZGVsLnYxLlNoYXJlZENodW5rcxIRCgRldGFnGAsgASgJSACIAQESMwoIY2hlY2tzdW0YDCABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bUIHCgVfZXRhZyLSAQoXQ29tcGxldGVNdWx0aXBhcnRVcGxvYWQSDwoHdXNlcl9pZBgBIAEoBBIRCgl1cGxvYWRfaWQYAiABKAkSLgoGb2JqZWN0GAMgASgLMh4uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0V3JpdGUSLgoFcGFydHMYBCADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuU3RvcmVkUGllY2USMwoIY2hlY2tzdW0YBSABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bSKqAQoZR2V0TXVsdGlwYXJ0VXBsb2FkUmVxdWVzdBI2CgZ1cGxvYWQYASABKAsyJi5ob2xkZmFzdC5tb2RlbC52MS5NdWx0aXBhcnRVcGxvYWROYW1lEhQKDGFmdGVyX251bWJlchgCIAEoDRINCgVsaW1pdBgDIAEoDRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsInwKGkdldE11bHRpcGFydFVwbG9hZFJlc3BvbnNlEi4KBm9iamVjdBgBIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFdyaXRlEi4KBXBhcnRzGAIgAygLMh8uaG9sZGZhc3QubW9kZWwudjEuVXBsb2FkZWRQYXJ0IrkBChtMaXN0TXVsdGlwYXJ0VXBsb2Fkc1JlcXVlc3QSDgoGYnVja2V0GAEgASgJEg4KBnByZWZpeBgCIAEoCRIRCglkZWxpbWl0ZXIYAyABKAkSDQoFYWZ0ZXIYBCABKAkSDQoFbGltaXQYBSABKA0SFwoPYWZ0ZXJfdXBsb2FkX2lkGAYgASgJEjAKCXByaW5jaXBhbBhkIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5QcmluY2lwYWwilAEKHExpc3RNdWx0aXBhcnRVcGxvYWRzUmVzcG9uc2USMwoHdXBsb2FkcxgBIAMoCzIiLmhvbGRmYXN0Lm1vZGVsLnYxLk11bHRpcGFydFVwbG9hZBIXCg9jb21tb25fcHJlZml4ZXMYAiADKAkSFwoKbmV4dF9hZnRlchgDIAEoCUgAiAEBQg0KC19uZXh0X2FmdGVyIkYKEkxpc3RCdWNrZXRzUmVxdWVzdBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIkEKE0xpc3RCdWNrZXRzUmVzcG9uc2USKgoHYnVja2V0cxgBIAMoCzIZLmhvbGRmYXN0Lm1vZGVsLnYxLkJ1Y2tldCJUChBHZXRCdWNrZXRSZXF1ZXN0Eg4KBmJ1Y2tldBgBIAEoCRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsIqcBChFHZXRCdWNrZXRSZXNwb25zZRIpCgZidWNrZXQYASABKAsyGS5ob2xkZmFzdC5tb2RlbC52MS5CdWNrZXQSMwoIc2V0dGluZ3MYAiABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5CdWNrZXRTZXR0aW5ncxIyCgp2ZXJzaW9uaW5nGJQFIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLlZlcnNpb25pbmcizQEKEEdldE9iamVjdFJlcXVlc3QSDgoGYnVja2V0GAEgASgJEgsKA2tleRgCIAEoCRITCgt3aXRoX2xheW91dBgDIAEoCBIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsEhgKCnZlcnNpb25faWQYlAUgASgJSACIAQESGgoNaXNfY29udGludWluZxh4IAEoCEgBiAEBQg0KC192ZXJzaW9uX2lkQhAKDl9pc19jb250aW51aW5nItUCChFHZXRPYmplY3RSZXNwb25zZRIMCgRldGFnGAEgASgJEhIKCnNpemVfYnl0ZXMYAiABKAQSFAoMc3RvcmVkX2F0X21zGAMgASgEEhAKCG1ldGFkYXRhGAQgASgMEjkKBmxheW91dBgFIAEoCzIpLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRGaWxlTGF5b3V0UmVzcG9uc2USHAoObW9kaWZpZWRfYXRfbXMY/wQgASgESACIAQESGAoKdmVyc2lvbl9pZBiUBSABKAlIAYgBARIeChBpc19kZWxldGVfbWFya2VyGJUFIAEoCEgCiAEBEiwKBGxvY2sYlgUgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0TG9ja0IRCg9fbW9kaWZpZWRfYXRfbXNCDQoLX3ZlcnNpb25faWRCEwoRX2lzX2RlbGV0ZV9tYXJrZXIilwEKEkxpc3RPYmplY3RzUmVxdWVzdBIOCgZidWNrZXQYASABKAkSDgoGcHJlZml4GAIgASgJEhEKCWRlbGltaXRlchgDIAEoCRINCgVhZnRlchgEIAEoCRINCgVsaW1pdBgFIAEoDRIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsItIBChlMaXN0T2JqZWN0VmVyc2lvbnNSZXF1ZXN0Eg4KBmJ1Y2tldBgBIAEoCRIOCgZwcmVmaXgYAiABKAkSEQoJZGVsaW1pdGVyGAMgASgJEg0KBWFmdGVyGAQgASgJEg0KBWxpbWl0GAUgASgNEh0KEGFmdGVyX3ZlcnNpb25faWQYBiABKAlIAIgBARIwCglwcmluY2lwYWwYZCABKAsyHS5ob2xkZmFzdC5tYXN0ZXIudjEuUHJpbmNpcGFsQhMKEV9hZnRlcl92ZXJzaW9uX2lkIpsCChpMaXN0T2JqZWN0VmVyc2lvbnNSZXNwb25zZRIyCgh2ZXJzaW9ucxgBIAMoCzIgLmhvbGRmYXN0Lm1vZGVsLnYxLkxpc3RlZFZlcnNpb24SFwoPY29tbW9uX3ByZWZpeGVzGAIgAygJEhcKCm5leHRfYWZ0ZXIYAyABKAlIAIgBARIiChVuZXh0X2FmdGVyX3ZlcnNpb25faWQYBCABKAlIAYgBARIQCghvd25lcl9pZBgFIAEoBBIgChN1bmluZGV4ZWRfZm9sZGVyX2lkGAYgASgESAKIAQFCDQoLX25leHRfYWZ0ZXJCGAoWX25leHRfYWZ0ZXJfdmVyc2lvbl9pZEIWChRfdW5pbmRleGVkX2ZvbGRlcl9pZCK6AQoTTGlzdE9iamVjdHNSZXNwb25zZRIWCg5wYWNrZWRfb2JqZWN0cxgBIAEoDBIXCg9jb21tb25fcHJlZml4ZXMYAiADKAkSFwoKbmV4dF9hZnRlchgDIAEoCUgAiAEBEhAKCG93bmVyX2lkGAQgASgEEiAKE3VuaW5kZXhlZF9mb2xkZXJfaWQYBSABKARIAYgBAUINCgtfbmV4dF9hZnRlckIWChRfdW5pbmRleGVkX2ZvbGRlcl9pZGIGcHJvdG8z", [file_holdfast_master_v1_content, file_holdfast_master_v1_principal, file_holdfast_master_v1_uploads, file_holdfast_model_v1_multipart, file_holdfast_model_v1_objects]);
 
 /**
  * Turns on versioning and Object Lock for a folder, and replaces its default retention. The gateway has checked that the
@@ -55,6 +55,88 @@ export type EnableObjectLock = Message<"holdfast.master.v1.EnableObjectLock"> & 
  */
 export const EnableObjectLockSchema: GenMessage<EnableObjectLock> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_s3, 0);
+
+/**
+ * Chooses whether a folder and its subfolders keep the objects that S3 clients replace or delete while versioning is
+ * off (ADR 111). Errors: notFound, denied (not the owner), invalidArgument (a file).
+ *
+ * @generated from message holdfast.master.v1.SetKeepReplaced
+ */
+export type SetKeepReplaced = Message<"holdfast.master.v1.SetKeepReplaced"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+
+  /**
+   * @generated from field: bool is_on = 2;
+   */
+  isOn: boolean;
+};
+
+/**
+ * Describes the message holdfast.master.v1.SetKeepReplaced.
+ * Use `create(SetKeepReplacedSchema)` to create a new message.
+ */
+export const SetKeepReplacedSchema: GenMessage<SetKeepReplaced> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_s3, 1);
+
+/**
+ * @generated from message holdfast.master.v1.GetKeepReplacedRequest
+ */
+export type GetKeepReplacedRequest = Message<"holdfast.master.v1.GetKeepReplacedRequest"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+
+  /**
+   * The sender of the request.
+   *
+   * @generated from field: holdfast.master.v1.Principal principal = 100;
+   */
+  principal?: Principal | undefined;
+};
+
+/**
+ * Describes the message holdfast.master.v1.GetKeepReplacedRequest.
+ * Use `create(GetKeepReplacedRequestSchema)` to create a new message.
+ */
+export const GetKeepReplacedRequestSchema: GenMessage<GetKeepReplacedRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_s3, 2);
+
+/**
+ * @generated from message holdfast.master.v1.GetKeepReplacedResponse
+ */
+export type GetKeepReplacedResponse = Message<"holdfast.master.v1.GetKeepReplacedResponse"> & {
+  /**
+   * Whether the setting is turned on for this folder itself.
+   *
+   * @generated from field: bool is_on = 1;
+   */
+  isOn: boolean;
+
+  /**
+   * Whether it is turned on for a folder above this one, and therefore applies here in any case.
+   *
+   * @generated from field: bool is_inherited = 2;
+   */
+  isInherited: boolean;
+
+  /**
+   * Whether S3 versioning has been configured for this folder or a folder above it. The setting then has no effect.
+   *
+   * @generated from field: bool has_versioning = 3;
+   */
+  hasVersioning: boolean;
+};
+
+/**
+ * Describes the message holdfast.master.v1.GetKeepReplacedResponse.
+ * Use `create(GetKeepReplacedResponseSchema)` to create a new message.
+ */
+export const GetKeepReplacedResponseSchema: GenMessage<GetKeepReplacedResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_s3, 3);
 
 /**
  * Like StoreUploadPiece, but for a part of a multipart upload. The data is in exactly one of `chunks`, `inline_content`
@@ -138,7 +220,7 @@ export type StoreMultipartSegment = Message<"holdfast.master.v1.StoreMultipartSe
  * Use `create(StoreMultipartSegmentSchema)` to create a new message.
  */
 export const StoreMultipartSegmentSchema: GenMessage<StoreMultipartSegment> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 1);
+  messageDesc(file_holdfast_master_v1_s3, 4);
 
 /**
  * Joins the listed parts into an object, and deletes all other parts. Errors: notFound, precondition, and the errors of
@@ -184,7 +266,7 @@ export type CompleteMultipartUpload = Message<"holdfast.master.v1.CompleteMultip
  * Use `create(CompleteMultipartUploadSchema)` to create a new message.
  */
 export const CompleteMultipartUploadSchema: GenMessage<CompleteMultipartUpload> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 2);
+  messageDesc(file_holdfast_master_v1_s3, 5);
 
 /**
  * @generated from message holdfast.master.v1.GetMultipartUploadRequest
@@ -220,7 +302,7 @@ export type GetMultipartUploadRequest = Message<"holdfast.master.v1.GetMultipart
  * Use `create(GetMultipartUploadRequestSchema)` to create a new message.
  */
 export const GetMultipartUploadRequestSchema: GenMessage<GetMultipartUploadRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 3);
+  messageDesc(file_holdfast_master_v1_s3, 6);
 
 /**
  * @generated from message holdfast.master.v1.GetMultipartUploadResponse
@@ -246,7 +328,7 @@ export type GetMultipartUploadResponse = Message<"holdfast.master.v1.GetMultipar
  * Use `create(GetMultipartUploadResponseSchema)` to create a new message.
  */
 export const GetMultipartUploadResponseSchema: GenMessage<GetMultipartUploadResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 4);
+  messageDesc(file_holdfast_master_v1_s3, 7);
 
 /**
  * @generated from message holdfast.master.v1.ListMultipartUploadsRequest
@@ -299,7 +381,7 @@ export type ListMultipartUploadsRequest = Message<"holdfast.master.v1.ListMultip
  * Use `create(ListMultipartUploadsRequestSchema)` to create a new message.
  */
 export const ListMultipartUploadsRequestSchema: GenMessage<ListMultipartUploadsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 5);
+  messageDesc(file_holdfast_master_v1_s3, 8);
 
 /**
  * @generated from message holdfast.master.v1.ListMultipartUploadsResponse
@@ -328,7 +410,7 @@ export type ListMultipartUploadsResponse = Message<"holdfast.master.v1.ListMulti
  * Use `create(ListMultipartUploadsResponseSchema)` to create a new message.
  */
 export const ListMultipartUploadsResponseSchema: GenMessage<ListMultipartUploadsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 6);
+  messageDesc(file_holdfast_master_v1_s3, 9);
 
 /**
  * @generated from message holdfast.master.v1.ListBucketsRequest
@@ -347,7 +429,7 @@ export type ListBucketsRequest = Message<"holdfast.master.v1.ListBucketsRequest"
  * Use `create(ListBucketsRequestSchema)` to create a new message.
  */
 export const ListBucketsRequestSchema: GenMessage<ListBucketsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 7);
+  messageDesc(file_holdfast_master_v1_s3, 10);
 
 /**
  * @generated from message holdfast.master.v1.ListBucketsResponse
@@ -364,7 +446,7 @@ export type ListBucketsResponse = Message<"holdfast.master.v1.ListBucketsRespons
  * Use `create(ListBucketsResponseSchema)` to create a new message.
  */
 export const ListBucketsResponseSchema: GenMessage<ListBucketsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 8);
+  messageDesc(file_holdfast_master_v1_s3, 11);
 
 /**
  * @generated from message holdfast.master.v1.GetBucketRequest
@@ -388,7 +470,7 @@ export type GetBucketRequest = Message<"holdfast.master.v1.GetBucketRequest"> & 
  * Use `create(GetBucketRequestSchema)` to create a new message.
  */
 export const GetBucketRequestSchema: GenMessage<GetBucketRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 9);
+  messageDesc(file_holdfast_master_v1_s3, 12);
 
 /**
  * @generated from message holdfast.master.v1.GetBucketResponse
@@ -417,7 +499,7 @@ export type GetBucketResponse = Message<"holdfast.master.v1.GetBucketResponse"> 
  * Use `create(GetBucketResponseSchema)` to create a new message.
  */
 export const GetBucketResponseSchema: GenMessage<GetBucketResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 10);
+  messageDesc(file_holdfast_master_v1_s3, 13);
 
 /**
  * @generated from message holdfast.master.v1.GetObjectRequest
@@ -467,7 +549,7 @@ export type GetObjectRequest = Message<"holdfast.master.v1.GetObjectRequest"> & 
  * Use `create(GetObjectRequestSchema)` to create a new message.
  */
 export const GetObjectRequestSchema: GenMessage<GetObjectRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 11);
+  messageDesc(file_holdfast_master_v1_s3, 14);
 
 /**
  * @generated from message holdfast.master.v1.GetObjectResponse
@@ -540,7 +622,7 @@ export type GetObjectResponse = Message<"holdfast.master.v1.GetObjectResponse"> 
  * Use `create(GetObjectResponseSchema)` to create a new message.
  */
 export const GetObjectResponseSchema: GenMessage<GetObjectResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 12);
+  messageDesc(file_holdfast_master_v1_s3, 15);
 
 /**
  * @generated from message holdfast.master.v1.ListObjectsRequest
@@ -590,7 +672,7 @@ export type ListObjectsRequest = Message<"holdfast.master.v1.ListObjectsRequest"
  * Use `create(ListObjectsRequestSchema)` to create a new message.
  */
 export const ListObjectsRequestSchema: GenMessage<ListObjectsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 13);
+  messageDesc(file_holdfast_master_v1_s3, 16);
 
 /**
  * @generated from message holdfast.master.v1.ListObjectVersionsRequest
@@ -648,7 +730,7 @@ export type ListObjectVersionsRequest = Message<"holdfast.master.v1.ListObjectVe
  * Use `create(ListObjectVersionsRequestSchema)` to create a new message.
  */
 export const ListObjectVersionsRequestSchema: GenMessage<ListObjectVersionsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 14);
+  messageDesc(file_holdfast_master_v1_s3, 17);
 
 /**
  * @generated from message holdfast.master.v1.ListObjectVersionsResponse
@@ -694,7 +776,7 @@ export type ListObjectVersionsResponse = Message<"holdfast.master.v1.ListObjectV
  * Use `create(ListObjectVersionsResponseSchema)` to create a new message.
  */
 export const ListObjectVersionsResponseSchema: GenMessage<ListObjectVersionsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 15);
+  messageDesc(file_holdfast_master_v1_s3, 18);
 
 /**
  * @generated from message holdfast.master.v1.ListObjectsResponse
@@ -740,5 +822,5 @@ export type ListObjectsResponse = Message<"holdfast.master.v1.ListObjectsRespons
  * Use `create(ListObjectsResponseSchema)` to create a new message.
  */
 export const ListObjectsResponseSchema: GenMessage<ListObjectsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_s3, 16);
+  messageDesc(file_holdfast_master_v1_s3, 19);
 

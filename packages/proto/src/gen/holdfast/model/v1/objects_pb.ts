@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/objects.proto.
  */
 export const file_holdfast_model_v1_objects: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tb2RlbC92MS9vYmplY3RzLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSLQAQoOT2JqZWN0TWV0YWRhdGESLgoHaGVhZGVycxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSKwoEdGFncxgCIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSMwoIY2hlY2tzdW0YAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bRIsCgVwYXJ0cxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFBhcnQiKQoKTmFtZWRWYWx1ZRIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJIkAKDk9iamVjdENoZWNrc3VtEhEKCWFsZ29yaXRobRgBIAEoCRINCgV2YWx1ZRgCIAEoCRIMCgR0eXBlGAMgASgJIkcKCk9iamVjdFBhcnQSEwoLcGFydF9udW1iZXIYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBIQCghjaGVja3N1bRgDIAEoCSKbAgoQT2JqZWN0Q29uZGl0aW9ucxIQCghpZl9tYXRjaBgBIAMoCRIVCg1pZl9ub25lX21hdGNoGAIgAygJEhoKDWlmX3NpemVfYnl0ZXMYAyABKARIAIgBARIeChFpZl9tb2RpZmllZF9hdF9tcxgEIAEoBEgBiAEBEiEKFGlmX21vZGlmaWVkX3NpbmNlX21zGAUgASgESAKIAQESIwoWaWZfdW5tb2RpZmllZF9zaW5jZV9tcxgGIAEoBEgDiAEBQhAKDl9pZl9zaXplX2J5dGVzQhQKEl9pZl9tb2RpZmllZF9hdF9tc0IXChVfaWZfbW9kaWZpZWRfc2luY2VfbXNCGQoXX2lmX3VubW9kaWZpZWRfc2luY2VfbXMisQEKC09iamVjdFdyaXRlEg4KBmJ1Y2tldBgBIAEoCRILCgNrZXkYAiABKAkSDAoEZXRhZxgDIAEoCRIQCghtZXRhZGF0YRgEIAEoDBI3Cgpjb25kaXRpb25zGAUgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucxIsCgRsb2NrGJQFIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdExvY2sibgoOQnVja2V0U2V0dGluZ3MSKwoEdGFncxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSLwoKY29yc19ydWxlcxgCIAMoCzIbLmhvbGRmYXN0Lm1vZGVsLnYxLkNvcnNSdWxlIqsBCghDb3JzUnVsZRIKCgJpZBgBIAEoCRIXCg9hbGxvd2VkX29yaWdpbnMYAiADKAkSFwoPYWxsb3dlZF9tZXRob2RzGAMgAygJEhcKD2FsbG93ZWRfaGVhZGVycxgEIAMoCRIWCg5leHBvc2VfaGVhZGVycxgFIAMoCRIcCg9tYXhfYWdlX3NlY29uZHMYBiABKA1IAIgBAUISChBfbWF4X2FnZV9zZWNvbmRzIlEKBkJ1Y2tldBIMCgRuYW1lGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhAKCG93bmVyX2lkGAMgASgEEhUKDWNyZWF0ZWRfYXRfbXMYBCABKAQiYgoMQ3JlYXRlQnVja2V0Eg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEh0KD2hhc19vYmplY3RfbG9jaxiUBSABKAhIAIgBAUISChBfaGFzX29iamVjdF9sb2NrIi8KDERlbGV0ZUJ1Y2tldBIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCSKdAQoRU2V0QnVja2V0U2V0dGluZ3MSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMwoIc2V0dGluZ3MYAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5CdWNrZXRTZXR0aW5ncxIVCg1yZXBsYWNlc190YWdzGAQgASgIEhsKE3JlcGxhY2VzX2NvcnNfcnVsZXMYBSABKAginwEKDURlbGV0ZU9iamVjdHMSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMgoHb2JqZWN0cxgDIAMoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFRvRGVsZXRlEiEKE2J5cGFzc2VzX2dvdmVybmFuY2UYlAUgASgISACIAQFCFgoUX2J5cGFzc2VzX2dvdmVybmFuY2UifwoOT2JqZWN0VG9EZWxldGUSCwoDa2V5GAEgASgJEjcKCmNvbmRpdGlvbnMYAiABKAsyIy5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDb25kaXRpb25zEhgKCnZlcnNpb25faWQYlAUgASgJSACIAQFCDQoLX3ZlcnNpb25faWQiogMKDE9iamVjdFJlc3VsdBIXCgplcnJvcl9raW5kGAEgASgJSACIAQESGgoNZXJyb3JfbWVzc2FnZRgCIAEoCUgBiAEBEhkKDGVycm9yX3JlYXNvbhgDIAEoCUgCiAEBEhEKBGV0YWcYBCABKAlIA4gBARIZCgxzdG9yZWRfYXRfbXMYBSABKARIBIgBARIzCghjaGVja3N1bRgGIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENoZWNrc3VtEhcKCW1hcmtlcl9pZBiUBSABKAlIBYgBARIfChFzb3VyY2VfdmVyc2lvbl9pZBiVBSABKAlIBogBARIfChF0YWdnZWRfdmVyc2lvbl9pZBiqBiABKAlIB4gBAUINCgtfZXJyb3Jfa2luZEIQCg5fZXJyb3JfbWVzc2FnZUIPCg1fZXJyb3JfcmVhc29uQgcKBV9ldGFnQg8KDV9zdG9yZWRfYXRfbXNCDAoKX21hcmtlcl9pZEIUChJfc291cmNlX3ZlcnNpb25faWRCFAoSX3RhZ2dlZF92ZXJzaW9uX2lkIrkCCgpDb3B5T2JqZWN0Eg8KB3VzZXJfaWQYASABKAQSFQoNc291cmNlX2J1Y2tldBgCIAEoCRISCgpzb3VyY2Vfa2V5GAMgASgJEj4KEXNvdXJjZV9jb25kaXRpb25zGAQgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucxIuCgZ0YXJnZXQYBSABKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RXcml0ZRIYChByZXBsYWNlc19oZWFkZXJzGAYgASgIEhUKDXJlcGxhY2VzX3RhZ3MYByABKAgSFwoObW9kaWZpZWRfYXRfbXMY/wQgASgEEh8KEXNvdXJjZV92ZXJzaW9uX2lkGJQFIAEoCUgAiAEBQhQKEl9zb3VyY2VfdmVyc2lvbl9pZCKTAQoNU2V0T2JqZWN0VGFncxIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCRILCgNrZXkYAyABKAkSKwoEdGFncxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSGAoKdmVyc2lvbl9pZBiUBSABKAlIAIgBAUINCgtfdmVyc2lvbl9pZCIuCglJbmRleEtleXMSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBCKeAQoKT2JqZWN0TG9jaxIbCg5yZXRlbnRpb25fbW9kZRgBIAEoCUgAiAEBEhwKD3JldGFpbl91bnRpbF9tcxgCIAEoBEgBiAEBEhsKDmhhc19sZWdhbF9ob2xkGAMgASgISAKIAQFCEQoPX3JldGVudGlvbl9tb2RlQhIKEF9yZXRhaW5fdW50aWxfbXNCEQoPX2hhc19sZWdhbF9ob2xkIvABCgpWZXJzaW9uaW5nEhkKDGlzX3N1c3BlbmRlZBgBIAEoCEgAiAEBEhwKD2hhc19vYmplY3RfbG9jaxgCIAEoCEgBiAEBEhkKDGRlZmF1bHRfbW9kZRgDIAEoCUgCiAEBEhkKDGRlZmF1bHRfZGF5cxgEIAEoDUgDiAEBEhoKDWRlZmF1bHRfeWVhcnMYBSABKA1IBIgBAUIPCg1faXNfc3VzcGVuZGVkQhIKEF9oYXNfb2JqZWN0X2xvY2tCDwoNX2RlZmF1bHRfbW9kZUIPCg1fZGVmYXVsdF9kYXlzQhAKDl9kZWZhdWx0X3llYXJzImMKDVNldFZlcnNpb25pbmcSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMQoKdmVyc2lvbmluZxgDIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLlZlcnNpb25pbmcirwEKDVNldE9iamVjdExvY2sSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSCwoDa2V5GAMgASgJEhcKCnZlcnNpb25faWQYBCABKAlIAIgBARIrCgRsb2NrGAUgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0TG9jaxIbChNieXBhc3Nlc19nb3Zlcm5hbmNlGAYgASgIQg0KC192ZXJzaW9uX2lkIpUBCg1MaXN0ZWRWZXJzaW9uEgsKA2tleRgBIAEoCRISCgp2ZXJzaW9uX2lkGAIgASgJEhEKCWlzX2xhdGVzdBgDIAEoCBIYChBpc19kZWxldGVfbWFya2VyGAQgASgIEgwKBGV0YWcYBSABKAkSEgoKc2l6ZV9ieXRlcxgGIAEoBBIUCgxzdG9yZWRfYXRfbXMYByABKARiBnByb3RvMw");
+  fileDesc("Ch9ob2xkZmFzdC9tb2RlbC92MS9vYmplY3RzLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSLQAQoOT2JqZWN0TWV0YWRhdGESLgoHaGVhZGVycxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSKwoEdGFncxgCIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSMwoIY2hlY2tzdW0YAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bRIsCgVwYXJ0cxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFBhcnQiKQoKTmFtZWRWYWx1ZRIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJIkAKDk9iamVjdENoZWNrc3VtEhEKCWFsZ29yaXRobRgBIAEoCRINCgV2YWx1ZRgCIAEoCRIMCgR0eXBlGAMgASgJIkcKCk9iamVjdFBhcnQSEwoLcGFydF9udW1iZXIYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBIQCghjaGVja3N1bRgDIAEoCSKbAgoQT2JqZWN0Q29uZGl0aW9ucxIQCghpZl9tYXRjaBgBIAMoCRIVCg1pZl9ub25lX21hdGNoGAIgAygJEhoKDWlmX3NpemVfYnl0ZXMYAyABKARIAIgBARIeChFpZl9tb2RpZmllZF9hdF9tcxgEIAEoBEgBiAEBEiEKFGlmX21vZGlmaWVkX3NpbmNlX21zGAUgASgESAKIAQESIwoWaWZfdW5tb2RpZmllZF9zaW5jZV9tcxgGIAEoBEgDiAEBQhAKDl9pZl9zaXplX2J5dGVzQhQKEl9pZl9tb2RpZmllZF9hdF9tc0IXChVfaWZfbW9kaWZpZWRfc2luY2VfbXNCGQoXX2lmX3VubW9kaWZpZWRfc2luY2VfbXMisQEKC09iamVjdFdyaXRlEg4KBmJ1Y2tldBgBIAEoCRILCgNrZXkYAiABKAkSDAoEZXRhZxgDIAEoCRIQCghtZXRhZGF0YRgEIAEoDBI3Cgpjb25kaXRpb25zGAUgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucxIsCgRsb2NrGJQFIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdExvY2si7wIKDkJ1Y2tldFNldHRpbmdzEisKBHRhZ3MYASADKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5OYW1lZFZhbHVlEi8KCmNvcnNfcnVsZXMYAiADKAsyGy5ob2xkZmFzdC5tb2RlbC52MS5Db3JzUnVsZRJCChNwdWJsaWNfYWNjZXNzX2Jsb2NrGPwRIAEoCzIkLmhvbGRmYXN0Lm1vZGVsLnYxLlB1YmxpY0FjY2Vzc0Jsb2NrEh4KEG9iamVjdF9vd25lcnNoaXAY/REgASgJSACIAQESJwoZaXNfYWNjZWxlcmF0aW9uX3N1c3BlbmRlZBj+ESABKAhIAYgBARIkChZrZWVwc19yZXBsYWNlZF9vYmplY3RzGP8RIAEoCEgCiAEBQhMKEV9vYmplY3Rfb3duZXJzaGlwQhwKGl9pc19hY2NlbGVyYXRpb25fc3VzcGVuZGVkQhkKF19rZWVwc19yZXBsYWNlZF9vYmplY3RzIogBChFQdWJsaWNBY2Nlc3NCbG9jaxIZChFibG9ja19wdWJsaWNfYWNscxgBIAEoCBIaChJpZ25vcmVfcHVibGljX2FjbHMYAiABKAgSGwoTYmxvY2tfcHVibGljX3BvbGljeRgDIAEoCBIfChdyZXN0cmljdF9wdWJsaWNfYnVja2V0cxgEIAEoCCKrAQoIQ29yc1J1bGUSCgoCaWQYASABKAkSFwoPYWxsb3dlZF9vcmlnaW5zGAIgAygJEhcKD2FsbG93ZWRfbWV0aG9kcxgDIAMoCRIXCg9hbGxvd2VkX2hlYWRlcnMYBCADKAkSFgoOZXhwb3NlX2hlYWRlcnMYBSADKAkSHAoPbWF4X2FnZV9zZWNvbmRzGAYgASgNSACIAQFCEgoQX21heF9hZ2Vfc2Vjb25kcyJRCgZCdWNrZXQSDAoEbmFtZRgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIQCghvd25lcl9pZBgDIAEoBBIVCg1jcmVhdGVkX2F0X21zGAQgASgEIpgBCgxDcmVhdGVCdWNrZXQSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSHQoPaGFzX29iamVjdF9sb2NrGJQFIAEoCEgAiAEBEjQKCHNldHRpbmdzGPwRIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLkJ1Y2tldFNldHRpbmdzQhIKEF9oYXNfb2JqZWN0X2xvY2siLwoMRGVsZXRlQnVja2V0Eg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJIvACChFTZXRCdWNrZXRTZXR0aW5ncxIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCRIzCghzZXR0aW5ncxgDIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLkJ1Y2tldFNldHRpbmdzEhUKDXJlcGxhY2VzX3RhZ3MYBCABKAgSGwoTcmVwbGFjZXNfY29yc19ydWxlcxgFIAEoCBIqChxyZXBsYWNlc19wdWJsaWNfYWNjZXNzX2Jsb2NrGPwRIAEoCEgAiAEBEicKGXJlcGxhY2VzX29iamVjdF9vd25lcnNoaXAY/REgASgISAGIAQESIwoVcmVwbGFjZXNfYWNjZWxlcmF0aW9uGP4RIAEoCEgCiAEBQh8KHV9yZXBsYWNlc19wdWJsaWNfYWNjZXNzX2Jsb2NrQhwKGl9yZXBsYWNlc19vYmplY3Rfb3duZXJzaGlwQhgKFl9yZXBsYWNlc19hY2NlbGVyYXRpb24inwEKDURlbGV0ZU9iamVjdHMSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMgoHb2JqZWN0cxgDIAMoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFRvRGVsZXRlEiEKE2J5cGFzc2VzX2dvdmVybmFuY2UYlAUgASgISACIAQFCFgoUX2J5cGFzc2VzX2dvdmVybmFuY2UifwoOT2JqZWN0VG9EZWxldGUSCwoDa2V5GAEgASgJEjcKCmNvbmRpdGlvbnMYAiABKAsyIy5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDb25kaXRpb25zEhgKCnZlcnNpb25faWQYlAUgASgJSACIAQFCDQoLX3ZlcnNpb25faWQiogMKDE9iamVjdFJlc3VsdBIXCgplcnJvcl9raW5kGAEgASgJSACIAQESGgoNZXJyb3JfbWVzc2FnZRgCIAEoCUgBiAEBEhkKDGVycm9yX3JlYXNvbhgDIAEoCUgCiAEBEhEKBGV0YWcYBCABKAlIA4gBARIZCgxzdG9yZWRfYXRfbXMYBSABKARIBIgBARIzCghjaGVja3N1bRgGIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENoZWNrc3VtEhcKCW1hcmtlcl9pZBiUBSABKAlIBYgBARIfChFzb3VyY2VfdmVyc2lvbl9pZBiVBSABKAlIBogBARIfChF0YWdnZWRfdmVyc2lvbl9pZBiqBiABKAlIB4gBAUINCgtfZXJyb3Jfa2luZEIQCg5fZXJyb3JfbWVzc2FnZUIPCg1fZXJyb3JfcmVhc29uQgcKBV9ldGFnQg8KDV9zdG9yZWRfYXRfbXNCDAoKX21hcmtlcl9pZEIUChJfc291cmNlX3ZlcnNpb25faWRCFAoSX3RhZ2dlZF92ZXJzaW9uX2lkIrkCCgpDb3B5T2JqZWN0Eg8KB3VzZXJfaWQYASABKAQSFQoNc291cmNlX2J1Y2tldBgCIAEoCRISCgpzb3VyY2Vfa2V5GAMgASgJEj4KEXNvdXJjZV9jb25kaXRpb25zGAQgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucxIuCgZ0YXJnZXQYBSABKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RXcml0ZRIYChByZXBsYWNlc19oZWFkZXJzGAYgASgIEhUKDXJlcGxhY2VzX3RhZ3MYByABKAgSFwoObW9kaWZpZWRfYXRfbXMY/wQgASgEEh8KEXNvdXJjZV92ZXJzaW9uX2lkGJQFIAEoCUgAiAEBQhQKEl9zb3VyY2VfdmVyc2lvbl9pZCKTAQoNU2V0T2JqZWN0VGFncxIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCRILCgNrZXkYAyABKAkSKwoEdGFncxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSGAoKdmVyc2lvbl9pZBiUBSABKAlIAIgBAUINCgtfdmVyc2lvbl9pZCIuCglJbmRleEtleXMSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBCKeAQoKT2JqZWN0TG9jaxIbCg5yZXRlbnRpb25fbW9kZRgBIAEoCUgAiAEBEhwKD3JldGFpbl91bnRpbF9tcxgCIAEoBEgBiAEBEhsKDmhhc19sZWdhbF9ob2xkGAMgASgISAKIAQFCEQoPX3JldGVudGlvbl9tb2RlQhIKEF9yZXRhaW5fdW50aWxfbXNCEQoPX2hhc19sZWdhbF9ob2xkIvABCgpWZXJzaW9uaW5nEhkKDGlzX3N1c3BlbmRlZBgBIAEoCEgAiAEBEhwKD2hhc19vYmplY3RfbG9jaxgCIAEoCEgBiAEBEhkKDGRlZmF1bHRfbW9kZRgDIAEoCUgCiAEBEhkKDGRlZmF1bHRfZGF5cxgEIAEoDUgDiAEBEhoKDWRlZmF1bHRfeWVhcnMYBSABKA1IBIgBAUIPCg1faXNfc3VzcGVuZGVkQhIKEF9oYXNfb2JqZWN0X2xvY2tCDwoNX2RlZmF1bHRfbW9kZUIPCg1fZGVmYXVsdF9kYXlzQhAKDl9kZWZhdWx0X3llYXJzImMKDVNldFZlcnNpb25pbmcSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMQoKdmVyc2lvbmluZxgDIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLlZlcnNpb25pbmcirwEKDVNldE9iamVjdExvY2sSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSCwoDa2V5GAMgASgJEhcKCnZlcnNpb25faWQYBCABKAlIAIgBARIrCgRsb2NrGAUgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0TG9jaxIbChNieXBhc3Nlc19nb3Zlcm5hbmNlGAYgASgIQg0KC192ZXJzaW9uX2lkIpUBCg1MaXN0ZWRWZXJzaW9uEgsKA2tleRgBIAEoCRISCgp2ZXJzaW9uX2lkGAIgASgJEhEKCWlzX2xhdGVzdBgDIAEoCBIYChBpc19kZWxldGVfbWFya2VyGAQgASgIEgwKBGV0YWcYBSABKAkSEgoKc2l6ZV9ieXRlcxgGIAEoBBIUCgxzdG9yZWRfYXRfbXMYByABKARiBnByb3RvMw");
 
 /**
  * The S3 metadata of a version, apart from its ETag. It is transmitted and stored in encoded form, and may use at most
@@ -264,6 +264,34 @@ export type BucketSettings = Message<"holdfast.model.v1.BucketSettings"> & {
    * @generated from field: repeated holdfast.model.v1.CorsRule cors_rules = 2;
    */
   corsRules: CorsRule[];
+
+  /**
+   * From feature level 10, like the following fields.
+   *
+   * @generated from field: holdfast.model.v1.PublicAccessBlock public_access_block = 2300;
+   */
+  publicAccessBlock?: PublicAccessBlock | undefined;
+
+  /**
+   * "BucketOwnerEnforced", "BucketOwnerPreferred" or "ObjectWriter". Objects belong to the bucket's owner in any case.
+   *
+   * @generated from field: optional string object_ownership = 2301;
+   */
+  objectOwnership?: string | undefined;
+
+  /**
+   * Whether a client has suspended transfer acceleration. Holdfast has no such feature, and only reports the status.
+   *
+   * @generated from field: optional bool is_acceleration_suspended = 2302;
+   */
+  isAccelerationSuspended?: boolean | undefined;
+
+  /**
+   * See holdfast.master.v1.SetKeepReplaced.
+   *
+   * @generated from field: optional bool keeps_replaced_objects = 2303;
+   */
+  keepsReplacedObjects?: boolean | undefined;
 };
 
 /**
@@ -272,6 +300,48 @@ export type BucketSettings = Message<"holdfast.model.v1.BucketSettings"> & {
  */
 export const BucketSettingsSchema: GenMessage<BucketSettings> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 6);
+
+/**
+ * The switches that prevent a bucket and its objects from being public.
+ *
+ * @generated from message holdfast.model.v1.PublicAccessBlock
+ */
+export type PublicAccessBlock = Message<"holdfast.model.v1.PublicAccessBlock"> & {
+  /**
+   * Refuse requests that set a public ACL.
+   *
+   * @generated from field: bool block_public_acls = 1;
+   */
+  blockPublicAcls: boolean;
+
+  /**
+   * Existing public ACLs have no effect.
+   *
+   * @generated from field: bool ignore_public_acls = 2;
+   */
+  ignorePublicAcls: boolean;
+
+  /**
+   * Refuse requests that set a public policy.
+   *
+   * @generated from field: bool block_public_policy = 3;
+   */
+  blockPublicPolicy: boolean;
+
+  /**
+   * An existing public policy has no effect.
+   *
+   * @generated from field: bool restrict_public_buckets = 4;
+   */
+  restrictPublicBuckets: boolean;
+};
+
+/**
+ * Describes the message holdfast.model.v1.PublicAccessBlock.
+ * Use `create(PublicAccessBlockSchema)` to create a new message.
+ */
+export const PublicAccessBlockSchema: GenMessage<PublicAccessBlock> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_objects, 7);
 
 /**
  * A CORS rule, which allows web pages from other origins to access a bucket.
@@ -315,7 +385,7 @@ export type CorsRule = Message<"holdfast.model.v1.CorsRule"> & {
  * Use `create(CorsRuleSchema)` to create a new message.
  */
 export const CorsRuleSchema: GenMessage<CorsRule> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 7);
+  messageDesc(file_holdfast_model_v1_objects, 8);
 
 /**
  * A folder as a bucket.
@@ -349,7 +419,7 @@ export type Bucket = Message<"holdfast.model.v1.Bucket"> & {
  * Use `create(BucketSchema)` to create a new message.
  */
 export const BucketSchema: GenMessage<Bucket> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 8);
+  messageDesc(file_holdfast_model_v1_objects, 9);
 
 /**
  * Creates a bucket, which is a folder in the caller's root folder. Errors: invalidArgument, nameTaken, denied,
@@ -376,6 +446,13 @@ export type CreateBucket = Message<"holdfast.model.v1.CreateBucket"> & {
    * @generated from field: optional bool has_object_lock = 660;
    */
   hasObjectLock?: boolean | undefined;
+
+  /**
+   * The tags and the object ownership of the new bucket. Other settings are ignored. From feature level 10.
+   *
+   * @generated from field: holdfast.model.v1.BucketSettings settings = 2300;
+   */
+  settings?: BucketSettings | undefined;
 };
 
 /**
@@ -383,7 +460,7 @@ export type CreateBucket = Message<"holdfast.model.v1.CreateBucket"> & {
  * Use `create(CreateBucketSchema)` to create a new message.
  */
 export const CreateBucketSchema: GenMessage<CreateBucket> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 9);
+  messageDesc(file_holdfast_model_v1_objects, 10);
 
 /**
  * Deletes an empty bucket. Errors: notFound, notEmpty, denied.
@@ -409,7 +486,7 @@ export type DeleteBucket = Message<"holdfast.model.v1.DeleteBucket"> & {
  * Use `create(DeleteBucketSchema)` to create a new message.
  */
 export const DeleteBucketSchema: GenMessage<DeleteBucket> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 10);
+  messageDesc(file_holdfast_model_v1_objects, 11);
 
 /**
  * Replaces some of a bucket's settings. The caller must own or manage the bucket. Errors: notFound, denied, tooLarge.
@@ -435,7 +512,7 @@ export type SetBucketSettings = Message<"holdfast.model.v1.SetBucketSettings"> &
   settings?: BucketSettings | undefined;
 
   /**
-   * This field and the next select which settings are replaced.
+   * This field and the following ones select which settings are replaced.
    *
    * @generated from field: bool replaces_tags = 4;
    */
@@ -445,6 +522,23 @@ export type SetBucketSettings = Message<"holdfast.model.v1.SetBucketSettings"> &
    * @generated from field: bool replaces_cors_rules = 5;
    */
   replacesCorsRules: boolean;
+
+  /**
+   * From feature level 10, like the following fields.
+   *
+   * @generated from field: optional bool replaces_public_access_block = 2300;
+   */
+  replacesPublicAccessBlock?: boolean | undefined;
+
+  /**
+   * @generated from field: optional bool replaces_object_ownership = 2301;
+   */
+  replacesObjectOwnership?: boolean | undefined;
+
+  /**
+   * @generated from field: optional bool replaces_acceleration = 2302;
+   */
+  replacesAcceleration?: boolean | undefined;
 };
 
 /**
@@ -452,7 +546,7 @@ export type SetBucketSettings = Message<"holdfast.model.v1.SetBucketSettings"> &
  * Use `create(SetBucketSettingsSchema)` to create a new message.
  */
 export const SetBucketSettingsSchema: GenMessage<SetBucketSettings> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 11);
+  messageDesc(file_holdfast_model_v1_objects, 12);
 
 /**
  * Deletes objects, starting with the first in the list. The command deletes as many objects as fit into one log entry,
@@ -491,7 +585,7 @@ export type DeleteObjects = Message<"holdfast.model.v1.DeleteObjects"> & {
  * Use `create(DeleteObjectsSchema)` to create a new message.
  */
 export const DeleteObjectsSchema: GenMessage<DeleteObjects> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 12);
+  messageDesc(file_holdfast_model_v1_objects, 13);
 
 /**
  * One object of DeleteObjects.
@@ -522,7 +616,7 @@ export type ObjectToDelete = Message<"holdfast.model.v1.ObjectToDelete"> & {
  * Use `create(ObjectToDeleteSchema)` to create a new message.
  */
 export const ObjectToDeleteSchema: GenMessage<ObjectToDelete> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 13);
+  messageDesc(file_holdfast_model_v1_objects, 14);
 
 /**
  * The result of a command for one object.
@@ -592,7 +686,7 @@ export type ObjectResult = Message<"holdfast.model.v1.ObjectResult"> & {
  * Use `create(ObjectResultSchema)` to create a new message.
  */
 export const ObjectResultSchema: GenMessage<ObjectResult> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 14);
+  messageDesc(file_holdfast_model_v1_objects, 15);
 
 /**
  * Copies an object to another key without copying its data. Errors: notFound (the source), and the errors of
@@ -663,7 +757,7 @@ export type CopyObject = Message<"holdfast.model.v1.CopyObject"> & {
  * Use `create(CopyObjectSchema)` to create a new message.
  */
 export const CopyObjectSchema: GenMessage<CopyObject> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 15);
+  messageDesc(file_holdfast_model_v1_objects, 16);
 
 /**
  * Replaces the tags of an object, without changing its ETag or modification time. Errors: notFound, denied, tooLarge.
@@ -706,7 +800,7 @@ export type SetObjectTags = Message<"holdfast.model.v1.SetObjectTags"> & {
  * Use `create(SetObjectTagsSchema)` to create a new message.
  */
 export const SetObjectTagsSchema: GenMessage<SetObjectTags> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 16);
+  messageDesc(file_holdfast_model_v1_objects, 17);
 
 /**
  * Adds the next batch of a folder's children to the index that sorts them by key. See
@@ -733,7 +827,7 @@ export type IndexKeys = Message<"holdfast.model.v1.IndexKeys"> & {
  * Use `create(IndexKeysSchema)` to create a new message.
  */
 export const IndexKeysSchema: GenMessage<IndexKeys> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 17);
+  messageDesc(file_holdfast_model_v1_objects, 18);
 
 /**
  * The retention and legal hold that protect a version from deletion (ADR 66).
@@ -764,7 +858,7 @@ export type ObjectLock = Message<"holdfast.model.v1.ObjectLock"> & {
  * Use `create(ObjectLockSchema)` to create a new message.
  */
 export const ObjectLockSchema: GenMessage<ObjectLock> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 18);
+  messageDesc(file_holdfast_model_v1_objects, 19);
 
 /**
  * A bucket's versioning and Object Lock settings. Once enabled, versioning can only be suspended, and Object Lock
@@ -808,7 +902,7 @@ export type Versioning = Message<"holdfast.model.v1.Versioning"> & {
  * Use `create(VersioningSchema)` to create a new message.
  */
 export const VersioningSchema: GenMessage<Versioning> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 19);
+  messageDesc(file_holdfast_model_v1_objects, 20);
 
 /**
  * Configures Object Lock if has_object_lock is set, and otherwise configures versioning. The caller must own or manage
@@ -840,7 +934,7 @@ export type SetVersioning = Message<"holdfast.model.v1.SetVersioning"> & {
  * Use `create(SetVersioningSchema)` to create a new message.
  */
 export const SetVersioningSchema: GenMessage<SetVersioning> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 20);
+  messageDesc(file_holdfast_model_v1_objects, 21);
 
 /**
  * Sets a version's legal hold if has_legal_hold is present, and otherwise sets its retention. The caller must own or
@@ -891,7 +985,7 @@ export type SetObjectLock = Message<"holdfast.model.v1.SetObjectLock"> & {
  * Use `create(SetObjectLockSchema)` to create a new message.
  */
 export const SetObjectLockSchema: GenMessage<SetObjectLock> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 21);
+  messageDesc(file_holdfast_model_v1_objects, 22);
 
 /**
  * A version or a delete marker in a listing.
@@ -942,5 +1036,5 @@ export type ListedVersion = Message<"holdfast.model.v1.ListedVersion"> & {
  * Use `create(ListedVersionSchema)` to create a new message.
  */
 export const ListedVersionSchema: GenMessage<ListedVersion> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 22);
+  messageDesc(file_holdfast_model_v1_objects, 23);
 

@@ -1,0 +1,65 @@
+import { ChevronDown } from "lucide-react";
+import { useState, type ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
+import { useMutation, useQuery } from "../../../lib/query.ts";
+import { randomHex } from "../../../lib/random.ts";
+import { showFailure } from "../../../ui/failure-toast.ts";
+import { HelpLink } from "../../../ui/help-link.tsx";
+import { devices } from "../../devices/device-client.ts";
+import styles from "./details-panel.module.css";
+
+/** Lets the owner of a folder choose whether it keeps the files that S3 clients overwrite or delete. */
+export function KeepReplaced({ folderId }: { readonly folderId: number }): ReactNode {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <details className={styles["setting"]} onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary className={styles["summary"]}>
+        {t("Files replaced by S3 clients")}
+        <ChevronDown size={14} aria-hidden />
+      </summary>
+      {isOpen && <Choice entryId={BigInt(folderId)} />}
+    </details>
+  );
+}
+
+function Choice({ entryId }: { readonly entryId: bigint }): ReactNode {
+  const { data, isError, refetch } = useQuery({
+    queryKey: ["keep-replaced", String(entryId)],
+    queryFn: ({ signal }) => devices.getKeepReplaced({ entryId }, { signal }),
+    staleTime: 0,
+  });
+  const change = useMutation({
+    mutationFn: async (isOn: boolean) => {
+      await devices.setKeepReplaced({ requestId: randomHex(), entryId, isOn });
+      await refetch();
+    },
+    onError: showFailure,
+  });
+  if (data === undefined) return <p>{isError ? t("This setting could not be loaded.") : "…"}</p>;
+  if (data.hasVersioning) return <p>{t("This folder has S3 versioning, which decides what is kept.")}</p>;
+  const isKept = change.isPending ? change.variables : data.isOn || data.isInherited;
+  return (
+    <>
+      <label>
+        <input
+          type="checkbox"
+          checked={isKept}
+          disabled={data.isInherited && !data.isOn}
+          onChange={(event) => change.mutate(event.target.checked)}
+        />
+        {t("Keep files that S3 clients overwrite or delete")}
+      </label>
+      {data.isInherited && <p>{t("This setting is turned on for a folder above this one.")}</p>}
+      <p>
+        {isKept
+          ? t(
+              "They become older versions or go to the trash, so a rewind can bring them back. They count towards the storage quota.",
+            )
+          : t(
+              "Files that were stored through S3 are deleted permanently, so a rewind cannot bring them back after a mistake or a ransomware attack.",
+            )}{" "}
+        <HelpLink page="how-to/use-s3">{t("Learn more")}</HelpLink>
+      </p>
+    </>
+  );
+}
