@@ -68,7 +68,7 @@ function isInstalled(fingerprint) {
  */
 function variables({ areSettings }) {
   return Object.fromEntries(
-    Object.entries(process.env).filter(([variable]) => /^(HOLDFAST|DFS)_/.test(variable) === areSettings),
+    Object.entries(process.env).filter(([variable]) => /^(HOLDFAST|DFS|MINIO_ROOT)_/.test(variable) === areSettings),
   );
 }
 

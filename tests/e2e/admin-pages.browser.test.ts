@@ -242,6 +242,24 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
     expect(await axeFindings(page)).toEqual([]);
   });
 
+  if (inject("isSoak"))
+    // `packages/gateway/src/webhooks/webhooks.io.test.ts` covers the same operations without a browser.
+    test("a webhook destination can be added, tested and removed", async () => {
+      await open("Webhooks");
+      await press("Add a destination");
+      await page.getByLabel("Name").fill("primary");
+      await page.getByLabel("URL").fill(new URL("/api/no-such-route", page.url()).href);
+      expect(await axeFindings(page)).toEqual([]);
+      await page.getByLabel("URL").press("Enter");
+      await section("primary").getByText("arn:minio:sqs::primary:webhook").waitFor();
+      await press("Send a test event");
+      await page.getByText("The destination answered with HTTP status").first().waitFor();
+      expect(await axeFindings(page)).toEqual([]);
+      await press("Remove");
+      await press("Remove destination");
+      await page.getByText("There are no destinations yet.").waitFor();
+    });
+
   test("a locked machine is approved for the address that the administrator has seen", async () => {
     const request = { machineId: 3, name: "host-3", address: "192.168.1.12" };
     const encryption = create(ClusterEncryptionSchema, { waiting: [request] });

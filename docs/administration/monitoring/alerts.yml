@@ -30,6 +30,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The off-site backup to {{ $labels.target }} is overdue: see holdfast admin offsite ls"
+      - alert: HoldfastWebhookEventsDropped
+        expr: max by (destination) (holdfast_webhook_dropped_events) > 0
+        keep_firing_for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Webhook events for {{ $labels.destination }} were dropped: see holdfast admin webhook ls"
       - alert: HoldfastNoSpareMachine
         expr: max(holdfast_cluster_can_lose_any_machine) == 0 and count(max by (machine) (holdfast_machine_up)) >= 3
         for: 1h

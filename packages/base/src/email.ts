@@ -59,3 +59,9 @@ function asciiLabelOf(label: string): string {
   const isUnchanged = /^\p{ASCII}*$/u.test(label) || Array.from(label).length > labelLengthMax;
   return isUnchanged ? label : `xn--${punycode.encode(label)}`;
 }
+
+/**
+ * The address of the account that owns the first S3 key until an administrator takes it over (ADR 114). The domain is
+ * reserved, so no message can reach it.
+ */
+export const unclaimedAccountEmail = "s3@holdfast.invalid";

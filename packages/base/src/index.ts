@@ -61,7 +61,7 @@ export { FairQueue, type FairQueueLimits } from "./fair-queue.ts";
 export { compile } from "./compile.ts";
 export { combineCrc32, crc32OfSmall } from "./crc32.ts";
 export type { ChecksummedLength } from "./crc32.ts";
-export { emailKey, findByEmail, isSameEmail, matchEmail, normaliseEmail } from "./email.ts";
+export { emailKey, findByEmail, isSameEmail, matchEmail, normaliseEmail, unclaimedAccountEmail } from "./email.ts";
 export { isContactChannel, isPhoneNumber } from "./contact.ts";
 export type { ContactChannel } from "./contact.ts";
 export {
@@ -172,7 +172,7 @@ export { unreadableReason, unreadableWords, type UnreadableReason } from "./unre
 export { isPagePath, type PagePath } from "./page-paths.ts";
 export { inlineContentBytesMax, packedFileBytesMax, stagedContentBytesMax } from "./inline-content.ts";
 export { shareNumberOf } from "./share-number.ts";
-export { checkKey, isDeepKey, keyNames } from "./object-key.ts";
+export { checkKey, isAccessKeyId, isBucketName, isDeepKey, keyNames, webhookArnOf } from "./object-key.ts";
 export { commandNamesOf, quoteForShell, withInstalledCommands } from "./command-names.ts";
 export type { CommandNames, Installation } from "./command-names.ts";
 export { StripeCoder, weightsOf } from "./parity.ts";

@@ -30,3 +30,21 @@ export function checkKey(key: string): { readonly message: string; readonly reas
 export function isDeepKey(key: string | undefined): boolean {
   return key !== undefined && keyNames(key).length > shallowNamesMax;
 }
+
+/** Whether a name follows S3's rules for new buckets. */
+export function isBucketName(name: string): boolean {
+  return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) && !/\.\.|\.-|-\.|^\d+\.\d+\.\d+\.\d+$/.test(name);
+}
+
+/**
+ * Whether a text can be an access key id: 3 to 128 printable ASCII characters, without the separators of an
+ * `Authorization` header.
+ */
+export function isAccessKeyId(text: string): boolean {
+  return /^[!-~]{3,128}$/.test(text) && !/[,=]/.test(text);
+}
+
+/** Returns the ARN with which buckets subscribe to a webhook destination. MinIO uses the same form. */
+export function webhookArnOf(name: string): string {
+  return `arn:minio:sqs::${name}:webhook`;
+}

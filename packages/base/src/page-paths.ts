@@ -34,6 +34,7 @@ const pagePaths = [
   "/admin/timeline",
   "/admin/offsite",
   "/admin/offsite/$name",
+  "/admin/webhooks",
   "/admin/encryption",
   "/admin/people",
   "/admin/guests",

@@ -42,6 +42,14 @@ import {
   adminStorageClassShow,
   adminStorageClassUnset,
 } from "./commands/admin-storage-class.ts";
+import {
+  adminWebhookAdd,
+  adminWebhookChange,
+  adminWebhookLs,
+  adminWebhookQueueCommands,
+  adminWebhookRm,
+  adminWebhookTest,
+} from "./commands/admin-webhook.ts";
 import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
 import {
   appPasswordCreate,
@@ -88,6 +96,7 @@ import { metadataClear, metadataLs } from "./commands/metadata.ts";
 import { nodeStart } from "./commands/node.ts";
 import { adminMaxRetention, objectLockEnable } from "./commands/object-lock.ts";
 import { put } from "./commands/put.ts";
+import { ready } from "./commands/ready.ts";
 import { changes, rewind, rewindCancel, rewindLs, rewindUndo } from "./commands/rewind.ts";
 import { search } from "./commands/search.ts";
 import { serviceInstall } from "./commands/service.ts";
@@ -178,7 +187,19 @@ export const commandGroups: readonly CommandGroup[] = [
   },
   {
     title: "On this machine",
-    commands: [start, init, join, encrypt, unlock, serviceInstall, nodeStart, masterRecover, exportCommand, completion],
+    commands: [
+      start,
+      ready,
+      init,
+      join,
+      encrypt,
+      unlock,
+      serviceInstall,
+      nodeStart,
+      masterRecover,
+      exportCommand,
+      completion,
+    ],
   },
   {
     title: "Accounts",
@@ -259,6 +280,18 @@ export const commandGroups: readonly CommandGroup[] = [
       adminOffsiteChange,
       adminOffsiteResume,
       adminOffsiteRm,
+    ],
+  },
+  {
+    title: "Webhooks",
+    isForAdministrators: true,
+    commands: [
+      adminWebhookAdd,
+      adminWebhookLs,
+      adminWebhookTest,
+      adminWebhookChange,
+      ...adminWebhookQueueCommands,
+      adminWebhookRm,
     ],
   },
   {

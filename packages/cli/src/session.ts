@@ -9,6 +9,7 @@ import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
+import { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
 import { ChangeService } from "@holdfast/proto/rewind/v1/changes";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
@@ -51,6 +52,7 @@ export interface Session {
   readonly admin: Client<typeof AdminService>;
   readonly overview: Client<typeof OverviewService>;
   readonly offsite: Client<typeof OffsiteService>;
+  readonly webhooks: Client<typeof WebhookService>;
   readonly fsck: Client<typeof FsckService>;
   readonly fleet: Client<typeof FleetQueryService>;
 }
@@ -92,6 +94,7 @@ export async function openSession(): Promise<Session> {
     admin: edgeClient(AdminService, profile),
     overview: edgeClient(OverviewService, profile),
     offsite: edgeClient(OffsiteService, profile),
+    webhooks: edgeClient(WebhookService, profile),
     fsck: edgeClient(FsckService, profile),
     fleet: edgeClient(FleetQueryService, profile),
   };

@@ -19,6 +19,8 @@ const leaderQueries: ReadonlySet<string> = new Set<keyof typeof QueryService.met
   "findDamagedPack",
   "listFileVersions",
   "listDueEmails",
+  "listWebhookDestinations",
+  "listWebhookEvents",
   "listAllLinks",
   "listAllS3Keys",
 ]);

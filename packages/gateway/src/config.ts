@@ -8,6 +8,11 @@ function optionalText(help: string) {
   return { type: "text", default: "", help } as const;
 }
 
+/** Describes a variable of MinIO, so that a compose file that was written for MinIO keeps working. */
+function minioVariable(environment: string, help: string) {
+  return { ...optionalText(help), environment };
+}
+
 /** Describes a port to listen on. `help` says what 0 means. */
 function listeningPort(defaultPort: number, help: string) {
   return { type: "integer", unit: "port", default: defaultPort, min: 0, max: 65_535, help } as const;
@@ -221,6 +226,16 @@ export const gatewaySettings = defineSettings({
     default: "",
     help: "The absolute path of a file that contains the first administrator's password.",
   },
+  // The id is hidden too, because it is often the same as the secret.
+  firstS3KeyId: { ...optionalText("The access key id of an S3 key to create at startup."), isSecret: true },
+  firstS3Secret: { ...optionalText("The secret of that key."), isSecret: true },
+  firstS3SecretFile: optionalText("The file that contains the secret of that key."),
+  firstBuckets: optionalText("The buckets to create for that key, separated by commas."),
+  minioRootUser: { ...minioVariable("MINIO_ROOT_USER", "Like --first-s3-key-id."), isSecret: true },
+  minioRootUserFile: minioVariable("MINIO_ROOT_USER_FILE", "The file that contains MINIO_ROOT_USER."),
+  minioRootPassword: { ...minioVariable("MINIO_ROOT_PASSWORD", "Like --first-s3-secret."), isSecret: true },
+  minioRootPasswordFile: minioVariable("MINIO_ROOT_PASSWORD_FILE", "Like --first-s3-secret-file."),
+  minioDefaultBuckets: minioVariable("MINIO_DEFAULT_BUCKETS", "Like --first-buckets."),
   supervisor: optionalText(
     "The host:port of the supervisor that starts and stops the nodes on this machine, if there is one.",
   ),

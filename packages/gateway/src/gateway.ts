@@ -33,6 +33,7 @@ import type { Messages } from "./messages/messages.ts";
 import type { Offsite } from "./offsite/offsite.ts";
 import type { Readiness } from "./readiness.ts";
 import type { Indexer } from "./search/indexer.ts";
+import type { Webhooks } from "./webhooks/webhooks.ts";
 
 /** The services of a running gateway, which are shared by all protocols. `server.ts` builds them. */
 export interface Gateway {
@@ -81,6 +82,7 @@ export interface Gateway {
   readonly localNodes: LocalNodes;
   readonly startReplacement: StartReplacement;
   readonly offsite: Offsite;
+  readonly webhooks: Webhooks;
   readonly readiness: Readiness;
   readonly failures: FailureReporter;
 

@@ -24,6 +24,7 @@ import { createArgon2PasswordHasher } from "./auth/node/argon2-password-hasher.t
 import type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";
 import { createFileRecovery, createFileSetupLink } from "./auth/node/file-setup-link.ts";
 import { readFirstAccounts } from "./auth/node/first-accounts-from-disk.ts";
+import { readFirstS3Key } from "./auth/node/first-s3-key-settings.ts";
 import { openSignInProvider } from "./auth/single-sign-on/node/sign-in-provider.ts";
 import type { Gateway } from "./gateway.ts";
 import { gatewaySettings, type GatewaySettings } from "./config.ts";
@@ -45,6 +46,7 @@ import type { OffsiteWorker } from "./offsite/job-order.ts";
 import type { JobProcessOptions } from "./offsite/node/job-process.ts";
 import { openSearchIndex } from "./search/node/index-folder.ts";
 import { buildGateway } from "./server.ts";
+import { postWebhook } from "./webhooks/post.ts";
 
 const clock = createNodeClock();
 const memoryLimit = readMemoryLimit();
@@ -58,7 +60,9 @@ async function gatewayConfigOf(
   values: GatewaySettings,
   http: HttpConfig,
   enrolment: Enrolment | undefined,
+  logger: Logger,
 ): Promise<GatewayConfig> {
+  const s3Key = await readFirstS3Key(values, logger);
   return {
     ...defaultGatewayConfig,
     name: values.name,
@@ -67,7 +71,7 @@ async function gatewayConfigOf(
     clusterId: values.clusterId,
     authorityFingerprint: enrolment?.authorityFingerprint,
     installation: installation(),
-    firstAccounts: { ...(await readFirstAccounts(values)), ...recoveryOf(values, http) },
+    firstAccounts: { ...(await readFirstAccounts(values)), ...recoveryOf(values, http), s3Key },
     pageUrl: pageUrlOf(values, http),
     hasPublicUrl: http.publicAddress !== undefined,
     passkeyDomain: values.passkeyDomain,
@@ -147,6 +151,7 @@ async function checkSettings(values: GatewaySettings, logger: Logger): Promise<v
   if (planTls(values)?.source === "files") await createFileSource(values.tlsCertificate, values.tlsKey).next(undefined);
   await openMessagePorts(values, createNodeTimers());
   await openSignInProvider(values, logger);
+  await readFirstS3Key(values, logger);
 }
 
 /** Opens the thumbnail service. Returns undefined if the gateway has no cache folder. */
@@ -223,7 +228,7 @@ export const program = defineProgram({
     const tls = await openTls(values, plainHttp, ports);
     cleanup.defer(() => tls?.stop());
     const http = { ...plainHttp, tls: tls?.config };
-    const config = await gatewayConfigOf(values, http, enrolment);
+    const config = await gatewayConfigOf(values, http, enrolment, logger);
     // Each running hash takes about 30 MiB, which previews need on a machine with less than 1 GiB.
     const passwordHasher = createArgon2PasswordHasher(ports.random, metrics, memoryLimit.limitBytes < 2 ** 30 ? 1 : 2);
     // The gateway and the thumbnail service depend on each other, so this placeholder is replaced once the gateway
@@ -250,6 +255,7 @@ export const program = defineProgram({
       signInProvider,
       supervisor: supervisorOf(values),
       offsiteWorker: offsiteWorkerOf(values, known, { logger, trust: enrolment?.trust }),
+      postWebhook,
     });
     cleanup.defer(() => gateway.stop());
     cleanup.defer(measureEventLoopDelay(metrics));

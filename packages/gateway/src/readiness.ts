@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoreHoldfastError } from "@holdfast/base";
+import { GetOverviewRequestSchema } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { Clock, Timers } from "@holdfast/runtime";
@@ -10,6 +11,11 @@ export interface ReadinessAnswer {
   readonly reason: string;
 }
 
+interface ClusterAnswer extends ReadinessAnswer {
+  /** Whether the leader answers and a node is online, even if there are too few nodes for uploads. */
+  readonly canRead: boolean;
+}
+
 const answerKeptMs = 500;
 const timeoutMs = 2000;
 const accountsWaitMsMax = 5000;
@@ -17,18 +23,23 @@ const accountsWaitMsMax = 5000;
 /** Tells load balancers and the supervisor whether users can currently sign in and upload files. */
 export class Readiness {
   readonly #masters: Masters;
-  readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #waitingForAccounts = new Set<() => void>();
   #areAccountsSeeded = false;
   #hadEnoughNodes = false;
-  #answer: Promise<ReadinessAnswer> | undefined;
-  #askedAtMs = -Infinity;
+  #hasBeenReady = false;
+  readonly #cluster: () => Promise<ClusterAnswer>;
+  /** Returns whether the cluster would keep working without any one of its machines. */
+  readonly canLoseMachine: () => Promise<boolean>;
 
   constructor(masters: Masters, clock: Clock, timers: Timers) {
     this.#masters = masters;
-    this.#clock = clock;
     this.#timers = timers;
+    this.#cluster = throttled(clock, () => this.#ask());
+    this.canLoseMachine = throttled(clock, async () => {
+      const asked = masters.overview.getOverview(create(GetOverviewRequestSchema), { timeoutMs });
+      return (await asked.catch(ignoreHoldfastError))?.tolerance?.canLoseAny === true;
+    });
   }
 
   /** Records that the first accounts exist. */
@@ -59,25 +70,42 @@ export class Readiness {
         isReady: false,
         reason: "No leader has answered yet, so the gateway cannot check the accounts.",
       };
-    const nowMs = this.#clock.monotonicMs();
-    if (this.#answer === undefined || nowMs - this.#askedAtMs > answerKeptMs) {
-      this.#askedAtMs = nowMs;
-      this.#answer = this.#ask();
-    }
-    return this.#answer;
+    const { isReady, reason } = await this.#cluster();
+    return { isReady, reason };
   }
 
-  async #ask(): Promise<ReadinessAnswer> {
+  /** Returns whether the gateway has been ready at any time since it started. */
+  async hasStarted(): Promise<boolean> {
+    return this.#hasBeenReady || (await this.check()).isReady;
+  }
+
+  /** Returns whether files can be read, which needs fewer nodes than an upload. */
+  async canRead(): Promise<boolean> {
+    return this.#areAccountsSeeded && (await this.#cluster()).canRead;
+  }
+
+  async #ask(): Promise<ClusterAnswer> {
     try {
       const status = await this.#masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), { timeoutMs });
       const answer = readinessOf(status, this.#hadEnoughNodes);
       this.#hadEnoughNodes = answer.isReady;
-      return answer;
+      this.#hasBeenReady ||= answer.isReady;
+      return { ...answer, canRead: answer.isReady || status.nodes.some(({ liveness }) => liveness === Liveness.LIVE) };
     } catch (thrown) {
       const reason = thrown instanceof HoldfastError ? thrown.message : "The masters did not answer.";
-      return { isReady: false, reason };
+      return { isReady: false, reason, canRead: false };
     }
   }
+}
+
+/** Returns a function that repeats its last answer for a short time, because anybody can call the health endpoints. */
+function throttled<T>(clock: Clock, ask: () => Promise<T>): () => Promise<T> {
+  let last: { readonly atMs: number; readonly answer: Promise<T> } | undefined;
+  return () => {
+    const atMs = clock.monotonicMs();
+    if (last === undefined || atMs - last.atMs > answerKeptMs) last = { atMs, answer: ask() };
+    return last.answer;
+  };
 }
 
 /**

@@ -25,6 +25,7 @@ import {
   type FirstAccountsDeps,
   type SetupLink,
 } from "./auth/first-accounts.ts";
+import { applyFirstS3Key } from "./auth/first-s3-key.ts";
 import { GuestSignIn } from "./auth/guest-sign-in.ts";
 import { LinkSecrets } from "./auth/link-secrets.ts";
 import { LinkVisits } from "./auth/link-visits.ts";
@@ -61,6 +62,8 @@ import { Indexer } from "./search/indexer.ts";
 import { Pace } from "./search/pace.ts";
 import type { SearchIndex } from "./search/search-index.ts";
 import { ThumbnailCleaner } from "./thumbnail-cleaner.ts";
+import type { PostWebhook } from "./webhooks/deps.ts";
+import { Webhooks } from "./webhooks/webhooks.ts";
 
 /** Like `GatewayPorts`, but with clients for masters and nodes instead of a network. */
 export interface GatewayDeps {
@@ -92,6 +95,8 @@ export interface GatewayDeps {
   readonly searchIndex?: SearchIndex | undefined;
   /** Undefined if this gateway runs no off-site jobs, as in the simulator. */
   readonly offsiteWorker?: OffsiteWorker | undefined;
+  /** Undefined if this gateway sends no webhooks, as in the simulator. */
+  readonly postWebhook?: PostWebhook | undefined;
 }
 
 /** The ports through which a gateway reaches its machine and the cluster. */
@@ -147,15 +152,17 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   feed.start();
   const offsite = new Offsite({ ...deps, feed, encryptor, s3Keys: signIn.s3Keys, signal: stopping.signal });
   const extractions = new Extractions({ ...deps, ...files, ...signIn, config, feed, signal: stopping.signal });
+  const webhooks = new Webhooks({ ...deps, feed, encryptor, gatewayName, signal: stopping.signal });
   const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
   const secrets = [
     signIn.linkSecrets,
     signIn.s3Keys,
     ...(deps.createMailTransport ? [signIn.storedMailServer] : []),
     offsite,
+    webhooks,
   ];
   const accounts = runFirstAccounts(
-    { ...deps, feed, gatewayName, hasher: deps.passwordHasher, encryptor, secrets },
+    { ...deps, feed, gatewayName, hasher: deps.passwordHasher, encryptor, secrets, s3Keys: signIn.s3Keys },
     { accounts: config.firstAccounts, signal: stopping.signal, onSeeded: () => readiness.accountsSeeded() },
   );
   return {
@@ -175,6 +182,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     failures,
     thumbnails,
     offsite,
+    webhooks,
     endWatches() {
       statusFeed.stop();
       feed.endWatches();
@@ -186,7 +194,14 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       statusFeed.stop();
       await extractions.stopped();
       await feed.stop();
-      await Promise.all([accounts, compaction.stop(), emails.stopped(), offsite.stopped(), failures.stop()]);
+      await Promise.all([
+        accounts,
+        compaction.stop(),
+        emails.stopped(),
+        offsite.stopped(),
+        webhooks.stopped(),
+        failures.stop(),
+      ]);
       masters.stop();
     },
   };
@@ -292,18 +307,22 @@ function assembleFiles(
 }
 
 /**
- * Creates the first accounts, and then re-encrypts all stored secrets with the newest key. The promise never rejects. A
+ * Creates the first S3 key and the first accounts, and then re-encrypts all stored secrets with the newest key. The promise never rejects. A
  * failure is logged instead, and the gateway does not become ready if there are no accounts.
  */
 async function runFirstAccounts(
   deps: FirstAccountsDeps & {
     readonly feed: ChangeFeed;
     readonly encryptor: Encryptor;
+    readonly s3Keys: S3Keys;
     readonly secrets: readonly Pick<LinkSecrets, "reencrypt">[];
   },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
 ): Promise<void> {
   try {
+    // The key comes first, because MinIO's variables apply only to a cluster without accounts.
+    const { s3Key } = run.accounts;
+    if (s3Key !== undefined) await withRetries(deps, run.signal, (signal) => applyFirstS3Key(deps, s3Key, signal));
     const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
     if (isSetUpNeeded) return await followSetUp(deps, run.signal);

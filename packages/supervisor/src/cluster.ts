@@ -50,7 +50,8 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   if (markerWarning !== undefined) options.report(markerWarning);
   const openReason = await closeToOthers(data.path);
   if (openReason !== undefined) options.report(openReason);
-  for (const link of ["setup-url", "recovery-url"]) await rm(path.join(data.runPath, link), { force: true });
+  for (const name of ["setup-url", "recovery-url", "start-warnings"])
+    await rm(path.join(data.runPath, name), { force: true });
   const isFirstStart =
     (await readMachineState(data.path)) === undefined && data.settings.restore === "" && data.seeds === undefined;
   const machine = await startMachine(data.settings, data, options, cleanup);
@@ -64,6 +65,8 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   if (openKeyFiles.length > 0) options.report(`Warning: ${adviceText(describeOpenKeyFiles(openKeyFiles))}`);
   const urls = gatewayUrls(data.settings);
   await waitUntilReady(machine, { origin: urls.own, runPath: data.runPath, ...options });
+  const warnings = await readText(path.join(data.runPath, "start-warnings"));
+  for (const line of warnings?.trim().split("\n") ?? []) options.report(`Warning: ${line}`);
   const trust = data.settings.https === "private" ? await probeGateway(`${urls.own}/holdfast.crt`) : undefined;
   const { moreData, replication, chunkservers } = data.settings;
   if (isFirstStart && moreData.length === 0)

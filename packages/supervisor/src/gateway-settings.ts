@@ -1,4 +1,4 @@
-import type { SettingsTable } from "@holdfast/runtime/node";
+import type { EnvironmentSettings, SettingsTable } from "@holdfast/runtime/node";
 
 /** Settings that are passed to the gateway unchanged. The gateway validates them. */
 export const gatewaySettings = {
@@ -114,6 +114,15 @@ export const gatewaySettings = {
     default: false,
     help: "create an account automatically when a user first signs in through the provider",
   },
+  firstS3KeyId: {
+    heading: "The first S3 key",
+    type: "text",
+    default: "",
+    isSecret: true,
+    help: "create an S3 key with this access key id; its secret is in --first-s3-secret-file or HOLDFAST_FIRST_S3_SECRET",
+  },
+  firstS3SecretFile: { type: "text", default: "", help: "the file that contains the secret of that key" },
+  firstBuckets: { type: "text", default: "", valueName: "NAME,...", help: "the buckets to create for that key" },
   recoverAccount: {
     heading: "Backup and recovery",
     type: "text",
@@ -122,3 +131,12 @@ export const gatewaySettings = {
     help: "print a link that resets this account's password and turns off its two-factor authentication",
   },
 } as const satisfies SettingsTable;
+
+/**
+ * Selects the environment variables for the first accounts and the first S3 key. They are passed to the gateway as
+ * variables, because other users of the machine could read a secret in its flags.
+ */
+export function gatewayVariables(environment: EnvironmentSettings): EnvironmentSettings {
+  const pattern = /^(DFS_|MINIO_ROOT_|MINIO_DEFAULT_BUCKETS$|HOLDFAST_FIRST_S3_SECRET$)/;
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => pattern.test(name)));
+}

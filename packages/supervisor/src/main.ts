@@ -156,7 +156,7 @@ async function prepareStart(environment: EnvironmentSettings, directory: string)
     const unreadable = [...findUnreadableFiles(read), ...findRestoreProblems(read)];
     if (unreadable.length > 0) return refuseSettings(unreadable);
     const isStrict = check || read.configFile !== undefined;
-    const objections = isStrict ? await findGatewayProblems(read, { root, directory }) : [];
+    const objections = isStrict ? await findGatewayProblems(read, { root, directory }, environment) : [];
     if (objections.length > 0) return refuseSettings(objections);
     const mismatches = check ? await findMachineProblems(read, directory) : [];
     if (mismatches.length > 0) return refuseSettings(mismatches);

@@ -12,12 +12,14 @@ import {
   refuseConverting,
   installation,
   writeFileDurably,
+  type EnvironmentSettings,
   type MainLogger,
   type MainProgram,
   type SettingsTable,
 } from "@holdfast/runtime/node";
 import { isUrl } from "./cluster-restore/find-restore.ts";
 import { hasIdentity } from "./data-directory.ts";
+import { gatewayVariables } from "./gateway-settings.ts";
 import { isOwnAddress } from "./ports.ts";
 import { isMetadataBackup } from "./restore.ts";
 import { gatewayFlags, isGatewaySetting, isPathSetting, type ClusterSettings } from "./settings.ts";
@@ -98,6 +100,7 @@ export async function findMachineProblems(
 export async function findGatewayProblems(
   { values, given }: StartSettings,
   { root, directory }: Readonly<Record<"root" | "directory", string>>,
+  environment: EnvironmentSettings,
 ): Promise<readonly string[]> {
   if (!Object.keys(given).some(isGatewaySetting)) return [];
   const { program } = (await import(pathToFileURL(path.join(root, "packages/gateway/src/main.ts")).href)) as {
@@ -108,7 +111,7 @@ export async function findGatewayProblems(
     ...["--public-url", values.publicUrl, "--trusted-proxies", values.trustedProxies.join(",")],
     ...gatewayFlags(values, directory),
   ];
-  const parsed = program.settings.parse({ argv, env: {} });
+  const parsed = program.settings.parse({ argv, env: gatewayVariables(environment) });
   if (parsed.kind !== "values") return parsed.kind === "problems" ? parsed.problems : [];
   try {
     await program.checkSettings?.(parsed.values, program.createLogger(parsed.values));

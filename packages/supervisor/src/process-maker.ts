@@ -3,6 +3,7 @@ import type { EnvironmentSettings } from "@holdfast/runtime/node";
 import type { Crash } from "./crashes.ts";
 import type { DataDirectory } from "./data-directory.ts";
 import { EmbeddedProcess } from "./embedded-process.ts";
+import { gatewayVariables } from "./gateway-settings.ts";
 import type { PlannedProcess } from "./plan.ts";
 import { SupervisedProcess, type Supervised } from "./supervised-process.ts";
 
@@ -52,6 +53,5 @@ export function createProcessMaker(options: ProcessMakerOptions): ProcessMaker {
 
 /** Settings for initial accounts (DFS_DEFAULT_USER_EMAIL, DFS_USER_STORE and others). */
 function accountSettings({ settings, data }: ProcessMakerOptions): EnvironmentSettings {
-  const given = Object.entries(settings).filter(([name]) => name.startsWith("DFS_"));
-  return { DFS_USER_STORE: path.join(data.path, "user_store.json"), ...Object.fromEntries(given) };
+  return { DFS_USER_STORE: path.join(data.path, "user_store.json"), ...gatewayVariables(settings) };
 }

@@ -74,7 +74,7 @@ describe("the configuration file", () => {
   ])("is checked by the gateway: %j", async (content, problem) => {
     const places = { root: path.resolve(import.meta.dirname, "../../.."), directory: folder };
     const expected = problem === undefined ? [] : [expect.stringContaining(problem)];
-    expect(await findGatewayProblems(await settingsOf(content), places)).toEqual(expected);
+    expect(await findGatewayProblems(await settingsOf(content), places, {})).toEqual(expected);
   });
 
   it.each([

@@ -6,6 +6,7 @@ import {
   type HttpGatewayOptions,
 } from "../../gateway/src/testing/http-gateway.ts";
 import { createSimulatedNodes } from "../../gateway/src/testing/simulated-nodes.ts";
+import { postWebhook } from "../../gateway/src/webhooks/post.ts";
 import { seed } from "./seed-cluster.ts";
 
 export { collaborator } from "./seed-cluster.ts";
@@ -32,6 +33,7 @@ export async function startPageCluster({
   const cluster = await startHttpGateway({
     ...options,
     nodeCount: 4,
+    postWebhookOf: () => postWebhook,
     chunkSizeBytes: 4 * 1024 * 1024,
     createLocalNodes: createSimulatedNodes,
     http: { webDirectory, port },

@@ -14,6 +14,7 @@ import {
   waitFor,
 } from "@holdfast/tests-conformance";
 import { expect, onTestFinished, test } from "vitest";
+import { S3Client } from "../../../packages/gateway/src/testing/s3-client.ts";
 import { containersMissing } from "./cluster/container-driver.ts";
 import { hasCommand, runCommand } from "./cluster/run-command.ts";
 
@@ -97,3 +98,22 @@ test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 
   expect(await compose("logs")).not.toContain("token=");
   expect(await compose("logs init")).toContain("already belongs to a cluster");
 });
+
+test.skipIf(missing !== undefined)(
+  "compose/s3.yaml has its bucket once it is healthy",
+  { timeout: 900_000 },
+  async () => {
+    const [port, s3Port] = await freePorts(2);
+    const compose = (words: string): Promise<string> =>
+      runCommand([
+        ...["env", `HOLDFAST_IMAGE=${image}`, `HOLDFAST_PORT=${port}`, `HOLDFAST_S3_PORT=${s3Port}`],
+        ...[...program, "--file", path.join(folder, "s3.yaml"), "--project-name", `${project}s3`, ...words.split(" ")],
+      ]);
+    await runCommand([path.join(folder, "make-image.sh"), image]);
+    onTestFinished(async () => void (await compose("down --volumes --timeout 0")), 120_000);
+    await compose("up --detach");
+    await waitFor("a healthy container", async () => (await compose("ps")).includes("(healthy)"), 180_000);
+    const s3 = new S3Client(`http://127.0.0.1:${s3Port}`, { accessKeyId: "minioadmin", secretAccessKey: "minioadmin" });
+    expect((await s3.send("PUT", "/uploads/a", { body: randomBytes(100_000) })).outcome).toBe("200");
+  },
+);

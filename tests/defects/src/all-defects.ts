@@ -1,3 +1,4 @@
+import { webhookDefects } from "../../../packages/gateway/src/testing/webhook-defects.ts";
 import { hostileDefects } from "../../../packages/master/test/hostile/hostile-defects.ts";
 import { pastDefects } from "../../../packages/master/test/past/past-defects.ts";
 import { rewindDefects } from "../../../packages/master/test/rewind/rewind-defects.ts";
@@ -27,4 +28,5 @@ export const allDefects: readonly Defect[] = [
   ...hostileDefects,
   ...pastDefects,
   ...rewindDefects,
+  ...webhookDefects,
 ];

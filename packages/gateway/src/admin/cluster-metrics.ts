@@ -6,6 +6,7 @@ import { GetStorageRequestSchema, type GetStorageResponse } from "@holdfast/prot
 import { GetOverviewRequestSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import { GetOffsiteStateRequestSchema } from "@holdfast/proto/master/v1/offsite";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
+import { ListWebhookDestinationsRequestSchema, type ListedDestination } from "@holdfast/proto/master/v1/webhooks";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import type { ListTargetsResponse } from "@holdfast/proto/offsite/v1/offsite";
@@ -51,10 +52,14 @@ export function createClusterMetrics(masters: Masters, encryptor: Encryptor): Cl
       const storage = await masters.fleet
         .getStorage(create(GetStorageRequestSchema), scope)
         .catch(ignoringKinds("precondition"));
+      const webhooks = await masters.queries
+        .listWebhookDestinations(create(ListWebhookDestinationsRequestSchema), scope)
+        .catch(ignoringKinds("precondition"));
       const metrics = createMetrics();
       addCluster(gaugeIn(metrics), status, overview);
       if (storage !== undefined) addStorage(gaugeIn(metrics), storage, status);
       if (offsite?.listing !== undefined) addOffsite(gaugeIn(metrics), offsite.listing);
+      for (const destination of webhooks?.destinations ?? []) addWebhook(gaugeIn(metrics), destination);
       return metrics.render();
     },
   };
@@ -184,4 +189,13 @@ function addOffsite(gauge: SetGauge, { targets, jobs }: ListTargetsResponse): vo
       verification && verification.atMs / 1000n,
     );
   }
+}
+
+/** Adds the metrics of a webhook destination. */
+function addWebhook(gauge: SetGauge, { stored, status }: ListedDestination): void {
+  const labels = { destination: stored?.name ?? "" };
+  gauge("webhook_backlog_events", "Events that are waiting for a destination.", status?.backlogCount, labels);
+  gauge("webhook_backlog_limit_events", "The backlog at which new events are dropped.", stored?.backlogMax, labels);
+  gauge("webhook_dropped_events", "Events dropped since the warning was last dismissed.", status?.droppedCount, labels);
+  gauge("webhook_failing", "1 if the last attempt to deliver an event failed.", Boolean(status?.lastError), labels);
 }

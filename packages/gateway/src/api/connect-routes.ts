@@ -21,6 +21,7 @@ import { CommentService } from "@holdfast/proto/sharing/v1/comments";
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
+import { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
 import type { Permission } from "../auth/policy.ts";
 import { accessRequestHandlers } from "./access-request-service.ts";
 import { activityHandlers } from "./activity-service.ts";
@@ -50,6 +51,7 @@ import { sessionHandlers } from "./session-service.ts";
 import { shareHandlers } from "./share-service.ts";
 import { teamAdminHandlers, teamHandlers } from "./team-service.ts";
 import { warningHandlers } from "./warning-service.ts";
+import { webhookHandlers } from "./webhook-service.ts";
 
 interface AnyHandler {
   readonly requires: Permission | ((request: Message) => Permission);
@@ -101,6 +103,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(OverviewService, overviewHandlers),
   ...methodsOf(EncryptionService, encryptionHandlers),
   ...methodsOf(OffsiteService, offsiteHandlers),
+  ...methodsOf(WebhookService, webhookHandlers),
   ...methodsOf(FolderRestoreService, folderRestoreHandlers),
   ...methodsOf(SupportService, supportHandlers),
 ];

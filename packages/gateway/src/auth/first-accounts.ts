@@ -9,6 +9,7 @@ import {
   isFailedPrecondition,
   isHoldfastError,
   systemClient,
+  unclaimedAccountEmail,
 } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
@@ -23,6 +24,7 @@ import type { ChangeFeed } from "../fs/change-feed.ts";
 import type { CommandCase, Masters } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { findUser } from "./account-lookup.ts";
+import type { FirstS3Key } from "./first-s3-key.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import { newToken, tokenSha256 } from "./token.ts";
 import type { ImportedAccount } from "./user-store.ts";
@@ -45,6 +47,7 @@ export interface FirstAccounts {
   /** The accounts that were read from the accounts file. */
   readonly imported: readonly ImportedAccount[];
   readonly recovery?: AccountRecovery;
+  readonly s3Key?: FirstS3Key | undefined;
 }
 
 /** Restores access for an administrator who has lost their password and second factors but controls the machine. */
@@ -176,10 +179,10 @@ async function issueRecoveryLink(
   await recovery.publish(token);
 }
 
-/** Whether there is no account yet. Errors: unavailable. */
+/** Whether there is no account yet, apart from the unclaimed owner of the first S3 key. Errors: unavailable. */
 export async function needsSetUp(masters: Masters, signal: AbortSignal): Promise<boolean> {
   const { users } = await masters.queries.listUsers(create(ListUsersRequestSchema), { signal });
-  return users.length === 0;
+  return users.every(({ email, isAdmin }) => email === unclaimedAccountEmail && !isAdmin);
 }
 
 /** Runs `work`, and retries it after temporary errors until it succeeds or the signal aborts. */

@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { anonymousClient, encodeUtf8, HoldfastError, ignoringPrecondition, taskActors, toHex } from "@holdfast/base";
+import {
+  anonymousClient,
+  encodeUtf8,
+  HoldfastError,
+  ignoringPrecondition,
+  isAccessKeyId,
+  taskActors,
+  toHex,
+} from "@holdfast/base";
 import {
   GetAppPasswordRequestSchema,
   ListAllS3KeysRequestSchema,
@@ -14,7 +22,7 @@ import { Requester } from "../fs/requester.ts";
 import type { AppPasswordRequest } from "./app-passwords.ts";
 import { refreshCaller } from "./authenticate.ts";
 import { callerOfApp, type SessionsDeps } from "./session-deps.ts";
-import { isAccessKeyIdShaped, newS3Key, s3KeySha256 } from "./token.ts";
+import { newS3Key, s3KeySha256 } from "./token.ts";
 
 /** A valid S3 key. A request belongs to `caller` only if it is signed with the secret. */
 export interface S3Key {
@@ -66,13 +74,27 @@ export class S3Keys {
     request: AppPasswordRequest & { readonly mayLockObjects?: boolean },
     scope: RequestScope,
   ): Promise<Omit<S3Key, "caller">> {
-    const { masters, encryptor, random } = this.#deps;
+    const { masters, random } = this.#deps;
     const key = newS3Key(random);
-    const { accessKeyId } = key;
-    const sealedSecret = await encryptor.encrypt(purposeOf(accessKeyId), encodeUtf8(key.secretAccessKey), scope.signal);
-    const fields = { ...request, tokenSha256: s3KeySha256(accessKeyId), accessKeyId, sealedSecret };
+    const fields = { ...request, ...(await this.seal(key, scope.signal)) };
     await new Requester(masters, caller, scope).execute("createS3Key", fields);
     return key;
+  }
+
+  /** Returns the form in which the masters store a key. Throws the errors of `Encryptor`. */
+  async seal({ accessKeyId, secretAccessKey }: Omit<S3Key, "caller">, signal: AbortSignal) {
+    const sealedSecret = await this.#deps.encryptor.encrypt(
+      purposeOf(accessKeyId),
+      encodeUtf8(secretAccessKey),
+      signal,
+    );
+    return { tokenSha256: s3KeySha256(accessKeyId), accessKeyId, sealedSecret };
+  }
+
+  /** Like `find`, but ignores what the gateway remembers about the id. Use it for a key that has just been stored. */
+  findAgain(accessKeyId: string, scope: RequestScope): Promise<S3Key | undefined> {
+    this.#period.absentIds.delete(accessKeyId);
+    return this.#refresh(accessKeyId, scope);
   }
 
   /** Returns the key if it is cached. If it is not, call `find`. */
@@ -88,7 +110,7 @@ export class S3Keys {
    * throw `unavailable`.
    */
   async find(accessKeyId: string, ip: string | undefined, scope: RequestScope): Promise<S3Key | undefined> {
-    if (!isAccessKeyIdShaped(accessKeyId)) return undefined;
+    if (!isAccessKeyId(accessKeyId)) return undefined;
     const found = this.cached(accessKeyId) ?? this.#lookups.get(accessKeyId);
     if (found !== undefined) return found;
     const nowMs = this.#deps.clock.monotonicMs();
@@ -120,7 +142,11 @@ export class S3Keys {
         const secret = await this.#decrypt(accessKeyId, former, signal);
         if (secret === undefined) continue;
         const sealedSecret = await encryptor.encrypt(purposeOf(accessKeyId), secret, signal);
-        const value = create(ResealS3KeySchema, { tokenSha256: s3KeySha256(accessKeyId), sealedSecret });
+        const value = create(ResealS3KeySchema, {
+          tokenSha256: s3KeySha256(accessKeyId),
+          sealedSecret,
+          formerSealedSecret: former,
+        });
         const options = { requestId: newRequestId(random), signal, actor: taskActors.reencryption };
         await masters.execute({ case: "resealS3Key", value }, options);
       }

@@ -44,11 +44,6 @@ export function newS3Key(random: Random): { readonly accessKeyId: string; readon
   };
 }
 
-/** Whether a string looks like an access key id. Malformed ids are refused without a query to the masters. */
-export function isAccessKeyIdShaped(text: string): boolean {
-  return /^HF[A-Z2-7]{18}$/.test(text);
-}
-
 /**
  * Returns the hash under which the masters store an S3 key. Tokens and app passwords never contain a colon, so their
  * hashes cannot collide with this hash.

@@ -34,6 +34,7 @@ import {
 } from "@holdfast/proto/model/v1/objects";
 import { unpackObjects, type ListedObject } from "@holdfast/proto/packed-objects";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
+import type { Subscription } from "@holdfast/proto/webhooks/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
 import { openLayout, type OpenFile } from "./read-file.ts";
 import { derivedRequestId } from "./request-id.ts";
@@ -187,6 +188,16 @@ export class Bucket {
       replacesObjectOwnership: "objectOwnership" in settings,
       replacesAcceleration: "isAccelerationSuspended" in settings,
     });
+  }
+
+  /** Returns the webhook subscriptions that are in effect. Errors: denied (only owners and managers may ask). */
+  async subscriptions(): Promise<readonly Subscription[]> {
+    return (await this.#requester.query("getSubscriptions", { bucket: this.#name })).subscriptions;
+  }
+
+  /** Replaces the webhook subscriptions. Errors: denied, invalidArgument, tooLarge. */
+  async subscribe(subscriptions: Subscription[]): Promise<void> {
+    await this.#requester.execute("setSubscriptions", { bucket: this.#name, subscriptions });
   }
 
   /** Lists a page in the order of the keys' UTF-8 bytes. A large folder is indexed before its first listing. */

@@ -66,6 +66,8 @@ export interface PortMount extends Pick<Mount, "sendError"> {
   /** Chooses the route from the request's URL and headers, and never throws. For `name`, see `Mount.nameOf`. */
   route(request: IncomingMessage): {
     readonly name: string;
+    /** Health checks are frequent, so they are neither traced nor logged by default. */
+    readonly isHealthCheck?: boolean;
     /** For `ip`, see `RequestInfo.ip`. */
     serve(exchange: BareExchange, ip: string | undefined): Promise<void>;
   };
@@ -147,7 +149,12 @@ export function servePort(mountFor: MountSource<PortMount>, serving: Serving): H
     const mount = found instanceof Promise ? await found : found;
     if (response.destroyed) return;
     const route = mount.route(request);
-    const span = log.follow(response, { method: request.method ?? "", route: route.name, requestId });
+    const span = log.follow(response, {
+      method: request.method ?? "",
+      route: route.name,
+      requestId,
+      isHealthCheck: route.isHealthCheck === true,
+    });
     try {
       const scope = withLongRetries({ requestId, signal: signalOf(response), span });
       const ip = site.clientAddressOf(request);

@@ -34,6 +34,7 @@ const bodies: Readonly<Record<string, string>> = {
     "<DefaultStorageClassConfiguration><DefaultStorageClass>STANDARD</DefaultStorageClass></DefaultStorageClassConfiguration>",
   PutBucketLogging: "<BucketLoggingStatus/>",
   PutBucketRequestPayment: "<RequestPaymentConfiguration><Payer>BucketOwner</Payer></RequestPaymentConfiguration>",
+  PutBucketNotificationConfiguration: "<NotificationConfiguration/>",
   PutBucketVersioning: "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
   PutObjectLockConfiguration:
     "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>",

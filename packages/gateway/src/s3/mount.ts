@@ -8,6 +8,7 @@ import { EncryptionStatus } from "./encryption-status.ts";
 import { acceptEncryption } from "./encryption.ts";
 import { notImplemented } from "./errors.ts";
 import { encryptionHeader, headersOf, requireNoEncryptionKey, requireSupportedHeaders } from "./headers.ts";
+import { findHealthCheck, sendHealth } from "./health.ts";
 import { operations } from "./operations.ts";
 import { expectedOwnerHeader, requireExpectedOwner } from "./ownership.ts";
 import type { Operation, S3Exchange, S3Request } from "./request.ts";
@@ -34,6 +35,13 @@ export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): P
       try {
         const address = parseAddress(hostOf(request), request.url ?? "", serviceNames);
         const headers = headersOf(request, address.query);
+        const check = findHealthCheck(request.method ?? "", address, headers);
+        if (check !== undefined)
+          return {
+            name: "S3 health",
+            isHealthCheck: true,
+            serve: async (exchange) => sendHealth(exchange, await check(gateway.readiness, address.query)),
+          };
         const operation = findOperation(request.method ?? "", address, headers);
         return {
           name: `S3 ${operation?.name ?? "unknown"}`,

@@ -9,6 +9,7 @@ import { getObject, getObjectAttributes } from "./get-object.ts";
 import { encryptionHeader } from "./headers.ts";
 import { listObjects, listObjectsV2 } from "./listing.ts";
 import { abortMultipartUpload, createMultipartUpload, listMultipartUploads, listParts } from "./multipart.ts";
+import { getBucketNotification, notificationHeaders, putBucketNotification } from "./notification.ts";
 import {
   getObjectLegalHold,
   getObjectLockConfiguration,
@@ -45,6 +46,7 @@ const onEncryption = { on: "bucket", selector: "encryption" } as const;
 const onBlock = { on: "bucket", selector: "publicAccessBlock" } as const;
 const onOwnership = { on: "bucket", selector: "ownershipControls" } as const;
 const listing = { method: "GET", on: "bucket", isListing: true } as const;
+const onNotification = { on: "bucket", selector: "notification" } as const;
 const onObject = { on: "object" } as const;
 const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
@@ -82,6 +84,15 @@ export const operations: readonly Operation[] = [
   { name: "PutBucketOwnershipControls", method: "PUT", ...onOwnership, serve: putBucketOwnershipControls },
   { name: "DeleteBucketOwnershipControls", method: "DELETE", ...onOwnership, serve: deleteBucketOwnershipControls },
   ...absentFeatureOperations,
+
+  { name: "GetBucketNotificationConfiguration", method: "GET", ...onNotification, serve: getBucketNotification },
+  {
+    name: "PutBucketNotificationConfiguration",
+    method: "PUT",
+    ...onNotification,
+    extraHeaders: notificationHeaders,
+    serve: putBucketNotification,
+  },
 
   { name: "ListObjects", ...listing, serve: listObjects },
   { name: "ListObjectsV2", ...listing, selector: "list-type", serve: listObjectsV2 },

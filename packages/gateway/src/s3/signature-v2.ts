@@ -19,7 +19,7 @@ import {
 
 /** Reads an `Authorization` header. Errors: InvalidArgument, and those of `requireRecent`. */
 export function headerClaimV2(parts: SignedParts, authorization: string, nowMs: number): Claim {
-  const [, accessKeyId, signature] = /^AWS ([^: ]+):(\S+)$/.exec(authorization) ?? [];
+  const [, accessKeyId, signature] = /^AWS (\S+):([^\s:]+)$/.exec(authorization) ?? [];
   if (accessKeyId === undefined || signature === undefined)
     throw new S3Error("InvalidArgument", 'Authorization must be "AWS KEY:SIGNATURE".');
   const { date = "", "x-amz-date": amzDate } = parts.headers;

@@ -107,7 +107,7 @@ export function policyClaimV4(stated: Readonly<Record<"credential" | "time" | "p
 }
 
 function parseCredential(text: string, time: string, code: S3ErrorCode): Credential {
-  const [, accessKeyId, scope] = /^([^/]+)\/(\d{8}\/[^/]*\/s3\/aws4_request)$/.exec(text) ?? [];
+  const [, accessKeyId, scope] = /^(.+)\/(\d{8}\/[^/]*\/s3\/aws4_request)$/.exec(text) ?? [];
   if (accessKeyId !== undefined && scope?.slice(0, 8) === time.slice(0, 8)) return { accessKeyId, scope };
   throw new S3Error(code, "The credential must be KEY/DAY/REGION/s3/aws4_request, with the day of the request.");
 }

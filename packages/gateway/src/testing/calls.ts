@@ -6,6 +6,7 @@ import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamService } from "@holdfast/proto/sharing/v1/teams";
+import { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
 import { Call } from "../api/call.ts";
 import { servedMethods } from "../api/connect-routes.ts";
 import { checkPermission } from "../auth/policy.ts";
@@ -27,12 +28,13 @@ export type Api = Omit<
     ClientOf<typeof AdminService> &
     ClientOf<typeof OffsiteService> &
     ClientOf<typeof RewindService> &
-    ClientOf<typeof TeamService>,
+    ClientOf<typeof TeamService> &
+    ClientOf<typeof WebhookService>,
   "watch" | "watchStatus"
 >;
 
 const methods = servedMethods.filter(({ method }) =>
-  [DriveService, ShareService, AdminService, OffsiteService, RewindService, TeamService].some(
+  [DriveService, ShareService, AdminService, OffsiteService, RewindService, TeamService, WebhookService].some(
     (one) => one === method.parent,
   ),
 );

@@ -35,6 +35,8 @@ export interface SimulatedGatewayDeps {
   readonly thumbnails?: Thumbnails;
   /** Returns the search index for a gateway's name. A search index requires real time. */
   readonly searchIndexOf?: (name: string) => GatewayDeps["searchIndex"];
+  /** Returns the function with which a gateway sends webhooks, or undefined if that gateway sends none. */
+  readonly postWebhookOf?: (name: string, process: SimProcess) => GatewayDeps["postWebhook"];
   readonly signInProvider?: SignInProvider;
   readonly messageTransports?: NonNullable<GatewayDeps["messageTransports"]>;
   readonly createMailTransport?: GatewayDeps["createMailTransport"];
@@ -228,6 +230,7 @@ function connectGateway(
       localNodes: deps.createLocalNodes?.(world, cluster) ?? createLocalNodes(undefined),
       offsiteWorker: deps.createOffsiteWorker?.(name, { ...ports, masters, bytes }),
       searchIndex: deps.searchIndexOf?.(name),
+      postWebhook: deps.postWebhookOf?.(name, process),
       masters,
       bytes,
       setupLink: {

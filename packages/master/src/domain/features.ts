@@ -1,6 +1,7 @@
 import { assert, featureLevels, must, ok, refused, type Principal } from "@holdfast/base";
 import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
 import { brandingFeature } from "./accounts/branding/feature.ts";
+import { firstS3KeyFeature } from "./accounts/first-s3-key/feature.ts";
 import { groupsFeature } from "./accounts/groups/feature.ts";
 import { guestsFeature } from "./accounts/guests/feature.ts";
 import { checkGuestLimits } from "./accounts/guests/limits.ts";
@@ -69,6 +70,8 @@ import { offerUndo } from "./files/undo/line-undo.ts";
 import { uploadsFeature } from "./files/uploads/feature.ts";
 import { usageFeature } from "./files/usage/feature.ts";
 import { versionsFeature } from "./files/versions/feature.ts";
+import { queueCreations, queueRemovals } from "./files/webhooks/enqueue.ts";
+import { webhooksFeature } from "./files/webhooks/feature.ts";
 import { zipFeature } from "./files/zip/feature.ts";
 import { foldersInUse } from "./folders-in-use.ts";
 import type { DomainCommand } from "./kernel/commands.ts";
@@ -123,6 +126,7 @@ const features = [
   ...multipartFeature,
   ...replacedObjectsFeature,
   ...versioningFeature,
+  ...webhooksFeature,
   ...starsFeature,
   ...recentFeature,
   ...zipFeature,
@@ -141,6 +145,7 @@ const features = [
   ...teamsFeature,
   ...signInFeature,
   ...appPasswordsFeature,
+  ...firstS3KeyFeature,
   ...warningsFeature,
   ...outboxFeature,
   ...mailServerFeature,
@@ -338,7 +343,7 @@ export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveCo
   evolveDedup(tables, batch, context);
 }
 
-/** Applies one event, together with the activity, notifications and journal rows that it causes. */
+/** Applies one event, together with the activity, notifications, webhook events and journal rows that it causes. */
 export function evolve(tables: Tables, event: DomainEvent, context: EvolveContext): void {
   const rules = rulesOfEvent(event);
   // A rewind is one line of activity, which its first event records. Links that stop because of it are still recorded.
@@ -351,6 +356,8 @@ export function evolve(tables: Tables, event: DomainEvent, context: EvolveContex
     scheduleLinkReview(tables, event);
     scheduleCarriedReview(tables);
   }
+  queueRemovals(tables, event, context);
   rules.evolve(journalling(tables, context), event, context);
+  queueCreations(tables, event, context);
   if (rules.journal !== "none") journalChange(tables, rules.journal(event, tables), context);
 }

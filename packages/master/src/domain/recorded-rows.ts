@@ -4,6 +4,7 @@
  * automatically.
  */
 import { must } from "@holdfast/base";
+import { firstS3KeyTable } from "./accounts/first-s3-key/feature.ts";
 import { mailServerTable } from "./accounts/mail-server/feature.ts";
 import { authenticatorTable } from "./accounts/sign-in/authenticator.ts";
 import { passkeysOfUserTable, passkeyTable } from "./accounts/sign-in/passkeys.ts";
@@ -33,6 +34,7 @@ import { newOwnerTable } from "./files/tree/new-owners.ts";
 import { formerMembershipsTable, shareHistoryBytesTable, shareHistoryTable } from "./files/tree/share-history.ts";
 import { shareTable } from "./files/tree/shares.ts";
 import { deletedTeamFolderTable } from "./files/tree/team-folders.ts";
+import { destinationsTable } from "./files/webhooks/state.ts";
 import { appPasswordTable, s3KeyTable } from "./kernel/app-passwords.ts";
 import type { EventOf } from "./kernel/events.ts";
 import type { EvolveContext } from "./kernel/evolve-context.ts";
@@ -66,6 +68,7 @@ const copiedTables = [
   identitiesOfUserTable,
   appPasswordTable,
   s3KeyTable,
+  firstS3KeyTable,
   groupTable,
   membershipsTable,
   formerMembershipsTable,
@@ -81,6 +84,7 @@ const copiedTables = [
   backupKeyTable,
   encryptionSettingsTable,
   offsiteTargetsTable,
+  destinationsTable,
   suspensionTable,
   ancestryTable,
 ];

@@ -32,6 +32,7 @@ export async function* replayAccounts(store: KeyValueStore, recorded: RecordedSt
     if (present === undefined) yield [creationOf(userId, user)];
     else if (user.isTeam === true && user.name !== present.name)
       yield [{ ...user, kind: "teamFolderChanged", teamId: userId }];
+    else if (user.email !== present.email) yield [{ kind: "userEmailChanged", userId, email: user.email }];
     yield restoreRow(store, row);
   }
   for await (const [[userId], user] of unrecorded(store, recorded, usersTable)) {

@@ -48,13 +48,17 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "removeShare",
   "removeTeamFolder",
   "removeUser",
+  "removeWebhookDestination",
   "setAuthenticator",
   "setCodeWays",
+  "setFirstS3Key",
   "setGuestPolicy",
   "setEditorLinks",
   "setLinkPolicy",
   "setMailServer",
   "setPasswordByLink",
+  "setSubscriptions",
+  "setWebhookDestination",
   "updateLink",
 ]);
 

@@ -26,6 +26,7 @@ import { viewOffsite } from "./overview/offsite-problems.ts";
 import { findProblems } from "./overview/problems.ts";
 import { findSinglePointsOfFailure } from "./overview/outages.ts";
 import { describeTolerance, outageTexts } from "./overview/tolerance.ts";
+import { findWebhookProblems } from "./overview/webhook-problems.ts";
 
 /**
  * How long the storage totals of all accounts are cached. Slightly outdated totals are acceptable, because they are
@@ -66,6 +67,7 @@ export async function readOverviewInput(
     backupKeyLostWith: findLostBackupKey(readerOf(store), options.machines),
     stripingFailure: options.fleetProgress.striping().failureReason,
     offsite: viewOffsite(readerOf(store), options.clock.wallMs()),
+    webhookProblems: findWebhookProblems(readerOf(store), clusterClock.wallMs()),
   };
 }
 

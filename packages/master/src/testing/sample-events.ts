@@ -35,6 +35,7 @@ import {
 } from "./sample-version-events.ts";
 import { syncSampleEvents } from "./sample-sync-events.ts";
 import { suspensionSampleEvents } from "./sample-suspension-events.ts";
+import { webhookSampleEvents } from "./sample-webhook-events.ts";
 
 const sha256 = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
 const tokenSha256 = Uint8Array.from({ length: 32 }, (_, index) => 255 - index);
@@ -390,6 +391,16 @@ export const sampleEvents: readonly DomainEvent[] = [
   { kind: "tallyReviewed", ownerId: 1, userId: 2, deviceId: 3, dueAtMs: 9, dropsChanges: true },
   ...stripeSampleEvents,
   ...extractionSampleEvents,
+  { kind: "userEmailChanged", userId: 1, email: "ada.lovelace@example.org" },
+  {
+    kind: "firstS3KeySet",
+    tokenSha256: new Uint8Array(32).fill(1),
+    userId: 1,
+    fingerprint: new Uint8Array(32).fill(2),
+    salt: "0123abcd",
+    isSuspended: false,
+  },
+  ...webhookSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -26,7 +26,7 @@ export interface ProcessToSpawn {
 export const descriptorName = "HOLDFAST_SETTINGS_FD";
 /** The first descriptor after standard input, output and error. */
 const descriptor = 3;
-const isOurs = (name: string): boolean => /^(HOLDFAST|DFS)_/.test(name);
+const isOurs = (name: string): boolean => /^(HOLDFAST|DFS|MINIO_ROOT)_/.test(name);
 
 /**
  * Starts a Holdfast process and passes its settings through a pipe. Environment variables are not used, because the

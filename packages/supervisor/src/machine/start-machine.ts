@@ -38,10 +38,7 @@ export interface ClusterOptions {
   readonly root: string;
   /** Base of a relative `data` path. */
   readonly callerDirectory: string;
-  /**
-   * The environment variables. Those that start with `DFS_` configure the initial accounts, and are passed on to the
-   * gateway.
-   */
+  /** The environment variables. `gatewayVariables` selects those that are passed on to the gateway. */
   readonly environment: EnvironmentSettings;
   /** Called with messages for the user. */
   readonly report: (line: string) => void;

@@ -45,6 +45,7 @@ const SettingsPage = lazyRouteComponent(() => import("../features/admin/settings
 const loadOffsite = () => import("../features/admin/offsite/offsite-page.tsx");
 const OffsitePage = lazyRouteComponent(loadOffsite, "OffsitePage");
 const TargetPage = lazyRouteComponent(loadOffsite, "TargetPage");
+const WebhooksPage = lazyRouteComponent(loadOffsite, "WebhooksPage");
 const EncryptionPage = lazyRouteComponent(
   () => import("../features/admin/encryption/encryption-page.tsx"),
   "EncryptionPage",
@@ -135,6 +136,7 @@ const adminPages = admin.addChildren([
   timeline,
   adminPage("/offsite", OffsitePage),
   adminPage("/offsite/$name", TargetPage),
+  adminPage("/webhooks", WebhooksPage),
   adminPage("/encryption", EncryptionPage),
   adminPage("/settings", SettingsPage),
   adminPage("/add", AddMachinePage),

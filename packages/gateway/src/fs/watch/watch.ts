@@ -125,6 +125,7 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
     case "extractions":
     case "placement":
     case "offsiteJobs":
+    case "webhooks":
     case undefined:
       return false;
   }

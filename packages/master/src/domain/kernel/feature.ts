@@ -108,6 +108,7 @@ export type FeedChange =
   | { readonly kind: "extractions" }
   | { readonly kind: "branding" }
   | { readonly kind: "placement" }
+  | { readonly kind: "webhooks" }
   | { readonly kind: "offsiteJobs" };
 
 /**

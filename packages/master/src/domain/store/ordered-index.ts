@@ -113,6 +113,7 @@ export const orderedFamily = {
   departuresByKey: 0xee,
   pinnedMoments: 0xef,
   folderClasses: 0x85,
+  webhookQueues: 0x99,
   largeFiles: firstDerivedTag,
   uploadsOfUser: firstDerivedTag + 1,
   linkUploads: firstDerivedTag + 2,

@@ -63,7 +63,11 @@ type FindingKind =
   | "too_few_machines"
   | "unlock_needs_key"
   | "unlock_secret_remains"
-  | "versions_mixed";
+  | "versions_mixed"
+  | "webhook_backlog"
+  | "webhook_dropped"
+  | "webhook_failing"
+  | "webhook_suspended";
 
 /** A problem before it is converted to a `Problem` message. machines.proto describes the fields. */
 export interface Finding extends Advice {

@@ -10,6 +10,7 @@ import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/st
 import type { Rollback } from "../../domain/cluster/setup/rollback.ts";
 import type { MachineLiveness, MachineObserver } from "../../observed/machine-observer.ts";
 import type { EncryptionView } from "../encryption/describe-encryption.ts";
+import type { Finding } from "./finding.ts";
 import type { OffsiteView } from "./offsite-problems.ts";
 import { isResponding, type MasterRole } from "./states.ts";
 
@@ -27,6 +28,7 @@ export interface OverviewInput {
   readonly stripingFailure?: string;
   readonly encryption?: EncryptionView;
   readonly offsite?: OffsiteView | undefined;
+  readonly webhookProblems?: readonly Finding[];
   /** The current wall-clock time. */
   readonly nowMs: number;
 }

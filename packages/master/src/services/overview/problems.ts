@@ -33,6 +33,7 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
     ...checkBackupsEnabled(view),
     ...checkLostBackupKey(view),
     ...offsite,
+    ...(view.webhookProblems ?? []),
     ...checkMachines(view),
     ...checkEncryption(view),
     ...checkSuspension(view, suspension),

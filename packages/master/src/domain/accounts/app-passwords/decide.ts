@@ -1,4 +1,4 @@
-import { dayMs, ok, phrase, utf8Length, type Phrase, type Result } from "@holdfast/base";
+import { dayMs, equalBytes, ok, phrase, utf8Length, type Phrase, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -63,15 +63,16 @@ export function decideCreateS3Key(
 
 /** Stores the secret of an S3 key after it has been re-encrypted. Does nothing if the S3 key has been revoked. */
 export function decideResealS3Key(tables: TableReader, command: CommandOf<"resealS3Key">): DecideResult {
-  const { tokenSha256, sealedSecret } = command;
+  const { tokenSha256, sealedSecret, formerSealedSecret } = command;
   const present = isSha256(tokenSha256) ? tables.get(s3KeyTable, [tokenSha256]) : undefined;
   if (present === undefined) return unchanged;
+  if (formerSealedSecret !== undefined && !equalBytes(formerSealedSecret, present.sealedSecret)) return unchanged;
   if (sealedSecret.length !== present.sealedSecret.length) return invalid("The encrypted secret is not valid");
   return decided({ kind: "s3KeyResealed", tokenSha256, sealedSecret });
 }
 
 /** Checks the rules for both app passwords and S3 keys, and returns the fields that their events have in common. */
-function checkNewCredential(
+export function checkNewCredential(
   tables: TableReader,
   command: CommandOf<"createAppPassword" | "createS3Key">,
   context: DecideContext,
@@ -144,7 +145,8 @@ export function endAppPasswords(tables: TableReader, userId: number): readonly R
   return appPasswordsOf(tables, userId).flatMap((tokenSha256) => revocationOf(tables, tokenSha256));
 }
 
-function revocationOf(tables: TableReader, tokenSha256: Uint8Array): readonly Revocation[] {
+/** Returns the event that revokes an app password or an S3 key, or no event if it does not exist. */
+export function revocationOf(tables: TableReader, tokenSha256: Uint8Array): readonly Revocation[] {
   const present = tables.get(appPasswordTable, [tokenSha256]);
   if (present === undefined) return [];
   const kind = isS3Key(tables, tokenSha256) ? "s3KeyEnded" : "appPasswordEnded";

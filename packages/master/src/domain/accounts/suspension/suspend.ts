@@ -92,7 +92,7 @@ export function suspendAccess(tables: TableReader, reason: SuspensionReason): re
 }
 
 /** Returns the enabled administrator whose account was created first, or 0 if there is none. */
-function oldestAdminId(tables: TableReader): number {
+export function oldestAdminId(tables: TableReader): number {
   const isAdmin = (userId: number) => isEnabledPerson(tables, userId) && personOf(tables, userId)?.isAdmin === true;
   return (
     idsIn(tables, usersSet)

@@ -5,14 +5,14 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, notFound, notInitialised, refuse, refuseVerbatim } from "../../kernel/refusals.ts";
 import { clusterTable, nextId } from "../../kernel/state.ts";
-import { accountsByEmail, personOf, usersSet, type Account } from "../../kernel/users.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
+import { accountsByEmail, personOf, type Account } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkContact, checkEmail, checkPasswordHash, checkPersonName, checkToken } from "./checks.ts";
 import { checkLastAdministrator, convertGuest } from "./decide-people.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { endLinks } from "./links.ts";
 import { setupLinks } from "./state.ts";
+import { findUnclaimedAccount, isSetUp } from "./unclaimed.ts";
 
 /**
  * Creates an account. The request comes from an administrator, from the setup link, or from a gateway at startup.
@@ -44,13 +44,16 @@ export function decideCreateUser(
   // If the address is ambiguous, overwriting could hit the wrong account.
   const isForced = command.isForced && another === undefined;
   if (present !== undefined) return decidePresentUser(tables, { ...command, isForced }, present);
-  const userId = nextId(tables, "user");
-  const rootEntryId = nextId(tables, "entry");
   const { passwordHash, phone, channels } = command;
   const isAdmin = command.isAdmin || isSetup;
-  const events: DomainEvent[] = [
-    { kind: "userCreated", userId, email, passwordHash, isAdmin, rootEntryId, phone, channels },
-  ];
+  const unclaimed = isAdmin ? findUnclaimedAccount(tables) : undefined;
+  const userId = unclaimed?.userId ?? nextId(tables, "user");
+  const rootEntryId = unclaimed?.user.rootEntryId ?? nextId(tables, "entry");
+  const fields = { userId, passwordHash, isAdmin, phone, channels };
+  const events: DomainEvent[] =
+    unclaimed === undefined
+      ? [{ kind: "userCreated", ...fields, email, rootEntryId }]
+      : [{ kind: "userEmailChanged", userId, email }, { kind: "userReplaced", ...fields }, ...endLinks(tables, userId)];
   if (name !== "") events.push({ kind: "userChanged", userId, name, isAdmin, isDisabled: false, quotaBytes: 0 });
   return ok({ events, outcome: { userId, entryId: rootEntryId } });
 }
@@ -78,7 +81,7 @@ function decidePresentUser(
 }
 
 function isValidSetupToken(tables: TableReader, tokenSha256: Uint8Array, { atMs }: DecideContext): boolean {
-  if (orderedCount(tables, usersSet) > 0) return false;
+  if (isSetUp(tables)) return false;
   return setupLinks(tables).some((link) => link.expiresAtMs > atMs && equalBytes(link.tokenSha256, tokenSha256));
 }
 
@@ -112,7 +115,7 @@ export function decideIssueSetupToken(
   if (problem !== undefined) return invalid(problem);
   if (lifetimeMs < 1 || lifetimeMs > setupLifetimeMsMax)
     return invalid("The lifetime of a setup link must be between 1 ms and 30 days.");
-  if (orderedCount(tables, usersSet) > 0) {
+  if (isSetUp(tables)) {
     return refuseVerbatim(
       "precondition",
       "Holdfast has already been set up. Nothing was changed. Sign in instead.",

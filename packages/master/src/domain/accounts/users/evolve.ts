@@ -33,6 +33,17 @@ export function evolveUserReplaced(tables: Tables, event: EventOf<"userReplaced"
   changeUser(tables, event.userId, { passwordHash, isAdmin, phone, channels, isDisabled: false });
 }
 
+/** Stores an account's new e-mail address, and invalidates the setup link. */
+export function evolveUserEmailChanged(tables: Tables, { userId, email }: EventOf<"userEmailChanged">): void {
+  const former = must(tables.get(usersTable, [userId]), "an event changes an account that is there");
+  tables.delete(userByEmailTable, [former.email]);
+  orderedRemove(tables, usersSet, userKey(former.email, userId));
+  tables.set(usersTable, [userId], { ...former, email });
+  tables.set(userByEmailTable, [email], { userId });
+  orderedInsert(tables, usersSet, userKey(email, userId));
+  tables.delete(setupTable, []);
+}
+
 /** Stores a new password hash. */
 export function evolveUserPasswordChanged(tables: Tables, event: EventOf<"userPasswordChanged">): void {
   changeUser(tables, event.userId, { passwordHash: event.passwordHash });

@@ -37,6 +37,7 @@ import {
   evolveUserCreated,
   evolveUserDisabled,
   evolveUserPasswordChanged,
+  evolveUserEmailChanged,
   evolveUserReplaced,
 } from "./evolve.ts";
 import {
@@ -127,6 +128,14 @@ export const usersFeature = [
     incident: ofAccount,
     timeline: accountEvent,
     changesAccess: true,
+  }),
+  defineEvent("userEmailChanged", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveUserEmailChanged,
+    describe: ({ email }) => `${email} took over the account of the first S3 key`,
+    changes: ({ userId }) => [{ kind: "account", userId }],
+    timeline: accountEvent,
   }),
   defineEvent("userChanged", {
     ...unannounced,

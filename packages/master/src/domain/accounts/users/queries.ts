@@ -42,7 +42,7 @@ import {
   type UserRecord,
 } from "../../kernel/users.ts";
 import { isSha256 } from "../../store/key-codec.ts";
-import { idsIn, orderedCount } from "../../store/ordered-index.ts";
+import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
 import { isInUse } from "./decide-people.ts";
@@ -50,6 +50,7 @@ import { sessionsOf } from "./decide-sessions.ts";
 import { identitiesOf, userOfIdentity } from "./identities.ts";
 import { linkOfUser, userOfLink } from "./links.ts";
 import { sessionTable, setupTable, type SessionRecord } from "./state.ts";
+import { isSetUp } from "./unclaimed.ts";
 
 const listedUsersMax = 10_000;
 /** `listUsers` yields to other work after reading this many accounts. */
@@ -100,7 +101,7 @@ export function* listUsers(
     if (users.length === listedUsersMax) break;
   }
   const setup = tables.get(setupTable, []);
-  const needsSetup = orderedCount(tables, usersSet) === 0 && setup !== undefined && setup.expiresAtMs > read.nowMs;
+  const needsSetup = !isSetUp(tables) && setup !== undefined && setup.expiresAtMs > read.nowMs;
   return create(ListUsersResponseSchema, { users, activities, needsSetup, index: read.index });
 }
 

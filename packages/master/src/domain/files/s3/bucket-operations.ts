@@ -1,6 +1,6 @@
 /** Creates, configures and lists S3 buckets, which are ordinary folders. */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
-import { must, ok, type AccountPrincipal } from "@holdfast/base";
+import { isBucketName, must, ok, type AccountPrincipal } from "@holdfast/base";
 import { BucketSettingsSchema, type Bucket, type BucketSettings } from "@holdfast/proto/model/v1/objects";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -93,10 +93,6 @@ function checkNoTeamBucket(tables: TableReader, writer: AccountPrincipal, bucket
     return refuse("nameTaken", "One of your team folders has this bucket name.", "BucketAlreadyOwnedByYou");
   if (!everHeldTeamFolderIds(tables, holderOf(tables, writer.userId)).includes(entryId)) return undefined;
   return refuse("denied", "This bucket is a team folder of which you are no longer a member. Ask one of its managers.");
-}
-
-function isBucketName(name: string): boolean {
-  return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) && !/\.\.|\.-|-\.|^\d+\.\d+\.\d+\.\d+$/.test(name);
 }
 
 /** Replaces the settings of a bucket that the command selects, and keeps the others. */

@@ -74,8 +74,9 @@ function evolveBucketSettingsSet(tables: Tables, { entryId, settings }: EventOf<
   const hasBucketSettings = settings.length > 0 || undefined;
   if (hasBucketSettings) tables.set(bucketSettingsTable, [entryId], { settings });
   else tables.delete(bucketSettingsTable, [entryId]);
-  const { keepsReplacedObjects } = fromBinary(BucketSettingsSchema, settings);
-  tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), hasBucketSettings, keepsReplacedObjects });
+  const { keepsReplacedObjects, subscriptions } = fromBinary(BucketSettingsSchema, settings);
+  const flags = { hasBucketSettings, keepsReplacedObjects, hasSubscriptions: subscriptions.length > 0 || undefined };
+  tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), ...flags });
 }
 
 /**

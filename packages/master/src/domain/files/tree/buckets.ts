@@ -1,4 +1,7 @@
+import { fromBinary } from "@bufbuild/protobuf";
 import { ByteWriter } from "@holdfast/base";
+import { plainOf, type PlainOf } from "@holdfast/proto/plain";
+import { BucketSubscriptionsSchema, type Subscription as WireSubscription } from "@holdfast/proto/webhooks/v1/model";
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
@@ -12,6 +15,15 @@ export const bucketSettingsTable = defineTable({
   keyParts: [idPart],
   value: record<{ readonly settings: Uint8Array }>({ settings: blob }),
 });
+
+/** A bucket's request for webhook events. */
+export type Subscription = PlainOf<WireSubscription>;
+
+/** Returns the subscriptions in encoded bucket settings, without decoding the other settings. */
+export function decodeSubscriptions(settings: Uint8Array): readonly Subscription[] {
+  const decoded = fromBinary(BucketSubscriptionsSchema, settings, { readUnknownFields: false });
+  return plainOf(BucketSubscriptionsSchema, decoded).subscriptions;
+}
 
 /**
  * The folders whose `childrenByKeySet` is still being built; key: entry id. Children that follow `afterKey` in

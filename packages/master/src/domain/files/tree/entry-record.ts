@@ -159,6 +159,8 @@ export interface EntryRecord extends ObjectFields {
   readonly hasBucketSettings?: boolean | undefined;
   /** A copy of the folder's `BucketSettings.keepsReplacedObjects`, so that a write need not decode the settings. */
   readonly keepsReplacedObjects?: boolean | undefined;
+  /** Set if the folder's bucket settings include subscriptions to webhooks. */
+  readonly hasSubscriptions?: boolean | undefined;
   /** Set if the folder has a row in `versioningTable`. */
   readonly hasVersioning?: boolean | undefined;
   /** Buckets only: the size of the bucket's `hiddenSet`. Zero is stored as undefined. */
@@ -270,6 +272,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   creatorDeviceId: later(optionalUint),
   returnedAtMs: later(optionalUint),
   keepsReplacedObjects: later(optionalFlag),
+  hasSubscriptions: later(optionalFlag),
 });
 
 /** Fields that have a fixed value in a file with one version, and so need not be stored. */
@@ -281,6 +284,7 @@ type FolderField =
   | "trashedChildCount"
   | "hasBucketSettings"
   | "keepsReplacedObjects"
+  | "hasSubscriptions"
   | "creatorId"
   | "creatorDeviceId";
 /** Fields of S3 versioning and Object Lock. The versions of a file that uses either feature have their own rows. */

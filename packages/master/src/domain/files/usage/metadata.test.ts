@@ -80,7 +80,7 @@ test("every kind of metadata is refused at the limit, but a new small file and a
       bucket,
       replacesTags: true,
       replacesCorsRules: false,
-      settings: { tags, corsRules: [] },
+      settings: { tags, corsRules: [], subscriptions: [] },
     },
     share: { kind: "setShares", userId, entryId, granteeIds: [otherId], granteeNames: [], role: roles.viewer },
     link: { kind: "createLink", ...link, tokenSha256: world.token(), sealedToken: Uint8Array.of(1) },

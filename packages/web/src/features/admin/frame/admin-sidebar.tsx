@@ -18,6 +18,7 @@ import {
   Server,
   Settings2,
   Users,
+  Webhook,
 } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
@@ -48,6 +49,7 @@ const pages: readonly Page[] = [
   { to: "/admin/groups", label: "Groups", icon: Group },
   { to: "/admin/teams", label: "Team folders", icon: Folders },
   { to: "/admin/links", label: "Public links", icon: Link2 },
+  { to: "/admin/webhooks", label: "Webhooks", icon: Webhook },
   { to: "/admin/settings", label: "Settings", icon: Settings2 },
 ];
 

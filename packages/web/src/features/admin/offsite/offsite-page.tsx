@@ -18,8 +18,9 @@ import { BackUpButton, TargetVerdict } from "./target-summary.tsx";
 import { placeText } from "./target-words.ts";
 import { offsiteProblemOf, useOffsite } from "./use-offsite.ts";
 
-// The router loads both pages from this file, because each lazy import adds to the first download.
+// The router loads these pages from this file, because each lazy import adds to the first download.
 export { TargetPage } from "./target-page.tsx";
+export { WebhooksPage } from "../webhooks/webhooks-page.tsx";
 
 /** `/admin/offsite`: lists the off-site targets with their state, and adds targets. */
 export function OffsitePage(): ReactNode {

@@ -111,6 +111,7 @@ function ProblemLink({ problem }: { readonly problem: Problem }): ReactNode {
   if (["chunks_missing", "no_redundancy", "copies_short"].includes(kind))
     return <Link to="/admin/data">Show affected files</Link>;
   if (kind.startsWith("offsite_") || kind === "one_disk") return <Link to="/admin/offsite">Open Off-site backup</Link>;
+  if (kind.startsWith("webhook_")) return <Link to="/admin/webhooks">Open Webhooks</Link>;
   if (["converting", "conversion_failing", "too_few_machines"].includes(kind))
     return <Link to="/admin/storage">Open Storage classes</Link>;
   if (isAboutEncryption(problem)) return <Link to="/admin/encryption">Open Encryption</Link>;

@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/app_passwords.proto.
  */
 export const file_holdfast_master_v1_app_passwords: GenFile = /*@__PURE__*/
-  fileDesc("CiZob2xkZmFzdC9tYXN0ZXIvdjEvYXBwX3Bhc3N3b3Jkcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIqMCChFDcmVhdGVBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSIwoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCEgAiAEBEhsKDmJ5cGFzc2VzX3RyYXNoGHMgASgISAGIAQESGgoMcGlubmVkX2F0X21zGIAPIAEoBEgCiAEBQhkKF19tYXlfZGVsZXRlX3Blcm1hbmVudGx5QhEKD19ieXBhc3Nlc190cmFzaEIPCg1fcGlubmVkX2F0X21zIq8CCgtDcmVhdGVTM0tleRIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCBIVCg1hY2Nlc3Nfa2V5X2lkGAggASgJEhUKDXNlYWxlZF9zZWNyZXQYCSABKAwSHQoQbWF5X2xvY2tfb2JqZWN0cxh4IAEoCEgAiAEBEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAYgBAUITChFfbWF5X2xvY2tfb2JqZWN0c0IPCg1fcGlubmVkX2F0X21zIjoKC1Jlc2VhbFMzS2V5EhQKDHRva2VuX3NoYTI1NhgBIAEoDBIVCg1zZWFsZWRfc2VjcmV0GAIgASgMIjcKDkVuZEFwcFBhc3N3b3JkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEIioKEENvbmZpcm1TdXNwZW5kZWQSFgoOY3JlZGVudGlhbF9pZHMYASADKAkiYAoUTGlzdFN1c3BlbmRlZFJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJVChVMaXN0U3VzcGVuZGVkUmVzcG9uc2USPAoLY3JlZGVudGlhbHMYASADKAsyJy5ob2xkZmFzdC5tYXN0ZXIudjEuU3VzcGVuZGVkQ3JlZGVudGlhbCLDAQoTU3VzcGVuZGVkQ3JlZGVudGlhbBIVCg1jcmVkZW50aWFsX2lkGAEgASgJEgwKBGtpbmQYAiABKAkSDAoEbmFtZRgDIAEoCRIVCg1jcmVhdGVkX2F0X21zGAQgASgEEg8KB2xpbmtfaWQYBSABKAQSEAoIZW50cnlfaWQYBiABKAQSEgoKZ3JhbnRlZV9pZBgHIAEoBBIOCgZkZXRhaWwYCCABKAkSGwoSZGV0YWlsX3BocmFzZV9qc29uGJQKIAEoCSJhCglSZWNvcmRVc2USFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB2FkZHJlc3MYAiABKAkSGwoNbXVzdF9iZV9maXJzdBiwBCABKAhIAIgBAUIQCg5fbXVzdF9iZV9maXJzdCJaCg9SZWNvcmRGaXJzdFN5bmMSFAoMdG9rZW5fc2hhMjU2GAEgASgMEjEKBXN0YXRlGAIgASgOMiIuaG9sZGZhc3QuZXZlbnRzLnYxLkZpcnN0U3luY1N0YXRlIoQECgtBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIVCg1leHBpcmVzX2F0X21zGAcgASgEEhcKD2xhc3RfdXNlZF9hdF9tcxgIIAEoBBIUCgxsYXN0X2FkZHJlc3MYCSABKAkSEwoLZm9sZGVyX3BhdGgYCiABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgLIAEoCBIWCg1hY2Nlc3Nfa2V5X2lkGIAFIAEoCRIWCg5ieXBhc3Nlc190cmFzaBhzIAEoCBIfChZpc19maXJzdF9zeW5jX3JlY29yZGVkGMwIIAEoCBIXCg5pc19zeW5jX3BhdXNlZBjNCCABKAgSHAoTbmVlZHNfam91cm5hbF9jaGVjaxjOCCABKAgSGgoRc2Vlc190ZWFtX2ZvbGRlcnMY4A0gASgIEhgKEG1heV9sb2NrX29iamVjdHMYeCABKAgSGgoMcGlubmVkX2F0X21zGIAPIAEoBEgAiAEBEhoKEWlzX21vbWVudF9leHBpcmVkGIEPIAEoCEIPCg1fcGlubmVkX2F0X21zIkUKFUdldEFwcFBhc3N3b3JkUmVxdWVzdBIUCgx0b2tlbl9zaGEyNTYYASABKAwSFgoOYXRfbGVhc3RfaW5kZXgYAiABKAQingEKFkdldEFwcFBhc3N3b3JkUmVzcG9uc2USNQoMYXBwX3Bhc3N3b3JkGAEgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkFwcFBhc3N3b3JkEiYKBHVzZXIYAiABKAsyGC5ob2xkZmFzdC5tYXN0ZXIudjEuVXNlchINCgVpbmRleBgDIAEoBBIWCg1zZWFsZWRfc2VjcmV0GIAFIAEoDCImChRMaXN0QWxsUzNLZXlzUmVxdWVzdBIOCgZjdXJzb3IYASABKAwiVgoVTGlzdEFsbFMzS2V5c1Jlc3BvbnNlEi0KBGtleXMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhbGVkUzNLZXkSDgoGY3Vyc29yGAIgASgMIjsKC1NlYWxlZFMzS2V5EhUKDWFjY2Vzc19rZXlfaWQYASABKAkSFQoNc2VhbGVkX3NlY3JldBgCIAEoDCJCChdMaXN0QXBwUGFzc3dvcmRzUmVxdWVzdBIPCgd1c2VyX2lkGAEgASgEEhYKDmF0X2xlYXN0X2luZGV4GAIgASgEImEKGExpc3RBcHBQYXNzd29yZHNSZXNwb25zZRI2Cg1hcHBfcGFzc3dvcmRzGAEgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkFwcFBhc3N3b3JkEg0KBWluZGV4GAIgASgEYgZwcm90bzM", [file_holdfast_events_v1_events, file_holdfast_master_v1_principal, file_holdfast_master_v1_users]);
+  fileDesc("CiZob2xkZmFzdC9tYXN0ZXIvdjEvYXBwX3Bhc3N3b3Jkcy5wcm90bxISaG9sZGZhc3QubWFzdGVyLnYxIqMCChFDcmVhdGVBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSIwoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCEgAiAEBEhsKDmJ5cGFzc2VzX3RyYXNoGHMgASgISAGIAQESGgoMcGlubmVkX2F0X21zGIAPIAEoBEgCiAEBQhkKF19tYXlfZGVsZXRlX3Blcm1hbmVudGx5QhEKD19ieXBhc3Nlc190cmFzaEIPCg1fcGlubmVkX2F0X21zIq8CCgtDcmVhdGVTM0tleRIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSEwoLbGlmZXRpbWVfbXMYBiABKAQSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgHIAEoCBIVCg1hY2Nlc3Nfa2V5X2lkGAggASgJEhUKDXNlYWxlZF9zZWNyZXQYCSABKAwSHQoQbWF5X2xvY2tfb2JqZWN0cxh4IAEoCEgAiAEBEhoKDHBpbm5lZF9hdF9tcxiADyABKARIAYgBAUITChFfbWF5X2xvY2tfb2JqZWN0c0IPCg1fcGlubmVkX2F0X21zIoQBCg1TZXRGaXJzdFMzS2V5EhQKDHRva2VuX3NoYTI1NhgBIAEoDBIVCg1hY2Nlc3Nfa2V5X2lkGAIgASgJEhUKDXNlYWxlZF9zZWNyZXQYAyABKAwSEwoLZmluZ2VycHJpbnQYBCABKAwSGgoSaXNfZm9yX25ld19jbHVzdGVyGAUgASgIIhoKGEdldEZpcnN0UzNLZXlTYWx0UmVxdWVzdCIpChlHZXRGaXJzdFMzS2V5U2FsdFJlc3BvbnNlEgwKBHNhbHQYASABKAkidwoLUmVzZWFsUzNLZXkSFAoMdG9rZW5fc2hhMjU2GAEgASgMEhUKDXNlYWxlZF9zZWNyZXQYAiABKAwSIgoUZm9ybWVyX3NlYWxlZF9zZWNyZXQYuBIgASgMSACIAQFCFwoVX2Zvcm1lcl9zZWFsZWRfc2VjcmV0IjcKDkVuZEFwcFBhc3N3b3JkEhQKDHRva2VuX3NoYTI1NhgBIAEoDBIPCgd1c2VyX2lkGAIgASgEIioKEENvbmZpcm1TdXNwZW5kZWQSFgoOY3JlZGVudGlhbF9pZHMYASADKAkiYAoUTGlzdFN1c3BlbmRlZFJlcXVlc3QSFgoOYXRfbGVhc3RfaW5kZXgYASABKAQSMAoJcHJpbmNpcGFsGGQgASgLMh0uaG9sZGZhc3QubWFzdGVyLnYxLlByaW5jaXBhbCJVChVMaXN0U3VzcGVuZGVkUmVzcG9uc2USPAoLY3JlZGVudGlhbHMYASADKAsyJy5ob2xkZmFzdC5tYXN0ZXIudjEuU3VzcGVuZGVkQ3JlZGVudGlhbCLDAQoTU3VzcGVuZGVkQ3JlZGVudGlhbBIVCg1jcmVkZW50aWFsX2lkGAEgASgJEgwKBGtpbmQYAiABKAkSDAoEbmFtZRgDIAEoCRIVCg1jcmVhdGVkX2F0X21zGAQgASgEEg8KB2xpbmtfaWQYBSABKAQSEAoIZW50cnlfaWQYBiABKAQSEgoKZ3JhbnRlZV9pZBgHIAEoBBIOCgZkZXRhaWwYCCABKAkSGwoSZGV0YWlsX3BocmFzZV9qc29uGJQKIAEoCSJhCglSZWNvcmRVc2USFAoMdG9rZW5fc2hhMjU2GAEgASgMEg8KB2FkZHJlc3MYAiABKAkSGwoNbXVzdF9iZV9maXJzdBiwBCABKAhIAIgBAUIQCg5fbXVzdF9iZV9maXJzdCJaCg9SZWNvcmRGaXJzdFN5bmMSFAoMdG9rZW5fc2hhMjU2GAEgASgMEjEKBXN0YXRlGAIgASgOMiIuaG9sZGZhc3QuZXZlbnRzLnYxLkZpcnN0U3luY1N0YXRlIoQECgtBcHBQYXNzd29yZBIUCgx0b2tlbl9zaGEyNTYYASABKAwSDwoHdXNlcl9pZBgCIAEoBBIMCgRuYW1lGAMgASgJEhQKDGlzX3JlYWRfb25seRgEIAEoCBIRCglmb2xkZXJfaWQYBSABKAQSFQoNY3JlYXRlZF9hdF9tcxgGIAEoBBIVCg1leHBpcmVzX2F0X21zGAcgASgEEhcKD2xhc3RfdXNlZF9hdF9tcxgIIAEoBBIUCgxsYXN0X2FkZHJlc3MYCSABKAkSEwoLZm9sZGVyX3BhdGgYCiABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgLIAEoCBIWCg1hY2Nlc3Nfa2V5X2lkGIAFIAEoCRIWCg5ieXBhc3Nlc190cmFzaBhzIAEoCBIfChZpc19maXJzdF9zeW5jX3JlY29yZGVkGMwIIAEoCBIXCg5pc19zeW5jX3BhdXNlZBjNCCABKAgSHAoTbmVlZHNfam91cm5hbF9jaGVjaxjOCCABKAgSGgoRc2Vlc190ZWFtX2ZvbGRlcnMY4A0gASgIEhgKEG1heV9sb2NrX29iamVjdHMYeCABKAgSGgoMcGlubmVkX2F0X21zGIAPIAEoBEgAiAEBEhoKEWlzX21vbWVudF9leHBpcmVkGIEPIAEoCEIPCg1fcGlubmVkX2F0X21zIkUKFUdldEFwcFBhc3N3b3JkUmVxdWVzdBIUCgx0b2tlbl9zaGEyNTYYASABKAwSFgoOYXRfbGVhc3RfaW5kZXgYAiABKAQingEKFkdldEFwcFBhc3N3b3JkUmVzcG9uc2USNQoMYXBwX3Bhc3N3b3JkGAEgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkFwcFBhc3N3b3JkEiYKBHVzZXIYAiABKAsyGC5ob2xkZmFzdC5tYXN0ZXIudjEuVXNlchINCgVpbmRleBgDIAEoBBIWCg1zZWFsZWRfc2VjcmV0GIAFIAEoDCImChRMaXN0QWxsUzNLZXlzUmVxdWVzdBIOCgZjdXJzb3IYASABKAwiVgoVTGlzdEFsbFMzS2V5c1Jlc3BvbnNlEi0KBGtleXMYASADKAsyHy5ob2xkZmFzdC5tYXN0ZXIudjEuU2VhbGVkUzNLZXkSDgoGY3Vyc29yGAIgASgMIjsKC1NlYWxlZFMzS2V5EhUKDWFjY2Vzc19rZXlfaWQYASABKAkSFQoNc2VhbGVkX3NlY3JldBgCIAEoDCJCChdMaXN0QXBwUGFzc3dvcmRzUmVxdWVzdBIPCgd1c2VyX2lkGAEgASgEEhYKDmF0X2xlYXN0X2luZGV4GAIgASgEImEKGExpc3RBcHBQYXNzd29yZHNSZXNwb25zZRI2Cg1hcHBfcGFzc3dvcmRzGAEgAygLMh8uaG9sZGZhc3QubWFzdGVyLnYxLkFwcFBhc3N3b3JkEg0KBWluZGV4GAIgASgEYgZwcm90bzM", [file_holdfast_events_v1_events, file_holdfast_master_v1_principal, file_holdfast_master_v1_users]);
 
 /**
  * Creates an app password. Errors: notFound (account or folder), denied (the account is disabled), nameTaken,
@@ -179,6 +179,87 @@ export const CreateS3KeySchema: GenMessage<CreateS3Key> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_app_passwords, 1);
 
 /**
+ * Applies the S3 key that a gateway's settings name. Each pair of id and secret takes effect only once, so the command
+ * never brings back a key that was revoked or replaced. A new pair replaces the previous one. In a cluster without
+ * accounts, the command also creates the key's owner, whom the first administrator later takes over. Requires feature
+ * level 10. Errors: invalidArgument, precondition, and those of CreateS3Key.
+ *
+ * @generated from message holdfast.master.v1.SetFirstS3Key
+ */
+export type SetFirstS3Key = Message<"holdfast.master.v1.SetFirstS3Key"> & {
+  /**
+   * For this field and the next two, see CreateS3Key. The id may have 3 to 128 characters.
+   *
+   * @generated from field: bytes token_sha256 = 1;
+   */
+  tokenSha256: Uint8Array;
+
+  /**
+   * @generated from field: string access_key_id = 2;
+   */
+  accessKeyId: string;
+
+  /**
+   * @generated from field: bytes sealed_secret = 3;
+   */
+  sealedSecret: Uint8Array;
+
+  /**
+   * A slow hash of the id and the secret, 32 bytes, with the salt from GetFirstS3KeySalt.
+   *
+   * @generated from field: bytes fingerprint = 4;
+   */
+  fingerprint: Uint8Array;
+
+  /**
+   * Set if the key comes from MinIO's variables, which may be meant for another program. The command is then refused if
+   * the cluster has accounts and has never had a key from its settings.
+   *
+   * @generated from field: bool is_for_new_cluster = 5;
+   */
+  isForNewCluster: boolean;
+};
+
+/**
+ * Describes the message holdfast.master.v1.SetFirstS3Key.
+ * Use `create(SetFirstS3KeySchema)` to create a new message.
+ */
+export const SetFirstS3KeySchema: GenMessage<SetFirstS3Key> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_app_passwords, 2);
+
+/**
+ * @generated from message holdfast.master.v1.GetFirstS3KeySaltRequest
+ */
+export type GetFirstS3KeySaltRequest = Message<"holdfast.master.v1.GetFirstS3KeySaltRequest"> & {
+};
+
+/**
+ * Describes the message holdfast.master.v1.GetFirstS3KeySaltRequest.
+ * Use `create(GetFirstS3KeySaltRequestSchema)` to create a new message.
+ */
+export const GetFirstS3KeySaltRequestSchema: GenMessage<GetFirstS3KeySaltRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_app_passwords, 3);
+
+/**
+ * @generated from message holdfast.master.v1.GetFirstS3KeySaltResponse
+ */
+export type GetFirstS3KeySaltResponse = Message<"holdfast.master.v1.GetFirstS3KeySaltResponse"> & {
+  /**
+   * The salt of SetFirstS3Key.fingerprint. It never changes.
+   *
+   * @generated from field: string salt = 1;
+   */
+  salt: string;
+};
+
+/**
+ * Describes the message holdfast.master.v1.GetFirstS3KeySaltResponse.
+ * Use `create(GetFirstS3KeySaltResponseSchema)` to create a new message.
+ */
+export const GetFirstS3KeySaltResponseSchema: GenMessage<GetFirstS3KeySaltResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_app_passwords, 4);
+
+/**
  * Stores an S3 key's secret after it has been re-encrypted with a newer key. Does nothing if the S3 key has been
  * revoked. Errors: invalidArgument.
  *
@@ -196,6 +277,13 @@ export type ResealS3Key = Message<"holdfast.master.v1.ResealS3Key"> & {
    * @generated from field: bytes sealed_secret = 2;
    */
   sealedSecret: Uint8Array;
+
+  /**
+   * If set, the command does nothing unless this is still the stored secret.
+   *
+   * @generated from field: optional bytes former_sealed_secret = 2360;
+   */
+  formerSealedSecret?: Uint8Array | undefined;
 };
 
 /**
@@ -203,7 +291,7 @@ export type ResealS3Key = Message<"holdfast.master.v1.ResealS3Key"> & {
  * Use `create(ResealS3KeySchema)` to create a new message.
  */
 export const ResealS3KeySchema: GenMessage<ResealS3Key> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 2);
+  messageDesc(file_holdfast_master_v1_app_passwords, 5);
 
 /**
  * Revokes an app password or an S3 key. Errors: notFound.
@@ -229,7 +317,7 @@ export type EndAppPassword = Message<"holdfast.master.v1.EndAppPassword"> & {
  * Use `create(EndAppPasswordSchema)` to create a new message.
  */
 export const EndAppPasswordSchema: GenMessage<EndAppPassword> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 3);
+  messageDesc(file_holdfast_master_v1_app_passwords, 6);
 
 /**
  * Reactivates suspended credentials (ADR 80). Requires feature level 10. Errors: notFound, invalidArgument.
@@ -250,7 +338,7 @@ export type ConfirmSuspended = Message<"holdfast.master.v1.ConfirmSuspended"> & 
  * Use `create(ConfirmSuspendedSchema)` to create a new message.
  */
 export const ConfirmSuspendedSchema: GenMessage<ConfirmSuspended> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 4);
+  messageDesc(file_holdfast_master_v1_app_passwords, 7);
 
 /**
  * @generated from message holdfast.master.v1.ListSuspendedRequest
@@ -276,7 +364,7 @@ export type ListSuspendedRequest = Message<"holdfast.master.v1.ListSuspendedRequ
  * Use `create(ListSuspendedRequestSchema)` to create a new message.
  */
 export const ListSuspendedRequestSchema: GenMessage<ListSuspendedRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 5);
+  messageDesc(file_holdfast_master_v1_app_passwords, 8);
 
 /**
  * @generated from message holdfast.master.v1.ListSuspendedResponse
@@ -293,7 +381,7 @@ export type ListSuspendedResponse = Message<"holdfast.master.v1.ListSuspendedRes
  * Use `create(ListSuspendedResponseSchema)` to create a new message.
  */
 export const ListSuspendedResponseSchema: GenMessage<ListSuspendedResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 6);
+  messageDesc(file_holdfast_master_v1_app_passwords, 9);
 
 /**
  * An app password, an S3 key, a link, a share or an account that does not work until it is confirmed.
@@ -370,7 +458,7 @@ export type SuspendedCredential = Message<"holdfast.master.v1.SuspendedCredentia
  * Use `create(SuspendedCredentialSchema)` to create a new message.
  */
 export const SuspendedCredentialSchema: GenMessage<SuspendedCredential> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 7);
+  messageDesc(file_holdfast_master_v1_app_passwords, 10);
 
 /**
  * Records that a session or an app password was used. Does nothing if a use was recorded less than a minute ago.
@@ -405,7 +493,7 @@ export type RecordUse = Message<"holdfast.master.v1.RecordUse"> & {
  * Use `create(RecordUseSchema)` to create a new message.
  */
 export const RecordUseSchema: GenMessage<RecordUse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 8);
+  messageDesc(file_holdfast_master_v1_app_passwords, 11);
 
 /**
  * Records the result of a desktop client's first sync runs. The command does nothing if the stored state is final or
@@ -434,7 +522,7 @@ export type RecordFirstSync = Message<"holdfast.master.v1.RecordFirstSync"> & {
  * Use `create(RecordFirstSyncSchema)` to create a new message.
  */
 export const RecordFirstSyncSchema: GenMessage<RecordFirstSync> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 9);
+  messageDesc(file_holdfast_master_v1_app_passwords, 12);
 
 /**
  * @generated from message holdfast.master.v1.AppPassword
@@ -581,7 +669,7 @@ export type AppPassword = Message<"holdfast.master.v1.AppPassword"> & {
  * Use `create(AppPasswordSchema)` to create a new message.
  */
 export const AppPasswordSchema: GenMessage<AppPassword> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 10);
+  messageDesc(file_holdfast_master_v1_app_passwords, 13);
 
 /**
  * @generated from message holdfast.master.v1.GetAppPasswordRequest
@@ -607,7 +695,7 @@ export type GetAppPasswordRequest = Message<"holdfast.master.v1.GetAppPasswordRe
  * Use `create(GetAppPasswordRequestSchema)` to create a new message.
  */
 export const GetAppPasswordRequestSchema: GenMessage<GetAppPasswordRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 11);
+  messageDesc(file_holdfast_master_v1_app_passwords, 14);
 
 /**
  * @generated from message holdfast.master.v1.GetAppPasswordResponse
@@ -645,7 +733,7 @@ export type GetAppPasswordResponse = Message<"holdfast.master.v1.GetAppPasswordR
  * Use `create(GetAppPasswordResponseSchema)` to create a new message.
  */
 export const GetAppPasswordResponseSchema: GenMessage<GetAppPasswordResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 12);
+  messageDesc(file_holdfast_master_v1_app_passwords, 15);
 
 /**
  * @generated from message holdfast.master.v1.ListAllS3KeysRequest
@@ -664,7 +752,7 @@ export type ListAllS3KeysRequest = Message<"holdfast.master.v1.ListAllS3KeysRequ
  * Use `create(ListAllS3KeysRequestSchema)` to create a new message.
  */
 export const ListAllS3KeysRequestSchema: GenMessage<ListAllS3KeysRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 13);
+  messageDesc(file_holdfast_master_v1_app_passwords, 16);
 
 /**
  * @generated from message holdfast.master.v1.ListAllS3KeysResponse
@@ -690,7 +778,7 @@ export type ListAllS3KeysResponse = Message<"holdfast.master.v1.ListAllS3KeysRes
  * Use `create(ListAllS3KeysResponseSchema)` to create a new message.
  */
 export const ListAllS3KeysResponseSchema: GenMessage<ListAllS3KeysResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 14);
+  messageDesc(file_holdfast_master_v1_app_passwords, 17);
 
 /**
  * See CreateS3Key.
@@ -714,7 +802,7 @@ export type SealedS3Key = Message<"holdfast.master.v1.SealedS3Key"> & {
  * Use `create(SealedS3KeySchema)` to create a new message.
  */
 export const SealedS3KeySchema: GenMessage<SealedS3Key> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 15);
+  messageDesc(file_holdfast_master_v1_app_passwords, 18);
 
 /**
  * @generated from message holdfast.master.v1.ListAppPasswordsRequest
@@ -738,7 +826,7 @@ export type ListAppPasswordsRequest = Message<"holdfast.master.v1.ListAppPasswor
  * Use `create(ListAppPasswordsRequestSchema)` to create a new message.
  */
 export const ListAppPasswordsRequestSchema: GenMessage<ListAppPasswordsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 16);
+  messageDesc(file_holdfast_master_v1_app_passwords, 19);
 
 /**
  * @generated from message holdfast.master.v1.ListAppPasswordsResponse
@@ -764,5 +852,5 @@ export type ListAppPasswordsResponse = Message<"holdfast.master.v1.ListAppPasswo
  * Use `create(ListAppPasswordsResponseSchema)` to create a new message.
  */
 export const ListAppPasswordsResponseSchema: GenMessage<ListAppPasswordsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_app_passwords, 17);
+  messageDesc(file_holdfast_master_v1_app_passwords, 20);
 

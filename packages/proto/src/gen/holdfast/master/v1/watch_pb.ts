@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/master/v1/watch.proto.
  */
 export const file_holdfast_master_v1_watch: GenFile = /*@__PURE__*/
-  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIrAGCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEjgKCGJyYW5kaW5nGPQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5CcmFuZGluZ0NoYW5nZWRIABI/CgxvZmZzaXRlX2pvYnMYwAwgASgLMiYuaG9sZGZhc3QubWFzdGVyLnYxLk9mZnNpdGVKb2JzQ2hhbmdlZEgAEjgKCGNvbW1lbnRzGKQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5Db21tZW50c0NoYW5nZWRIABI+CgtleHRyYWN0aW9ucxj0EiABKAsyJi5ob2xkZmFzdC5tYXN0ZXIudjEuRXh0cmFjdGlvbnNDaGFuZ2VkSABCCAoGY2hhbmdlIjQKE1BlcnNvbmFsTGlzdENoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBBIMCgRsaXN0GAIgASgJIogBCg9Db21tZW50c0NoYW5nZWQSEAoIZW50cnlfaWQYASABKAQSGQoRb3Blbl90aHJlYWRfY291bnQYAiABKA0SEAoIb3duZXJfaWQYAyABKAQSEQoJcGFyZW50X2lkGAQgASgEEhIKCnNoYXJlZF9pZHMYBSADKAQSDwoHbGlua19pZBgGIAEoBCIRCg9CcmFuZGluZ0NoYW5nZWQiEgoQUGxhY2VtZW50Q2hhbmdlZCIUChJPZmZzaXRlSm9ic0NoYW5nZWQiFAoSRXh0cmFjdGlvbnNDaGFuZ2VkIoABCgxFbnRyeUNoYW5nZWQSJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRIYChBzb3VyY2VfcGFyZW50X2lkGAIgASgEEhIKCnNoYXJlZF9pZHMYAyADKAQSGQoRc291cmNlX3NoYXJlZF9pZHMYBCADKAQiXQoJRW50cnlHb25lEhAKCGVudHJ5X2lkGAEgASgEEhEKCXBhcmVudF9pZBgCIAEoBBIQCghvd25lcl9pZBgDIAEoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCIdCglUcmFzaEdvbmUSEAoIb3duZXJfaWQYASABKAQiNAoLTm9kZUNoYW5nZWQSJQoEbm9kZRgBIAEoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLk5vZGUiIwoLU2Vzc2lvbkdvbmUSFAoMdG9rZW5fc2hhMjU2GAEgASgMIiEKDkFjY291bnRDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQiIgoNVXBsb2FkQ2hhbmdlZBIRCgl1cGxvYWRfaWQYASABKAkiIwoNQWNjZXNzQ2hhbmdlZBISCgpncmFudGVlX2lkGAEgASgEMl4KDFdhdGNoU2VydmljZRJOCgVXYXRjaBIgLmhvbGRmYXN0Lm1hc3Rlci52MS5XYXRjaFJlcXVlc3QaIS5ob2xkZmFzdC5tYXN0ZXIudjEuV2F0Y2hSZXNwb25zZTABYgZwcm90bzM", [file_holdfast_model_v1_model]);
+  fileDesc("Ch5ob2xkZmFzdC9tYXN0ZXIvdjEvd2F0Y2gucHJvdG8SEmhvbGRmYXN0Lm1hc3Rlci52MSIiCgxXYXRjaFJlcXVlc3QSEgoKZnJvbV9pbmRleBgBIAEoBCJsCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEhAKCGlzX3Jlc2V0GAIgASgIEisKB2NoYW5nZXMYAyADKAsyGi5ob2xkZmFzdC5tYXN0ZXIudjEuQ2hhbmdlEg0KBWF0X21zGAQgASgEIuoGCgZDaGFuZ2USMQoFZW50cnkYASABKAsyIC5ob2xkZmFzdC5tYXN0ZXIudjEuRW50cnlDaGFuZ2VkSAASMwoKZW50cnlfZ29uZRgCIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5FbnRyeUdvbmVIABIvCgRub2RlGAMgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLk5vZGVDaGFuZ2VkSAASNwoMc2Vzc2lvbl9nb25lGAQgASgLMh8uaG9sZGZhc3QubWFzdGVyLnYxLlNlc3Npb25Hb25lSAASNwoGdXBsb2FkGAUgASgLMiEuaG9sZGZhc3QubWFzdGVyLnYxLlVwbG9hZENoYW5nZWRCAhgBSAASMwoKdHJhc2hfZ29uZRgGIAEoCzIdLmhvbGRmYXN0Lm1hc3Rlci52MS5UcmFzaEdvbmVIABI1CgdhY2NvdW50GAcgASgLMiIuaG9sZGZhc3QubWFzdGVyLnYxLkFjY291bnRDaGFuZ2VkSAASOQoJcGxhY2VtZW50GAggASgLMiQuaG9sZGZhc3QubWFzdGVyLnYxLlBsYWNlbWVudENoYW5nZWRIABJACg1wZXJzb25hbF9saXN0GAkgASgLMicuaG9sZGZhc3QubWFzdGVyLnYxLlBlcnNvbmFsTGlzdENoYW5nZWRIABIzCgZhY2Nlc3MYCiABKAsyIS5ob2xkZmFzdC5tYXN0ZXIudjEuQWNjZXNzQ2hhbmdlZEgAEjgKCGJyYW5kaW5nGPQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5CcmFuZGluZ0NoYW5nZWRIABI/CgxvZmZzaXRlX2pvYnMYwAwgASgLMiYuaG9sZGZhc3QubWFzdGVyLnYxLk9mZnNpdGVKb2JzQ2hhbmdlZEgAEjgKCGNvbW1lbnRzGKQNIAEoCzIjLmhvbGRmYXN0Lm1hc3Rlci52MS5Db21tZW50c0NoYW5nZWRIABI+CgtleHRyYWN0aW9ucxj0EiABKAsyJi5ob2xkZmFzdC5tYXN0ZXIudjEuRXh0cmFjdGlvbnNDaGFuZ2VkSAASOAoId2ViaG9va3MYuBIgASgLMiMuaG9sZGZhc3QubWFzdGVyLnYxLldlYmhvb2tzRmVsbER1ZUgAQggKBmNoYW5nZSI0ChNQZXJzb25hbExpc3RDaGFuZ2VkEg8KB3VzZXJfaWQYASABKAQSDAoEbGlzdBgCIAEoCSKIAQoPQ29tbWVudHNDaGFuZ2VkEhAKCGVudHJ5X2lkGAEgASgEEhkKEW9wZW5fdGhyZWFkX2NvdW50GAIgASgNEhAKCG93bmVyX2lkGAMgASgEEhEKCXBhcmVudF9pZBgEIAEoBBISCgpzaGFyZWRfaWRzGAUgAygEEg8KB2xpbmtfaWQYBiABKAQiEQoPQnJhbmRpbmdDaGFuZ2VkIhIKEFBsYWNlbWVudENoYW5nZWQiFAoST2Zmc2l0ZUpvYnNDaGFuZ2VkIhQKEkV4dHJhY3Rpb25zQ2hhbmdlZCIRCg9XZWJob29rc0ZlbGxEdWUigAEKDEVudHJ5Q2hhbmdlZBInCgVlbnRyeRgBIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhgKEHNvdXJjZV9wYXJlbnRfaWQYAiABKAQSEgoKc2hhcmVkX2lkcxgDIAMoBBIZChFzb3VyY2Vfc2hhcmVkX2lkcxgEIAMoBCJdCglFbnRyeUdvbmUSEAoIZW50cnlfaWQYASABKAQSEQoJcGFyZW50X2lkGAIgASgEEhAKCG93bmVyX2lkGAMgASgEEhkKEXNvdXJjZV9zaGFyZWRfaWRzGAQgAygEIh0KCVRyYXNoR29uZRIQCghvd25lcl9pZBgBIAEoBCI0CgtOb2RlQ2hhbmdlZBIlCgRub2RlGAEgASgLMhcuaG9sZGZhc3QubW9kZWwudjEuTm9kZSIjCgtTZXNzaW9uR29uZRIUCgx0b2tlbl9zaGEyNTYYASABKAwiIQoOQWNjb3VudENoYW5nZWQSDwoHdXNlcl9pZBgBIAEoBCIiCg1VcGxvYWRDaGFuZ2VkEhEKCXVwbG9hZF9pZBgBIAEoCSIjCg1BY2Nlc3NDaGFuZ2VkEhIKCmdyYW50ZWVfaWQYASABKAQyXgoMV2F0Y2hTZXJ2aWNlEk4KBVdhdGNoEiAuaG9sZGZhc3QubWFzdGVyLnYxLldhdGNoUmVxdWVzdBohLmhvbGRmYXN0Lm1hc3Rlci52MS5XYXRjaFJlc3BvbnNlMAFiBnByb3RvMw", [file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.master.v1.WatchRequest
@@ -169,6 +169,12 @@ export type Change = Message<"holdfast.master.v1.Change"> & {
      */
     value: ExtractionsChanged;
     case: "extractions";
+  } | {
+    /**
+     * @generated from field: holdfast.master.v1.WebhooksFellDue webhooks = 2360;
+     */
+    value: WebhooksFellDue;
+    case: "webhooks";
   } | { case: undefined; value?: undefined };
 };
 
@@ -321,6 +327,21 @@ export const ExtractionsChangedSchema: GenMessage<ExtractionsChanged> = /*@__PUR
   messageDesc(file_holdfast_master_v1_watch, 8);
 
 /**
+ * The events of a webhook destination are waiting for a gateway. For gateways only.
+ *
+ * @generated from message holdfast.master.v1.WebhooksFellDue
+ */
+export type WebhooksFellDue = Message<"holdfast.master.v1.WebhooksFellDue"> & {
+};
+
+/**
+ * Describes the message holdfast.master.v1.WebhooksFellDue.
+ * Use `create(WebhooksFellDueSchema)` to create a new message.
+ */
+export const WebhooksFellDueSchema: GenMessage<WebhooksFellDue> = /*@__PURE__*/
+  messageDesc(file_holdfast_master_v1_watch, 9);
+
+/**
  * An entry was created or changed.
  *
  * @generated from message holdfast.master.v1.EntryChanged
@@ -357,7 +378,7 @@ export type EntryChanged = Message<"holdfast.master.v1.EntryChanged"> & {
  * Use `create(EntryChangedSchema)` to create a new message.
  */
 export const EntryChangedSchema: GenMessage<EntryChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 9);
+  messageDesc(file_holdfast_master_v1_watch, 10);
 
 /**
  * An entry was deleted or moved to the trash.
@@ -395,7 +416,7 @@ export type EntryGone = Message<"holdfast.master.v1.EntryGone"> & {
  * Use `create(EntryGoneSchema)` to create a new message.
  */
 export const EntryGoneSchema: GenMessage<EntryGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 10);
+  messageDesc(file_holdfast_master_v1_watch, 11);
 
 /**
  * A user's trash was emptied.
@@ -414,7 +435,7 @@ export type TrashGone = Message<"holdfast.master.v1.TrashGone"> & {
  * Use `create(TrashGoneSchema)` to create a new message.
  */
 export const TrashGoneSchema: GenMessage<TrashGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 11);
+  messageDesc(file_holdfast_master_v1_watch, 12);
 
 /**
  * A node was added or changed.
@@ -433,7 +454,7 @@ export type NodeChanged = Message<"holdfast.master.v1.NodeChanged"> & {
  * Use `create(NodeChangedSchema)` to create a new message.
  */
 export const NodeChangedSchema: GenMessage<NodeChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 12);
+  messageDesc(file_holdfast_master_v1_watch, 13);
 
 /**
  * A session was signed out or an app password was revoked. Gateways remove it from their caches.
@@ -454,7 +475,7 @@ export type SessionGone = Message<"holdfast.master.v1.SessionGone"> & {
  * Use `create(SessionGoneSchema)` to create a new message.
  */
 export const SessionGoneSchema: GenMessage<SessionGone> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 13);
+  messageDesc(file_holdfast_master_v1_watch, 14);
 
 /**
  * An account was created or disabled, or its permissions changed. Gateways remove its sessions and app passwords from
@@ -474,7 +495,7 @@ export type AccountChanged = Message<"holdfast.master.v1.AccountChanged"> & {
  * Use `create(AccountChangedSchema)` to create a new message.
  */
 export const AccountChangedSchema: GenMessage<AccountChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 14);
+  messageDesc(file_holdfast_master_v1_watch, 15);
 
 /**
  * No longer sent.
@@ -493,7 +514,7 @@ export type UploadChanged = Message<"holdfast.master.v1.UploadChanged"> & {
  * Use `create(UploadChangedSchema)` to create a new message.
  */
 export const UploadChangedSchema: GenMessage<UploadChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 15);
+  messageDesc(file_holdfast_master_v1_watch, 16);
 
 /**
  * The shares of a person or group have changed. Gateways reset the affected watches.
@@ -514,7 +535,7 @@ export type AccessChanged = Message<"holdfast.master.v1.AccessChanged"> & {
  * Use `create(AccessChangedSchema)` to create a new message.
  */
 export const AccessChangedSchema: GenMessage<AccessChanged> = /*@__PURE__*/
-  messageDesc(file_holdfast_master_v1_watch, 16);
+  messageDesc(file_holdfast_master_v1_watch, 17);
 
 /**
  * Streams changes.

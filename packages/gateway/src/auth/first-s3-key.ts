@@ -1,0 +1,75 @@
+/** Applies the S3 key and the buckets from the gateway's settings at startup (ADR 114). */
+import { scryptSync } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { gatewayActor, isHoldfastError, plainBytes } from "@holdfast/base";
+import { GetFirstS3KeySaltRequestSchema, SetFirstS3KeySchema } from "@holdfast/proto/master/v1/app_passwords";
+import type { Random } from "@holdfast/runtime";
+import type { Caller } from "../fs/caller.ts";
+import type { Masters } from "../fs/ports.ts";
+import { newRequestId } from "../fs/request-id.ts";
+import { Requester } from "../fs/requester.ts";
+import type { S3Keys } from "./s3-keys.ts";
+
+export interface FirstS3Key {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  /** Whether the key comes from MinIO's variables. See `holdfast.master.v1.SetFirstS3Key`. */
+  readonly isForNewCluster: boolean;
+  /** Valid names of buckets to create if they are missing. */
+  readonly buckets: readonly string[];
+  /** Receives the outcome: a sentence for each thing that could not be done, which contains no secret. */
+  report(outcome: { readonly isWorking: boolean; readonly warnings: readonly string[] }): Promise<void>;
+}
+
+export interface FirstS3KeyDeps {
+  readonly gatewayName: string;
+  readonly masters: Masters;
+  readonly s3Keys: S3Keys;
+  readonly random: Random;
+}
+
+/** Repeating the request would not help. These errors are reported, and do not keep the gateway from serving others. */
+const lastingKinds = ["precondition", "denied", "notFound", "nameTaken", "quotaExceeded", "noSpace", "locked"] as const;
+
+/** Stores the key unless it has been stored before, and creates its buckets. Errors: unavailable, cancelled. */
+export async function applyFirstS3Key(deps: FirstS3KeyDeps, key: FirstS3Key, signal: AbortSignal): Promise<void> {
+  const { masters, s3Keys, random } = deps;
+  const scope = () => ({ requestId: newRequestId(random), signal });
+  const fail = (reason: string) =>
+    key.report({ isWorking: false, warnings: [`The S3 key from the settings does not work. ${reason}`] });
+  let caller: Caller;
+  try {
+    const { salt } = await masters.queries.getFirstS3KeySalt(create(GetFirstS3KeySaltRequestSchema), { signal });
+    const value = create(SetFirstS3KeySchema, {
+      ...(await s3Keys.seal(key, signal)),
+      fingerprint: fingerprintOf(key, salt),
+      isForNewCluster: key.isForNewCluster,
+    });
+    await masters.execute({ case: "setFirstS3Key", value }, { ...scope(), actor: gatewayActor(deps.gatewayName) });
+    const stored = await s3Keys.findAgain(key.accessKeyId, scope());
+    if (stored?.secretAccessKey !== key.secretAccessKey)
+      return await fail("It was revoked or replaced, or its account is disabled. Choose a secret that is new.");
+    ({ caller } = stored);
+  } catch (thrown) {
+    if (!isHoldfastError(thrown, ...lastingKinds)) throw thrown;
+    return fail(thrown.message);
+  }
+  const warnings: string[] = [];
+  for (const bucket of key.buckets)
+    try {
+      await new Requester(masters, caller, scope()).execute("createBucket", { bucket });
+    } catch (thrown) {
+      if (!isHoldfastError(thrown, ...lastingKinds)) throw thrown;
+      if (thrown.reason !== "BucketAlreadyOwnedByYou")
+        warnings.push(`The bucket ${bucket} could not be created. ${thrown.message}`);
+    }
+  await key.report({ isWorking: true, warnings });
+}
+
+/**
+ * Identifies a pair of id and secret for as long as the cluster exists. It does not depend on the encryption key, which
+ * can change, and it is slow, because the log stores it and a person may have chosen the secret.
+ */
+function fingerprintOf({ accessKeyId, secretAccessKey }: FirstS3Key, salt: string): Uint8Array {
+  return plainBytes(scryptSync(secretAccessKey, `${salt}:${accessKeyId}`, 32));
+}

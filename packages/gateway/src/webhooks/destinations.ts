@@ -1,0 +1,89 @@
+/** The parts of managing destinations that need their decrypted endpoints. */
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, must, taskActors, webhookArnOf } from "@holdfast/base";
+import { ResealWebhookDestinationSchema, type ListedDestination } from "@holdfast/proto/master/v1/webhooks";
+import type { StoredDestination } from "@holdfast/proto/webhooks/v1/model";
+import { DestinationSchema, type Destination, type SetDestinationRequest } from "@holdfast/proto/webhooks/v1/webhooks";
+import { newRequestId } from "../fs/request-id.ts";
+import type { Requester } from "../fs/requester.ts";
+import type { WebhookDeps } from "./deps.ts";
+import { changeEndpoint, openEndpoint, sealEndpoint } from "./endpoint.ts";
+import { sendMessage } from "./message.ts";
+
+/** The destinations as they were listed at one moment. All methods can throw `unavailable`. */
+export class Destinations {
+  readonly #deps: WebhookDeps;
+  readonly #listed: readonly ListedDestination[];
+
+  constructor(deps: WebhookDeps, listed: readonly ListedDestination[]) {
+    this.#deps = deps;
+    this.#listed = listed;
+  }
+
+  /** Describes the destinations for an administrator, without their secrets. */
+  describe(): Promise<Destination[]> {
+    const { encryptor, signal } = this.#deps;
+    const described = this.#listed.map(async (listed) => {
+      const { name, isForEveryone, backlogMax } = storedOf(listed);
+      const {
+        url = "",
+        token = "",
+        signingSecret = "",
+      } = (await openEndpoint(encryptor, storedOf(listed), signal)) ?? {};
+      return create(DestinationSchema, {
+        name,
+        arn: webhookArnOf(name),
+        url: url.replace(/[?#].*/s, ""),
+        hasToken: token !== "",
+        hasSigningSecret: signingSecret !== "",
+        isForEveryone,
+        allowedEmails: listed.allowedEmails,
+        backlogMax,
+        status: must(listed.status, "a listed destination has a status"),
+      });
+    });
+    return Promise.all(described);
+  }
+
+  /** Adds or changes a destination. Errors: those of `WebhookService.SetDestination`. */
+  async set({ execute }: Requester, request: SetDestinationRequest): Promise<void> {
+    const { encryptor, signal } = this.#deps;
+    const { name, isNew, url, token, signingSecret } = request;
+    if (!isNew && [url, token, signingSecret].every((value) => value === undefined))
+      return void (await execute("setWebhookDestination", request));
+    const present = isNew ? undefined : await openEndpoint(encryptor, this.#named(name), signal);
+    const sealedEndpoint = await sealEndpoint(encryptor, name, changeEndpoint(present, request), signal);
+    await execute("setWebhookDestination", { ...request, sealedEndpoint });
+  }
+
+  /** Sends a test event. Returns why it failed, or an empty string. Errors: notFound. */
+  async test(name: string): Promise<string> {
+    const { encryptor, random, signal } = this.#deps;
+    const message = { id: newRequestId(random), body: { EventName: "s3:TestEvent", Key: "", Records: [] } };
+    return sendMessage(this.#deps, await openEndpoint(encryptor, this.#named(name), signal), message);
+  }
+
+  /** Encrypts all endpoints with the newest key. One that no key can decrypt is left for an administrator to replace. */
+  async reencrypt(): Promise<void> {
+    const { masters, encryptor, random, signal } = this.#deps;
+    for (const stored of this.#listed.map(storedOf)) {
+      const { name, sealedEndpoint: formerSealedEndpoint } = stored;
+      const endpoint = await openEndpoint(encryptor, stored, signal);
+      if (endpoint === undefined || (await encryptor.isCurrent(formerSealedEndpoint, signal))) continue;
+      const sealedEndpoint = await sealEndpoint(encryptor, name, endpoint, signal);
+      const value = create(ResealWebhookDestinationSchema, { name, formerSealedEndpoint, sealedEndpoint });
+      const options = { requestId: newRequestId(random), signal, actor: taskActors.reencryption };
+      await masters.execute({ case: "resealWebhookDestination", value }, options);
+    }
+  }
+
+  #named(name: string): StoredDestination {
+    const found = this.#listed.map(storedOf).find((stored) => stored.name.toLowerCase() === name.toLowerCase());
+    if (found === undefined) throw new HoldfastError("notFound", "There is no webhook destination with this name.");
+    return found;
+  }
+}
+
+function storedOf({ stored }: ListedDestination): StoredDestination {
+  return must(stored, "a listed destination has its stored form");
+}
