@@ -312,7 +312,7 @@ test("the activity shows a delete marker and its removal, even if the file's fol
 });
 
 test("the version history shows which versions the bucket keeps", () => {
-  put("file", 1);
+  save(bucketId, "file", 1);
   put("file", 2);
   setVersioning({});
   const entryId = BigInt(put("file", 3).entryId);
