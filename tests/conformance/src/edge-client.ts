@@ -9,6 +9,7 @@ import { WarningService } from "@holdfast/proto/rewind/v1/warnings";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
+import { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
 import { testUser } from "./local-cluster.ts";
 
 /** A signed-in client without retries. */
@@ -27,6 +28,7 @@ export interface EdgeClient {
   readonly devices: Client<typeof DeviceService>;
   readonly rewinds: Client<typeof RewindService>;
   readonly warnings: Client<typeof WarningService>;
+  readonly webhooks: Client<typeof WebhookService>;
   readonly rootId: bigint;
   /** Uploads a whole file. */
   put(name: string, bytes: Uint8Array, options?: PutOptions): Promise<Response>;
@@ -77,6 +79,7 @@ export async function signIn(
     devices: createClient(DeviceService, transport),
     rewinds: createClient(RewindService, transport),
     warnings: createClient(WarningService, transport),
+    webhooks: createClient(WebhookService, transport),
     put(name, bytes, options = {}) {
       const query = new URLSearchParams({
         parent: String(options.parentId ?? rootId),

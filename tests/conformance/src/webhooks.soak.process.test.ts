@@ -7,9 +7,12 @@ import path from "node:path";
 import { json } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { condaBin } from "./clients/s3-workplace.ts";
+import { Workplace } from "./clients/client.ts";
+import { openTofu } from "./clients/s3-settings.ts";
+import { condaBin, guideSnippet, shell } from "./clients/s3-workplace.ts";
+import { signIn } from "./edge-client.ts";
 import { freePort } from "./free-port.ts";
-import { separateProcesses, startLocalCluster, testUser } from "./local-cluster.ts";
+import { separateProcesses, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
 const mcPath = path.join(condaBin, "mc");
@@ -88,3 +91,22 @@ test.skipIf(!hasMc)(
     expect(await mc("event ls s3/photos")).toBe("");
   },
 );
+
+const hasTofu = openTofu.needs.every((file) => existsSync(file));
+if (!hasTofu) process.stdout.write("skipped: webhooks with Terraform need OpenTofu (.ci/install-s3-clients --soak)\n");
+
+test.skipIf(!hasTofu)("the guide's Terraform resource is applied without drift", { timeout: 400_000 }, async () => {
+  const cluster = await startLocalCluster({ flags: smallestCluster });
+  onTestFinished(() => cluster.destroy());
+  const admin = await signIn(cluster.origin);
+  const workplace = await Workplace.open({ url: cluster.origin, admin, s3Endpoint: cluster.s3Endpoint });
+  onTestFinished(() => workplace.close());
+  await admin.webhooks.setDestination({ name: "primary", url: "http://127.0.0.1:9", isNew: true, isForEveryone: true });
+  await workplace.api.drive.createFolder({ parentId: workplace.api.rootId, name: "photos" });
+  await openTofu.prepare?.(workplace);
+  await workplace.write("webhook.tf", await guideSnippet("Subscribe with Terraform", "send-webhooks.md"));
+  const tofu = (words: string) => shell(workplace, `tofu ${words} -no-color -target=aws_s3_bucket_notification.photos`);
+  expect(await tofu("apply -auto-approve")).toContain("1 added");
+  expect(await tofu("plan")).toContain("No changes.");
+  expect(await tofu("destroy -auto-approve")).toContain("1 destroyed");
+});

@@ -26,6 +26,8 @@ import { activeSubscriptions, matchesKey, wantsEvent } from "./subscriptions.ts"
 
 /** If more buckets with subscriptions are nested inside each other, only the outermost ones report a change. */
 const nestedBucketsMax = 4;
+/** Sequencers stay below 2^53 for two more centuries. */
+const sequencersPerMs = 1000;
 
 /** Queues the objects that an event removes. Call it before the event is applied. */
 export function queueRemovals(tables: Tables, event: DomainEvent, context: EvolveContext): void {
@@ -42,7 +44,7 @@ function queueChange(tables: Tables, placed: PlacedChange | undefined, context: 
   const described = buckets.length === 0 ? undefined : placed?.describe();
   if (described === undefined) return;
   const { folder, ...change } = described;
-  const origin = { atMs: context.atMs, dateMs: dateOf(context), changerId: changerOf(context).userId };
+  const origin = { dateMs: dateOf(context), changerId: changerOf(context).userId };
   for (const { bucketId, entry, prefix } of buckets) {
     const key = prefix + change.key;
     // A file whose path is too long for a key is not an object.
@@ -56,7 +58,7 @@ function queueChange(tables: Tables, placed: PlacedChange | undefined, context: 
       const filters = matching.filter((one) => one.destinationId === destinationId);
       const { subscriberId } = must(filters[0], "the destination has a subscription");
       const kept = filters.map(({ id, prefix: keyPrefix, suffix }) => ({ id, prefix: keyPrefix, suffix }));
-      append(tables, destinationId, { ...change, ...origin, ...place, subscriberId, filters: kept });
+      append(tables, destinationId, { ...change, ...origin, ...place, subscriberId, filters: kept }, context.atMs);
     }
   }
 }
@@ -85,13 +87,15 @@ function mayMatchInside({ prefix }: Subscription, folderKey: string): boolean {
 }
 
 /** Adds an event to a queue, or counts it as dropped if the queue is full. */
-function append(tables: Tables, destinationId: number, event: QueuedEvent): void {
+function append(tables: Tables, destinationId: number, event: Omit<QueuedEvent, "sequencer">, atMs: number): void {
   const { backlogMax } = must(findDestination(tables, destinationId), "an active subscription has a destination");
-  const { sequence, endSequence, droppedCount, droppedSinceMs } = queueOf(tables, destinationId);
+  const { sequence, endSequence, lastSequencer, droppedCount, droppedSinceMs } = queueOf(tables, destinationId);
   if (endSequence - sequence >= backlogMax) {
     const dropped = { droppedCount: droppedCount + 1, droppedSinceMs: droppedSinceMs || event.dateMs };
     return changeQueue(tables, destinationId, dropped);
   }
-  tables.set(queuedEventTable, [destinationId, endSequence], event);
-  changeQueue(tables, destinationId, { endSequence: endSequence + 1 });
+  // Sequencers follow the leader time, so that they keep growing after a restore has set the queue back.
+  const sequencer = Math.max(lastSequencer + 1, atMs * sequencersPerMs);
+  tables.set(queuedEventTable, [destinationId, endSequence], { ...event, sequencer });
+  changeQueue(tables, destinationId, { endSequence: endSequence + 1, lastSequencer: sequencer });
 }

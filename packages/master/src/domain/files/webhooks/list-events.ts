@@ -71,7 +71,7 @@ export function* listWebhookEvents(
       : {};
     end = cursor === undefined ? { sequence: sequence + 1, cursor: noCursor } : { sequence, cursor };
     if (change !== undefined && filter !== undefined)
-      events.push({ ...eventOf(tables, { ...queued, ...change }, sequence), configurationId: filter.id, end });
+      events.push({ ...eventOf(tables, { ...queued, ...change }), configurationId: filter.id, end });
     if (count % sliceSteps === 0) yield;
   }
   const isLast = end.sequence === queue.endSequence;
@@ -145,10 +145,9 @@ function rowAt(tables: TableReader, entry: EntryRecord, moment: Moment): EntryRe
   return { ...entry, versionId: version.versionId, sizeBytes: version.sizeBytes, objectEtag: version.objectEtag };
 }
 
-function eventOf(tables: TableReader, event: QueuedEvent, sequence: number) {
+function eventOf(tables: TableReader, event: QueuedEvent) {
   const metadata = event.versionId === 0 ? undefined : readVersion(tables, event.versionId)?.objectMetadata;
-  // The leader time comes first, so that sequencers keep growing after a restore has set the sequence numbers back.
-  const sequencer = [event.atMs, sequence].map((part) => part.toString(16).toUpperCase().padStart(12, "0")).join("");
+  const sequencer = event.sequencer.toString(16).toUpperCase().padStart(16, "0");
   const headers = metadata === undefined ? [] : decodeMetadata(metadata).headers;
   return { ...event, atMs: event.dateMs, versionId: event.shownVersionId, sequencer, headers };
 }

@@ -54,6 +54,8 @@ export interface Queue {
   readonly cursor: Uint8Array;
   /** The number that the next new event gets. */
   readonly endSequence: number;
+  /** The `sequencer` of the newest event. */
+  readonly lastSequencer: number;
   /** The leader time at which the lease or the delay after a failure ends, or 0 if there is neither. */
   readonly dueAtMs: number;
   /** Whether a gateway may claim the queue. */
@@ -79,6 +81,7 @@ export const queueTable = defineTable({
     sequence: uint,
     cursor: blob,
     endSequence: uint,
+    lastSequencer: uint,
     dueAtMs: uint,
     isDue: flag,
     leaseId: text,
@@ -108,6 +111,7 @@ const emptyQueue: Queue = {
   sequence: 1,
   cursor: noCursor,
   endSequence: 1,
+  lastSequencer: 0,
   ...withoutLease,
   ...withoutFailure,
   deliveredAtMs: 0,
@@ -159,8 +163,8 @@ export interface MovedFolder {
 }
 
 export interface QueuedEvent extends ObjectChange {
-  /** The leader time and the date of the change. */
-  readonly atMs: number;
+  /** See `holdfast.master.v1.ObjectEvent`. */
+  readonly sequencer: number;
   readonly dateMs: number;
   /** See `Changer.userId`. */
   readonly changerId: number;
@@ -186,7 +190,7 @@ export const queuedEventTable = defineTable({
     versionId: uint,
     sizeBytes: uint,
     etag: text,
-    atMs: uint,
+    sequencer: uint,
     dateMs: uint,
     changerId: uint,
     bucketId: uint,
