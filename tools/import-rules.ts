@@ -99,6 +99,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     "comments",
     "s3",
     "webhooks",
+    "lifecycle",
     "rewind",
     "undo",
     "transfers",

@@ -78,6 +78,7 @@ export default defineConfig(({ command }) => {
           "holdfast.drive.v1.SessionService",
           "holdfast.drive.v1.SecurityService",
           "holdfast.drive.v1.DriveService",
+          "holdfast.drive.v1.LifecycleService",
           "holdfast.devices.v1.DeviceService",
           "holdfast.sharing.v1.ShareService",
           "holdfast.sharing.v1.AccessRequestService",
@@ -105,7 +106,7 @@ export default defineConfig(({ command }) => {
         ],
         messages: ["holdfast.errors.v1.ErrorDetail", "holdfast.offsite.v1.SnapshotListing"],
         driveServices:
-          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Link|Lock|Drive|Change|Rewind|Warning)Service$/,
+          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Link|Lock|Drive|Change|Rewind|Warning)Service$/,
       }),
       translations(),
       withoutJson(),

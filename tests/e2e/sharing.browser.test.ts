@@ -132,6 +132,10 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
       .toEqual(["Keep both", "Skip"]);
     await taken.getByRole("button", { name: "Skip this file" }).click();
 
+    const rule = { id: "a", isEnabled: true, filterForm: 0, tags: [], prefix: "b", expirationDays: 30 } as const;
+    const bucket = gateway.files(caller, scope()).bucket("Open documents");
+    await bucket.setLifecycle({ rules: [rule], transitionMinimumSize: "" });
+
     await row.click();
     await page.keyboard.press("Alt+Enter");
     const note = page.getByRole("region", { name: "Lock" });
@@ -141,6 +145,14 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing in the web app", () => {
     await page.getByRole("dialog").getByRole("button", { name: "Break the lock" }).click();
     await mark.waitFor({ state: "detached" });
     await note.waitFor({ state: "detached" });
+
+    // The same panel describes the folder's lifecycle rule, and lets the owner remove it.
+    const rules = page.getByRole("region", { name: "Lifecycle rules" });
+    await rules.getByRole("heading", { name: /^This file will be deleted on / }).waitFor();
+    await rules.getByText("Files are deleted 30 days after they were uploaded.").waitFor();
+    await rules.getByRole("button", { name: "Remove rules…" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Remove rules" }).click();
+    await rules.waitFor({ state: "detached" });
     expect(problems).toEqual([]);
     await leave();
   });

@@ -5,6 +5,7 @@ import { createConnectTransport } from "@connectrpc/connect-node";
 import { HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
@@ -39,6 +40,7 @@ export interface Session {
   readonly guests: Client<typeof GuestService>;
   readonly guestAdmin: Client<typeof GuestAdminService>;
   readonly locks: Client<typeof LockService>;
+  readonly lifecycles: Client<typeof LifecycleService>;
   readonly comments: Client<typeof CommentService>;
   readonly changes: Client<typeof ChangeService>;
   readonly rewinds: Client<typeof RewindService>;
@@ -81,6 +83,7 @@ export async function openSession(): Promise<Session> {
     guests: edgeClient(GuestService, profile),
     guestAdmin: edgeClient(GuestAdminService, profile),
     locks: edgeClient(LockService, profile),
+    lifecycles: edgeClient(LifecycleService, profile),
     comments: edgeClient(CommentService, profile),
     changes: edgeClient(ChangeService, profile),
     rewinds: edgeClient(RewindService, profile),

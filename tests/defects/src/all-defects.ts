@@ -8,6 +8,7 @@ import { furtherBugs } from "../../../packages/raft/test/bug-bank/further-bugs.t
 import { chaosDefects } from "../../chaos/src/cluster/chaos-defects.ts";
 import { defectBank } from "../../simulation/src/defects/bank.ts";
 import { transferDefects } from "../../simulation/src/defects/transfer-defects.ts";
+import { lifecycleDefects } from "../../simulation/src/lifecycle/defects.ts";
 import { scenarioDefects } from "../../simulation/src/rewind/scenario-defects.ts";
 import { stripeDefects } from "../../simulation/src/stripes/defects.ts";
 import type { Defect } from "./patch.ts";
@@ -22,6 +23,7 @@ export const allDefects: readonly Defect[] = [
   ...defectBank,
   ...transferDefects,
   ...scenarioDefects,
+  ...lifecycleDefects,
   ...stripeDefects,
   ...chaosDefects,
   ...tableDefects,

@@ -6,8 +6,9 @@ import {
   formatBytes,
   isHoldfastError,
 } from "@holdfast/base";
+import type { GetLifecycleResponse } from "@holdfast/proto/drive/v1/lifecycle";
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
-import { isoTimeIfSet } from "../output.ts";
+import { isoTime, isoTimeIfSet } from "../output.ts";
 import { isFolder } from "../remote-path.ts";
 import type { Session } from "../session.ts";
 import { describeLock, lockDocument } from "./locks.ts";
@@ -19,22 +20,25 @@ interface Details {
 }
 
 /**
- * Collects the details that `stat` shows but `ls` does not: the star, the locks, and a folder's totals or a file's
- * replicas. A detail that the server could not provide is shown as "unknown", or as `null` in JSON.
+ * Collects the details that `stat` shows but `ls` does not: the star, the locks, the lifecycle rules, and a folder's
+ * totals or a file's replicas.
+ * A detail that the server could not provide is shown as "unknown", or as `null` in JSON.
  */
-export async function entryDetails({ drive, locks }: Session, entry: Entry): Promise<Details> {
+export async function entryDetails({ drive, locks, lifecycles }: Session, entry: Entry): Promise<Details> {
   const { entryId } = entry;
-  const [locked, starred, found] = await Promise.all([
+  const [locked, ruled, starred, found] = await Promise.all([
     locks.listLocks({ entryId }).catch(asUnknown),
+    lifecycles.getLifecycle({ entryId }).catch(asUnknown),
     drive.listStarred({}).catch(asUnknown),
     isFolder(entry) ? undefined : drive.getFileReplicas({ entryId }).catch(asUnknown),
   ]);
   const isStarred = starred?.entries.some((one) => one.entry?.entryId === entryId) ?? null;
   const { document, lines } = isFolder(entry) ? totalsOf(entry) : replicasOf(found?.replicas);
   const lockLines = (locked?.locks.map(describeLock) ?? ["unknown"]).map((text) => ["lock", text] as const);
+  const rules = lifecyclesOf(ruled);
   return {
-    document: { isStarred, locks: locked?.locks.map(lockDocument) ?? null, ...document },
-    lines: [["isStarred", String(isStarred ?? "unknown")], ...lockLines, ...lines],
+    document: { isStarred, locks: locked?.locks.map(lockDocument) ?? null, ...rules.document, ...document },
+    lines: [["isStarred", String(isStarred ?? "unknown")], ...lockLines, ...rules.lines, ...lines],
   };
 }
 
@@ -55,6 +59,20 @@ export async function sha256Of({ drive }: Session, entry: Entry): Promise<Uint8A
 function asUnknown(error: unknown): undefined {
   if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
   return undefined;
+}
+
+function lifecyclesOf(answer: GetLifecycleResponse | undefined): Details {
+  if (answer === undefined) return { document: { lifecycleRules: null }, lines: [] };
+  const lifecycleRules = answer.lifecycles.flatMap(({ folderName: folder, isPaused, descriptions }) =>
+    descriptions.map((description) => ({ folder, isPaused, description })),
+  );
+  const lines = lifecycleRules.map(({ folder, isPaused, description }) => {
+    const source = `${isPaused ? "paused; " : ""}set on ${folder === "" ? "a parent folder" : `"${folder}"`}`;
+    return ["lifecycle", `${description} (${source})`] as const;
+  });
+  if (answer.expiresAtMs === undefined) return { document: { lifecycleRules }, lines };
+  const expiresAt = isoTime(answer.expiresAtMs);
+  return { document: { lifecycleRules, expiresAt }, lines: [["expiresAt", expiresAt], ...lines] };
 }
 
 function totalsOf(folder: Entry): Details {

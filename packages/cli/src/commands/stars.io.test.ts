@@ -44,6 +44,17 @@ test("stars are set, listed and removed", async () => {
   await expect(run(ls, "--starred", "--recent")).rejects.toThrow("only one of");
 });
 
+test("stat shows the lifecycle rules of a folder, and when they will delete a file", async () => {
+  const rule = { id: "a", isEnabled: true, filterForm: 0, tags: [], expirationDays: 30 } as const;
+  const bucket = cluster.gateway.files(cluster.caller, cluster.scope()).bucket("Trips");
+  await bucket.setLifecycle({ rules: [rule], transitionMinimumSize: "" });
+  const line = 'lifecycle   Files are deleted 30 days after they were uploaded. (set on "Trips")';
+  expect((await run(stat, "/Trips")).lines).toContain(line);
+  expect((await run(stat, "/Trips/b")).lines).toEqual(
+    expect.arrayContaining([line, expect.stringMatching(/^expiresAt .*T00:00:00/)]),
+  );
+});
+
 test("stat shows the star and the replicas of a file", async () => {
   await cluster.put("large", Buffer.alloc(100_000));
   expect((await run(stat, "/Trips")).documents).toMatchObject([{ isStarred: true, treeBytes: 1, treeFileCount: 1 }]);

@@ -82,6 +82,7 @@ describe("every Connect method", () => {
       ...["RequestAccess", "ListAccessRequests", "GrantAccessRequest", "DeclineAccessRequest"],
       ...["CreateLink", "UpdateLink", "ListLinks", "ListLinkVisits", "RemoveLink", "TakeOverLink", "ReviewAccess"],
       ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListWarnings", "ListLocks", "BreakLocks"],
+      ...["GetLifecycle", "SetLifecycle"],
       ...["ListComments", "AddComment", "EditComment", "DeleteComment", "ResolveThread", "ListMentionablePeople"],
       "WatchComments",
       ...["StartExtraction", "GetExtraction", "ListExtractions", "CancelExtraction"],

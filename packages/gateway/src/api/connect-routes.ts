@@ -2,6 +2,7 @@ import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
@@ -42,6 +43,7 @@ import { driveHandlers } from "./drive-service.ts";
 import { extractionHandlers } from "./extraction-service.ts";
 import { folderRestoreHandlers } from "./folder-restore-service.ts";
 import { guestAdminHandlers, guestHandlers } from "./guest-service.ts";
+import { lifecycleHandlers } from "./lifecycle-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
 import { lockHandlers } from "./lock-service.ts";
 import { offsiteHandlers } from "./offsite-service.ts";
@@ -91,6 +93,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(ChangeService, changeHandlers),
   ...methodsOf(WarningService, warningHandlers),
   ...methodsOf(LockService, lockHandlers),
+  ...methodsOf(LifecycleService, lifecycleHandlers),
   ...methodsOf(CommentService, commentHandlers),
   ...methodsOf(RewindService, rewindHandlers),
   ...methodsOf(ExtractionService, extractionHandlers),

@@ -1,5 +1,6 @@
 import { Code } from "@connectrpc/connect";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
+import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
@@ -123,6 +124,20 @@ describe("an app password that is limited to one folder", () => {
     const { entries } = await requester.query("getTree", { entryIds: [edge.caller.rootEntryId] });
     return entries.map(({ entryId, depth, name, versionId }) => [entryId, depth, name, versionId]);
   }
+
+  test("can set lifecycle rules only inside the folder, and only if it may delete permanently", async () => {
+    const configuration = { rules: [{ id: "a", isEnabled: true, expirationDays: 1 }] };
+    const restricted = await makeAppPassword(edge, { folderId: places.limitId });
+    const call = (token: string, method: string, request: object) =>
+      outcomeOf(clientOf(edge, LifecycleService, token), method, request);
+    expect([
+      await call(app, "getLifecycle", { entryId: places.outsideFolderId }),
+      await call(app, "setLifecycle", { entryId: places.outsideFolderId, configuration }),
+      await call(restricted, "setLifecycle", { entryId: places.insideId, configuration }),
+      await call(app, "setLifecycle", { entryId: places.insideId, configuration }),
+      await call(app, "setLifecycle", { entryId: places.insideId }),
+    ]).toEqual(["notFound", "notFound", "denied", "done", "done"]);
+  });
 
   test("cannot access anything outside the folder with any method", async () => {
     const before = await everything();

@@ -1,6 +1,7 @@
 import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { ChangeService } from "@holdfast/proto/rewind/v1/changes";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
@@ -65,4 +66,5 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
     "watchComments",
   ]),
   ...methodsNamed(LockService, ["listLocks"]),
+  ...methodsNamed(LifecycleService, ["getLifecycle"]),
 ]);

@@ -12,6 +12,11 @@ import {
 } from "@holdfast/base";
 import type { ListMultipartUploadsResponse, ListObjectVersionsResponse } from "@holdfast/proto/master/v1/s3";
 import {
+  LifecycleConfigurationSchema,
+  type Expiry,
+  type LifecycleConfiguration,
+} from "@holdfast/proto/model/v1/lifecycle";
+import {
   BucketSchema,
   BucketSettingsSchema,
   NamedValueSchema,
@@ -64,6 +69,8 @@ export interface ObjectInfo extends Omit<ListedObject, "key"> {
   readonly isDeleteMarker: boolean;
   /** Undefined if the bucket does not have Object Lock. */
   readonly lock: ObjectLock | undefined;
+  /** Set if a lifecycle rule will delete the object. */
+  readonly expiry?: Expiry | undefined;
   /** The modification time. It is set only for a file that was not stored through S3. */
   readonly modifiedAtMs?: number | undefined;
 }
@@ -95,6 +102,8 @@ export interface CopiedObject extends Pick<ListedObject, "etag" | "storedAtMs"> 
   /** See `ObjectInfo.versionId`. */
   readonly sourceVersionId: string | undefined;
   readonly checksum: ObjectChecksum | undefined;
+  /** Set if a lifecycle rule will delete the object. */
+  readonly expiry?: Expiry | undefined;
 }
 
 export interface ObjectToDelete {
@@ -237,6 +246,18 @@ export class Bucket {
     });
   }
 
+  /** Returns the lifecycle rules, or undefined if there are none. */
+  async lifecycle(): Promise<PlainOf<LifecycleConfiguration> | undefined> {
+    const { configuration } = await this.#requester.query("getBucketLifecycle", { bucket: this.#name });
+    return configuration && plainOf(LifecycleConfigurationSchema, configuration);
+  }
+
+  /** Replaces or removes the lifecycle rules. Errors: denied, invalidArgument, tooLarge. */
+  async setLifecycle(rules: PlainOf<LifecycleConfiguration> | undefined): Promise<void> {
+    const configuration = rules && messageOf(LifecycleConfigurationSchema, rules);
+    await this.#requester.execute("setLifecycle", { bucket: this.#name, configuration });
+  }
+
   /** Sets the legal hold if one is given, or else the retention. Errors: those of `setTags`, invalidArgument. */
   async setLock(
     { key, versionId }: Pick<ObjectToDelete, "key" | "versionId">,
@@ -272,6 +293,7 @@ export class Bucket {
       modifiedAtMs: answer.modifiedAtMs === undefined ? undefined : Number(answer.modifiedAtMs),
       versionId,
       isDeleteMarker: answer.isDeleteMarker === true,
+      expiry: answer.expiry,
       lock: answer.lock && plainOf(ObjectLockSchema, answer.lock),
       file: layout && openLayout(this.#deps, this.#requester, layout, options),
     };
@@ -304,19 +326,20 @@ export class Bucket {
       replacesTags: tags !== undefined,
       modifiedAtMs: rules.modifiedAtMs ?? 0n,
     });
-    const { versionId, isVersioned = false, objectResults } = must(done.outcome, "a copy has an outcome");
+    const { versionId, isVersioned = false, expiry, objectResults } = must(done.outcome, "a copy has an outcome");
     const { etag = "", storedAtMs, checksum, sourceVersionId } = must(objectResults[0], "a copy has a result");
-    return { versionId, isVersioned, sourceVersionId, etag, storedAtMs: Number(storedAtMs), checksum };
+    return { versionId, isVersioned, expiry, sourceVersionId, etag, storedAtMs: Number(storedAtMs), checksum };
   }
 
-  /** Begins a multipart upload, and returns its id. Errors: those of `put`, quotaExceeded (too many uploads). */
-  async createUpload(key: string, planned: PlannedObject): Promise<string> {
+  /** Begins a multipart upload. Errors: those of `put`, quotaExceeded (too many uploads). */
+  async createUpload(key: string, planned: PlannedObject): Promise<{ uploadId: string; expiry: Expiry | undefined }> {
     const { clock, random } = this.#deps;
     // The upload id begins with the current time, so that ids sort by age.
     const uploadId = Math.floor(clock.wallMs()).toString(16).padStart(12, "0") + toHex(random.bytes(10));
     const object = { ...this.#writeTo(key, undefined, planned.lock), metadata: encodeMetadata(planned.metadata) };
     const fields = { uploadId, object, modifiedAtMs: planned.modifiedAtMs ?? 0n };
-    return must((await this.#requester.execute("createMultipartUpload", fields)).outcome, "an upload has an id").name;
+    const { outcome } = await this.#requester.execute("createMultipartUpload", fields);
+    return { uploadId: must(outcome, "an upload has an id").name, expiry: outcome?.expiry };
   }
 
   /** Returns a handle for a multipart upload, without checking that the upload exists. */

@@ -35,6 +35,7 @@ const bodies: Readonly<Record<string, string>> = {
   PutBucketLogging: "<BucketLoggingStatus/>",
   PutBucketRequestPayment: "<RequestPaymentConfiguration><Payer>BucketOwner</Payer></RequestPaymentConfiguration>",
   PutBucketNotificationConfiguration: "<NotificationConfiguration/>",
+  PutBucketLifecycleConfiguration: `<LifecycleConfiguration><Rule><ID>${canary}</ID><Status>Enabled</Status><Expiration><Days>1</Days></Expiration></Rule></LifecycleConfiguration>`,
   PutBucketVersioning: "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
   PutObjectLockConfiguration:
     "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>",
@@ -85,6 +86,7 @@ async function fillBucket(bucket: string): Promise<Required<Aim>> {
     "PutBucketCors",
     "PutPublicAccessBlock",
     "PutBucketOwnershipControls",
+    "PutBucketLifecycleConfiguration",
     "PutObjectTagging",
     "PutObjectRetention",
     "PutObjectLegalHold",

@@ -9,6 +9,7 @@ import { writeConditionsOf } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 import { locationOf } from "./put-object.ts";
+import { setExpirationHeader } from "./lifecycle.ts";
 import type { S3Request } from "./request.ts";
 import { uploadOf } from "./upload-id.ts";
 import { partNumberOf } from "./upload-part.ts";
@@ -40,6 +41,7 @@ export async function completeMultipartUpload(request: S3Request): Promise<void>
     join: (uploaded) => join(uploaded, stated, headers),
   });
   setNewVersionHeader(response, stored);
+  setExpirationHeader(response, stored.expiry);
   sendDocument(
     response,
     "CompleteMultipartUploadResult",

@@ -47,6 +47,7 @@ const statusByCode = {
   NoSuchCORSConfiguration: 404,
   NoSuchConfiguration: 404,
   NoSuchKey: 404,
+  NoSuchLifecycleConfiguration: 404,
   NoSuchObjectLockConfiguration: 404,
   NoSuchPublicAccessBlockConfiguration: 404,
   NoSuchTagSet: 404,

@@ -10,6 +10,7 @@ import { isNotModified } from "./conditions.ts";
 import { reportEncryption } from "./encryption.ts";
 import { S3Error } from "./errors.ts";
 import { headerValueOf } from "./headers.ts";
+import { setExpirationHeader } from "./lifecycle.ts";
 import { countOf } from "./listing.ts";
 import { contentHeaders, mtimeHeader, setChecksumHeaders } from "./metadata.ts";
 import { setLockHeaders } from "./object-lock.ts";
@@ -71,6 +72,7 @@ function setObjectHeaders({ address: { key, query }, response }: S3Request, obje
   for (const { name, value } of headers) response.setHeader(name, value);
   if (tags.length > 0) response.setHeader("x-amz-tagging-count", tags.length);
   if (object.lock !== undefined) setLockHeaders(response, object.lock);
+  setExpirationHeader(response, object.expiry);
   if (query.size > 0) {
     // A web page may first display a presigned URL and later fetch it with CORS. `Vary` makes the browser cache the two
     // responses separately.

@@ -5,6 +5,7 @@ import { parseAlgorithm } from "./checksums.ts";
 import { checksumTypeOf } from "./complete-upload.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
+import { setAbortHeaders } from "./lifecycle.ts";
 import { countOf, listingQueryOf, ownerXml } from "./listing.ts";
 import { keptHeadersOf, modifiedAtMsOf } from "./metadata.ts";
 import { lockOfHeaders } from "./object-lock.ts";
@@ -18,11 +19,12 @@ const pagePartsMax = 1000;
 /** Serves CreateMultipartUpload. The request's headers are stored with the upload, and later apply to the object. */
 export async function createMultipartUpload({ address, headers, files, response }: S3Request): Promise<void> {
   const checksum = plannedChecksumOf(headers);
-  const uploadId = await files.bucket(address.bucket).createUpload(address.key, {
+  const { uploadId, expiry } = await files.bucket(address.bucket).createUpload(address.key, {
     metadata: { headers: keptHeadersOf(headers), tags: tagsOfHeader(headers), checksum },
     modifiedAtMs: modifiedAtMsOf(headers),
     lock: lockOfHeaders(headers),
   });
+  setAbortHeaders(response, expiry);
   if (checksum !== undefined) {
     response.setHeader("x-amz-checksum-algorithm", checksum.algorithm);
     response.setHeader("x-amz-checksum-type", checksum.type);
@@ -56,8 +58,9 @@ export async function listParts(request: S3Request): Promise<void> {
   const { bucket, key, query } = request.address;
   const limit = countOf("max-parts", query.get("max-parts"), pagePartsMax);
   const afterNumber = countOf("part-number-marker", query.get("part-number-marker") || "0", partsMax);
-  const { metadata, parts } = await uploadOf(request).upload.listParts({ afterNumber, limit: limit + 1 });
+  const { metadata, parts, expiry } = await uploadOf(request).upload.listParts({ afterNumber, limit: limit + 1 });
   const page = parts.slice(0, limit);
+  setAbortHeaders(request.response, expiry);
   sendDocument(
     request.response,
     "ListPartsResult",

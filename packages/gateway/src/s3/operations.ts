@@ -7,6 +7,7 @@ import { deleteConditionHeaders, deleteObject, deleteObjects } from "./delete-ob
 import { deleteBucketEncryption, getBucketEncryption, putBucketEncryption } from "./encryption.ts";
 import { getObject, getObjectAttributes } from "./get-object.ts";
 import { encryptionHeader } from "./headers.ts";
+import { deleteBucketLifecycle, getBucketLifecycle, minimumSizeHeader, putBucketLifecycle } from "./lifecycle.ts";
 import { listObjects, listObjectsV2 } from "./listing.ts";
 import { abortMultipartUpload, createMultipartUpload, listMultipartUploads, listParts } from "./multipart.ts";
 import { getBucketNotification, notificationHeaders, putBucketNotification } from "./notification.ts";
@@ -43,6 +44,7 @@ import { getBucketVersioning, listObjectVersions, putBucketVersioning } from "./
 const onBucket = { on: "bucket" } as const;
 const onLock = { on: "bucket", selector: "object-lock" } as const;
 const onEncryption = { on: "bucket", selector: "encryption" } as const;
+const onLifecycle = { on: "bucket", selector: "lifecycle" } as const;
 const onBlock = { on: "bucket", selector: "publicAccessBlock" } as const;
 const onOwnership = { on: "bucket", selector: "ownershipControls" } as const;
 const listing = { method: "GET", on: "bucket", isListing: true } as const;
@@ -76,6 +78,16 @@ export const operations: readonly Operation[] = [
   { name: "DeleteBucketEncryption", method: "DELETE", ...onEncryption, serve: deleteBucketEncryption },
   { name: "Preflight", method: "OPTIONS", ...onBucket, serveUnsigned: preflight },
   { name: "Preflight", method: "OPTIONS", ...onObject, serveUnsigned: preflight },
+
+  { name: "GetBucketLifecycleConfiguration", method: "GET", ...onLifecycle, serve: getBucketLifecycle },
+  {
+    name: "PutBucketLifecycleConfiguration",
+    method: "PUT",
+    ...onLifecycle,
+    extraHeaders: [minimumSizeHeader],
+    serve: putBucketLifecycle,
+  },
+  { name: "DeleteBucketLifecycle", method: "DELETE", ...onLifecycle, serve: deleteBucketLifecycle },
 
   { name: "GetPublicAccessBlock", method: "GET", ...onBlock, serve: getPublicAccessBlock },
   { name: "PutPublicAccessBlock", method: "PUT", ...onBlock, serve: putPublicAccessBlock },

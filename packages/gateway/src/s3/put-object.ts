@@ -7,6 +7,7 @@ import { checksumOfStream, parseAlgorithm } from "./checksums.ts";
 import { readConditionsOf, requireSourceConditions, writeConditionsOf } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
 import { encryptionHeader, type S3Headers } from "./headers.ts";
+import { setExpirationHeader } from "./lifecycle.ts";
 import { keptHeadersOf, modifiedAtMsOf, setChecksumHeaders, type NamedText } from "./metadata.ts";
 import { lockOfHeaders } from "./object-lock.ts";
 import { expectedSourceOwnerHeader, requireExpectedOwner } from "./ownership.ts";
@@ -42,6 +43,7 @@ export async function storeObject(request: S3Request, body: VerifiedBody, tags: 
   const etag = `"${md5}"`;
   response.setHeader("ETag", etag);
   setNewVersionHeader(response, stored);
+  setExpirationHeader(response, stored.expiry);
   setChecksumHeaders(response, metadata.checksum);
   return etag;
 }
@@ -116,6 +118,7 @@ export async function copyObject(request: S3Request): Promise<void> {
     });
   const { etag, storedAtMs, checksum, sourceVersionId } = copied;
   setNewVersionHeader(response, copied);
+  setExpirationHeader(response, copied.expiry);
   if (sourceVersionId !== undefined) response.setHeader("x-amz-copy-source-version-id", sourceVersionId);
   sendDocument(
     response,

@@ -118,7 +118,7 @@ export function sendEmpty(response: ServerResponse, status: 200 | 204): void {
  * Matches the response headers that describe an object. They must be removed if an error is sent instead of the object.
  */
 const objectHeaderPattern =
-  /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp|server-side|website)-|etag|expires|last-modified|cache-control)/;
+  /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp|server-side|website)-|x-amz-expiration|etag|expires|last-modified|cache-control)/;
 
 /** Sends an error response. The response headers must not have been sent yet. */
 export function sendS3Error(response: ServerResponse, thrown: unknown, requestId: string): void {

@@ -1,6 +1,7 @@
 import { create, type DescService, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { AdminService, DriveService } from "@holdfast/proto/drive/v1/drive";
+import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
 import { RewindService } from "@holdfast/proto/rewind/v1/rewind";
@@ -25,6 +26,7 @@ type ClientOf<S extends DescService> = {
 export type Api = Omit<
   ClientOf<typeof DriveService> &
     ClientOf<typeof ShareService> &
+    ClientOf<typeof LifecycleService> &
     ClientOf<typeof AdminService> &
     ClientOf<typeof OffsiteService> &
     ClientOf<typeof RewindService> &
@@ -34,9 +36,16 @@ export type Api = Omit<
 >;
 
 const methods = servedMethods.filter(({ method }) =>
-  [DriveService, ShareService, AdminService, OffsiteService, RewindService, TeamService, WebhookService].some(
-    (one) => one === method.parent,
-  ),
+  [
+    DriveService,
+    LifecycleService,
+    ShareService,
+    AdminService,
+    OffsiteService,
+    RewindService,
+    TeamService,
+    WebhookService,
+  ].some((one) => one === method.parent),
 );
 
 /** Calls the file and administration handlers without HTTP, as a caller who has just entered their password. */

@@ -18,6 +18,7 @@ import { createFolderHeightsController } from "./folder-heights-controller.ts";
 import { createFullDiskController, type FullDiskControllerOptions } from "./full-disk-controller.ts";
 import { createGarbageController, type GarbageControllerOptions } from "./garbage/controller.ts";
 import { createGauges } from "./gauges.ts";
+import { LifecycleController } from "./lifecycle-controller.ts";
 import { createLivenessController } from "./liveness/controller.ts";
 import { createMastersController, type MastersControllerOptions } from "./masters/controller.ts";
 import type { PresetInForce } from "./preset-in-force.ts";
@@ -75,6 +76,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createThinningController({ ...steps, intervalMs: preset.purgeIntervalMs }),
     createFolderHeightsController({ ...steps, intervalMs: preset.purgeIntervalMs }),
     createTrashExpiryController({ ...steps, timers }),
+    new LifecycleController({ ...steps, timers }),
     ...[...controllerRules].map(([name, rules]) =>
       createStepController({
         ...steps,

@@ -41,6 +41,7 @@ import { folderClassesFeature } from "./files/folder-classes/feature.ts";
 import { folderRestoresFeature } from "./files/folder-restores/feature.ts";
 import { historyFeature } from "./files/history/feature.ts";
 import { checkMoves } from "./files/history/limit.ts";
+import { lifecycleFeature } from "./files/lifecycle/feature.ts";
 import { linksFeature } from "./files/links/feature.ts";
 import { scheduleLinkReview, withDueStops } from "./files/links/review.ts";
 import { checkVisitorQuery, decideForVisitor } from "./files/links/visitors.ts";
@@ -63,6 +64,7 @@ import { sharesFeature } from "./files/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
 import { transfersFeature } from "./files/transfers/feature.ts";
 import { journalChange } from "./files/tree/change-journal.ts";
+import { noteEarlierDate } from "./files/tree/lifecycle-clock.ts";
 import { hasLocks } from "./files/tree/locks.ts";
 import { noteCheckpoint, restartPast } from "./files/tree/moments.ts";
 import { undoFeature } from "./files/undo/feature.ts";
@@ -127,6 +129,7 @@ const features = [
   ...replacedObjectsFeature,
   ...versioningFeature,
   ...webhooksFeature,
+  ...lifecycleFeature,
   ...starsFeature,
   ...recentFeature,
   ...zipFeature,
@@ -237,7 +240,12 @@ export function decide(
  * refuse it, so they run first, on the command's own events. The other rules may add events, and `applyEventRules` runs
  * last so that it also checks the added events.
  */
-function judgeDecision(tables: TableReader, decision: Decision, principal: Principal, atMs: number): DecideResult {
+export function judgeDecision(
+  tables: TableReader,
+  decision: Decision,
+  principal: Principal,
+  atMs: number,
+): DecideResult {
   const refusal =
     checkGuestLimits(tables, decision.events) ??
     checkMoves(tables, decision.events, principal) ??
@@ -336,6 +344,7 @@ export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveCo
   const { datedAtMs, changer, events } = batch;
   const ofEvents = { index: context.index, atMs: context.atMs, actor: context.actor, datedAtMs, changer };
   if (events.length > 0) noteCheckpoint(tables, ofEvents);
+  noteEarlierDate(tables, ofEvents);
   for (const event of events) {
     evolve(tables, event, ofEvents);
     if (event.kind === "clusterRecovered") restartPast(tables, ofEvents);

@@ -28,6 +28,7 @@ import { journalRow } from "./files/tree/change-journal.ts";
 import { versionTable } from "./files/tree/entries.ts";
 import type { VersionRecord } from "./files/tree/entry-record.ts";
 import { folderClassTable, formerClassTable } from "./files/tree/folder-classes.ts";
+import { lifecycleTable } from "./files/tree/lifecycles.ts";
 import { linkPolicyTable, linkTable } from "./files/tree/links.ts";
 import { lostSharesTable } from "./files/tree/lost-shares.ts";
 import { newOwnerTable } from "./files/tree/new-owners.ts";
@@ -117,6 +118,7 @@ const replayedTables = [
   offerTable,
   versioningTable,
   bucketSettingsTable,
+  lifecycleTable,
   folderClassTable,
   formerClassTable,
   machinesTable,

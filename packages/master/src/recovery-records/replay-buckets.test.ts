@@ -7,9 +7,11 @@ import { decideContinuePurge } from "../domain/files/changes/purge.ts";
 import { versioningTable } from "../domain/files/tree/bucket-versioning.ts";
 import { childNamed } from "../domain/files/tree/children.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
+import { lifecycleTable } from "../domain/files/tree/lifecycles.ts";
 import { folderSumsTable } from "../domain/files/tree/usage.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { commitFile } from "../testing/domain-world.ts";
+import { setLifecycle } from "../testing/lifecycle-world.ts";
 import { checkRestored, History } from "../testing/recorded-history.ts";
 import type { TestMaster } from "../testing/test-master.ts";
 
@@ -36,13 +38,15 @@ function shownBy({ tables }: TestMaster, rootId: number) {
     );
     const versioning = bucket && tables.get(versioningTable, [bucket.entryId]);
     const fileCount = bucket && (tables.get(folderSumsTable, [bucket.entryId])?.fileCount ?? 0);
-    return { items, versioning, fileCount, protectedUntilMs: bucket?.entry.protectedUntilMs };
+    const { configuration, userId, idFloor } = (bucket && tables.get(lifecycleTable, [bucket.entryId])) ?? {};
+    const lifecycle = { configuration, userId, idFloor, isFlagged: bucket?.entry.hasLifecycle };
+    return { items, versioning, lifecycle, fileCount, protectedUntilMs: bucket?.entry.protectedUntilMs };
   });
 }
 
 const actions = [
   ...["put", "put", "put", "putLocked", "putLocked", "delete", "deleteVersion", "extend", "hold", "tag"],
-  ...["enable", "suspend", "default", "free", "fetch", "rewrite"],
+  ...["enable", "suspend", "default", "setRules", "removeRules", "free", "fetch", "rewrite"],
 ];
 const steps = fc.array(
   fc.tuple(fc.constantFrom(...actions), fc.constantFrom(...buckets), fc.constantFrom(...keys), fc.nat(200)),
@@ -73,6 +77,10 @@ async function act(history: History, [action, bucket, key, number]: readonly [st
   if (action === "default") {
     const versioning = { hasObjectLock: true, defaultMode: "GOVERNANCE", defaultDays: 1 + number };
     world.run({ kind: "setVersioning", userId, bucket, versioning });
+  }
+  if (action.endsWith("Rules")) {
+    const rules = action === "setRules" ? [{ expirationDays: 1 + number }] : [];
+    world.must(setLifecycle(rules, { userId, entryId: childNamed(world.tables, rootId, bucket)?.entryId }));
   }
   if (action === "free") world.apply(decideContinuePurge(world.tables, 3));
   if (action === "fetch" || action === "rewrite") await history.fetch({ isRewrite: action === "rewrite" });

@@ -6,6 +6,7 @@ import { bucketSettingsTable } from "../domain/files/tree/buckets.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
 import { isTrashedItself } from "../domain/files/tree/entry-record.ts";
 import { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden, type HiddenFile } from "../domain/files/tree/hidden-set.ts";
+import { lifecycleTable } from "../domain/files/tree/lifecycles.ts";
 import { lineageOf } from "../domain/files/tree/lookup.ts";
 import { ownerOf } from "../domain/files/tree/new-owners.ts";
 import { versionWithId } from "../domain/files/tree/versions.ts";
@@ -17,7 +18,7 @@ import { restoreRow, unrecorded } from "./replay-access.ts";
 
 const noBytes = new Uint8Array(0);
 
-/** Replays versioning, Object Lock settings, tags and CORS rules. Call it after the folders are replayed. */
+/** Replays versioning, Object Lock settings, tags, CORS rules and lifecycle rules. Call it after the folders are replayed. */
 export async function* replayBucketSettings(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
   const tables = readerOf(store);
   for (const [[entryId], versioning, row] of recorded.rowsOf(versioningTable)) {
@@ -29,6 +30,11 @@ export async function* replayBucketSettings(store: KeyValueStore, recorded: Reco
   for (const [[entryId], { settings }, row] of recorded.rowsOf(bucketSettingsTable))
     if (lineageOf(tables, entryId).length > 0 && restoreRow(store, row).length > 0)
       yield [{ kind: "bucketSettingsSet", entryId, settings }];
+  for await (const [[entryId], { userId, idFloor }] of unrecorded(store, recorded, lifecycleTable))
+    yield [{ kind: "lifecycleSet", entryId, configuration: noBytes, userId, idFloor }];
+  for (const [[entryId], { configuration, userId, idFloor }, row] of recorded.rowsOf(lifecycleTable))
+    if (lineageOf(tables, entryId).length > 0 && restoreRow(store, row).length > 0)
+      yield [{ kind: "lifecycleSet", entryId, configuration, userId, idFloor }];
 }
 
 /**

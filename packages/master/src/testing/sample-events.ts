@@ -16,6 +16,7 @@ import { namedUploadSampleEvents } from "./sample-named-upload-events.ts";
 import { multipartSampleEvents } from "./sample-multipart-events.ts";
 import { objectSampleEvents, versioningSampleEvents } from "./sample-object-events.ts";
 import { heightSampleEvents } from "./sample-height-events.ts";
+import { lifecycleSampleEvents } from "./sample-lifecycle-events.ts";
 import { linkSampleEvents } from "./sample-link-events.ts";
 import { offsiteSampleEvents } from "./sample-offsite-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
@@ -401,6 +402,7 @@ export const sampleEvents: readonly DomainEvent[] = [
     isSuspended: false,
   },
   ...webhookSampleEvents,
+  ...lifecycleSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

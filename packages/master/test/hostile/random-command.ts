@@ -231,6 +231,10 @@ function plainValuesByName({ random, world }: Source): ValuesByName {
     defaultMode: () => random.pick(["GOVERNANCE", "COMPLIANCE"]),
     timeoutSeconds: () => 600,
     token: () => "urn:lock",
+    configuration: () => {
+      const rule = { id: "a", isEnabled: true, filterForm: 0, tags: [], prefix: random.pick(names), expirationDays: 1 };
+      return { rules: [rule], transitionMinimumSize: "" };
+    },
   };
 }
 

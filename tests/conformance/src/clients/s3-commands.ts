@@ -223,6 +223,41 @@ export const mc: Client = {
       await shell(workplace, "mc undo holdfast/data/photos/a0");
       expect(String(await workplace.stored("/data/photos/a0"))).toBe(smallFiles["a0"]);
     },
+    async "`ilm`: add, list, export, import and remove rules"(workplace) {
+      const add = "mc ilm rule add holdfast/data";
+      await shell(
+        workplace,
+        `${add} --prefix tmp/ --expire-days 30`,
+        `${add} --tags 'a=1&b=2' --size-gt 1MiB --expire-days 7`,
+        `${add} --noncurrent-expire-days 9 --noncurrent-expire-newer 3 --expire-delete-marker`,
+        "echo a | mc pipe holdfast/data/tmp/a",
+      );
+      expect(await shell(workplace, "mc stat holdfast/data/tmp/a")).toMatch(
+        /Expiration *: .* \(lifecycle-rule-id: \w+/,
+      );
+      expect(await shell(workplace, "mc ilm rule ls holdfast/data")).toMatch(/Enabled.* tmp\/ .* 30 /);
+      expect(await shell(workplace, `${add} --transition-days 1 --transition-tier COLD 2>&1 || true`)).toMatch(
+        /transitions are not implemented/,
+      );
+      const exported = await shell(workplace, "mc ilm rule export holdfast/data | tee rules.json");
+      await shell(
+        workplace,
+        "mc ilm rule rm --all --force holdfast/data",
+        "mc ilm rule import holdfast/data < rules.json",
+      );
+      expect(await shell(workplace, "mc ilm rule export holdfast/data")).toBe(exported);
+    },
+    async "`ilm`: a rule expires an object"(workplace) {
+      const rule = {
+        ID: "a",
+        Status: "Enabled",
+        Filter: { Prefix: "tmp/" },
+        Expiration: { Date: "2020-01-01T00:00:00Z" },
+      };
+      await shell(workplace, `echo '${JSON.stringify({ Rules: [rule] })}' | mc ilm rule import holdfast/data`);
+      await expect.poll(() => workplace.stored("/data/tmp/a"), { timeout: 20_000 }).toBeUndefined();
+      expect(await workplace.stored("/data/photos/a0")).toBeDefined();
+    },
     async "remove a bucket with versions"(workplace) {
       await shell(workplace, "mc rm holdfast/data/photos/B", "mc rb --force holdfast/data");
       expect(await shell(workplace, "mc ls holdfast")).toBe("");

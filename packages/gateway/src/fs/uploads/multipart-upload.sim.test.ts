@@ -30,7 +30,7 @@ const refusal = (work: Promise<unknown>) =>
   );
 
 async function begin(key: string) {
-  const uploadId = await inBucket((bucket) => bucket.createUpload(key, { metadata: {} }));
+  const { uploadId } = await inBucket((bucket) => bucket.createUpload(key, { metadata: {} }));
   const run = <T>(work: (upload: MultipartUpload) => Promise<T>) =>
     inBucket((bucket) => work(bucket.upload(key, uploadId)));
   const share = async (number: number, offsetBytes: number, lengthBytes: number) => {

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError, isFailedPrecondition, must, sumOf } from "@holdfast/base";
 import { StoredPieceSchema } from "@holdfast/proto/master/v1/uploads";
+import type { Expiry } from "@holdfast/proto/model/v1/lifecycle";
 import {
   MultipartUploadNameSchema,
   SharedChunksSchema,
@@ -51,6 +52,8 @@ export interface PartBody extends StreamedBody {
 }
 
 export interface UploadedParts {
+  /** Set if a lifecycle rule will abort the upload. */
+  readonly expiry?: Expiry | undefined;
   /** The metadata that the client stated when it created the upload. Its checksum has no value yet. */
   readonly metadata: ObjectMetadata;
   /** The parts in ascending order of their numbers. */
@@ -79,6 +82,8 @@ export interface CompletedObject extends Omit<JoinedParts, "parts"> {
   readonly versionId: bigint;
   /** Whether versioning was enabled, so that S3 shows `versionId`. */
   readonly isVersioned: boolean;
+  /** Set if a lifecycle rule will delete the object. */
+  readonly expiry?: Expiry | undefined;
 }
 
 /**
@@ -98,12 +103,16 @@ export class MultipartUpload {
 
   /** Lists the complete parts whose numbers are higher than `afterNumber`. */
   async listParts({ afterNumber = 0, limit = partsMax } = {}): Promise<UploadedParts> {
-    const { object, parts } = await this.#requester.query("getMultipartUpload", {
+    const { object, parts, expiry } = await this.#requester.query("getMultipartUpload", {
       upload: this.#name,
       afterNumber,
       limit,
     });
-    return { metadata: fromBinary(ObjectMetadataSchema, must(object, "an upload has its object").metadata), parts };
+    return {
+      metadata: fromBinary(ObjectMetadataSchema, must(object, "an upload has its object").metadata),
+      parts,
+      expiry,
+    };
   }
 
   /**
@@ -188,9 +197,14 @@ export class MultipartUpload {
       const fields = { ...(await this.#planCompletion(completion)), uploadId };
       try {
         const done = await saveContent(this.#deps, requester, "completeMultipartUpload", fields);
-        const { versionId, isVersioned = false, objectResults } = must(done.outcome, "a completion has an outcome");
+        const {
+          versionId,
+          isVersioned = false,
+          expiry,
+          objectResults,
+        } = must(done.outcome, "a completion has an outcome");
         const { etag = "", checksum } = must(objectResults[0], "a completion has a result");
-        return { versionId, isVersioned, etag, checksum };
+        return { versionId, isVersioned, expiry, etag, checksum };
       } catch (thrown) {
         // `PieceReplaced` means that a delayed request has overwritten a part since the parts were listed. The new part
         // probably has the same bytes, so list the parts and try again.

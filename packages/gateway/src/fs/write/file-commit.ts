@@ -1,6 +1,7 @@
 import { HoldfastError, isFailedPrecondition, must, phrase } from "@holdfast/base";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import type { CommitFile } from "@holdfast/proto/master/v1/content";
+import type { Expiry } from "@holdfast/proto/model/v1/lifecycle";
 import type { WrittenBytes } from "../ports.ts";
 import type { Requester } from "../requester.ts";
 
@@ -47,6 +48,8 @@ export interface StoredFile {
   readonly isReplaced: boolean;
   /** Whether the file was stored as an S3 object while versioning was enabled. If so, S3 responses show `versionId`. */
   readonly isVersioned?: boolean | undefined;
+  /** Set if a lifecycle rule will delete the object. */
+  readonly expiry?: Expiry | undefined;
   /** Log index of the commit. */
   readonly index: bigint;
 }
@@ -67,6 +70,7 @@ export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredF
     sha256: commit.sha256,
     isReplaced: outcome.isReplaced === true,
     isVersioned: outcome.isVersioned,
+    expiry: outcome.expiry,
     index: done.index,
   };
 }

@@ -15,6 +15,7 @@ const services = {
   rewind: "holdfast.rewind.v1.RewindService",
   extraction: "holdfast.extraction.v1.ExtractionService",
   lock: "holdfast.sharing.v1.LockService",
+  lifecycle: "holdfast.drive.v1.LifecycleService",
   comment: "holdfast.sharing.v1.CommentService",
   teamAdmin: "holdfast.sharing.v1.TeamAdminService",
 };
@@ -154,6 +155,7 @@ export const ways: readonly Way[] = [
   { ...way("a", "change counts", folders, about("CountChanges", undefined, "change")), needsSession: true },
   way("v", "search", alive, search),
   way("v", "locks", alive, about("ListLocks", undefined, "lock")),
+  way("v", "lifecycle rules", alive, about("GetLifecycle", undefined, "lifecycle")),
 
   way("w", "who has access", alive, about("ListShares", undefined, "share")),
 

@@ -89,6 +89,7 @@ export const orderedFamily = {
   childrenByKey: 34,
   hidden: 37,
   protectedBelow: 38,
+  lifecycles: 0x8b,
   runningCopies: 0x28,
   evictable: 44,
   evictableByApp: 45,

@@ -1,5 +1,5 @@
 /**
- * Activity and notifications identify who did something by an actor id, which is a user id or one of two special
+ * Activity and notifications identify who did something by an actor id, which is a user id or one of three special
  * values.
  */
 import { encodePhrase, englishOf, phrase, type Phrase } from "@holdfast/base";
@@ -11,6 +11,8 @@ import type { TableReader } from "../../store/tables.ts";
 export const visitorActorId = 0;
 /** The actor id of the cluster's automatic work. User ids never get this high. */
 export const clusterActorId = 2 ** 52;
+/** The actor id of all lifecycle rules. */
+export const lifecycleActorId = clusterActorId + 1;
 
 /** The fields of an activity line or a notification that hold its sentence. */
 type SentenceFields = Pick<ActivityLine, "who" | "text" | "whoPhraseJson" | "textPhraseJson">;
@@ -47,6 +49,7 @@ export function sentenceFields(
 /** Returns an actor's name. A visitor can enter any name, so "(visitor)" is appended to prevent impersonation. */
 function subjectOf(tables: TableReader, { actorId, sender }: Actor): Phrase {
   if (actorId === clusterActorId) return phrase("Holdfast");
+  if (actorId === lifecycleActorId) return phrase("A lifecycle rule");
   if (actorId === visitorActorId)
     return sender === "" ? phrase("Somebody") : phrase("{name} (visitor)", { name: sender });
   const profile = profileOf(tables, actorId);

@@ -1,7 +1,7 @@
 /** Stores the activity that events declare. Similar actions share a row, so a large batch changes only a few rows. */
 import { controllerNameOfActor, hourMs, isActorOfKind, minuteMs, must, userIdOfActor } from "@holdfast/base";
 import type { Action, ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
-import { changerOf } from "../../kernel/changer.ts";
+import { changerOf, lifecycleControllerName } from "../../kernel/changer.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, draftActor, type EvolveContext } from "../../kernel/evolve-context.ts";
 import type { ControllerRules, ReadsDeclarations } from "../../kernel/feature.ts";
@@ -9,7 +9,7 @@ import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
 import { isRecordingPast } from "../tree/moments.ts";
-import { clusterActorId, visitorActorId } from "./actors.ts";
+import { clusterActorId, lifecycleActorId, visitorActorId } from "./actors.ts";
 import { withItem } from "./merge-items.ts";
 import { noteAction } from "./recent-actions.ts";
 import {
@@ -74,6 +74,7 @@ function actorIdOf(
   if (isActorOfKind(actor, "link")) return action.sender === undefined ? undefined : visitorActorId;
   const controllerName = controllerNameOfActor(actor);
   if (controllerName === undefined) return userIdOfActor(actor);
+  if (controllerName === lifecycleControllerName) return lifecycleActorId;
   const actsFor = controllerRules.get(controllerName)?.actsFor;
   return actsFor === undefined ? clusterActorId : actsFor(tables, event, action);
 }

@@ -228,7 +228,7 @@ export type Named = { readonly bucket: LocatedEntry } & (
 );
 
 /** Returns whether an item is the current object of its key. Viewers can see only the current object. */
-function isCurrent({ id, entry }: Item): boolean {
+export function isCurrent({ id, entry }: Item): boolean {
   return entry !== undefined && entry.hiddenKey === undefined && id === entry.versionId;
 }
 

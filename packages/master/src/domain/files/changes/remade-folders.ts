@@ -82,7 +82,7 @@ export function planMerge(
     // Items in the recreated folder must neither lose their shares nor silently gain those of the original.
     const isShared = hasSharesOrLinks(from) || hasSharesOrLinks(recordOf(tables, toId));
     const isVersionedBucket = from.hasVersioning !== undefined || from.hiddenCount !== undefined;
-    if (inUse.has(fromId) || isShared || isVersionedBucket) return undefined;
+    if (inUse.has(fromId) || isShared || isVersionedBucket || from.hasLifecycle === true) return undefined;
     for (const entryId of firstIds(tables, childrenSet(fromId), batchCostMax)) {
       const child = recordOf(tables, entryId);
       versionCount += child.versionCount;

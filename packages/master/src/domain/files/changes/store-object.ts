@@ -17,6 +17,7 @@ import { entryKind } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { readVersion, versionsOf, type Version } from "../tree/versions.ts";
 import { decideContent, type ContentContext } from "./commit.ts";
+import { expiryOfWrite } from "./expiry-dates.ts";
 import { checkNotLost } from "./lost-content.ts";
 import { decideCreateFolder, decideIn, type PathFolder } from "./new-entries.ts";
 import { bucketNamed } from "./object-access.ts";
@@ -135,11 +136,14 @@ function hiddenVersionRemoval(tables: TableReader, item: StoredItem, version: Ve
 }
 
 function decideAtKey(tables: TableReader, write: Write, context: StoreContext, decideFile: DecideFile): DecideResult {
-  return (
+  const stored =
     checkMetadata(write.metadata) ??
     checkConditionsAt(tables, context.target, write.conditions) ??
-    decideIn(tables, context, (now, parent) => decideLastName(now, write, parent, decideFile), impliedFolder)
-  );
+    decideIn(tables, context, (now, parent) => decideLastName(now, write, parent, decideFile), impliedFolder);
+  const expiry = expiryOfWrite(tables, write, context);
+  return stored.ok && expiry !== undefined
+    ? ok({ ...stored.value, outcome: { ...stored.value.outcome, expiry } })
+    : stored;
 }
 
 function decideLastName(tables: TableReader, write: Write, parent: LocatedEntry, decideFile: DecideFile): DecideResult {

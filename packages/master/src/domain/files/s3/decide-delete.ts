@@ -58,6 +58,8 @@ const noBytes = new Uint8Array(0);
 interface DeleteContext extends MayDraft, SparesFolders {
   readonly writer: AccountPrincipal;
   readonly bucket: LocatedEntry;
+  /** The keys whose current files must stay recoverable, either in the trash or behind a delete marker. */
+  readonly keptKeys?: ReadonlySet<string>;
 }
 
 interface Deletion extends DeleteContext, Removal {
@@ -76,7 +78,7 @@ type Deleted = Result<string | undefined, Refusal>;
 /** Deletes keys in order. Each deletion sees the effects of the previous ones, and has its own result. */
 export function decideDeleteObjects(
   tables: TableReader,
-  command: CommandOf<"deleteObjects">,
+  command: Pick<CommandOf<"deleteObjects">, "objects" | "bypassesGovernance">,
   context: DeleteContext & { readonly atMs: number },
 ): DecideResult {
   const all = createDraft(tables, context);
@@ -131,7 +133,9 @@ function deleteObject(deletion: Deletion, { key, conditions, versionId }: Object
   const isInNestedBucket =
     found?.entry.kind === entryKind.file &&
     versioningIn(draft.tables, found.entry.parentId)?.entryId !== versioning?.entryId;
-  if (isInNestedBucket) {
+  const isKept =
+    versioning === undefined && found?.entry.kind === entryKind.file && deletion.keptKeys?.has(key) === true;
+  if (isInNestedBucket || isKept) {
     removeWithImplied(deletion, found, [trashing(found, writer.userId)]);
     return ok(undefined);
   }
@@ -157,7 +161,8 @@ function addMarker(deletion: Deletion, key: string, isNull: boolean): Deleted {
   // An invalid key cannot have an object, so it needs no marker.
   if (checkKey(key) !== undefined) return ok(undefined);
   const former = isNull ? findItem(draft.tables, placeOf(deletion, key), nullVersionId) : undefined;
-  if (former !== undefined && mayDelete(deletion, former)) removeItem(deletion, key, former);
+  const isKept = former?.entry !== undefined && deletion.keptKeys?.has(key) === true;
+  if (former !== undefined && !isKept && mayDelete(deletion, former)) removeItem(deletion, key, former);
   const tooMany =
     checkMarkerLimit(draft.tables, bucket.ownerId, draft.tables.get(entryTable, [bucket.entryId])?.hiddenCount ?? 0) ??
     checkMetadataLimit(draft.tables, bucket.ownerId, markerBytes(key));

@@ -14,6 +14,7 @@ import { decided, invalid, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checksumOf, sha256Bytes } from "../changes/checksums.ts";
 import { decideContent } from "../changes/commit.ts";
+import { lifecycleOf } from "../changes/expiry-dates.ts";
 import { isLost } from "../changes/lost-content.ts";
 import { objectAt } from "../changes/object-access.ts";
 import { checkStatedLock } from "../changes/object-lock.ts";
@@ -37,7 +38,7 @@ import {
 } from "../uploads/decide.ts";
 import { discarded } from "../uploads/discard.ts";
 import { segmentsOf, totalBytes } from "../uploads/pieces.ts";
-import { noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
+import { abortOf, noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
 
 type Context = Omit<UploadContext, "upload" | "target"> & { readonly upload: MultipartUpload };
 type SegmentCommand = CommandOf<"storeMultipartSegment">;
@@ -75,7 +76,8 @@ export function decideCreateMultipartUpload(
     modifiedAtMs,
     objectWrite: toBinary(ObjectWriteSchema, messageOf(ObjectWriteSchema, write)),
   };
-  return ok({ events: [started], outcome: { name: uploadId } });
+  const expiry = abortOf(lifecycleOf(tables, target.folder), started);
+  return ok({ events: [started], outcome: { name: uploadId, ...(expiry && { expiry }) } });
 }
 
 /**

@@ -77,9 +77,9 @@ export function* listObjectVersions(
  * Yields the lines for the keys in the folder tree and the keys with delete markers, merged in key order. It yields
  * undefined whenever the caller should let other work run.
  */
-function* linesOf(
+export function* linesOf(
   tables: TableReader,
-  request: ListObjectVersionsRequest,
+  request: Pick<ListObjectVersionsRequest, "prefix" | "delimiter" | "after" | "afterVersionId">,
   { bucket, walk, hasHistory, past }: Source & { readonly walk: KeyWalk },
 ): Generator<Line | undefined, undefined> {
   const { prefix, after, afterVersionId } = request;

@@ -3,9 +3,13 @@ import type { MultipartUploadName } from "@holdfast/proto/model/v1/multipart";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { Resource } from "../../kernel/feature.ts";
 import { refuse } from "../../kernel/refusals.ts";
+import { expiryOfUpload, type Expiry } from "../changes/expiry-dates.ts";
+import type { ActiveLifecycle } from "../changes/lifecycle-rules.ts";
 import { bucketNamed } from "../changes/object-access.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
+import type { UploadRecord } from "../tree/upload-tables.ts";
 import { ownUpload, type FoundUpload } from "../uploads/access.ts";
+import { startedAtMsOf } from "../uploads/decide.ts";
 
 /** A multipart upload together with its bucket. The upload may have expired. */
 export type MultipartUpload = FoundUpload & { readonly bucket: LocatedEntry };
@@ -35,4 +39,13 @@ export function multipartUploadNamed(
       return noSuchUpload;
     return ok({ ...upload, uploadId, bucket: bucket.value });
   };
+}
+
+/** Returns when a lifecycle rule of its bucket will abort an upload, or undefined if no rule selects it. */
+export function abortOf(
+  lifecycle: ActiveLifecycle | undefined,
+  upload: Pick<UploadRecord, "name" | "expiresAtMs">,
+): Expiry | undefined {
+  const { name: key, expiresAtMs } = upload;
+  return lifecycle && expiryOfUpload(lifecycle, { key, startedAtMs: startedAtMsOf(upload), expiresAtMs });
 }

@@ -8,6 +8,7 @@ import {
   type ListMultipartUploadsRequest,
   type ListMultipartUploadsResponse,
 } from "@holdfast/proto/master/v1/s3";
+import { ExpirySchema } from "@holdfast/proto/model/v1/lifecycle";
 import { MultipartUploadSchema, UploadedPartSchema } from "@holdfast/proto/model/v1/multipart";
 import { ObjectWriteSchema, type ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import { messageOf } from "@holdfast/proto/plain";
@@ -16,6 +17,7 @@ import { queryError } from "../../kernel/refusals.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
+import { lifecycleOf } from "../changes/expiry-dates.ts";
 import { decodeMetadata } from "../changes/object-metadata.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { multipartUploadTable, uploadsOfUserSet, uploadTable } from "../tree/upload-tables.ts";
@@ -23,7 +25,7 @@ import { isHiddenFrom } from "../uploads/access.ts";
 import { isOpen, startedAtMsOf } from "../uploads/decide.ts";
 import { completePieces } from "../uploads/pieces.ts";
 import { commonPrefixOf } from "./list-objects.ts";
-import { noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
+import { abortOf, noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
 
 const pageUploadsMax = 1000;
 const sliceUploads = 2000;
@@ -43,7 +45,9 @@ export function getMultipartUpload(
       checksum: value === undefined ? undefined : { algorithm, value },
     }),
   );
-  return create(GetMultipartUploadResponseSchema, { object: objectWriteOf(tables, upload.uploadId), parts });
+  const abort = abortOf(lifecycleOf(tables, upload.bucket), upload);
+  const expiry = abort && messageOf(ExpirySchema, abort);
+  return create(GetMultipartUploadResponseSchema, { object: objectWriteOf(tables, upload.uploadId), parts, expiry });
 }
 
 function objectWriteOf(tables: TableReader, uploadId: string): ObjectWrite {

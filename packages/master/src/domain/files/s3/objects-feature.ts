@@ -6,6 +6,7 @@ import {
   type GetObjectRequest,
   type GetObjectResponse,
 } from "@holdfast/proto/master/v1/s3";
+import { ExpirySchema } from "@holdfast/proto/model/v1/lifecycle";
 import { BucketSettingsSchema } from "@holdfast/proto/model/v1/objects";
 import { messageOf } from "@holdfast/proto/plain";
 import type { EventOf } from "../../kernel/events.ts";
@@ -13,9 +14,11 @@ import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { defineCommand, defineEvent, defineQuery, unannounced, type QueryContext } from "../../kernel/feature.ts";
 import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
+import { expiryOfObject, lifecycleOf } from "../changes/expiry-dates.ts";
+import { checkExpiringTags } from "../changes/lifecycle-rules.ts";
 import { accessToPut, bucketNamed, topFolder } from "../changes/object-access.ts";
 import { identifyKey, identifyObject } from "../changes/object-conditions.ts";
-import { itemNamed, objectNamed, type Named } from "../changes/object-history.ts";
+import { isCurrent, itemNamed, objectNamed, type Named } from "../changes/object-history.ts";
 import { decideEnableObjectLock, decideSetObjectLock, decideSetVersioning } from "../changes/object-lock.ts";
 import { storedMetadata } from "../changes/object-metadata.ts";
 import { decideCopyObject, decideSetObjectTags } from "../changes/store-object.ts";
@@ -38,14 +41,18 @@ import { objectResponse } from "./object-response.ts";
 
 function getObject(
   tables: TableReader,
-  { withLayout }: GetObjectRequest,
+  { key, withLayout }: GetObjectRequest,
   context: QueryContext & { readonly named: Named; readonly view: View },
 ): GetObjectResponse {
   const { bucket, item, found } = context.named;
   const isRead = withLayout && found !== undefined && item.version !== undefined;
   const request = { versionId: 0n, readsExtents: true };
   const layout = isRead ? getFileLayout(tables, request, { ...context, found }) : undefined;
-  return objectResponse(tables, bucket.entryId, item, layout);
+  const response = objectResponse(tables, bucket.entryId, item, layout);
+  const lifecycle = lifecycleOf(tables, bucket);
+  const expiry = lifecycle && item.entry && isCurrent(item) ? expiryOfObject(tables, lifecycle, key, item) : undefined;
+  if (expiry !== undefined) response.expiry = messageOf(ExpirySchema, expiry);
+  return response;
 }
 
 function evolveFolderMarked(tables: Tables, event: EventOf<"folderMarked">, context: EvolveContext): void {
@@ -134,8 +141,9 @@ export const objectsFeature = [
     since: "first",
     onFullDisk: "refuse",
     identify: ({ bucket, key, versionId }) => [bucket, key, versionId],
-    access: (object) => ({ found: objectNamed("edit", object) }),
-    decide: decideSetObjectTags,
+    access: (object) => ({ writer: ownAccount, found: objectNamed("edit", object) }),
+    decide: (tables, command, context) =>
+      checkExpiringTags(tables, command.tags, context) ?? decideSetObjectTags(tables, command, context),
   }),
   defineCommand("setVersioning", {
     since: "first",

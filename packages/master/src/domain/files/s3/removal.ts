@@ -49,7 +49,9 @@ function emptiedWith({ draft, bucket, isInUse }: Removal, object: LocatedEntry):
   for (let id = object.entry.parentId; ;) {
     const folder = rowOf(draft.tables, id);
     const isEmptied = folder.isImplied === true && folder.childCount === 1 && id !== bucket.entryId;
-    const isNeeded = [folder.hasLocks, folder.hasVersioning, folder.hasBucketSettings].includes(true);
+    const isNeeded = [folder.hasLocks, folder.hasVersioning, folder.hasBucketSettings, folder.hasLifecycle].includes(
+      true,
+    );
     if (!isEmptied || hasAdditions(folder) || isNeeded || isInUse(id)) return folderIds;
     folderIds.push(id);
     id = folder.parentId;

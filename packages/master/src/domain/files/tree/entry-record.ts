@@ -161,6 +161,8 @@ export interface EntryRecord extends ObjectFields {
   readonly keepsReplacedObjects?: boolean | undefined;
   /** Set if the folder's bucket settings include subscriptions to webhooks. */
   readonly hasSubscriptions?: boolean | undefined;
+  /** Set if the folder has a row in `lifecycleTable`. */
+  readonly hasLifecycle?: boolean | undefined;
   /** Set if the folder has a row in `versioningTable`. */
   readonly hasVersioning?: boolean | undefined;
   /** Buckets only: the size of the bucket's `hiddenSet`. Zero is stored as undefined. */
@@ -273,6 +275,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   returnedAtMs: later(optionalUint),
   keepsReplacedObjects: later(optionalFlag),
   hasSubscriptions: later(optionalFlag),
+  hasLifecycle: later(optionalFlag),
 });
 
 /** Fields that have a fixed value in a file with one version, and so need not be stored. */
@@ -285,6 +288,7 @@ type FolderField =
   | "hasBucketSettings"
   | "keepsReplacedObjects"
   | "hasSubscriptions"
+  | "hasLifecycle"
   | "creatorId"
   | "creatorDeviceId";
 /** Fields of S3 versioning and Object Lock. The versions of a file that uses either feature have their own rows. */

@@ -18,6 +18,7 @@ import { restoreMarkFor, touchFolders } from "./etags.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "./eviction-index.ts";
 import { forgetFolderClass } from "./folder-classes.ts";
 import { forgetHeight } from "./heights.ts";
+import { writeLifecycle } from "./lifecycles.ts";
 import { isRecordingPast } from "./moments.ts";
 import { isPending, markPending, ownerOf, resolveOwnerId } from "./new-owners.ts";
 import { forgetPlaces, recordPlace } from "./places.ts";
@@ -67,6 +68,7 @@ export function deleteEntryRows(tables: Tables, entryId: number): void {
   if (hasProperties === true) tables.delete(propertiesTable, [entryId]);
   if (hasBucketSettings === true) tables.delete(bucketSettingsTable, [entryId]);
   if (hasKeyIndex === true) tables.delete(keyIndexingTable, [entryId]);
+  if (entryOf(tables, entryId).hasLifecycle === true) writeLifecycle(tables, entryId, undefined);
   if (kind === entryKind.folder) {
     forgetHeight(tables, entryId);
     forgetFolderClass(tables, entryId);

@@ -9,6 +9,7 @@ import { bucketSettingsTable } from "./buckets.ts";
 import { propertiesOf, propertyBytes } from "./dead-properties.ts";
 import { entryKind, type EntryRecord, type VersionRecord } from "./entry-record.ts";
 import { hiddenAfter, hiddenKind } from "./hidden-set.ts";
+import { lifecycleBytes } from "./lifecycles.ts";
 
 /**
  * The estimated size of one older version, delete marker or share. Each chunk of a version, except the first chunk,
@@ -63,7 +64,8 @@ export function entryMetadataBytes(tables: TableReader, entryId: number, entry: 
   const common = propertyBytes(propertiesOf(tables, entryId, entry)) + sharingBytes(entry);
   if (entry.kind === entryKind.file) return common + hiddenFileBytes(entry);
   const settings = entry.hasBucketSettings === true ? tables.get(bucketSettingsTable, [entryId])?.settings : undefined;
-  return common + (entry.objectMetadata?.length ?? 0) + (settings?.length ?? 0);
+  const ruleBytes = entry.hasLifecycle === true ? lifecycleBytes(tables, entryId) : 0;
+  return common + (entry.objectMetadata?.length ?? 0) + (settings?.length ?? 0) + ruleBytes;
 }
 
 /**

@@ -161,7 +161,7 @@ export function tooLarge(): Refused {
 }
 
 /** Returns the leader time at which an open upload was started. */
-export function startedAtMsOf({ expiresAtMs }: UploadRecord): number {
+export function startedAtMsOf({ expiresAtMs }: Pick<UploadRecord, "expiresAtMs">): number {
   return expiresAtMs - uploadLifetimeMs;
 }
 

@@ -28,6 +28,7 @@ import { Picture } from "../picture.tsx";
 import { useTags, type Tags } from "../preview/use-tags.ts";
 import { Checksum } from "./checksum.tsx";
 import { KeepReplaced } from "./keep-replaced.tsx";
+import { LifecycleNote } from "./lifecycle-note.tsx";
 import { ReplicaStatus } from "./replica-status.tsx";
 import { itemCountOf, type List, type RowSource } from "../row-source.ts";
 import { toggleDetails, useSelection } from "../selection-store.ts";
@@ -114,6 +115,7 @@ function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<Details
       {entry.past !== undefined && <PastNotes past={entry.past} />}
       {isFile && !isLinkPage && !isGuest() && entry.past === undefined && <ReplicaStatus entry={entry} />}
       {hasAccountDetails && <LockNote entryId={entry.id} />}
+      {hasAccountDetails && !isVirtualFolder(entry.id) && <LifecycleNote entry={entry} />}
       {!isRoot && !isInTrash && (
         <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id])}>
           <Download size={18} strokeWidth={1.75} />

@@ -1,0 +1,116 @@
+import { dayMs, isHoldfastError, secondMs } from "@holdfast/base";
+import type { Timers } from "@holdfast/runtime";
+import { evolve, judgeDecision } from "../domain/features.ts";
+import { firstCursor, type Cursor } from "../domain/files/lifecycle/find-expired.ts";
+import { bucketStep, uploadsStep, type Step } from "../domain/files/lifecycle/step.ts";
+import { noteDueAtMs, readLifecycleClock } from "../domain/files/tree/lifecycle-clock.ts";
+import { lifecyclesSet } from "../domain/files/tree/lifecycles.ts";
+import { foldersInUse } from "../domain/folders-in-use.ts";
+import { lifecycleControllerName } from "../domain/kernel/changer.ts";
+import { orderedPageAfter } from "../domain/store/ordered-index.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { idAtEnd } from "../domain/store/time-key.ts";
+import { StatelessStepError, submitEvents, type Controller } from "./controller.ts";
+import type { StepControllerOptions } from "./step-controller.ts";
+
+/** This many buckets take turns, so that a large bucket does not delay the others. */
+const runningMax = 16;
+/** The pause after each slice, which takes a few milliseconds itself. */
+const pauseMs = 5;
+const noBytes = new Uint8Array(0);
+
+type Options = Pick<StepControllerOptions, "store" | "submitter" | "clock"> & {
+  readonly timers: Pick<Timers, "sleep">;
+};
+
+/**
+ * Applies lifecycle rules (ADR 112). The controller passes through each bucket when its rules are set, and then after
+ * every midnight UTC. Its positions are kept only in memory, because a new leader can safely repeat a pass.
+ */
+export class LifecycleController implements Controller {
+  readonly name = lifecycleControllerName;
+  readonly intervalMs = secondMs;
+  readonly #options: Options;
+  readonly #applied: TableReader;
+  /** The day of the current round of passes, counted from 1970. */
+  #day: number | undefined;
+  /** The key in `lifecyclesSet` of the last bucket whose pass has started. Rules that are set later follow it. */
+  #startedKey: Uint8Array = noBytes;
+  /** The positions of the running passes, by folder id. */
+  readonly #cursors = new Map<number, Cursor>();
+  /** The position of the pass through the unfinished uploads, if it is running. */
+  #uploadKey: Uint8Array | undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#applied = readerOf(options.store);
+  }
+
+  async step(isLeading: () => boolean): Promise<number> {
+    try {
+      while (isLeading()) {
+        await this.#noteDate();
+        this.#startPasses();
+        if (this.#cursors.size === 0 && this.#uploadKey === undefined) break;
+        await this.#advancePasses(isLeading);
+      }
+    } catch (error) {
+      throw isHoldfastError(error) ? error : new StatelessStepError(String(error), { cause: error });
+    }
+    return noteDueAtMs(this.#applied) - this.#options.clock.wallMs();
+  }
+
+  async #noteDate(): Promise<void> {
+    if (this.#options.clock.wallMs() < noteDueAtMs(this.#applied)) return;
+    await submitEvents(this.#options.submitter, this.name, () => [{ kind: "lifecycleTimeNoted" }]);
+  }
+
+  #startPasses(): void {
+    const clock = readLifecycleClock(this.#applied);
+    if (clock === undefined) return;
+    const day = Math.floor(clock.dateMs / dayMs);
+    if (day !== this.#day) [this.#day, this.#startedKey] = [day, noBytes];
+    const page = { key: this.#startedKey, limit: runningMax - this.#cursors.size };
+    for (const key of orderedPageAfter(this.#applied, lifecyclesSet, page)) {
+      this.#cursors.set(idAtEnd(key), firstCursor);
+      this.#startedKey = key;
+      this.#uploadKey ??= noBytes;
+    }
+  }
+
+  /** Runs one step of each running pass. */
+  async #advancePasses(isLeading: () => boolean): Promise<void> {
+    for (const [folderId, cursor] of this.#cursors) {
+      if (!isLeading()) return;
+      const next = await this.#run((tables) => bucketStep(tables, folderId, cursor)).catch((error: unknown) => {
+        // A bug that one bucket causes must not keep the rules of all other buckets from running.
+        if (!isHoldfastError(error)) this.#cursors.delete(folderId);
+        throw error;
+      });
+      if (next === undefined) this.#cursors.delete(folderId);
+      else this.#cursors.set(folderId, next);
+    }
+    const afterKey = this.#uploadKey;
+    if (afterKey !== undefined) this.#uploadKey = await this.#run((tables) => uploadsStep(tables, afterKey));
+  }
+
+  /**
+   * Runs a step, and returns the position after it. If the applied tables show work, the step is found again when it is
+   * decided, so that it sees every change that is committed before it.
+   */
+  async #run<C>(find: (tables: TableReader) => Step<C>): Promise<C | undefined> {
+    const { submitter, clock, timers } = this.#options;
+    const context = { evolve, foldersInUse, judgeDecision };
+    const trial = find(this.#applied);
+    let next: C | undefined;
+    if (trial.hasWork)
+      await submitEvents(submitter, this.name, (tables, { atMs }) => {
+        const decided = find(tables).decide({ ...context, atMs });
+        next = decided.next;
+        return decided.events;
+      });
+    else next = trial.decide({ ...context, atMs: clock.wallMs() }).next;
+    await timers.sleep(pauseMs);
+    return next;
+  }
+}

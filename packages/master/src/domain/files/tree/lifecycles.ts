@@ -1,0 +1,72 @@
+/** Stores the lifecycle rules of folders (ADR 112). */
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { LifecycleConfigurationSchema, type LifecycleConfiguration } from "@holdfast/proto/model/v1/lifecycle";
+import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
+import { idPart } from "../../store/key-codec.ts";
+import {
+  orderedCount,
+  orderedFamily,
+  orderedInsert,
+  orderedRemove,
+  type OrderedSet,
+} from "../../store/ordered-index.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { oldestFirstKey } from "../../store/time-key.ts";
+import { blob, record, remembered, uint } from "../../store/value-codec.ts";
+import { lifecycleClockTable } from "./lifecycle-clock.ts";
+
+export type Configuration = PlainOf<LifecycleConfiguration>;
+export type Rule = Configuration["rules"][number];
+
+export interface LifecycleRecord {
+  /** The rules, encoded by `configurationCodec`. There is at least one. */
+  readonly configuration: Uint8Array;
+  /** The person who set the rules. They delete only what this person may delete. */
+  readonly userId: number;
+  /** The date and the log index at which the rules were set. */
+  readonly setAtMs: number;
+  readonly revision: number;
+  /** The `idFloorCounter` when the rules were set. It shows whether the cluster has been restored since. */
+  readonly idFloor: number;
+}
+
+/** The rules of folders with `hasLifecycle`; key: entry id. Every read of an object in the folder needs the row. */
+export const lifecycleTable = defineTable({
+  name: "lifecycle",
+  tag: 0x8b,
+  keyParts: [idPart],
+  value: remembered(
+    record<LifecycleRecord>({ configuration: blob, userId: uint, setAtMs: uint, revision: uint, idFloor: uint }),
+  ),
+});
+
+/** The folders in `lifecycleTable`, in the order in which their rules were set; keys: revision, folder id. */
+export const lifecyclesSet: OrderedSet = { family: orderedFamily.lifecycles, group: 0 };
+
+/** Encodes and decodes `LifecycleRecord.configuration`. */
+export const configurationCodec = remembered<Configuration>({
+  encode: (value) => toBinary(LifecycleConfigurationSchema, messageOf(LifecycleConfigurationSchema, value)),
+  decode: (bytes) => plainOf(LifecycleConfigurationSchema, fromBinary(LifecycleConfigurationSchema, bytes)),
+});
+
+/** Each folder with rules causes work every day, so it counts for this much metadata in addition to its rules. */
+const folderBytes = 4000;
+
+/** Returns the metadata size of a folder's rules, in bytes. */
+export function lifecycleBytes(tables: TableReader, folderId: number): number {
+  const row = tables.get(lifecycleTable, [folderId]);
+  return row === undefined ? 0 : folderBytes + row.configuration.length;
+}
+
+/** Replaces or removes the rules of a folder. The clock stops when the last rules are removed. */
+export function writeLifecycle(tables: Tables, folderId: number, row: LifecycleRecord | undefined): void {
+  const before = tables.get(lifecycleTable, [folderId]);
+  if (before !== undefined) orderedRemove(tables, lifecyclesSet, oldestFirstKey(before.revision, folderId));
+  if (row === undefined) {
+    tables.delete(lifecycleTable, [folderId]);
+    if (orderedCount(tables, lifecyclesSet) === 0) tables.delete(lifecycleClockTable, []);
+  } else {
+    tables.set(lifecycleTable, [folderId], row);
+    orderedInsert(tables, lifecyclesSet, oldestFirstKey(row.revision, folderId));
+  }
+}
