@@ -78,7 +78,8 @@ export function withDependencies(libraries: Iterable<Library>): readonly Library
 /** The production dependencies as they would be installed on Linux with glibc, for one architecture. */
 export class DependencyGraph {
   readonly #target: Readonly<Record<string, string>>;
-  readonly #locked = parseLockFile(readFileSync(path.join(root, "pnpm-lock.yaml"), "utf8"));
+  readonly #lockFile = readFileSync(path.join(root, "pnpm-lock.yaml"), "utf8");
+  readonly #locked = parseLockFile(this.#lockFile);
   readonly #byPlace = new Map<string, Library>();
 
   constructor(architecture: Architecture) {
@@ -121,9 +122,10 @@ export class DependencyGraph {
     return library;
   }
 
-  /** Returns undefined for type declarations, for packages of other platforms, and for unused optional packages. */
+  /** Returns undefined for type declarations, for packages of other platforms, and for unused or removed packages. */
   #dependency(parent: Library, name: string, range: string): Library | undefined {
-    if (name.startsWith("@types/")) return undefined;
+    const isRemovedByOverride = this.#lockFile.includes(`\n  ${parent.name}>${name}: '-'\n`);
+    if (name.startsWith("@types/") || isRemovedByOverride) return undefined;
     // Libraries name the exact version of their native packages.
     const locked = this.#locked.get(`${name}@${range}`);
     if (locked === undefined || locked.platform.size === 0) {

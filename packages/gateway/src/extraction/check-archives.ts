@@ -1,9 +1,7 @@
 /** The first pass of an extraction, which reads all archives completely and writes nothing. */
-import { hash } from "node:crypto";
-import { extractionLimits, HoldfastError, joinBytes, keptModifiedAtMs, phrase, sumOf, toHex } from "@holdfast/base";
+import { extractionLimits, HoldfastError, keptModifiedAtMs, must, phrase, sumOf, toHex } from "@holdfast/base";
 import type { ArchiveItem } from "@holdfast/previews/archives";
 import { StreamHash } from "@holdfast/runtime/hashes";
-import { collect } from "../fs/incoming-bytes.ts";
 import { isAppleDouble, isInMacFolder, leavesFolder } from "./core/item-path.ts";
 import { isJsonName, sidecarBytesMax, takenAtMsIn } from "./core/takeout.ts";
 import type { Attempt } from "./deps.ts";
@@ -19,7 +17,7 @@ export interface CheckedItem {
   /** In ms since 1970, or 0 if it is unknown. */
   readonly modifiedAtMs: number;
   /** The SHA-256 of a file in hex. */
-  readonly sha256?: string;
+  sha256?: string;
   /** Set for a sidecar of Google Takeout. */
   readonly takenAtMs?: number | undefined;
 }
@@ -46,6 +44,7 @@ export async function checkArchives(attempt: Attempt): Promise<readonly CheckedA
   for (const { entryId } of order.archives) {
     const file = await attempt.files().open({ id: entryId });
     const items: CheckedItem[] = [];
+    const checker = new ContentChecker(attempt);
     const visit = async (item: ArchiveItem): Promise<boolean> => {
       const { path, sizeBytes, modifiedAtMs: storedMs } = item;
       pathsLength += path.length;
@@ -55,35 +54,63 @@ export async function checkArchives(attempt: Attempt): Promise<readonly CheckedA
       const kind = isInMacFolder(path) ? "macMetadata" : item.kind;
       const modifiedAtMs =
         storedMs === undefined ? 0 : keptModifiedAtMs(item.isLocalTime ? toUtcMs(storedMs) : storedMs);
-      items.push({ path, kind, sizeBytes, modifiedAtMs, ...(kind === "file" && (await examine(attempt, item))) });
+      const checked = { path, kind, sizeBytes, modifiedAtMs } as const;
+      items.push(kind === "file" ? await checker.check(item, checked) : checked);
       return true;
     };
-    await visitItems(attempt, file, visit, onRead);
+    try {
+      await visitItems(attempt, file, visit, onRead);
+      await checker.finish();
+    } finally {
+      checker.close();
+    }
     requireReadableFile(file.entry.name, items);
     archives.push({ entryId, versionId: file.versionId, items });
   }
   return archives;
 }
 
-async function examine(attempt: Attempt, item: ArchiveItem): Promise<Partial<CheckedItem>> {
-  if (item.sizeBytes > sidecarBytesMax) return { sha256: await sha256HexOf(attempt, item.content()) };
-  const content = joinBytes(await collect(item.content()));
-  if (isAppleDouble(item.path, content)) return { kind: "macMetadata" };
-  return { sha256: hash("sha256", content), takenAtMs: isJsonName(item.path) ? takenAtMsIn(content) : undefined };
-}
+/** Reads the files of an archive. Their hashes are computed in batches on another thread, while reading continues. */
+class ContentChecker {
+  readonly #attempt: Attempt;
+  readonly #hash: StreamHash;
+  /** The files whose hashes have not arrived yet, oldest first. */
+  readonly #unhashed: CheckedItem[] = [];
 
-/** Returns the SHA-256 of a stream in hex. A long stream is hashed on another thread. */
-export async function sha256HexOf(attempt: Attempt, content: AsyncIterable<Uint8Array>): Promise<string> {
-  const sha256 = new StreamHash(attempt.startHash("sha256"));
-  try {
+  constructor(attempt: Attempt) {
+    this.#attempt = attempt;
+    this.#hash = new StreamHash(attempt.startHash("sha256"), (digest) => {
+      must(this.#unhashed.shift(), "each digest belongs to a file").sha256 = toHex(digest);
+    });
+  }
+
+  /** Adds what a file's content says to its description. The result has its `sha256` once `finish` has resolved. */
+  async check(item: ArchiveItem, described: CheckedItem): Promise<CheckedItem> {
+    const content = item.sizeBytes <= sidecarBytesMax ? await item.wholeContent() : undefined;
+    if (content !== undefined && isAppleDouble(item.path, content)) return { ...described, kind: "macMetadata" };
+    if (content === undefined) await this.#addStream(item.content());
+    else this.#hash.add(content);
+    const checked = { ...described, takenAtMs: content && isJsonName(item.path) ? takenAtMsIn(content) : undefined };
+    this.#unhashed.push(checked);
+    this.#hash.add("finish");
+    if (this.#hash.isBehind) await this.#hash.catchUp();
+    return checked;
+  }
+
+  finish(): Promise<void> {
+    return this.#hash.flush();
+  }
+
+  close(): void {
+    this.#hash.close();
+  }
+
+  async #addStream(content: AsyncIterable<Uint8Array>): Promise<void> {
     for await (const piece of content) {
-      sha256.add(piece);
-      if (sha256.isBehind) await sha256.catchUp();
-      await attempt.yieldToOthers();
+      this.#hash.add(piece);
+      if (this.#hash.isBehind) await this.#hash.catchUp();
+      await this.#attempt.yieldToOthers();
     }
-    return toHex(await sha256.digest());
-  } finally {
-    sha256.close();
   }
 }
 

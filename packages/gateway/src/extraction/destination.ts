@@ -4,13 +4,15 @@ import {
   HoldfastError,
   isVirtualFolder,
   labelledName,
+  must,
   phrase,
   sharedWithMeName,
   teamFoldersName,
   toHex,
 } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
-import { sha256HexOf, type CheckedItem } from "./check-archives.ts";
+import { digestsOf } from "@holdfast/runtime/hashes";
+import type { CheckedItem } from "./check-archives.ts";
 import type { Attempt } from "./deps.ts";
 import { tooManyItems } from "./failures.ts";
 
@@ -140,7 +142,8 @@ export class Destination {
   async #readSha256({ entryId }: ExistingFile): Promise<string> {
     const file = await this.#attempt.files().open({ id: entryId });
     const content = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, this.#attempt.scope());
-    return sha256HexOf(this.#attempt, content);
+    const [sha256] = await digestsOf([this.#attempt.startHash("sha256")], content);
+    return toHex(must(sha256, "a hash has a digest"));
   }
 }
 

@@ -1,7 +1,7 @@
 /** The second pass of an extraction, which creates the folders and stores the files of a layout. */
-import { concatBytes, fromHex, HoldfastError, mebibyte, must, phrase, plainBytes, sumOf } from "@holdfast/base";
+import { fromHex, HoldfastError, mebibyte, must, phrase, plainBytes, sumOf } from "@holdfast/base";
 import type { ArchiveItem } from "@holdfast/previews/archives";
-import { collect, once } from "../fs/incoming-bytes.ts";
+import { once } from "../fs/incoming-bytes.ts";
 import { TaskPool } from "../fs/task-pool.ts";
 import type { CheckedArchive } from "./check-archives.ts";
 import type { Attempt } from "./deps.ts";
@@ -56,8 +56,8 @@ export async function storeFiles(attempt: Attempt, archives: readonly CheckedArc
   }
   const start = async (file: NewFile, item: ArchiveItem): Promise<void> => {
     if (item.sizeBytes > bufferedBytesMax) return store(file, contentOf(item));
-    // The pieces are copied, because a small piece would keep a whole chunk of the archive in memory.
-    const content = concatBytes(await collect(contentOf(item)));
+    const content = await item.wholeContent();
+    advance(content.length);
     await pool.start(content.length, () => store(file, once(content)));
   };
   await pool.within(async () => {

@@ -1,6 +1,6 @@
 /** The types and helpers that the readers of all archive formats share. */
 import type { Writable } from "node:stream";
-import { errorMessageOf, isHoldfastError } from "@holdfast/base";
+import { concatBytes, errorMessageOf, isHoldfastError } from "@holdfast/base";
 import type { ByteRange } from "../core/byte-plan.ts";
 import { DecodeFailure } from "../decoders/source-file.ts";
 
@@ -35,20 +35,18 @@ export interface ArchiveItem {
    * of ending if the content does not match its size or checksum.
    */
   content(): AsyncIterable<Uint8Array>;
+  /** Reads the content into memory of its own, instead of `content`. For a small file, this is much faster. */
+  wholeContent(): Promise<Uint8Array>;
 }
 
 /** zlib's default of 16 KiB would cost a trip to the thread pool for every small piece. */
 export const decompressedPieceBytes = 256 * 1024;
 
-/** Reads a range into one array. */
-export async function readRange(file: ArchiveFile, range: ByteRange): Promise<Uint8Array> {
-  const bytes = new Uint8Array(range.lengthBytes);
-  let filledBytes = 0;
-  for await (const piece of file.read(range)) {
-    bytes.set(piece, filledBytes);
-    filledBytes += piece.length;
-  }
-  return bytes;
+/** Copies a stream into one array. */
+export async function readAll(source: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const pieces: Uint8Array[] = [];
+  for await (const piece of source) pieces.push(piece);
+  return concatBytes(pieces);
 }
 
 /** Treats an error of a decompressor or a parser as damage. An error from reading the file stays what it is. */

@@ -1,5 +1,5 @@
 import { DecodeFailure } from "../decoders/source-file.ts";
-import { readRange, type ArchiveFile, type ArchiveItem, type ArchiveLimits } from "./archive.ts";
+import { readAll, type ArchiveFile, type ArchiveItem, type ArchiveLimits } from "./archive.ts";
 import { readTar } from "./tar.ts";
 import { readZip } from "./zip.ts";
 
@@ -11,7 +11,7 @@ const tarSignatureOffset = 257;
  * reason `unknown` (another format), `damaged`, or one of those that `ArchiveLimits` describes.
  */
 export async function* readArchive(file: ArchiveFile, limits: ArchiveLimits): AsyncGenerator<ArchiveItem> {
-  const head = await readRange(file, { offsetBytes: 0, lengthBytes: Math.min(file.sizeBytes, 512) });
+  const head = await readAll(file.read({ offsetBytes: 0, lengthBytes: Math.min(file.sizeBytes, 512) }));
   const start = Buffer.from(head).toString("latin1");
   if (start.startsWith("\x1f\x8b")) return yield* readTar(file, limits, "gzip");
   if (start.startsWith("\x28\xb5\x2f\xfd")) return yield* readTar(file, limits, "zstd");

@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import type { ArchiveFile } from "./archive.ts";
+import { readAll, type ArchiveFile } from "./archive.ts";
 
 /** A gap up to this size is read and discarded, because that is faster than starting a new read. */
 const gapBytesMax = 4 * 1024 * 1024;
@@ -32,9 +32,7 @@ export class SequentialReader {
     const start = offsetBytes - this.#offsetBytes;
     if (start >= 0 && start + lengthBytes <= this.#piece.length)
       return this.#piece.subarray(start, start + lengthBytes);
-    const parts: Uint8Array[] = [];
-    for await (const part of this.stream(offsetBytes, lengthBytes)) parts.push(part);
-    return Buffer.concat(parts);
+    return readAll(this.stream(offsetBytes, lengthBytes));
   }
 
   async close(): Promise<void> {

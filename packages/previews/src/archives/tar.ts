@@ -7,6 +7,7 @@ import { DecodeFailure } from "../decoders/source-file.ts";
 import {
   asDamage,
   decompressedPieceBytes,
+  readAll,
   through,
   type ArchiveFile,
   type ArchiveItem,
@@ -95,14 +96,17 @@ function itemOf(entry: TarEntry): ArchiveItem {
     sizeBytes: kind === "folder" ? 0 : size,
     modifiedAtMs: Number.isFinite(modifiedAtMs) ? modifiedAtMs : undefined,
     isLocalTime: false,
-    async *content() {
-      try {
-        yield* entry;
-      } catch (thrown) {
-        throw asDamage(thrown);
-      }
-    },
+    content: () => contentOf(entry),
+    wholeContent: () => readAll(contentOf(entry)),
   };
+}
+
+async function* contentOf(entry: TarEntry): AsyncGenerator<Uint8Array> {
+  try {
+    yield* entry;
+  } catch (thrown) {
+    throw asDamage(thrown);
+  }
 }
 
 function decodeName(name: Buffer): string {

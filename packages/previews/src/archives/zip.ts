@@ -1,5 +1,5 @@
 import { crc32, createInflateRaw, inflateRawSync } from "node:zlib";
-import { sumOf } from "@holdfast/base";
+import { plainBytes, sumOf } from "@holdfast/base";
 import { clampRange } from "../core/byte-plan.ts";
 import { localHeaderBytes, localTimeMsOf, zipDataOffsetOf, zipMethods } from "../core/zip-directory.ts";
 import { DecodeFailure } from "../decoders/source-file.ts";
@@ -7,7 +7,7 @@ import { readZipEntries, type ZipEntry } from "../decoders/zip-archive.ts";
 import {
   asDamage,
   decompressedPieceBytes,
-  readRange,
+  readAll,
   through,
   type ArchiveFile,
   type ArchiveItem,
@@ -50,7 +50,8 @@ export async function* readZip(
         sizeBytes: entry.sizeBytes,
         modifiedAtMs: entry.modifiedAtMs ?? localTimeMsOf(entry.dosTime),
         isLocalTime: entry.modifiedAtMs === undefined,
-        content: () => verified(entry, unpack(reader, entry, endOf(position))),
+        content: () => streamEntry(reader, entry, endOf(position)),
+        wholeContent: () => readEntry(reader, entry, endOf(position)),
       };
   } finally {
     await reader.close();
@@ -60,7 +61,7 @@ export async function* readZip(
 async function readDirectory(file: ArchiveFile, { itemsMax }: ArchiveLimits): Promise<readonly ZipEntry[]> {
   const { name, sizeBytes } = file;
   const { entries, isTruncated, isDamaged } = await readZipEntries(
-    { name, sizeBytes, head: new Uint8Array(), read: (range) => readRange(file, clampRange(range, sizeBytes)) },
+    { name, sizeBytes, head: new Uint8Array(), read: (range) => readAll(file.read(clampRange(range, sizeBytes))) },
     { recordsMax: itemsMax, directoryBytesMax },
   );
   if (isDamaged) throw new DecodeFailure("damaged", "the directory of the zip is damaged");
@@ -78,38 +79,56 @@ function kindOf({ path, sizeBytes, unixMode, isEncrypted, method }: ZipEntry): A
   return method === zipMethods.stored || method === zipMethods.deflated ? "file" : "unsupported";
 }
 
-/** Yields the uncompressed data of an entry that must end at or before `endBytes`. */
-async function* unpack(reader: SequentialReader, entry: ZipEntry, endBytes: number): AsyncGenerator<Uint8Array> {
+/** Yields the verified content of an entry whose data must end at or before `endBytes`. */
+async function* streamEntry(reader: SequentialReader, entry: ZipEntry, endBytes: number): AsyncGenerator<Uint8Array> {
+  const header = await reader.read(entry.headerOffsetBytes, localHeaderBytes);
+  const packed = reader.stream(dataOffsetOf(entry, header, endBytes), entry.packedBytes);
+  const content = isDeflated(entry)
+    ? through<Uint8Array>(packed, createInflateRaw({ chunkSize: decompressedPieceBytes }))
+    : packed;
+  let [sizeBytes, checksum] = [0, 0];
+  for await (const piece of content) {
+    sizeBytes += piece.length;
+    if (sizeBytes > entry.sizeBytes) break;
+    checksum = crc32(piece, checksum);
+    yield piece;
+  }
+  verify(entry, sizeBytes, checksum);
+}
+
+/** Like `streamEntry`, but returns the content in one piece. */
+async function readEntry(reader: SequentialReader, entry: ZipEntry, endBytes: number): Promise<Uint8Array> {
   const { headerOffsetBytes, packedBytes, sizeBytes } = entry;
-  const startBytes = zipDataOffsetOf(entry, await reader.read(headerOffsetBytes, localHeaderBytes));
-  if (startBytes === undefined || startBytes + packedBytes > endBytes)
-    throw new DecodeFailure("damaged", "an entry of the zip has no valid header");
-  if (entry.method === zipMethods.stored || packedBytes === 0) return yield* reader.stream(startBytes, packedBytes);
-  if (Math.max(packedBytes, sizeBytes) > smallBytesMax)
-    return yield* through<Uint8Array>(
-      reader.stream(startBytes, packedBytes),
-      createInflateRaw({ chunkSize: decompressedPieceBytes }),
-    );
-  yield inflateSmall(await reader.read(startBytes, packedBytes), sizeBytes);
+  if (Math.max(packedBytes, sizeBytes) > smallBytesMax) return readAll(streamEntry(reader, entry, endBytes));
+  const header = await reader.read(headerOffsetBytes, localHeaderBytes);
+  const packed = await reader.read(dataOffsetOf(entry, header, endBytes), packedBytes);
+  const content = isDeflated(entry) ? inflateSmall(packed, sizeBytes) : new Uint8Array(packed);
+  verify(entry, content.length, crc32(content));
+  return content;
+}
+
+/** Some programs mark an empty file as deflated, without writing any data for it. */
+function isDeflated({ method, packedBytes }: ZipEntry): boolean {
+  return method === zipMethods.deflated && packedBytes > 0;
+}
+
+function dataOffsetOf(entry: ZipEntry, localHeader: Uint8Array, endBytes: number): number {
+  const startBytes = zipDataOffsetOf(entry, localHeader);
+  if (startBytes !== undefined && startBytes + entry.packedBytes <= endBytes) return startBytes;
+  throw new DecodeFailure("damaged", "an entry of the zip has no valid header");
 }
 
 function inflateSmall(packed: Uint8Array, sizeBytes: number): Uint8Array {
   try {
     // One spare byte lets zlib finish without allocating a second buffer.
-    return inflateRawSync(packed, { chunkSize: Math.max(64, sizeBytes + 1), maxOutputLength: sizeBytes + 1 });
+    const options = { chunkSize: Math.max(64, sizeBytes + 1), maxOutputLength: sizeBytes + 1 };
+    return plainBytes(inflateRawSync(packed, options));
   } catch (thrown) {
     throw asDamage(thrown);
   }
 }
 
-async function* verified(entry: ZipEntry, content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  let [leftBytes, checksum] = [entry.sizeBytes, 0];
-  for await (const piece of content) {
-    leftBytes -= piece.length;
-    if (leftBytes < 0) break;
-    checksum = crc32(piece, checksum);
-    yield piece;
-  }
-  if (leftBytes !== 0 || checksum !== entry.crc32)
+function verify(entry: ZipEntry, sizeBytes: number, checksum: number): void {
+  if (sizeBytes !== entry.sizeBytes || checksum !== entry.crc32)
     throw new DecodeFailure("damaged", "an entry of the zip does not match its size or checksum");
 }
