@@ -8,7 +8,8 @@ export interface LinkPrincipal {
   readonly kind: "link";
   readonly linkId: number;
   readonly entryId: number;
-  readonly role: "viewer" | "uploader";
+  /** An "anonymous" visitor sends unsigned S3 requests to a public bucket (ADR 113). */
+  readonly role: "viewer" | "uploader" | "anonymous";
   readonly visitorId: number;
   readonly passwordRevision: number;
   readonly senderName: string;
@@ -147,6 +148,8 @@ export interface AccessTarget {
   readonly isForGuest?: boolean | undefined;
   /** The visitor who created this folder through an upload-only link. */
   readonly visitorId?: number | undefined;
+  /** Whether the link of an anonymous visitor makes the entry public. Only such a visitor needs this field. */
+  readonly isPublic?: boolean | undefined;
 }
 
 /** The result of an access check. "absent" means that the principal must not even learn that the entry exists. */
@@ -164,6 +167,10 @@ export function judgeAccess(principal: Principal, action: Action, target: Access
       return judgeAccount(principal, action, target);
     case "link":
       if (!isWithin(target, principal.entryId)) return "absent";
+      if (principal.role === "anonymous") {
+        if (target.isPublic !== true) return "absent";
+        return action === "read" ? "allowed" : "denied";
+      }
       if (principal.role === "viewer")
         return action === "read" || (action === "comment" && principal.allowsComments === true) ? "allowed" : "denied";
       if (target.entryId === principal.entryId) return action === "add" ? "allowed" : "denied";

@@ -11,7 +11,7 @@ import { adminFaultLs, adminFaultStart, adminFaultStop } from "./commands/admin-
 import { adminFsck } from "./commands/admin-fsck.ts";
 import { adminBalance, adminChunk, adminRepair, adminReplication, adminTrash } from "./commands/admin-housekeeping.ts";
 import { adminJoinTokenCreate, adminJoinTokenLs, adminJoinTokenRevoke } from "./commands/admin-join-token.ts";
-import { adminLinksLs, adminLinksPolicy, adminLinksRevoke } from "./commands/admin-links.ts";
+import { adminLinksLs, adminLinksPolicy, adminLinksRelease, adminLinksRevoke } from "./commands/admin-links.ts";
 import { adminMachineAdd, adminMachineLs, adminMachineRemove, adminMachineSet } from "./commands/admin-machine.ts";
 import { adminOutbox, adminTestMessage } from "./commands/admin-messages.ts";
 import {
@@ -106,6 +106,7 @@ import {
   shareLinksRevoke,
   shareLinksSet,
   shareLinksVisits,
+  sharePrivate,
   shareLinksTakeOver,
 } from "./commands/share-link.ts";
 import {
@@ -183,7 +184,15 @@ export const commandGroups: readonly CommandGroup[] = [
   { title: "Undoing changes", commands: [undo, changes, rewind, rewindLs, rewindUndo, rewindCancel] },
   {
     title: "Public links",
-    commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksTakeOver, shareLinksRevoke, shareLinksVisits],
+    commands: [
+      shareLink,
+      shareLinksLs,
+      shareLinksSet,
+      shareLinksTakeOver,
+      shareLinksRevoke,
+      shareLinksVisits,
+      sharePrivate,
+    ],
   },
   {
     title: "On this machine",
@@ -222,7 +231,7 @@ export const commandGroups: readonly CommandGroup[] = [
   {
     title: "Public links of all users",
     isForAdministrators: true,
-    commands: [adminLinksLs, adminLinksRevoke, adminLinksPolicy],
+    commands: [adminLinksLs, adminLinksRevoke, adminLinksRelease, adminLinksPolicy],
   },
   {
     title: "Groups",

@@ -5,7 +5,7 @@ import { UsageError } from "../exit-code.ts";
 import { formatTable, withOwnCommands } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
 import { pagesOf, sendChange, withRetries } from "../transfer/retry.ts";
-import { oneOf, orZero, wholeNumber } from "../values.ts";
+import { anyText, oneOf, orZero, wholeNumber } from "../values.ts";
 import { linkDocument, settingsLabel, stateLabel } from "./link-words.ts";
 import { linkArgument, typedLinkId } from "./share-link.ts";
 import { profileLabel } from "./share-words.ts";
@@ -47,11 +47,31 @@ export const adminLinksRevoke = defineCommand({
   },
 });
 
+export const adminLinksRelease = defineCommand({
+  name: "admin links release",
+  summary: "make an S3 bucket private, and let any account use its public name",
+  details:
+    "A public bucket name stays reserved for its owner, even after the bucket is deleted. After you release the name, the next account that uses it controls what its old URLs show.",
+  arguments: { name: { value: anyText("NAME"), help: "the name of a public bucket" } },
+  examples: ["holdfast admin links release assets"],
+  async run({ name }, { output, signal }) {
+    const session = await openSession();
+    await sendChange(session.linkAdmin.removeAnyLink, { bucketName: name }, signal);
+    output.document({ name, released: true });
+    output.line(`The public bucket name "${name}" was released.`);
+  },
+});
+
 async function linkIdAt(session: Session, address: string): Promise<bigint> {
   // The server treats an empty address as a request for all links, and the first of them would then be revoked.
   if (address === "") throw new UsageError("LINK is empty. Specify the number or URL of a public link.");
   const [link] = (await withRetries(() => session.linkAdmin.listAllLinks({ address }))).links;
   if (link === undefined) throw new HoldfastError("notFound", "No public link has this URL.");
+  // A bucket can have several links, and revoking only the first could leave the URL working.
+  if (link.bucket !== undefined)
+    throw new UsageError(
+      `This URL belongs to the public bucket "${link.bucket.name}". Revoke its links by their numbers, which \`holdfast admin links ls\` shows.`,
+    );
   return link.linkId;
 }
 

@@ -40,6 +40,7 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
     ...(entry.role === undefined ? {} : { role: roleName(entry.role) }),
     ...(entry.isShared === true ? { isShared: true } : {}),
     ...(entry.hasLink === true ? { hasLink: true } : {}),
+    ...(entry.isPublic === true ? { isPublic: true } : {}),
     ...(isLocked(entry) ? { isLocked: true } : {}),
     ...pastField(entry),
   };
@@ -97,7 +98,9 @@ function rowDocument({ entry, path, recent }: Row): Record<string, unknown> {
 
 /** Returns a name for the long format, followed by anything that is unusual about the entry. */
 function longName(name: string, entry: Entry): string {
-  const labels = [isLocked(entry) ? "locked" : undefined, contentLabel(entry)].flatMap((label) => label ?? []);
+  const labels = [isLocked(entry) && "locked", entry.isPublic === true && "public", contentLabel(entry)].filter(
+    Boolean,
+  );
   return withUnreadableLabel(markFolder(entry, name), entry) + labels.map((label) => ` (${label})`).join("");
 }
 

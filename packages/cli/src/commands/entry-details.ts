@@ -7,10 +7,12 @@ import {
   isHoldfastError,
 } from "@holdfast/base";
 import type { GetLifecycleResponse } from "@holdfast/proto/drive/v1/lifecycle";
+import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
 import { isoTime, isoTimeIfSet } from "../output.ts";
 import { isFolder } from "../remote-path.ts";
 import type { Session } from "../session.ts";
+import { linkDocument, stateLabel } from "./link-words.ts";
 import { describeLock, lockDocument } from "./locks.ts";
 
 /** Details of an entry in two forms: as fields for `--json`, and as lines for people. */
@@ -24,21 +26,29 @@ interface Details {
  * totals or a file's replicas.
  * A detail that the server could not provide is shown as "unknown", or as `null` in JSON.
  */
-export async function entryDetails({ drive, locks, lifecycles }: Session, entry: Entry): Promise<Details> {
+export async function entryDetails({ drive, links, locks, lifecycles }: Session, entry: Entry): Promise<Details> {
   const { entryId } = entry;
-  const [locked, ruled, starred, found] = await Promise.all([
+  const [locked, ruled, starred, found, linked] = await Promise.all([
     locks.listLocks({ entryId }).catch(asUnknown),
     lifecycles.getLifecycle({ entryId }).catch(asUnknown),
     drive.listStarred({}).catch(asUnknown),
     isFolder(entry) ? undefined : drive.getFileReplicas({ entryId }).catch(asUnknown),
+    entry.isPublic === true ? links.listLinks({ entryId }).catch(asUnknown) : undefined,
   ]);
   const isStarred = starred?.entries.some((one) => one.entry?.entryId === entryId) ?? null;
   const { document, lines } = isFolder(entry) ? totalsOf(entry) : replicasOf(found?.replicas);
   const lockLines = (locked?.locks.map(describeLock) ?? ["unknown"]).map((text) => ["lock", text] as const);
+  const published = publicUrlOf([...(linked?.links ?? []), ...(linked?.inheritedLinks ?? [])]);
   const rules = lifecyclesOf(ruled);
   return {
-    document: { isStarred, locks: locked?.locks.map(lockDocument) ?? null, ...rules.document, ...document },
-    lines: [["isStarred", String(isStarred ?? "unknown")], ...lockLines, ...rules.lines, ...lines],
+    document: {
+      isStarred,
+      locks: locked?.locks.map(lockDocument) ?? null,
+      ...published.document,
+      ...rules.document,
+      ...document,
+    },
+    lines: [["isStarred", String(isStarred ?? "unknown")], ...lockLines, ...published.lines, ...rules.lines, ...lines],
   };
 }
 
@@ -73,6 +83,16 @@ function lifecyclesOf(answer: GetLifecycleResponse | undefined): Details {
   if (answer.expiresAtMs === undefined) return { document: { lifecycleRules }, lines };
   const expiresAt = isoTime(answer.expiresAtMs);
   return { document: { lifecycleRules, expiresAt }, lines: [["expiresAt", expiresAt], ...lines] };
+}
+
+/** Describes the S3 URL under which an entry is public, and says so if that URL does not currently work. */
+function publicUrlOf(links: readonly Link[]): Details {
+  const ofBucket = links.filter(({ bucket }) => bucket !== undefined);
+  const link = ofBucket.find(({ state }) => state === LinkState.ACTIVE) ?? ofBucket[0];
+  if (link === undefined) return { document: {}, lines: [] };
+  const { address: publicUrl, state: publicState } = linkDocument(link);
+  const text = link.state === LinkState.ACTIVE ? link.address : `${link.address} (${stateLabel(link)})`;
+  return { document: { publicUrl, publicState }, lines: [["publicUrl", text]] };
 }
 
 function totalsOf(folder: Entry): Details {

@@ -1,5 +1,5 @@
 import { formatBytes } from "@holdfast/base";
-import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
+import { LinkState, PublicSource, type Link, type PublicBucket } from "@holdfast/proto/model/v1/link";
 import { formatTable, formatTime, isoTimeIfSet } from "../output.ts";
 import type { Session } from "../session.ts";
 import { profileDocument } from "./share-words.ts";
@@ -16,8 +16,17 @@ const stateWords: ReadonlyMap<LinkState, readonly [code: string, label: string]>
   [LinkState.FORBIDDEN, ["forbidden", "public links are turned off"]],
   [LinkState.NEEDS_PASSWORD, ["needsPassword", "password required"]],
   [LinkState.NEEDS_EXPIRY, ["needsExpiry", "earlier expiry date required"]],
+  [LinkState.BUCKET_RENAMED, ["bucketRenamed", "bucket renamed or moved"]],
+  [LinkState.BLOCKED, ["blocked", "blocked by the bucket's settings"]],
   [LinkState.CREATOR_LOST_ACCESS, ["creatorLostAccess", "stopped: creator lost access"]],
   [LinkState.APP_PASSWORD_REVOKED, ["appPasswordRevoked", "stopped: app password revoked"]],
+]);
+
+/** The two names of each S3 setting that can make something public. */
+const sourceWords: ReadonlyMap<PublicSource, readonly [code: string, label: string]> = new Map([
+  [PublicSource.POLICY, ["policy", "bucket policy"]],
+  [PublicSource.BUCKET_ACL, ["bucketAcl", "bucket ACL"]],
+  [PublicSource.OBJECT_ACLS, ["objectAcls", "objects with the ACL public-read"]],
 ]);
 
 /** Says in a few words whether a link works, or why it does not. */
@@ -28,6 +37,7 @@ export function stateLabel({ state, expiresAtMs }: Link): string {
 
 /** Describes a link's kind and settings in a few words. */
 export function settingsLabel(link: Link): string {
+  if (link.bucket !== undefined) return bucketLabel(link.bucket);
   const [received, sizeMax] = [link.uploadedBytes, link.uploadBytesMax].map((bytes) => formatBytes(Number(bytes)));
   const words = [
     link.isUploadOnly ? `upload only, ${received} of ${sizeMax}` : "view",
@@ -39,6 +49,15 @@ export function settingsLabel(link: Link): string {
     link.visitorsMax !== 0 && `${link.visitorCount} of ${link.visitorsMax} visitors`,
   ];
   return words.filter(Boolean).join(", ");
+}
+
+function bucketLabel({ source, readPatterns, listPrefixes }: PublicBucket): string {
+  const rules = [...readPatterns.map((one) => `download ${one}`), ...listPrefixes.map((one) => `list ${one}*`)];
+  return [`S3 ${sourceWords.get(source)?.[1] ?? "bucket"}`, ...rules].join(", ");
+}
+
+function bucketDocument({ name, source, readPatterns, listPrefixes }: PublicBucket): Record<string, unknown> {
+  return { name, source: sourceWords.get(source)?.[0] ?? "unknown", readPatterns, listPrefixes };
 }
 
 /** Formats a link for `--json`. */
@@ -59,6 +78,7 @@ export function linkDocument(link: Link): Record<string, unknown> {
     visitorsMax: link.visitorsMax || null,
     visitorCount,
     ...(isUploadOnly && { uploadBytesMax, uploadedBytes, uploadedFileCount }),
+    ...(link.bucket && { bucket: bucketDocument(link.bucket) }),
     visitCount,
     lastVisitAt: time(link.lastVisitAtMs),
     createdAt: time(link.createdAtMs),

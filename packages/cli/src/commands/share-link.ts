@@ -1,5 +1,5 @@
 import { counted, formatBytes, HoldfastError, includesRole, isLoopbackUrl, must } from "@holdfast/base";
-import type { Link, LinkVisit } from "@holdfast/proto/model/v1/link";
+import { PublicSource, type Link, type LinkVisit } from "@holdfast/proto/model/v1/link";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -173,6 +173,30 @@ export const shareLinksRevoke = defineCommand({
   },
 });
 
+export const sharePrivate = defineCommand({
+  name: "share private",
+  summary: "end the public access to an S3 bucket, or to a file with the ACL public-read",
+  details: "For a bucket, this removes its public policy and all public ACLs. Ordinary public links are not revoked.",
+  arguments: { path: { value: remoteEntry, help: "a bucket's folder, or a file in it" } },
+  examples: ["holdfast share private /website", "holdfast share private /uploads/scan.pdf"],
+  async run({ path }, { output, signal }) {
+    const session = await openSession();
+    const { entryId } = await entryAt(session, path);
+    const links = (await linksReaching(session, entryId)).filter(({ bucket }) => bucket !== undefined);
+    for (const { linkId } of links.filter((link) => link.entryId === entryId))
+      await sendChange(session.links.removeLink, { linkId }, signal);
+    await sendChange(session.links.makeFilePrivate, { entryId }, signal);
+    const policy = links.find((link) => link.entryId !== entryId && link.bucket?.source === PublicSource.POLICY);
+    if (policy !== undefined)
+      throw new HoldfastError(
+        "precondition",
+        `${path} is still public, because the policy of the bucket "${policy.bucket?.name}" covers it. Move it, or delete the policy with: holdfast share links revoke ${policy.linkId}`,
+      );
+    output.document({ path, entryId: String(entryId), isPublic: false });
+    output.line(`${path} is not public through S3.`);
+  },
+});
+
 export const shareLinksVisits = defineCommand({
   name: "share links visits",
   summary: "list the visits to a public link",
@@ -239,7 +263,8 @@ async function linksOfStoppedEntries(session: Session): Promise<readonly Link[]>
 
 /** Resolves a link's number or URL to its id. Errors: `notFound`. */
 async function findLinkId(session: Session, typed: string): Promise<bigint> {
-  const hasToken = ({ address }: Link) => address !== "" && typed.split("/").includes(address.split("/").at(-1) ?? "");
+  const hasToken = ({ address, bucket }: Link) =>
+    bucket === undefined && address !== "" && typed.split("/").includes(address.split("/").at(-1) ?? "");
   const linkId =
     typedLinkId(typed) ??
     (await ownLinks(session)).find(hasToken)?.linkId ??

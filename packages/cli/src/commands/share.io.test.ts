@@ -4,6 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { apiOf } from "../../../gateway/src/testing/calls.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import { connectS3, publicPolicy } from "../../../gateway/src/testing/s3-client.ts";
 import { answerShell } from "../completion.ts";
 import { exitCodeOf } from "../exit-code.ts";
 import { requireCommand } from "../find-command.ts";
@@ -221,4 +222,27 @@ test("an outside address is invited only with --guest, and an administrator mana
   await run("ada", "guest", "policy", "--off");
   expect(await json("ada", "guest", "ls")).toEqual({ isOff: true, guests: [] });
   await expect(run("ada", "share", "add", "/Client", lee, "--guest")).rejects.toThrow("holdfast share link");
+});
+
+test("public S3 objects are shown with their URL, and can be made private", async () => {
+  const s3 = await connectS3(cluster, await cluster.serveS3());
+  await s3.send("PUT", "/site");
+  await s3.send("PUT", "/site?policy", { body: publicPolicy("site", "pub/") });
+  for (const key of ["logo", "pub/page"])
+    await s3.send("PUT", `/site/${key}`, { headers: { "x-amz-acl": "public-read" } });
+  expect(await json("ada", "stat", "/site/logo")).toMatchObject({
+    isPublic: true,
+    publicUrl: `${s3.origin}/site/logo`,
+  });
+  expect((await lines("ada", "ls", "-l", "/site")).join()).toMatch(/pub\/ \(public\).*logo \(public\)/s);
+  expect((await lines("ada", "share", "ls")).join()).toMatch(/\/site\/ +2 links +public S3 bucket/);
+  expect((await lines("ada", "share", "ls", "/site")).join()).toContain("bucket policy, download pub/*, list pub/*");
+  const statusOf = async (key: string) => (await fetch(`${s3.origin}/site/${key}`)).status;
+  await run("ada", "share", "private", "/site/logo");
+  await expect(run("ada", "share", "private", "/site/pub/page")).rejects.toThrow("is still public");
+  expect([await statusOf("logo"), await statusOf("pub/page")]).toEqual([403, 200]);
+  await run("ada", "share", "private", "/site");
+  expect(await statusOf("pub/page")).toBe(403);
+  const release = (who: "ada" | "bob") => exitCode(who, "admin", "links", "release", "site");
+  expect([await release("bob"), await release("ada"), await release("ada")]).toEqual([5, 0, 3]);
 });

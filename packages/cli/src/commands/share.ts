@@ -143,6 +143,7 @@ async function listAll(session: Session, output: Output): Promise<void> {
       ...entryFields(entry, path),
       shares: shares.map((share) => markedShareDocument(share, isSuspended)),
       linkCount,
+      ...(entry.isPublic && { isPublic: true }),
     })),
     sharedWithMe: received.map(({ entry, path, owner, isHidden }) => ({
       ...entryFields(entry, path),
@@ -153,7 +154,9 @@ async function listAll(session: Session, output: Output): Promise<void> {
   });
   const givenRows = given.flatMap(({ entry, path, shares, linkCount }) => [
     ...shares.map((share) => [markFolder(entry, path), profileLabel(share.grantee), roleLabel(share, isSuspended)]),
-    ...(linkCount > 0 ? [[markFolder(entry, path), counted(linkCount, "link"), ""]] : []),
+    ...(linkCount > 0
+      ? [[markFolder(entry, path), counted(linkCount, "link"), entry.isPublic ? "public S3 bucket" : ""]]
+      : []),
   ]);
   const receivedRows = received.map(({ entry, path, owner, isHidden }) => [
     markFolder(entry, path),

@@ -30,6 +30,7 @@ import { Role } from "@holdfast/proto/model/v1/model";
 import { TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { RawAnswer } from "../testing/abuse/raw-call.ts";
+import { anonymousCells } from "../testing/access-table/anonymous-ways.ts";
 import { commentWays } from "../testing/access-table/comment-ways.ts";
 import { davWays, prepareForDav, syncWays } from "../testing/access-table/dav-ways.ts";
 import { extractionWays } from "../testing/access-table/extraction-ways.ts";
@@ -145,13 +146,14 @@ const entrances: Readonly<Record<string, (scene: Scene) => Promise<Entrance>>> =
   "upload link of the folder": (scene) => scene.link("folder", { isUploadOnly: true }),
 };
 
-const rows = table
-  .trim()
-  .split("\n")
-  .slice(1)
-  .map((line) => line.split("|").map((part) => part.trim()))
-  .filter(([, , run]) => run !== "soak" || inject("isSoak"))
-  .map(([who = "", cells = ""]) => [who, cells.split(/ +/)] as const);
+const rowsOf = (text: string) =>
+  text
+    .trim()
+    .split("\n")
+    .slice(1)
+    .map((line) => line.split("|").map((part) => part.trim()))
+    .filter(([, , run]) => run !== "soak" || inject("isSoak"))
+    .map(([who = "", cells = ""]) => [who, cells.split(/ +/)] as const);
 
 let edge: HttpGateway;
 /** The kinds of events that users and link visitors have caused. */
@@ -174,7 +176,7 @@ interface Cell extends Place {
   readonly letters: string;
 }
 
-test.each(rows)("%s", async (who, row) => {
+test.each(rowsOf(table))("%s", async (who, row) => {
   const scene = await Scene.create(edge, { isTeam: who.startsWith("team folder") });
   const asker = new Asker((await entrances[who]?.(scene)) ?? expect.unreachable());
   const cells = placeNames.map((name, column): Cell => ({ ...scene.place(name), letters: row[column] ?? "" }));
@@ -197,6 +199,19 @@ test.each(rows)("%s", async (who, row) => {
   wrong.push(...(await checkAccessRequests(asker, cells)));
   checkTold("RequestAccess");
   expect(wrong).toEqual([]);
+});
+
+/** The rows for unsigned S3 requests. `anonymousCells` explains the letters. */
+const anonymousTable = `
+  what is public        | folder subfolder file alone above beside trashed deleted
+  private bucket        | -      -         -    -     -     -      -       -       | soak
+  policy for the folder | r      r         r    -     -     -      0       0
+  ACL of the file alone | -      -         -    r     -     -      -       -
+  ACL of the bucket     | r      r         -    -     r     -      0       0       | soak
+`;
+
+test.each(rowsOf(anonymousTable))("anonymous S3 caller: %s", async (what, row) => {
+  expect(await anonymousCells(await Scene.create(edge), what, await edge.serveS3())).toEqual(row);
 });
 
 /** Checks that a request for access gets the same response for every entry as for an entry that never existed. */

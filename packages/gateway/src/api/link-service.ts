@@ -1,7 +1,9 @@
 import { HoldfastError } from "@holdfast/base";
+import type { Link } from "@holdfast/proto/model/v1/link";
 import type { LinkAdminService, LinkService } from "@holdfast/proto/sharing/v1/links";
 import { Sharing } from "../auth/sharing.ts";
 import { isLinkTokenShaped, tokenSha256 } from "../auth/token.ts";
+import { s3EndpointOf } from "../http/s3-endpoint.ts";
 import type { Call, Handlers } from "./call.ts";
 
 /**
@@ -18,6 +20,7 @@ export const linkHandlers: Handlers<typeof LinkService> = {
     handle: async (request, call) => ({ link: await sharingOf(call).updateLink(request) }),
   },
   removeLink: { requires: "writeAll", handle: ({ linkId }, call) => sharingOf(call).removeLink(linkId) },
+  makeFilePrivate: { requires: "write", handle: (request, { execute }) => execute("makeFilePrivate", request) },
   takeOverLink: {
     requires: "writeAll",
     handle: async ({ linkId }, call) => ({ link: await sharingOf(call).takeOverLink(linkId) }),
@@ -31,23 +34,46 @@ export const linkHandlers: Handlers<typeof LinkService> = {
 export const linkAdminHandlers: Handlers<typeof LinkAdminService> = {
   listAllLinks: {
     requires: "administrator",
-    async handle({ address, limit, cursor }, { query }) {
-      const only = address === "" ? {} : { tokenSha256: tokenSha256(tokenIn(address)) };
+    async handle({ address, limit, cursor }, call) {
+      const { query } = call;
+      const only = address === "" ? {} : filterFor(address.trim(), s3EndpointIn(call));
       const { links, ...page } = await query("listAllLinks", { limit, cursor, ...only });
       const { totalCount, policy } = page;
-      return { links: links.flatMap(({ link }) => link ?? []), cursor: page.cursor, totalCount, policy };
+      return {
+        links: links.flatMap(({ link }) => (link === undefined ? [] : withoutKeys(link))),
+        cursor: page.cursor,
+        totalCount,
+        policy,
+      };
     },
   },
   removeAnyLink: { requires: "administrator", handle: (request, { execute }) => execute("removeAnyLink", request) },
   setLinkPolicy: { requires: "administrator", handle: (request, { execute }) => execute("setLinkPolicy", request) },
 };
 
-function sharingOf({ gateway, caller, scope, info }: Call): Sharing {
-  return new Sharing(gateway, { caller, scope, address: info.webAppUrl });
+/** Removes the rules of a public bucket, because they contain the names of its files and folders. */
+function withoutKeys(link: Link): Link {
+  return { ...link, bucket: link.bucket && { ...link.bucket, policy: "", readPatterns: [], listPrefixes: [] } };
 }
 
-function tokenIn(address: string): string {
-  const token = address.trim().split(/[/?#]/).findLast(isLinkTokenShaped);
+function sharingOf(call: Call): Sharing {
+  const { gateway, caller, scope, info } = call;
+  return new Sharing(gateway, { caller, scope, address: info.webAppUrl, s3Endpoint: s3EndpointIn(call) });
+}
+
+function s3EndpointIn({ gateway, info }: Call): string {
+  return s3EndpointOf(gateway.s3Listener(), info.webAppUrl);
+}
+
+/** Returns the filter that finds the links behind the URL of a public link, a public bucket or one of its objects. */
+function filterFor(address: string, s3Endpoint: string): { tokenSha256: Uint8Array } | { bucketName: string } {
+  const [url, s3] = [URL.parse(address), URL.parse(s3Endpoint)];
+  if (url !== null && s3 !== null && url.port === s3.port && !url.pathname.includes("/s/")) {
+    const isHostStyle = url.hostname.endsWith(`.${s3.hostname}`);
+    const inHost = url.hostname.slice(0, -s3.hostname.length - 1);
+    return { bucketName: isHostStyle ? inHost : (url.pathname.split("/")[1] ?? "") };
+  }
+  const token = address.split(/[/?#]/).findLast(isLinkTokenShaped);
   if (token === undefined) throw new HoldfastError("invalidArgument", "This is not the URL of a public link.");
-  return token;
+  return { tokenSha256: tokenSha256(token) };
 }

@@ -57,7 +57,7 @@ export class LinkSecrets {
     do {
       const page = await masters.queries.listAllLinks(create(ListAllLinksRequestSchema, { cursor }), { signal });
       for (const sealed of page.links) {
-        if (await encryptor.isCurrent(sealed.sealedToken, signal)) continue;
+        if (sealed.link?.bucket !== undefined || (await encryptor.isCurrent(sealed.sealedToken, signal))) continue;
         const token = await this.tokenOf(sealed, signal);
         if (token === undefined) continue;
         const sealedToken = await encryptor.encrypt(purpose, encodeUtf8(token), signal);

@@ -4,6 +4,7 @@ import {
   ByteReader,
   dayMs,
   HoldfastError,
+  ignoringKinds,
   linkClient,
   linkGoneMessage,
   minuteMs,
@@ -13,7 +14,12 @@ import {
   toHex,
 } from "@holdfast/base";
 import { ResolveLinkRequestSchema, type ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
+import {
+  ResolvePublicBucketRequestSchema,
+  ResolvePublicBucketResponseSchema,
+} from "@holdfast/proto/master/v1/public_buckets";
 import { ForgetAttemptsSchema } from "@holdfast/proto/master/v1/sign_in";
+import type { CorsRule } from "@holdfast/proto/model/v1/objects";
 import type { Caller } from "../fs/caller.ts";
 import { evictOldest } from "../fs/evict-oldest.ts";
 import type { RequestScope } from "../fs/ports.ts";
@@ -78,6 +84,23 @@ export interface Visit {
   cookie(): Promise<string>;
 }
 
+/** An unsigned S3 request. See `holdfast.master.v1.ResolvePublicBucketRequest`. */
+export interface PublicBucketRequest extends Pick<VisitorRequest, "ip" | "client"> {
+  readonly bucket: string;
+  readonly key?: string;
+  readonly prefix?: string;
+}
+
+/** One unsigned S3 request, as the masters have judged it. */
+export interface BucketVisit {
+  /** The bucket's CORS rules. The list is empty unless something in the bucket is public. */
+  readonly corsRules: readonly CorsRule[];
+  /** Undefined if the request is not allowed. */
+  readonly caller: Caller | undefined;
+  /** Records a download among the visits of the link that allows the request. Errors: notFound. */
+  recordDownload(): Promise<void>;
+}
+
 type VisitsDeps = Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "attempts" | "pace" | "clock" | "random">;
 
 /** Identifies the visitors of links. Links are never cached, so the masters authorise every request. */
@@ -110,7 +133,8 @@ export class LinkVisits {
     const isNamed = request.senderName !== undefined;
     const commentAuthorId = priorPass?.commentAuthorId ?? (isNamed ? idOf(random.bytes(idBytes)) : undefined);
     const pass: Pass = { visitorId, senderName, passwordRevision, unlockedUntilMs, commentAuthorId };
-    const caller = isLocked() ? undefined : callerOf(link, pass, request.ip);
+    const { entryId } = must(link.entry, "a link has an entry");
+    const caller = isLocked() ? undefined : callerOf({ ...link, entryId }, pass, request.ip);
     return {
       link,
       caller,
@@ -123,6 +147,27 @@ export class LinkVisits {
       async cookie() {
         const sealed = await encryptState(encryptor, passPurpose(token), pass, scope.signal);
         return Buffer.from(sealed).toString("base64url");
+      },
+    };
+  }
+
+  /** Finds the link that allows an unsigned S3 request (ADR 113). Errors: unavailable. */
+  async openBucket({ ip, client, ...wanted }: PublicBucketRequest, scope: RequestScope): Promise<BucketVisit> {
+    const { masters, random } = this.#deps;
+    const visitorId = idOf(tokenSha256(`${ip} ${client}`));
+    const request = create(ResolvePublicBucketRequestSchema, { ...wanted, visitorId: BigInt(visitorId) });
+    // A master of an earlier release does not know the query, and has no public buckets either.
+    const found = await masters.queries.resolvePublicBucket(request, scope).catch(ignoringKinds("precondition"));
+    const link = found ?? create(ResolvePublicBucketResponseSchema);
+    const pass = { visitorId, senderName: "", passwordRevision: 0, unlockedUntilMs: 0 };
+    const caller = link.linkId === 0n ? undefined : callerOf({ ...link, isAnonymous: true }, pass, ip);
+    return {
+      corsRules: link.corsRules,
+      caller,
+      async recordDownload() {
+        if (caller === undefined || link.isTransferRecorded) return;
+        const { execute } = new Requester(masters, caller, scope).withNewId(random);
+        await execute("recordLinkVisit", { isTransfer: true, ip: ip ?? "", client });
       },
     };
   }
@@ -192,13 +237,18 @@ function idOf(bytes: Uint8Array): number {
   return new ByteReader(bytes).bigEndian(idBytes) + 1;
 }
 
+/** The facts about a link that determine what its visitors may do. */
+type VisitedLink = Readonly<Record<"linkId" | "entryId" | "sharerId", bigint>> &
+  Partial<Pick<ResolveLinkResponse, "isUploadOnly" | "uploadBytesLeft" | "allowsComments">> & {
+    readonly isAnonymous?: true;
+  };
+
 function callerOf(
-  link: ResolveLinkResponse,
+  link: VisitedLink,
   { visitorId, senderName, passwordRevision, commentAuthorId = 0 }: Pass,
   ip: string | undefined,
 ): Caller {
-  const { linkId, isUploadOnly, uploadBytesLeft, allowsComments } = link;
-  const { entryId } = must(link.entry, "a link has an entry");
+  const { linkId, entryId, isAnonymous, isUploadOnly = false, uploadBytesLeft = 0n, allowsComments = false } = link;
   const client = linkClient(link.sharerId, linkId, ip);
   return {
     userId: linkId,
@@ -212,6 +262,7 @@ function callerOf(
       senderName,
       passwordRevision,
       isUploadOnly,
+      isAnonymous,
       uploadBytesLeft,
       allowsComments,
       commentAuthorId: BigInt(commentAuthorId),

@@ -25,16 +25,28 @@ export class Sharing {
   readonly #requester: Requester;
   readonly #secrets: LinkSecrets;
   readonly #address: string;
+  readonly #s3Endpoint: string;
   readonly #client: ClientId;
 
-  /** `address` is the URL of the web app, with a trailing slash. */
+  /** `address` is the URL of the web app, with a trailing slash. Public buckets get a URL only if `s3Endpoint` is set. */
   constructor(
     { masters, linkSecrets }: { readonly masters: Masters; readonly linkSecrets: LinkSecrets },
-    { caller, scope, address }: { readonly caller: Caller; readonly scope: RequestScope; readonly address: string },
+    {
+      caller,
+      scope,
+      address,
+      s3Endpoint = "",
+    }: {
+      readonly caller: Caller;
+      readonly scope: RequestScope;
+      readonly address: string;
+      readonly s3Endpoint?: string;
+    },
   ) {
     this.#requester = new Requester(masters, caller, scope);
     this.#secrets = linkSecrets;
     this.#address = address;
+    this.#s3Endpoint = s3Endpoint;
     this.#client = clientOf(caller);
   }
 
@@ -157,8 +169,17 @@ export class Sharing {
   }
 
   async #withAddress(sealed: SealedLink): Promise<Numbered<Link>> {
-    const token = await this.#secrets.tokenOf(sealed, this.#requester.scope.signal);
-    const address = token === undefined ? "" : `${this.#address}s/${token}`;
+    const address = await this.#addressOf(sealed);
     return { ...must(sealed.link, "a sealed link has a link"), address, shareNumber: sealed.shareNumber };
+  }
+
+  async #addressOf(sealed: SealedLink): Promise<string> {
+    const bucket = sealed.link?.bucket?.name;
+    if (bucket !== undefined)
+      return (
+        this.#s3Endpoint && [this.#s3Endpoint, bucket, ...sealed.objectKey.split("/").map(encodeURIComponent)].join("/")
+      );
+    const token = await this.#secrets.tokenOf(sealed, this.#requester.scope.signal);
+    return token === undefined ? "" : `${this.#address}s/${token}`;
   }
 }

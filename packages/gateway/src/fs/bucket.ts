@@ -10,7 +10,11 @@ import {
   pageKeysMax,
   toHex,
 } from "@holdfast/base";
-import type { ListMultipartUploadsResponse, ListObjectVersionsResponse } from "@holdfast/proto/master/v1/s3";
+import type {
+  GetBucketResponse,
+  ListMultipartUploadsResponse,
+  ListObjectVersionsResponse,
+} from "@holdfast/proto/master/v1/s3";
 import {
   LifecycleConfigurationSchema,
   type Expiry,
@@ -26,117 +30,40 @@ import {
   ObjectToDeleteSchema,
   ObjectWriteSchema,
   VersioningSchema,
-  type Bucket as WireBucket,
   type BucketSettings,
   type NamedValue,
-  type ObjectChecksum,
   type ObjectConditions as WireConditions,
-  type ObjectLock as WireLock,
-  type ObjectMetadata,
   type ObjectResult,
   type ObjectWrite,
-  type Versioning as WireVersioning,
 } from "@holdfast/proto/model/v1/objects";
-import { unpackObjects, type ListedObject } from "@holdfast/proto/packed-objects";
+import { unpackObjects } from "@holdfast/proto/packed-objects";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Subscription } from "@holdfast/proto/webhooks/v1/model";
+import type {
+  BucketInfo,
+  CopiedObject,
+  CopyRules,
+  DeleteOptions,
+  Deletion,
+  ListOptions,
+  NewBucket,
+  ObjectConditions,
+  ObjectInfo,
+  ObjectLock,
+  ObjectPage,
+  ObjectToDelete,
+  OpenObject,
+  PlannedObject,
+  Versioning,
+} from "./bucket-types.ts";
 import type { FileSystemDeps } from "./deps.ts";
-import { openLayout, type OpenFile } from "./read-file.ts";
+import { openLayout } from "./read-file.ts";
 import { derivedRequestId } from "./request-id.ts";
-import type { Requester } from "./requester.ts";
+import type { CommandFields, Requester } from "./requester.ts";
 import { MultipartUpload } from "./uploads/multipart-upload.ts";
-import type { FileBody, StoredFile } from "./write/file-commit.ts";
+import type { StoredFile } from "./write/file-commit.ts";
 import { saveContent } from "./write/save-content.ts";
-import { encodeMetadata, writeObject, type ObjectBody, type StatedMetadata } from "./write/write-object.ts";
-
-export type BucketInfo = PlainOf<WireBucket>;
-/** The conditions of a request, with ETags that have no quotes. See `holdfast.model.v1.ObjectConditions`. */
-export type ObjectConditions = Partial<PlainOf<WireConditions>>;
-
-export type ObjectLock = PlainOf<WireLock>;
-export type Versioning = PlainOf<WireVersioning>;
-
-/** The settings with which a bucket is created. */
-export interface NewBucket extends Partial<Pick<PlainOf<BucketSettings>, "tags" | "objectOwnership">> {
-  readonly hasObjectLock?: boolean;
-}
-
-export interface ObjectInfo extends Omit<ListedObject, "key"> {
-  readonly metadata: ObjectMetadata;
-  /** The version id as S3 writes it: digits, or "null". It is undefined if the bucket has never had versioning. */
-  readonly versionId: string | undefined;
-  /** A delete marker has only `versionId` and `storedAtMs`. */
-  readonly isDeleteMarker: boolean;
-  /** Undefined if the bucket does not have Object Lock. */
-  readonly lock: ObjectLock | undefined;
-  /** Set if a lifecycle rule will delete the object. */
-  readonly expiry?: Expiry | undefined;
-  /** The modification time. It is set only for a file that was not stored through S3. */
-  readonly modifiedAtMs?: number | undefined;
-}
-
-export interface OpenObject extends ObjectInfo {
-  /** Undefined for a key that ends with "/", which has no content. */
-  readonly file: OpenFile | undefined;
-}
-
-/** The properties of an object that are known when its multipart upload begins. */
-export interface PlannedObject extends Pick<FileBody, "modifiedAtMs"> {
-  readonly metadata: StatedMetadata;
-  readonly lock?: ObjectLock | undefined;
-}
-
-/** If headers, tags or a checksum are given, they replace the source object's values. */
-export interface CopyRules extends Partial<Pick<StatedMetadata, "headers" | "tags" | "checksum">> {
-  readonly conditions?: ObjectConditions | undefined;
-  readonly sourceConditions?: ObjectConditions | undefined;
-  readonly lock?: ObjectLock | undefined;
-  /** The file's new modification time. It is used only together with `headers`. */
-  readonly modifiedAtMs?: bigint | undefined;
-}
-
-export interface CopiedObject extends Pick<ListedObject, "etag" | "storedAtMs"> {
-  readonly versionId: bigint;
-  /** Whether versioning was enabled, so that S3 shows `versionId`. */
-  readonly isVersioned: boolean;
-  /** See `ObjectInfo.versionId`. */
-  readonly sourceVersionId: string | undefined;
-  readonly checksum: ObjectChecksum | undefined;
-  /** Set if a lifecycle rule will delete the object. */
-  readonly expiry?: Expiry | undefined;
-}
-
-export interface ObjectToDelete {
-  readonly key: string;
-  readonly conditions?: ObjectConditions | undefined;
-  /** The version or delete marker to delete permanently. If omitted, a versioned bucket gets a delete marker. */
-  readonly versionId?: string | undefined;
-}
-
-/** The result of deleting one object: an error, or the id of any delete marker that was added or removed. */
-export type Deletion = HoldfastError | { readonly markerId: string | undefined };
-
-export interface DeleteOptions {
-  /** Overrides retention in governance mode. Only the owner can do this, with a key that may delete permanently. */
-  readonly bypassesGovernance?: boolean | undefined;
-}
-
-export interface ListOptions {
-  readonly prefix?: string;
-  readonly delimiter?: string;
-  /** Lists only the keys and common prefixes that sort after this text. */
-  readonly after?: string;
-  /** The limit for keys and common prefixes together. The default and maximum is 1,000. */
-  readonly limit?: number;
-}
-
-export interface ObjectPage {
-  readonly objects: readonly ListedObject[];
-  readonly commonPrefixes: readonly string[];
-  /** The last key or common prefix of this page, if another page follows. */
-  readonly nextAfter: string | undefined;
-  readonly ownerId: bigint;
-}
+import { encodeMetadata, writeObject, type ObjectBody, type ObjectProtection } from "./write/write-object.ts";
 
 /** The maximum number of deletions that the masters accept in one command. */
 const deletedAtOnceMax = 250;
@@ -163,18 +90,30 @@ export class Bucket {
   }
 
   /** Errors: invalidArgument (InvalidBucketName), nameTaken (BucketAlreadyOwnedByYou, BucketAlreadyExists). */
-  async create({ hasObjectLock = false, tags = [], objectOwnership }: NewBucket = {}): Promise<void> {
+  async create({ hasObjectLock = false, isPublic, tags = [], objectOwnership }: NewBucket = {}): Promise<void> {
     const hasSettings = tags.length > 0 || objectOwnership !== undefined;
     const settings = hasSettings ? messageOf(BucketSettingsSchema, { tags, objectOwnership }) : undefined;
-    await this.#requester.execute("createBucket", { bucket: this.#name, hasObjectLock, settings });
+    await this.#requester.execute("createBucket", {
+      bucket: this.#name,
+      hasObjectLock,
+      settings,
+      isPublic: isPublic || undefined,
+    });
   }
 
   /** Returns the bucket with its settings. */
   async stat(): Promise<
-    BucketInfo & { readonly settings: BucketSettings; readonly versioning: Versioning | undefined }
+    BucketInfo &
+      Pick<GetBucketResponse, "policy" | "hasPublicAcl" | "isPublic"> & {
+        readonly settings: BucketSettings;
+        readonly versioning: Versioning | undefined;
+      }
   > {
-    const { bucket, settings, versioning } = await this.#requester.query("getBucket", { bucket: this.#name });
+    const { bucket, settings, versioning, ...access } = await this.#requester.query("getBucket", {
+      bucket: this.#name,
+    });
     return {
+      ...access,
       ...plainOf(BucketSchema, must(bucket, "a found bucket is in the answer")),
       settings: must(settings, "a found bucket has settings"),
       versioning: versioning && plainOf(VersioningSchema, versioning),
@@ -207,6 +146,24 @@ export class Bucket {
   /** Replaces the webhook subscriptions. Errors: denied, invalidArgument, tooLarge. */
   async subscribe(subscriptions: Subscription[]): Promise<void> {
     await this.#requester.execute("setSubscriptions", { bucket: this.#name, subscriptions });
+  }
+
+  /**
+   * Replaces the bucket's policy, or deletes it if `rules` is undefined (ADR 113). Errors: denied, nameTaken
+   * (BucketAlreadyExists), invalidArgument (InvalidBucketName, AccessControlListNotSupported), precondition (a limit).
+   */
+  async setPolicy(rules: Omit<CommandFields<"setBucketPolicy">, "bucket"> | undefined): Promise<void> {
+    await this.#requester.execute("setBucketPolicy", { ...rules, bucket: this.#name });
+  }
+
+  /** Sets whether anyone may list the bucket. Errors: those of `setPolicy`. */
+  async setAcl({ isPublic }: { readonly isPublic: boolean }): Promise<void> {
+    await this.#requester.execute("setBucketAcl", { bucket: this.#name, isPublic });
+  }
+
+  /** Sets whether anyone may read an object. Errors: those of `setPolicy` and `head`. */
+  async setObjectAcl(acl: Omit<CommandFields<"setObjectAcl">, "bucket">): Promise<void> {
+    await this.#requester.execute("setObjectAcl", { ...acl, bucket: this.#name });
   }
 
   /** Lists a page in the order of the keys' UTF-8 bytes. A large folder is indexed before its first listing. */
@@ -280,11 +237,14 @@ export class Bucket {
 
   async #get(key: string, wanted: string | undefined, { withLayout }: { withLayout: boolean }): Promise<OpenObject> {
     const answer = await this.#requester.query("getObject", { bucket: this.#name, key, versionId: wanted, withLayout });
-    const { versionId, layout } = answer;
+    const { layout } = answer;
+    // An anonymous caller has no access to versions, and may continue a download as long as the key is public.
+    const isAnonymous = this.#requester.caller.visitor !== undefined;
+    const versionId = isAnonymous ? undefined : answer.versionId;
     // Access is rechecked through the bucket, because a delete marker may hide the file from all other queries.
     const recheck = (requester: Requester) =>
       requester.query("getObject", { bucket: this.#name, key, versionId, isContinuing: wanted === undefined });
-    const options = layout && versionId !== undefined ? { versionId: layout.versionId, recheck } : {};
+    const options = layout && (isAnonymous || versionId !== undefined) ? { versionId: layout.versionId, recheck } : {};
     return {
       etag: answer.etag,
       sizeBytes: Number(answer.sizeBytes),
@@ -294,6 +254,7 @@ export class Bucket {
       versionId,
       isDeleteMarker: answer.isDeleteMarker === true,
       expiry: answer.expiry,
+      hasPublicAcl: answer.hasPublicAcl === true,
       lock: answer.lock && plainOf(ObjectLockSchema, answer.lock),
       file: layout && openLayout(this.#deps, this.#requester, layout, options),
     };
@@ -305,7 +266,7 @@ export class Bucket {
    * versionConflict (PreconditionFailed), notFound (NoSuchKey, with `ifMatch`).
    */
   async put(key: string, body: ObjectBody, conditions?: ObjectConditions): Promise<StoredFile> {
-    return writeObject(this.#deps, this.#requester, this.#writeTo(key, conditions, body.lock), body);
+    return writeObject(this.#deps, this.#requester, this.#writeTo(key, conditions, body), body);
   }
 
   /** Copies an object into this bucket by sharing its content. Throws the same errors as `put` and `head`. */
@@ -321,7 +282,7 @@ export class Bucket {
       sourceKey: source.key,
       sourceVersionId: source.versionId,
       sourceConditions: conditionsMessage(rules.sourceConditions),
-      target: { ...this.#writeTo(key, rules.conditions, rules.lock), metadata },
+      target: { ...this.#writeTo(key, rules.conditions, rules), metadata },
       replacesHeaders: headers !== undefined,
       replacesTags: tags !== undefined,
       modifiedAtMs: rules.modifiedAtMs ?? 0n,
@@ -336,7 +297,7 @@ export class Bucket {
     const { clock, random } = this.#deps;
     // The upload id begins with the current time, so that ids sort by age.
     const uploadId = Math.floor(clock.wallMs()).toString(16).padStart(12, "0") + toHex(random.bytes(10));
-    const object = { ...this.#writeTo(key, undefined, planned.lock), metadata: encodeMetadata(planned.metadata) };
+    const object = { ...this.#writeTo(key, undefined, planned), metadata: encodeMetadata(planned.metadata) };
     const fields = { uploadId, object, modifiedAtMs: planned.modifiedAtMs ?? 0n };
     const { outcome } = await this.#requester.execute("createMultipartUpload", fields);
     return { uploadId: must(outcome, "an upload has an id").name, expiry: outcome?.expiry };
@@ -355,13 +316,14 @@ export class Bucket {
   /**
    * Describes a write to a key. The key is validated here, so that the masters do not refuse it after a long upload.
    */
-  #writeTo(key: string, conditions: ObjectConditions | undefined, lock?: ObjectLock): ObjectWrite {
+  #writeTo(key: string, conditions: ObjectConditions | undefined, { lock, isPublic }: ObjectProtection): ObjectWrite {
     const malformed = checkKey(key);
     if (malformed !== undefined)
       throw new HoldfastError("invalidArgument", `${malformed.message}. Nothing was changed.`, malformed);
     const object = create(ObjectWriteSchema, { bucket: this.#name, key });
     object.conditions = conditionsMessage(conditions);
     object.lock = lock && messageOf(ObjectLockSchema, lock);
+    object.isPublic = isPublic || undefined;
     return object;
   }
 

@@ -31,6 +31,8 @@ interface Visitor {
   readonly senderName: string;
   readonly passwordRevision: number;
   readonly isUploadOnly: boolean;
+  /** Set for an unsigned S3 request to a public bucket. */
+  readonly isAnonymous?: true | undefined;
   readonly allowsComments: boolean;
   readonly commentAuthorId: bigint;
   /** The number of bytes that could still be uploaded through the link when the request began. */

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { Requester } from "../fs/requester.ts";
 import { newPerson } from "../testing/access-table/scene.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
-import { connectS3, S3Client, type S3Answer } from "../testing/s3-client.ts";
+import { connectS3, publicPolicy, S3Client, type S3Answer, type S3Call } from "../testing/s3-client.ts";
 import { operations } from "./operations.ts";
 import type { Operation } from "./request.ts";
 import { isReading } from "./routing.ts";
@@ -22,6 +22,8 @@ const partBody = `a part of the ${canary}`;
 const bodies: Readonly<Record<string, string>> = {
   PutBucketTagging: tagging,
   PutObjectTagging: tagging,
+  PutBucketAcl: "<AccessControlPolicy/>",
+  PutObjectAcl: "<AccessControlPolicy/>",
   PutBucketCors: `<CORSConfiguration><CORSRule><AllowedMethod>GET</AllowedMethod><AllowedOrigin>https://${canary}</AllowedOrigin></CORSRule></CORSConfiguration>`,
   PutBucketEncryption:
     "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>",
@@ -126,7 +128,7 @@ function send(s3: S3Client, operation: Operation, aim: Aim): Promise<S3Answer> {
   if (selector === "uploadId" && parameters.includes("partNumber")) query.set("partNumber", "1");
   if (aim.versionId !== undefined && parameters.includes("versionId")) query.set("versionId", aim.versionId);
   const path = { service: "/", bucket: `/${aim.bucket}`, object: `/${aim.bucket}/${aim.key}` }[on];
-  const body = bodies[name] ?? "";
+  const body = name === "PutBucketPolicy" ? publicPolicy(aim.bucket, "public/") : (bodies[name] ?? "");
   const source = aim.source + (aim.versionId === undefined ? "" : `?versionId=${aim.versionId}`);
   const headers = {
     ...(body === "" ? {} : { "content-md5": hash("md5", body, "base64") }),
@@ -227,6 +229,44 @@ test("a read-only key changes nothing", async () => {
 
 test("a key id without its secret gives no access", async () => {
   await expectRefused(new S3Client(owner.origin, { ...owner.key, secretAccessKey: "guessed" }), signed, victim, [403]);
+});
+
+/** Sends every request without its signature. */
+class AnonymousClient extends S3Client {
+  override send(method: string, target: string, call?: S3Call): Promise<S3Answer> {
+    return this.sendUnsigned(method, target, call);
+  }
+
+  override postForm(bucket: string, { key }: Readonly<Record<string, string>>): Promise<S3Answer> {
+    const fields = Object.entries({ key, file: "content" }).map(
+      ([name, value]) => `--edge\r\nContent-Disposition: form-data; name="${name}"; filename="a"\r\n\r\n${value}\r\n`,
+    );
+    const headers = { "content-type": "multipart/form-data; boundary=edge" };
+    return this.sendUnsigned("POST", `/${bucket}`, { headers, body: `${fields.join("")}--edge--\r\n` });
+  }
+}
+
+test("an anonymous caller reaches nothing private, and can only read what is public", async () => {
+  const anonymous = new AnonymousClient(owner.origin, owner.key);
+  await expectRefused(anonymous, signed, victim, [403]);
+
+  const aim = await fillBucket("partly-public");
+  await send(owner, operationNamed("PutBucketPolicy"), aim);
+  await owner.send("PUT", "/partly-public/public/object", { headers: { "x-amz-acl": "public-read" } });
+  const except = (names: RegExp) => signed.filter(({ name }) => !names.test(name));
+  const notAboutBucket = except(/^(HeadBucket|GetBucketLocation)$/);
+  await expectRefused(anonymous, notAboutBucket, aim, [403]);
+  await expectRefused(
+    anonymous,
+    notAboutBucket.filter(({ on }) => on === "object"),
+    { ...aim, key: "public/../object" },
+    [403, 404],
+  );
+  const notPublic = except(/^(HeadBucket|GetBucketLocation|GetObject|HeadObject)$/);
+  await expectRefused(anonymous, notPublic, { ...aim, key: "public/object" }, [403]);
+  // The version id belongs to the private object.
+  const foreign = await send(anonymous, operationNamed("GetObject"), { ...aim, key: "public/object" });
+  expect(foreign.outcome).toBe("404 NoSuchVersion");
 });
 
 test("the same requests succeed with the owner's key", async () => {

@@ -1,6 +1,6 @@
 /**
- * Authenticates S3 requests. Every request must be signed. Cookies, sessions and app passwords are not accepted, and
- * nothing is public.
+ * Authenticates S3 requests. Cookies, sessions and app passwords are not accepted. A request without a signature can
+ * read only what is public (see `anonymous.ts`).
  */
 import type { S3Key } from "../auth/s3-keys.ts";
 import { clientOf } from "../fs/caller.ts";
@@ -11,6 +11,12 @@ import { isReading } from "./routing.ts";
 import { headerClaimV2, queryClaimV2 } from "./signature-v2.ts";
 import { algorithmV4, headerClaimV4, queryClaimV4 } from "./signature-v4.ts";
 import type { Claim, Payload } from "./signature.ts";
+
+/** Returns whether a request does not even try to carry a signature. */
+export function isUnsigned({ address: { query }, headers: { authorization = "" } }: S3Exchange): boolean {
+  const isInQuery = query.has("X-Amz-Algorithm") || query.has("X-Amz-Signature") || query.has("AWSAccessKeyId");
+  return !isInQuery && !authorization.startsWith("AWS");
+}
 
 /**
  * Reads the signature from a request's headers or query, without verifying it. Errors: AccessDenied (no signature),

@@ -1,6 +1,8 @@
 /** The operations that list, create and delete buckets. */
 import { isHoldfastError } from "@holdfast/base";
-import type { Bucket, NewBucket } from "../fs/bucket.ts";
+import type { Bucket } from "../fs/bucket.ts";
+import type { NewBucket } from "../fs/bucket-types.ts";
+import { asksForPublicRead } from "./acl.ts";
 import { readWholeBody } from "./body.ts";
 import { afterOfToken, countOf, ownerXml, tokenOf } from "./listing.ts";
 import { ownershipOfHeader } from "./ownership.ts";
@@ -51,7 +53,7 @@ export async function createBucket(request: S3Request): Promise<void> {
   if (root !== undefined) requireOnly(root, ["LocationConstraint", "Tags"]);
   const wanted = { hasObjectLock, tags: tagsOfNewBucket(root), objectOwnership: ownershipOfHeader(request) };
   try {
-    await files.bucket(address.bucket).create(wanted);
+    await files.bucket(address.bucket).create({ ...wanted, isPublic: asksForPublicRead(request) });
   } catch (thrown) {
     if (!isHoldfastError(thrown) || thrown.reason !== "BucketAlreadyOwnedByYou") throw thrown;
     if (!(await hasSettings(files.bucket(address.bucket), wanted))) throw thrown;
@@ -71,17 +73,23 @@ async function hasSettings(bucket: Bucket, { hasObjectLock, tags = [], objectOwn
 }
 
 /** Serves HeadBucket. Errors: NoSuchBucket. */
-export async function headBucket({ address, files, response }: S3Request): Promise<void> {
-  await files.bucket(address.bucket).stat();
+export async function headBucket(request: S3Request): Promise<void> {
+  const { response } = request;
+  await requireBucket(request);
   response.setHeader("x-amz-bucket-region", region);
   response.setHeader("Content-Length", 0);
   sendEmpty(response, 200);
 }
 
 /** Serves GetBucketLocation. The empty location means us-east-1. */
-export async function getBucketLocation({ address, files, response }: S3Request): Promise<void> {
-  await files.bucket(address.bucket).stat();
-  sendDocument(response, "LocationConstraint");
+export async function getBucketLocation(request: S3Request): Promise<void> {
+  await requireBucket(request);
+  sendDocument(request.response, "LocationConstraint");
+}
+
+/** An anonymous caller may not read a bucket's settings, and gets this far only if the bucket exists. */
+async function requireBucket({ address, files, caller }: S3Request): Promise<void> {
+  if (caller.visitor === undefined) await files.bucket(address.bucket).stat();
 }
 
 /** Serves DeleteBucket. Errors: BucketNotEmpty. */

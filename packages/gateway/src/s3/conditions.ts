@@ -1,6 +1,6 @@
 /** Parses conditional requests. The masters check the conditions of a write when they commit it. */
 import { secondMs } from "@holdfast/base";
-import type { ObjectConditions, ObjectInfo } from "../fs/bucket.ts";
+import type { ObjectConditions, ObjectInfo } from "../fs/bucket-types.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 

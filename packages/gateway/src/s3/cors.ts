@@ -96,6 +96,17 @@ export async function allowOrigin(request: S3Request): Promise<void> {
 }
 
 /**
+ * Sets the CORS headers for an unsigned request from the rules of a public bucket. As in Amazon S3, the header of a
+ * preflight request can name the method to check.
+ */
+export function allowOriginByRules(exchange: S3Exchange, rules: readonly Rule[]): void {
+  const { headers, request, response } = exchange;
+  // Without this header, a cache could give a page's `fetch` the response to an image request, which has no origin.
+  if (headers["origin"] === undefined) response.setHeader("Vary", "Origin");
+  else applyRules(exchange, rules, headers["access-control-request-method"] ?? request.method ?? "", []);
+}
+
+/**
  * Sets the CORS headers for a request whose signature was refused, so that a page can tell an expired URL from a network
  * failure. `accessKeyId` is the key that the request claims to use.
  */
@@ -112,8 +123,8 @@ export async function allowOriginOfRefusal(
 
 /**
  * Responds to a browser's preflight request. Different accounts can use the same bucket name, so the gateway can find
- * the bucket's CORS rules only if a presigned URL identifies the account. All other preflight requests are allowed.
- * This is safe, because the actual request still needs a signature and is checked against the bucket's rules.
+ * the bucket's CORS rules only if a presigned URL identifies the account, or if the bucket is public. All other
+ * preflight requests are allowed. This is safe, because the actual request is checked against the bucket's rules.
  */
 export async function preflight(exchange: S3Exchange): Promise<void> {
   const { headers } = exchange;
@@ -121,11 +132,24 @@ export async function preflight(exchange: S3Exchange): Promise<void> {
   if (headers["origin"] === undefined || method === undefined)
     throw new S3Error("BadRequest", "OPTIONS needs the headers Origin and Access-Control-Request-Method.");
   const accessKeyId = claimedKeyIdOf(exchange);
-  const rules = accessKeyId === undefined ? [allowAll] : await rulesOfKey(exchange, accessKeyId);
-  const names = headers["access-control-request-headers"]?.toLowerCase().match(/[^, ]+/g) ?? [];
+  const names: string[] = headers["access-control-request-headers"]?.toLowerCase().match(/[^, ]+/g) ?? [];
+  // A signed request or a form may be meant for another account's bucket that has the same name as a public one.
+  const mayBeSigned = method === "POST" || names.includes("authorization");
+  const rules = await (accessKeyId === undefined
+    ? rulesWithoutKey(exchange, { mayBeSigned })
+    : rulesOfKey(exchange, accessKeyId));
   if (!applyRules(exchange, rules, method, names))
     throw new S3Error("AccessForbidden", "No CORS rule of the bucket allows this origin, method and headers.");
   sendEmpty(exchange.response, 200);
+}
+
+async function rulesWithoutKey(
+  { gateway, address, ip, scope }: S3Exchange,
+  { mayBeSigned }: { readonly mayBeSigned: boolean },
+): Promise<readonly Rule[]> {
+  if (mayBeSigned) return [allowAll];
+  const { corsRules } = await gateway.linkVisits.openBucket({ bucket: address.bucket, ip, client: "" }, scope);
+  return corsRules.length === 0 ? [allowAll] : corsRules;
 }
 
 /** A key that is unknown or revoked has no buckets. Every origin may then read the error, which reveals nothing else. */

@@ -1,6 +1,6 @@
 /** DeleteObject and DeleteObjects. */
 import { HoldfastError } from "@holdfast/base";
-import type { ObjectConditions } from "../fs/bucket.ts";
+import type { ObjectConditions } from "../fs/bucket-types.ts";
 import type { XmlElement } from "../http/xml-parser.ts";
 import { keyOf } from "./address.ts";
 import { etagsOf, timeOf } from "./conditions.ts";

@@ -3,6 +3,7 @@ import { outsideError } from "../http/error-response.ts";
 
 /** The HTTP status of each error code that Holdfast sends. Source: Amazon S3 API Reference, "Error responses". */
 const statusByCode = {
+  AccessControlListNotSupported: 400,
   AccessDenied: 403,
   AccessForbidden: 403,
   AuthorizationHeaderMalformed: 400,
@@ -35,6 +36,7 @@ const statusByCode = {
   InvalidURI: 400,
   KeySpellingConflict: 409,
   KeyTooLongError: 400,
+  MalformedPolicy: 400,
   MalformedTrailerError: 400,
   MalformedXML: 400,
   MaxMessageLengthExceeded: 400,
@@ -44,6 +46,7 @@ const statusByCode = {
   MethodNotAllowed: 405,
   NoSuchAnnotation: 404,
   NoSuchBucket: 404,
+  NoSuchBucketPolicy: 404,
   NoSuchCORSConfiguration: 404,
   NoSuchConfiguration: 404,
   NoSuchKey: 404,
@@ -66,6 +69,7 @@ const statusByCode = {
   ServerSideEncryptionConfigurationNotFoundError: 404,
   SignatureDoesNotMatch: 403,
   SlowDown: 503,
+  UnresolvableGrantByEmailAddress: 400,
   XAmzContentSHA256Mismatch: 400,
 } as const;
 

@@ -1,6 +1,6 @@
 /** GetObject, HeadObject and GetObjectAttributes. */
 import { secondMs, sumOf } from "@holdfast/base";
-import type { ObjectInfo, OpenObject } from "../fs/bucket.ts";
+import type { ObjectInfo, OpenObject } from "../fs/bucket-types.ts";
 import type { ByteRange } from "../fs/ports.ts";
 import { sendRange } from "../http/answer-content.ts";
 import { contentTypeOf } from "../http/content-type.ts";
@@ -63,16 +63,18 @@ export async function getObject(request: S3Request): Promise<void> {
   else await sendRange(request, file, range);
 }
 
-function setObjectHeaders({ address: { key, query }, response }: S3Request, object: ObjectInfo): void {
+function setObjectHeaders({ address: { key, query }, caller, response }: S3Request, object: ObjectInfo): void {
   const { headers, tags } = object.metadata;
   response.setHeader("ETag", `"${object.etag}"`);
   response.setHeader("Last-Modified", httpDateOf(object.storedAtMs));
   response.setHeader("Accept-Ranges", "bytes");
   if (object.modifiedAtMs !== undefined) response.setHeader(mtimeHeader, String(object.modifiedAtMs / secondMs));
   for (const { name, value } of headers) response.setHeader(name, value);
-  if (tags.length > 0) response.setHeader("x-amz-tagging-count", tags.length);
-  if (object.lock !== undefined) setLockHeaders(response, object.lock);
-  setExpirationHeader(response, object.expiry);
+  if (caller.visitor === undefined) {
+    if (tags.length > 0) response.setHeader("x-amz-tagging-count", tags.length);
+    if (object.lock !== undefined) setLockHeaders(response, object.lock);
+    setExpirationHeader(response, object.expiry);
+  }
   if (query.size > 0) {
     // A web page may first display a presigned URL and later fetch it with CORS. `Vary` makes the browser cache the two
     // responses separately.

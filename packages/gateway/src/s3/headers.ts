@@ -67,7 +67,8 @@ const storageClasses = `STANDARD REDUCED_REDUNDANCY STANDARD_IA ONEZONE_IA INTEL
 
 /** These header values are accepted, because they ask for no more than Holdfast provides by default. */
 const allowedValues = new Map([
-  ["x-amz-acl", ["", "private", "bucket-owner-read", "bucket-owner-full-control"]],
+  // Some clients repeat the ACL in every request of an upload. Operations that set an ACL list this header themselves.
+  ["x-amz-acl", ["", "private", "public-read", "bucket-owner-read", "bucket-owner-full-control"]],
   ["x-amz-storage-class", ["", ...storageClasses]],
   ["x-amz-bucket-namespace", ["global"]],
   ["x-amz-object-lock-legal-hold", ["OFF"]],

@@ -1,10 +1,10 @@
 /** Serves ListObjects and ListObjectsV2, and provides helpers for the other listings. */
 import { pageKeysMax } from "@holdfast/base";
-import type { ObjectPage } from "../fs/bucket.ts";
+import type { ObjectPage } from "../fs/bucket-types.ts";
 import type { Caller } from "../fs/caller.ts";
 import { percentEncoded, percentEncodedPath, withoutLeadingSlash } from "./address.ts";
 import { S3Error } from "./errors.ts";
-import type { S3Request } from "./request.ts";
+import type { S3Exchange, S3Request } from "./request.ts";
 import { element, field, sendDocument, timeField } from "./xml.ts";
 
 /** Parses a count and caps it at `countMax`, which is also the default. Errors: InvalidArgument. */
@@ -26,8 +26,12 @@ export function afterOfToken(token: string): string {
   throw new S3Error("InvalidArgument", "The continuation token was not issued by this server.");
 }
 
-/** Returns the `Owner` element. It contains an e-mail address only if the owner is the caller. */
+/**
+ * Returns the `Owner` element. It contains an e-mail address only if the owner is the caller, and an anonymous caller
+ * does not get the element at all.
+ */
 export function ownerXml(caller: Caller, ownerId: bigint): string {
+  if (caller.visitor !== undefined) return "";
   return element("Owner", field("ID", ownerId), field("DisplayName", ownerId === caller.userId ? caller.email : ""));
 }
 
@@ -42,7 +46,7 @@ export interface ListingQuery {
 }
 
 /** Parses a listing's query. `limitName` is the parameter with the page size. Errors: InvalidArgument. */
-export function listingQueryOf({ address: { query } }: S3Request, limitName = "max-keys"): ListingQuery {
+export function listingQueryOf({ address: { query } }: S3Exchange, limitName = "max-keys"): ListingQuery {
   const encodingType = query.get("encoding-type");
   if (encodingType !== undefined && encodingType !== "url")
     throw new S3Error("InvalidArgument", 'The only supported encoding-type is "url".');

@@ -2,7 +2,8 @@ import type { Gateway } from "../gateway.ts";
 import { header, type BareExchange, type IncomingMessage } from "../http/exchange.ts";
 import type { PortMount } from "../http/http-handler.ts";
 import { parseAddress, repeatedParameterError, serviceNamesOf } from "./address.ts";
-import { authenticate, claimedKeyIdOf, claimOf, findKey } from "./authenticate.ts";
+import { serveAnonymously } from "./anonymous.ts";
+import { authenticate, claimedKeyIdOf, claimOf, findKey, isUnsigned } from "./authenticate.ts";
 import { allowOrigin, allowOriginOfRefusal } from "./cors.ts";
 import { EncryptionStatus } from "./encryption-status.ts";
 import { acceptEncryption } from "./encryption.ts";
@@ -84,6 +85,7 @@ async function serve(exchange: S3Exchange, operation: Operation | undefined): Pr
   if (repeatedParameter !== undefined)
     throw operation === undefined ? notImplemented("This operation") : repeatedParameterError(repeatedParameter);
   if (operation !== undefined && "serveUnsigned" in operation) return operation.serveUnsigned(exchange);
+  if (isUnsigned(exchange)) return serveAnonymously(exchange, operation);
   const request = await verifySignature(exchange);
   if (request.headers["origin"] !== undefined) await allowOrigin(request);
   if (operation === undefined) throw notImplemented("This operation");

@@ -1,6 +1,7 @@
 /** Creating, listing and aborting multipart uploads (ADR 67). */
 import { withoutLeadingSlash } from "./address.ts";
 import { partsMax } from "../fs/uploads/multipart-upload.ts";
+import { asksForPublicRead } from "./acl.ts";
 import { parseAlgorithm } from "./checksums.ts";
 import { checksumTypeOf } from "./complete-upload.ts";
 import { S3Error } from "./errors.ts";
@@ -17,12 +18,13 @@ import { checksumField, element, field, sendDocument, sendEmpty, timeField } fro
 const pagePartsMax = 1000;
 
 /** Serves CreateMultipartUpload. The request's headers are stored with the upload, and later apply to the object. */
-export async function createMultipartUpload({ address, headers, files, response }: S3Request): Promise<void> {
+export async function createMultipartUpload({ address, headers, caller, files, response }: S3Request): Promise<void> {
   const checksum = plannedChecksumOf(headers);
   const { uploadId, expiry } = await files.bucket(address.bucket).createUpload(address.key, {
     metadata: { headers: keptHeadersOf(headers), tags: tagsOfHeader(headers), checksum },
     modifiedAtMs: modifiedAtMsOf(headers),
     lock: lockOfHeaders(headers),
+    isPublic: asksForPublicRead({ headers, caller }),
   });
   setAbortHeaders(response, expiry);
   if (checksum !== undefined) {

@@ -3,7 +3,7 @@
  * The masters enforce the locks.
  */
 import { isRetentionMode } from "@holdfast/base";
-import type { DeleteOptions, ObjectLock, Versioning } from "../fs/bucket.ts";
+import type { DeleteOptions, ObjectLock, Versioning } from "../fs/bucket-types.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import type { XmlElement } from "../http/xml-parser.ts";
 import { timeOf } from "./conditions.ts";

@@ -1,4 +1,5 @@
 import { absentFeatureOperations } from "./absent-features.ts";
+import { aclHeaders, getBucketAcl, getObjectAcl, putBucketAcl, putObjectAcl } from "./acl.ts";
 import { createBucket, deleteBucket, getBucketLocation, headBucket, listBuckets, objectLockHeader } from "./buckets.ts";
 import { completeMultipartUpload } from "./complete-upload.ts";
 import { writeConditionHeaders } from "./conditions.ts";
@@ -26,6 +27,7 @@ import {
   ownershipHeader,
   putBucketOwnershipControls,
 } from "./ownership.ts";
+import { deleteBucketPolicy, getBucketPolicy, getBucketPolicyStatus, putBucketPolicy } from "./policy.ts";
 import { postObject } from "./post-object.ts";
 import { deletePublicAccessBlock, getPublicAccessBlock, putPublicAccessBlock } from "./public-access-block.ts";
 import { copyObject, copySourceHeaders, putObject } from "./put-object.ts";
@@ -49,14 +51,16 @@ const onBlock = { on: "bucket", selector: "publicAccessBlock" } as const;
 const onOwnership = { on: "bucket", selector: "ownershipControls" } as const;
 const listing = { method: "GET", on: "bucket", isListing: true } as const;
 const onNotification = { on: "bucket", selector: "notification" } as const;
+const onPolicy = { on: "bucket", selector: "policy" } as const;
+const toAcl = { method: "PUT", selector: "acl", extraHeaders: aclHeaders } as const;
 const onObject = { on: "object" } as const;
 const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
 const onUpload = { on: "object", selector: "uploadId" } as const;
 const toPart = { method: "PUT", ...onUpload, parameters: ["partNumber"] } as const;
-const newBucketHeaders = [objectLockHeader, ownershipHeader];
+const newBucketHeaders = [objectLockHeader, ownershipHeader, ...aclHeaders];
 const partCopyHeaders = [...copySourceHeaders, "x-amz-copy-source-range", encryptionHeader];
-const writeHeaders = [...writeConditionHeaders, ...lockHeaders, encryptionHeader];
+const writeHeaders = [...writeConditionHeaders, ...lockHeaders, ...aclHeaders, encryptionHeader];
 const copyHeaders = [...writeHeaders, ...copySourceHeaders];
 
 /** The S3 operations that Holdfast supports. Any other request gets status 501 and changes nothing. */
@@ -105,6 +109,14 @@ export const operations: readonly Operation[] = [
     extraHeaders: notificationHeaders,
     serve: putBucketNotification,
   },
+  { name: "GetBucketAcl", method: "GET", ...onBucket, selector: "acl", serve: getBucketAcl },
+  { name: "PutBucketAcl", ...toAcl, ...onBucket, serve: putBucketAcl },
+  { name: "GetObjectAcl", method: "GET", ...onVersion, selector: "acl", serve: getObjectAcl },
+  { name: "PutObjectAcl", ...toAcl, ...onVersion, serve: putObjectAcl },
+  { name: "PutBucketPolicy", method: "PUT", ...onPolicy, serve: putBucketPolicy },
+  { name: "GetBucketPolicy", method: "GET", ...onPolicy, serve: getBucketPolicy },
+  { name: "DeleteBucketPolicy", method: "DELETE", ...onPolicy, serve: deleteBucketPolicy },
+  { name: "GetBucketPolicyStatus", method: "GET", ...onBucket, selector: "policyStatus", serve: getBucketPolicyStatus },
 
   { name: "ListObjects", ...listing, serve: listObjects },
   { name: "ListObjectsV2", ...listing, selector: "list-type", serve: listObjectsV2 },
@@ -127,7 +139,7 @@ export const operations: readonly Operation[] = [
     method: "POST",
     ...onObject,
     selector: "uploads",
-    extraHeaders: [...lockHeaders, encryptionHeader],
+    extraHeaders: [...lockHeaders, ...aclHeaders, encryptionHeader],
     serve: createMultipartUpload,
   },
   { name: "UploadPart", ...toPart, extraHeaders: [encryptionHeader], serve: uploadPart },

@@ -1,5 +1,6 @@
 /** Serves uploads from HTML forms. Source: Amazon S3 API Reference, "POST Object". */
 import { openForm, type Form } from "../http/form.ts";
+import { aclHeaders } from "./acl.ts";
 import { keyOf, percentEncoded } from "./address.ts";
 import { authenticate, findKey } from "./authenticate.ts";
 import { verifiedFile } from "./body.ts";
@@ -36,7 +37,7 @@ export async function postObject(exchange: S3Exchange): Promise<void> {
     if (exchange.headers["origin"] !== undefined) await allowOrigin(request);
     const limits = judgePolicy(required(fields, "policy"), fields, exchange.gateway.clock.wallMs());
     const headers = headersOfFields(fields);
-    requireSupportedHeaders(headers, [encryptionHeader]);
+    requireSupportedHeaders(headers, [encryptionHeader, ...aclHeaders]);
     await requireExpectedOwner({ ...request, headers }, expectedOwnerHeader, exchange.address.bucket);
     await acceptEncryption({ ...request, headers });
     const tagging = fields.get("tagging");

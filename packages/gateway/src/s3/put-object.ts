@@ -1,6 +1,7 @@
 /** PutObject and CopyObject. */
 import { HoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
-import type { CopyRules } from "../fs/bucket.ts";
+import type { CopyRules } from "../fs/bucket-types.ts";
+import { asksForPublicRead } from "./acl.ts";
 import { parseQuery, percentDecoded, percentEncodedPath, splitPath } from "./address.ts";
 import { openBody, type VerifiedBody } from "./body.ts";
 import { checksumOfStream, parseAlgorithm } from "./checksums.ts";
@@ -36,7 +37,11 @@ export async function storeObject(request: S3Request, body: VerifiedBody, tags: 
     const whole = checksum && { ...checksum, type: "FULL_OBJECT" };
     return { etag: md5, metadata: { headers: kept, tags, checksum: whole } };
   };
-  const attributes = { modifiedAtMs: modifiedAtMsOf(headers), lock: lockOfHeaders(headers) };
+  const attributes = {
+    modifiedAtMs: modifiedAtMsOf(headers),
+    lock: lockOfHeaders(headers),
+    isPublic: asksForPublicRead(request),
+  };
   const described = { ...body, ...attributes, describe, mayBeRetried };
   const stored = await files.bucket(address.bucket).put(address.key, described, writeConditionsOf(headers));
   const { etag: md5, metadata } = describe(stored.sha256);
@@ -100,6 +105,7 @@ export async function copyObject(request: S3Request): Promise<void> {
   const rules: CopyRules = {
     conditions: writeConditionsOf(headers),
     lock: lockOfHeaders(headers),
+    isPublic: asksForPublicRead(request),
     sourceConditions: readConditionsOf(headers, "x-amz-copy-source-"),
     ...(replacesHeaders && { headers: keptHeadersOf(headers), modifiedAtMs: modifiedAtMsOf(headers) }),
     ...(replacesTags && { tags: tagsOfHeader(headers) }),

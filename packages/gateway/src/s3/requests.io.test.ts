@@ -48,8 +48,6 @@ test("a header that changes the meaning of a write gets 501, even if it is in th
   for (const [name, value] of Object.entries({
     "x-amz-write-offset-bytes": "5",
     "x-amz-server-side-encryption": "AES256",
-    "x-amz-acl": "public-read",
-    "x-amz-grant-read": "id=1",
     "x-amz-bucket-namespace": "account-regional",
     "x-amz-of-tomorrow": "1",
     "content-range": "bytes 5-9/10",

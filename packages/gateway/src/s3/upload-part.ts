@@ -1,6 +1,6 @@
 /** UploadPart and UploadPartCopy. */
 import { must } from "@holdfast/base";
-import type { OpenObject } from "../fs/bucket.ts";
+import type { OpenObject } from "../fs/bucket-types.ts";
 import type { ByteRange } from "../fs/ports.ts";
 import { partsMax, type MultipartUpload, type PartDigests } from "../fs/uploads/multipart-upload.ts";
 import { openBody, statedChecksumOf, verifiedFile, type VerifiedBody } from "./body.ts";

@@ -2,7 +2,7 @@
  * Serves a bucket's versioning setting and its list of versions, and sets the response headers for versions and delete
  * markers.
  */
-import type { ObjectInfo } from "../fs/bucket.ts";
+import type { ObjectInfo } from "../fs/bucket-types.ts";
 import type { StoredFile } from "../fs/write/file-commit.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";

@@ -73,7 +73,9 @@ export async function listShares(request: ShareRequest): Promise<OcsValue> {
       throw new HoldfastError("tooLarge", phrase("There are too many shares to list."));
     // Editors get only their own links, and are refused unless they may have any.
     const linked = listsLinks ? await sharing.links(entryId).catch(ignoringKinds("denied")) : undefined;
-    shares.push(...(linked?.links ?? []).map((link) => describeLink(found, link)));
+    // The apps cannot show the links of public buckets, which have no token.
+    const links = linked?.links.filter(({ bucket }) => bucket === undefined) ?? [];
+    shares.push(...links.map((link) => describeLink(found, link)));
     if (!listsShares) continue;
     const own = await sharing.shares(entryId);
     shares.push(...own.shares.map((share) => describeShare(found, share, own.owner)));

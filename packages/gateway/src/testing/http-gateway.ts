@@ -122,8 +122,13 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
       }
     },
     serveSecond: async () => serveMore(await addGateway(simulated, running), "drive"),
-    serveS3: async ({ isSecond = false } = {}) =>
-      serveMore(isSecond ? await addGateway(simulated, running) : simulated, "s3"),
+    async serveS3({ isSecond = false } = {}) {
+      const one = isSecond ? await addGateway(simulated, running) : simulated;
+      const endpoint = await serveMore(one, "s3");
+      const listener = { port: Number(new URL(endpoint).port), isSecure: false, publicUrl: "" };
+      Object.assign(one.gateway, { s3Listener: () => listener });
+      return endpoint;
+    },
     async stop() {
       for (const one of running) await one.stop();
       await realTime.stop();

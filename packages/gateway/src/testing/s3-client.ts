@@ -135,6 +135,16 @@ export async function connectS3(
   return new S3Client(origin, await gateway.s3Keys.create(caller, request, scope()));
 }
 
+/** Returns a bucket policy that lets anyone download and list the keys with a prefix. */
+export function publicPolicy(bucket: string, prefix = ""): string {
+  const [everyone, arn] = [{ Effect: "Allow", Principal: "*" }, `arn:aws:s3:::${bucket}`];
+  const Statement = [
+    { ...everyone, Action: "s3:GetObject", Resource: `${arn}/${prefix}*` },
+    { ...everyone, Action: "s3:ListBucket", Resource: arn, Condition: { StringEquals: { "s3:prefix": prefix } } },
+  ];
+  return JSON.stringify({ Version: "2012-10-17", Statement });
+}
+
 function canonicalOf(method: string, target: string, headers: Record<string, string>, payload: string): Buffer {
   const [path = "", query = ""] = target.split("?");
   const pairs = [...new URLSearchParams(query)].sort(([a], [b]) => (a < b ? -1 : 1));

@@ -60,6 +60,7 @@ import { versioningFeature } from "./files/s3/versioning-feature.ts";
 import { savingFeature } from "./files/saving/feature.ts";
 import { isRewindDevice } from "./kernel/changer.ts";
 import { rewindFeature } from "./files/rewind/feature.ts";
+import { publicBucketsFeature } from "./files/s3/public-feature.ts";
 import { sharesFeature } from "./files/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
 import { transfersFeature } from "./files/transfers/feature.ts";
@@ -124,6 +125,7 @@ const features = [
   ...locksFeature,
   ...commentsFeature,
   ...objectsFeature,
+  ...publicBucketsFeature,
   ...pastObjectsFeature,
   ...multipartFeature,
   ...replacedObjectsFeature,

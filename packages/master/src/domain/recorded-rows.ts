@@ -32,6 +32,7 @@ import { lifecycleTable } from "./files/tree/lifecycles.ts";
 import { linkPolicyTable, linkTable } from "./files/tree/links.ts";
 import { lostSharesTable } from "./files/tree/lost-shares.ts";
 import { newOwnerTable } from "./files/tree/new-owners.ts";
+import { publicNamesOfOwnerTable, publicNameTable } from "./files/tree/public-buckets.ts";
 import { formerMembershipsTable, shareHistoryBytesTable, shareHistoryTable } from "./files/tree/share-history.ts";
 import { shareTable } from "./files/tree/shares.ts";
 import { deletedTeamFolderTable } from "./files/tree/team-folders.ts";
@@ -79,6 +80,8 @@ const copiedTables = [
   deletedTeamFolderTable,
   carriedAccessTable,
   linkPolicyTable,
+  publicNameTable,
+  publicNamesOfOwnerTable,
   guestPolicyTable,
   retentionLimitTable,
   mailServerTable,

@@ -7,6 +7,12 @@ import { authorSetter } from "../domain/files/tree/authors.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
 import { readWireEntry } from "../domain/files/tree/entry-message.ts";
 import { locate } from "../domain/files/tree/locate.ts";
+import {
+  bucketLinksCounter,
+  markPublicChildren,
+  placeInPublicBucket,
+  type PlaceInBucket,
+} from "../domain/files/tree/public-buckets.ts";
 import { shareCounter } from "../domain/files/tree/shares.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import type { FeedChange } from "../domain/kernel/feature.ts";
@@ -41,11 +47,13 @@ export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node 
     }
   const sharedIdsOf = sharedIdsIn(batch.tables);
   const setAuthor = authorSetter(batch.tables);
+  const setPublic = publicMarker(batch.tables);
   const changes: Change[] = [];
   for (const [entryId, sourceParentId] of entries) {
     const entry = readWireEntry(batch.tables, entryId);
     if (entry === undefined) continue;
     if (entry.isShared === true || sharedIdsOf(entry.parentId).length > 0) setAuthor(entry);
+    setPublic(entry);
     changes.push(entryChange(entry, BigInt(sourceParentId ?? entry.parentId), sharedIdsOf));
   }
   for (const change of others.values()) {
@@ -68,6 +76,21 @@ function commentsChange(tables: TableReader, change: Extract<FeedChange, { kind:
   const { ownerId, sharedIds, entry } = found;
   const value = { ...change, ownerId, sharedIds, parentId: entry.parentId, openThreadCount: entry.openThreadCount };
   return [messageOf(ChangeSchema, { change: { case: "comments", value } })];
+}
+
+/** Returns a function that sets `is_public` in the message of an entry. It looks up each folder only once. */
+function publicMarker(tables: TableReader): (entry: Entry) => void {
+  const places = new Map<bigint, PlaceInBucket | undefined>();
+  let hasBuckets: boolean | undefined;
+  return (entry) => {
+    hasBuckets ??= readCounter(tables, bucketLinksCounter) > 0;
+    if (!hasBuckets) return;
+    if (!places.has(entry.parentId)) {
+      const folder = locate(tables, Number(entry.parentId));
+      places.set(entry.parentId, folder && placeInPublicBucket(tables, folder));
+    }
+    markPublicChildren(tables, places.get(entry.parentId), [entry]);
+  };
 }
 
 type SharedIdsOf = (folderId: bigint) => bigint[];

@@ -148,7 +148,7 @@ export class RecoveryTree {
     if (known === undefined) return false;
     const last = recordedFields(record.versionRow);
     const hasSameMetadata = equalBytes(known.objectMetadata ?? noBytes, last.objectMetadata ?? noBytes);
-    return !hasSameLock(known, last) || !hasSameMetadata;
+    return !hasSameLock(known, last) || !hasSameMetadata || known.publicLinkId !== last.publicLinkId;
   }
 
   #addEntry(record: Label, isNewer: boolean): void {

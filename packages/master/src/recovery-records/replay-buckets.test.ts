@@ -47,6 +47,7 @@ function shownBy({ tables }: TestMaster, rootId: number) {
 const actions = [
   ...["put", "put", "put", "putLocked", "putLocked", "delete", "deleteVersion", "extend", "hold", "tag"],
   ...["enable", "suspend", "default", "setRules", "removeRules", "free", "fetch", "rewrite"],
+  ...["putPublic", "publish", "unpublish"],
 ];
 const steps = fc.array(
   fc.tuple(fc.constantFrom(...actions), fc.constantFrom(...buckets), fc.constantFrom(...keys), fc.nat(200)),
@@ -64,7 +65,15 @@ async function act(history: History, [action, bucket, key, number]: readonly [st
   const object = { userId, bucket, key, versionId: item && idText(item), bypassesGovernance: true };
   const lock = { retentionMode: "COMPLIANCE", retainUntilMs: (number + 1) * 86_400_000 };
   const inlineContent = key.endsWith("/") ? noBytes : Uint8Array.of(number % 3);
-  const write = { bucket, key, etag: `e${number}`, metadata: noBytes, ...(action === "putLocked" && { lock }) };
+  const isPublic = action === "putPublic" || action === "publish";
+  const write = {
+    bucket,
+    key,
+    isPublic,
+    etag: `e${number}`,
+    metadata: noBytes,
+    ...(action === "putLocked" && { lock }),
+  };
   if (action.startsWith("put"))
     world.run(commitFile({ userId, object: write, inlineContent, sizeBytes: inlineContent.length }));
   if (action === "delete") world.run({ kind: "deleteObjects", userId, bucket, objects: [{ key }] });
@@ -72,6 +81,7 @@ async function act(history: History, [action, bucket, key, number]: readonly [st
   if (action === "extend") world.run({ kind: "setObjectLock", ...object, lock });
   if (action === "hold") world.run({ kind: "setObjectLock", ...object, lock: { hasLegalHold: number % 2 === 0 } });
   if (action === "tag") world.run({ kind: "setObjectTags", ...object, tags: [{ name: "n", value: String(number) }] });
+  if (action.endsWith("publish")) world.run({ kind: "setObjectAcl", ...object, isPublic });
   if (action === "enable" || action === "suspend")
     world.run({ kind: "setVersioning", userId, bucket, versioning: { isSuspended: action === "suspend" } });
   if (action === "default") {
@@ -86,7 +96,7 @@ async function act(history: History, [action, bucket, key, number]: readonly [st
   if (action === "fetch" || action === "rewrite") await history.fetch({ isRewrite: action === "rewrite" });
 }
 
-it("after any history, S3 shows the same versions, locks, delete markers and metadata as before the loss", async () => {
+it("after any history, S3 shows the same versions, locks, ACLs, delete markers and metadata as before the loss", async () => {
   await fc.assert(
     fc.asyncProperty(steps, steps, fc.boolean(), async (before, after, hasBackup) => {
       const history = new History();

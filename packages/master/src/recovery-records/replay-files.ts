@@ -111,8 +111,8 @@ function commitStep(
 }
 
 /**
- * Replays changes to a version's Object Lock and metadata. If the recovery records are incomplete, a change is replayed
- * only if it makes the lock stricter.
+ * Replays changes to a version's Object Lock, ACL and metadata. If the recovery records are incomplete, a change is
+ * replayed only if it makes the lock or the ACL stricter.
  */
 function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecord): Steps<void> {
   if (record.versionRow.length === 0) return;
@@ -127,12 +127,15 @@ function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecor
   const mayBeListed = wanted.listedAs !== undefined && (isCurrent || present.listedAs !== undefined);
   if (!hasSameLock(wanted, present) && mayBeListed && (tree.isComplete() || isStricter))
     yield [{ kind: "versionLockSet", ...ids, retentionMode, retainUntilMs, hasLegalHold }];
+  const { publicLinkId } = wanted;
+  if (publicLinkId !== present.publicLinkId && (tree.isComplete() || publicLinkId === undefined))
+    yield [{ kind: "objectAclSet", ...ids, publicLinkId }];
   if (!tree.isComplete()) return;
   const wasSavedAgain = storedAtMs !== present.storedAtMs || objectEtag !== present.objectEtag;
   if (isCurrent && storedAtMs !== undefined && wasSavedAgain) {
     const { modifiedAtMs, clientChecksums } = wanted;
     const resaved = { entryId: ids.entryId, modifiedAtMs, clientChecksums, objectEtag, objectMetadata, isFromS3: true };
-    yield { events: [{ kind: "versionResaved", ...resaved }], datedAtMs: storedAtMs };
+    yield { events: [{ kind: "versionResaved", ...resaved, publicLinkId }], datedAtMs: storedAtMs };
   }
   if (!equalBytes(objectMetadata, present.objectMetadata ?? noBytes))
     yield [{ kind: "objectMetadataSet", ...ids, objectMetadata }];

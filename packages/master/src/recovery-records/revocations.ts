@@ -8,6 +8,7 @@ import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
 import { listMachines } from "../domain/cluster/machines/state.ts";
 import { changesAccess } from "../domain/features.ts";
 import { lastChangeNumber } from "../domain/files/tree/change-journal.ts";
+import { bucketLinksOf } from "../domain/files/tree/public-buckets.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
@@ -39,6 +40,7 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "endTransferOffer",
   "endUserSessions",
   "fleet",
+  "makeFilePrivate",
   "removeAnyLink",
   "removeAuthenticator",
   "removeGroup",
@@ -50,6 +52,8 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "removeUser",
   "removeWebhookDestination",
   "setAuthenticator",
+  "setBucketAcl",
+  "setBucketPolicy",
   "setCodeWays",
   "setFirstS3Key",
   "setGuestPolicy",
@@ -64,10 +68,16 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
 
 /**
  * Returns whether a command may have revoked access. Lowering a role and moving an item out of a shared folder also
- * count as revocations.
+ * count as revocations, and so does making an S3 object or a bucket private.
  */
 export function mayRevoke(tables: TableReader, command: DomainCommand, events: readonly DomainEvent[]): boolean {
-  return revokingCommands.has(command.kind) || events.some((event) => changesAccess(tables, event));
+  if (revokingCommands.has(command.kind) || (command.kind === "setObjectAcl" && !command.isPublic)) return true;
+  return events.some((event) => changesAccess(tables, event) || endsPublicAccess(tables, event));
+}
+
+function endsPublicAccess(tables: TableReader, event: DomainEvent): boolean {
+  if (event.kind === "objectAclSet") return event.publicLinkId === undefined;
+  return event.kind === "bucketSettingsSet" && bucketLinksOf(tables, event.entryId).length > 0;
 }
 
 export interface RevocationTrackerOptions {

@@ -17,7 +17,7 @@ import { multipartSampleEvents } from "./sample-multipart-events.ts";
 import { objectSampleEvents, versioningSampleEvents } from "./sample-object-events.ts";
 import { heightSampleEvents } from "./sample-height-events.ts";
 import { lifecycleSampleEvents } from "./sample-lifecycle-events.ts";
-import { linkSampleEvents } from "./sample-link-events.ts";
+import { linkSampleEvents, publicBucketSampleEvents } from "./sample-link-events.ts";
 import { offsiteSampleEvents } from "./sample-offsite-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
@@ -403,6 +403,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   },
   ...webhookSampleEvents,
   ...lifecycleSampleEvents,
+  ...publicBucketSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -32,3 +32,37 @@ export const linkSampleEvents: readonly DomainEvent[] = [
   { kind: "linkResealed", linkId: 90, sealedToken: Uint8Array.of(4, 5, 6) },
   { kind: "linkRemoved", ...link },
 ];
+
+/** The events in `sampleEvents` that make a file public through S3. */
+export const publicBucketSampleEvents: readonly DomainEvent[] = [
+  { kind: "folderCreated", entryId: 2340, parentId: 1, name: "site", ownerId: 1, modifiedAtMs: 0 },
+  { kind: "publicNameClaimed", name: "site", entryId: 2340, ownerId: 1 },
+  {
+    kind: "linkCreated",
+    linkId: 2340,
+    entryId: 2340,
+    userId: 1,
+    isUploadOnly: false,
+    tokenSha256: new Uint8Array(0),
+    sealedToken: new Uint8Array(0),
+    passwordHash: "",
+    expiresAtMs: 0,
+    visitorsMax: 0,
+    uploadBytesMax: 0,
+    bucket: { name: "site", source: 1, policy: "{}", readPatterns: ["pub*"], listPrefixes: ["pub"] },
+  },
+  { kind: "fileCreated", entryId: 2341, parentId: 2340, name: "logo", ownerId: 1 },
+  {
+    kind: "versionCommitted",
+    entryId: 2341,
+    versionId: 2341,
+    sizeBytes: 1,
+    sha256: new Uint8Array(32),
+    chunkIds: [],
+    inlineContent: Uint8Array.of(1),
+    modifiedAtMs: 0,
+    publicLinkId: 2340,
+  },
+  { kind: "objectAclSet", entryId: 2341, versionId: 2341, publicLinkId: 2340 },
+  { kind: "publicNameReleased", name: "site" },
+];

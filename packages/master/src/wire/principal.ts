@@ -24,8 +24,9 @@ export function principalFromWire(wire: WirePrincipal | undefined, fields: objec
   const { kind } = plainOf(PrincipalSchema, wire);
   if (kind.case === "account") return { kind: "account", ...kind.value };
   if (kind.case === "link") {
-    const { client: _client, ...link } = kind.value;
-    return { kind: "link", ...link, role: link.isUploadOnly ? "uploader" : "viewer" };
+    const { client: _client, isAnonymous, ...link } = kind.value;
+    const role = link.isUploadOnly ? "uploader" : "viewer";
+    return { kind: "link", ...link, role: isAnonymous === true ? "anonymous" : role };
   }
   // A kind of principal that was added in a later version must not be mistaken for the cluster.
   if (wire.$unknown !== undefined && wire.$unknown.length > 0)

@@ -14,4 +14,5 @@ test("no sequence of commands breaks a limit, stops a restarted master, gains ac
     expect(coverage.keys()).toContain(kind);
   expect([...coverage.keys()]).toEqual(expect.arrayContaining(["grantAccessRequest", "declineAccessRequest"]));
   expect([...coverage.keys()]).toEqual(expect.arrayContaining(["startRewind", "undoRewind"]));
+  expect([...coverage.keys()]).toEqual(expect.arrayContaining(["setObjectAcl", "a read by an anonymous caller"]));
 });

@@ -17,6 +17,7 @@ import { DomainWorld } from "../../src/testing/domain-world.ts";
 import { roleOn, takeCensus, userIds, type Census } from "./census.ts";
 import { createCommentCheck } from "./comment-rules.ts";
 import { checkEditorLinks } from "./link-rules.ts";
+import { createPublicCheck } from "./public-rules.ts";
 import { commandKinds, emails, guestEmails, identifiersOf, randomCommand } from "./random-command.ts";
 import { checkAccess, checkData, checkExposure, checkGuests, checkLimits, type Sender } from "./rules.ts";
 
@@ -31,7 +32,7 @@ const frequentKinds = [
   ...Array.from({ length: 4 }, () => "moveEntry"),
   ...["createFolder", "createFolder", "trashEntry", "restoreEntry", "copyEntry", "setShares", "createLink"],
   ...["deleteObjects", "copyObject", "setObjectLock", "acceptTransfer", "addComment"],
-  ...["startRewind", "undoRewind"],
+  ...["startRewind", "undoRewind", "setObjectAcl"],
   ...["requestAccess", "grantAccessRequest", "declineAccessRequest"],
   ...["addComment", "editComment", "deleteComment", "resolveThread", "resolveThread", "resolveThread"],
 ];
@@ -51,6 +52,7 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
   const world = createWorld(random);
   const accepted = new Map<string, Accepted>();
   const checks = [checkLimits, checkAccess, checkExposure, checkGuests, checkData, createCommentCheck()];
+  const checkPublic = createPublicCheck(() => coverage.set("a read by an anonymous caller", 1));
   let before = takeCensus(world.tables);
   for (let number = 1; number <= commandCount; number++) {
     if (random.chance(0.03)) world.atMs += 2 * 3_600_000;
@@ -69,6 +71,7 @@ export function runHostileCommands(seed: number, commandCount: number, coverage:
       const [violation] = checks.flatMap((check) => [...check(step)]);
       if (violation !== undefined) throw new Error(violation);
       for (const linkViolation of checkEditorLinks(step, decided.value.events)) throw new Error(linkViolation);
+      for (const exposure of checkPublic(step, decided.value.events)) throw new Error(exposure);
       before = step.after;
     } catch (cause) {
       const request = JSON.stringify({ sender: sender.principal, command }, shorten);
@@ -197,7 +200,9 @@ function drawSender(random: SeededRandom, world: DomainWorld, census: Census, li
   const link = random.chance(linkChance) ? readLink(world.tables, linkId) : undefined;
   if (link !== undefined) {
     const { entryId, passwordRevision, isUploadOnly } = link;
-    const role = isUploadOnly ? "uploader" : "viewer";
+    const ownRole = isUploadOnly ? "uploader" : "viewer";
+    // Some visitors pretend to have come the other way: with a token instead of through S3, or the reverse.
+    const role = (link.bucket !== undefined) === random.chance(0.9) ? "anonymous" : ownRole;
     // The visitor claims that the link allows comments, whether or not it does.
     const visitor = { visitorId: 1, senderName: "Kim", allowsComments: true, commentAuthorId: random.pick([1, 2]) };
     const principal = { kind: "link", linkId, entryId, passwordRevision, role, ...visitor } as const;

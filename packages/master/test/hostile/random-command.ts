@@ -153,6 +153,7 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
     targetParentPath: path,
     bucket,
     sourceBucket: bucket,
+    bucketName: bucket,
     key,
     sourceKey: key,
     versionId,
@@ -235,6 +236,7 @@ function plainValuesByName({ random, world }: Source): ValuesByName {
       const rule = { id: "a", isEnabled: true, filterForm: 0, tags: [], prefix: random.pick(names), expirationDays: 1 };
       return { rules: [rule], transitionMinimumSize: "" };
     },
+    readPatterns: () => random.pick(["*", "a/*", "b"]),
   };
 }
 

@@ -13,6 +13,8 @@ const obstacles: Partial<Record<LinkState, string>> = {
   [LinkState.FORBIDDEN]: t("Paused because an administrator has disabled public links"),
   [LinkState.NEEDS_PASSWORD]: t("Paused until the link has a password"),
   [LinkState.NEEDS_EXPIRY]: t("Paused until the link has an expiry date within the allowed period"),
+  [LinkState.BUCKET_RENAMED]: t("Paused because the bucket’s folder was renamed or moved"),
+  [LinkState.BLOCKED]: t("Paused because the bucket’s S3 settings block public access"),
   [LinkState.CREATOR_LOST_ACCESS]: t("Stopped because the link’s creator can no longer share this item"),
   [LinkState.APP_PASSWORD_REVOKED]: t(
     "Stopped because the app password that created the link was revoked or has expired",
@@ -25,7 +27,11 @@ export function isStopped({ state }: Pick<Link, "state">): boolean {
 }
 
 /** Explains why a link does not work. Returns an empty string for a link that works. */
-export function obstacleOf({ state }: Pick<Link, "state">): string {
+export function obstacleOf({ state, bucket }: Pick<Link, "state" | "bucket">): string {
+  if (bucket !== undefined && (state === LinkState.NEEDS_PASSWORD || state === LinkState.NEEDS_EXPIRY))
+    return t("Paused because an administrator requires a password or an expiry date for public links");
+  if (bucket !== undefined && state === LinkState.APP_PASSWORD_REVOKED)
+    return t("Stopped because the S3 key that made this public was revoked or has expired");
   return obstacles[state] ?? t("The status of this link is unknown");
 }
 

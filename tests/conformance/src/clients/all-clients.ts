@@ -2,6 +2,7 @@ import type { Client } from "./client.ts";
 import { awsCli1, awsCli2, duckDb, mc, rcloneForS3, restic, s5cmd } from "./s3-commands.ts";
 import { boto3, deltalake, javaScriptSdk, pyarrow } from "./s3-libraries.ts";
 import { flydrive, minioForPython, openTofu } from "./s3-settings.ts";
+import { djangoStorages, strapi } from "./s3-public.ts";
 import { nextcloudcmd, owncloudcmd, rcloneAsSyncApp } from "./sync-commands.ts";
 import { cadaver, curl, litmus, rclone } from "./webdav-commands.ts";
 import { davfs2, gvfs, libreOffice } from "./webdav-desktop.ts";
@@ -28,6 +29,8 @@ export const s3Clients: readonly Client[] = [
   s5cmd,
   boto3,
   javaScriptSdk,
+  strapi,
+  djangoStorages,
   duckDb,
   pyarrow,
   deltalake,

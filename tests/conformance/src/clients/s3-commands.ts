@@ -7,6 +7,7 @@ import path from "node:path";
 import { expect } from "vitest";
 import type { Client, Workplace } from "./client.ts";
 import { sdkOf } from "./s3-libraries.ts";
+import { mcAnonymousChecks } from "./s3-public.ts";
 import {
   condaBin,
   expectLocal,
@@ -262,6 +263,7 @@ export const mc: Client = {
       await shell(workplace, "mc rm holdfast/data/photos/B", "mc rb --force holdfast/data");
       expect(await shell(workplace, "mc ls holdfast")).toBe("");
     },
+    ...mcAnonymousChecks,
   },
 };
 

@@ -11,14 +11,20 @@ import { writeFile } from "./write-file.ts";
 /** Headers, tags, checksum and parts. See `holdfast.model.v1.ObjectMetadata`. */
 export type StatedMetadata = MessageInitShape<typeof ObjectMetadataSchema>;
 
+/** The Object Lock and the ACL that a write asks for. */
+export interface ObjectProtection {
+  readonly lock?: PlainOf<ObjectLock> | undefined;
+  /** Whether the object gets the ACL `public-read`. */
+  readonly isPublic?: boolean | undefined;
+}
+
 /** The content of an S3 object, whose ETag and metadata are known only when the content has been read. */
-export interface ObjectBody extends StreamedBody, Pick<FileBody, "modifiedAtMs"> {
+export interface ObjectBody extends StreamedBody, Pick<FileBody, "modifiedAtMs">, ObjectProtection {
   /**
    * Called once, when `source` has ended and before anything is visible, with the SHA-256 as in `StoredFile`. If it
    * throws, nothing is stored.
    */
   readonly describe: (sha256: Uint8Array) => { readonly etag: string; readonly metadata: StatedMetadata };
-  readonly lock?: PlainOf<ObjectLock> | undefined;
   /** Whether the client may send this request again with the same request id. */
   readonly mayBeRetried?: boolean;
 }

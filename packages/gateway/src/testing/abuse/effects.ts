@@ -32,7 +32,7 @@ export function touches(event: object, victim: Victim, hasFolder = false): boole
   const isInFolder = hasFolder && fields.some(([name]) => /^(entry|parent|upload)Id$/.test(name));
   return fields.some(([name, value]: readonly [string, unknown]) => {
     if (typeof value === "number") {
-      if (name === "linkId") return BigInt(value) === victim.linkId;
+      if (name === "linkId") return [victim.linkId, victim.bucketLinkId].includes(BigInt(value));
       if (/(entry|folder|parent)Id$/i.test(name)) return victim.entryIds.includes(BigInt(value));
       return /^(user|heir|owner|requester)Id$/.test(name) && BigInt(value) === victim.userId && !isInFolder;
     }

@@ -20,6 +20,8 @@ export interface Victim {
   readonly uploadId: string;
   readonly archiveId: string;
   readonly linkId: bigint;
+  /** The link that makes a bucket public through S3. It must give no access through any other protocol. */
+  readonly bucketLinkId: bigint;
   /** The link's id in the sync API. */
   readonly linkShareNumber: number;
   /** Hashes of its sessions and app passwords, in hex. */
@@ -44,6 +46,8 @@ export const victimFolderName = `${canary} plans`;
 export const victimFileName = `${canary}.txt`;
 /** The text of the victim's comment on that file. */
 export const victimComment = `${canary} in a comment`;
+
+const publicBucketName = `${canary}-bucket`;
 
 /** Fills the account of `ada` with data. `usedSecrets` are tokens, tickets and links that are no longer valid. */
 export async function createVictim(edge: HttpGateway, usedSecrets: readonly string[]): Promise<Victim> {
@@ -81,6 +85,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
   const comment = { entryId: must(fileIds[0], "a file is stored"), text: victimComment };
   const { commentId } = await clientOf(edge, CommentService, token).addComment(comment);
   await requestAccessAsEve(edge, folderId);
+  const bucketLinkId = await createPublicBucket(edge, token, await folder(publicBucketName));
   const rewindId = await createRewind(edge, token, { folderId, userId: caller.userId });
   const extractionId = await createExtraction(edge, token, comment.entryId);
   const sharing = new Sharing(gateway, { caller, scope: scope(), address: `${edge.origin}/` });
@@ -90,6 +95,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
     uploadId,
     archiveId,
     linkId: link.linkId,
+    bucketLinkId,
     linkShareNumber: (await sharing.link(link.linkId)).shareNumber,
     tokenHashes: new Set([
       ...ownSessions.map(({ session }) => toHex(session.tokenSha256)),
@@ -105,7 +111,8 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
       [/^(comment|thread)_id$/, [String(commentId)]],
       [/^rewind_id$/, [String(rewindId)]],
       [/^extraction_id$/, [String(extractionId)]],
-      [/^link_id$/, [String(link.linkId)]],
+      [/^link_id$/, [link.linkId, bucketLinkId].map(String)],
+      [/^bucket_name$/, [publicBucketName]],
       [/^path$/, [`/${victimFolderName}`, `/${victimFolderName}/${victimFileName}`]],
     ],
     others: [
@@ -116,6 +123,18 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
     ],
     secrets: [canary, ada.email, must(link.address.split("/").at(-1), "an address ends with a token")],
   };
+}
+
+/** Makes a folder with one file public through S3, and returns the id of its link. */
+async function createPublicBucket(edge: HttpGateway, token: string, entryId: bigint): Promise<bigint> {
+  await edge.put(canary, Buffer.from(canary), {
+    parent: String(entryId),
+    headers: { Authorization: `Bearer ${token}` },
+  });
+  const bucket = edge.gateway.files(edge.caller, edge.scope()).bucket(publicBucketName);
+  await bucket.setPolicy({ policy: "{}", readPatterns: ["*"], listPrefixes: [""] });
+  const { links } = await clientOf(edge, LinkService, token).listLinks({ entryId });
+  return must(links[0], "a policy is a link").linkId;
 }
 
 /** Sends an access request from the third account. Only the victim may see or answer it. */

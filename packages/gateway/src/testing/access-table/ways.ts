@@ -182,6 +182,7 @@ export const ways: readonly Way[] = [
   way("e", "replace in parts", files, async (attempt) =>
     upload(attempt.asker, { ...(await addressOf(attempt)), conflict: "CONFLICT_POLICY_REPLACE" }),
   ),
+  way("e", "make private", files, about("MakeFilePrivate", undefined, "link")),
   way("e", "restore a version", files, about("RestoreVersion", olderVersion)),
   way(
     "e",

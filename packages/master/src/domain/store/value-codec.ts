@@ -126,6 +126,16 @@ export function optionalListOf<T>(item: Field<T>): Field<readonly T[] | undefine
   };
 }
 
+/** Encodes a value that may be missing as a list of at most one item. */
+export function optionalOf<T>(item: Field<T>): Field<T | undefined> {
+  const list = listOf(item);
+  return {
+    write: (value, writer) => list.write(value === undefined ? [] : [value], writer),
+    read: (reader) => list.read(reader)[0],
+    absent: undefined,
+  };
+}
+
 /** Encodes an optional list of ids. */
 export const optionalIds = optionalListOf(uint);
 

@@ -14,6 +14,7 @@ import type { DriveEntry } from "../files/model/entry.ts";
 import { isPrivate, useMay } from "../files/permissions.ts";
 import styles from "./access-summary.module.css";
 import { formatNames } from "./model/names.ts";
+import { PublicSummary } from "./public-bucket.tsx";
 import { useAccess } from "./use-access.ts";
 
 const avatarsMax = 3;
@@ -96,7 +97,7 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
         {mayShare ? t("Share") : t("Show all")}
       </button>
       {typeof people === "string" ? (
-        <p>{placeholders[people]}</p>
+        !(people === "private" && entry.isPublic) && <p>{placeholders[people]}</p>
       ) : (
         <ul>
           {people.slice(0, rowsMax).map(({ profile, roleText }) => (
@@ -111,6 +112,7 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
       {typeof people !== "string" && people.length > rowsMax && (
         <p>{t("and {count, number} more", { count: people.length - rowsMax })}</p>
       )}
+      {entry.isPublic && <PublicSummary entryId={entry.id} mayShare={mayShare} />}
       {hasLink && <p>{t("This item can also be accessed through a public link.")}</p>}
     </section>
   );

@@ -4,7 +4,7 @@ import type { PreviewInvitationResponse } from "@holdfast/proto/sharing/v1/guest
 import { useEffect, useId, useRef, type KeyboardEvent, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { Button } from "../../ui/button.tsx";
-import { useLinks } from "./link-section.tsx";
+import { useLinks } from "./link-client.ts";
 import { formatNames } from "./model/names.ts";
 import styles from "./share-dialog.module.css";
 

@@ -2,17 +2,16 @@ import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { FolderUp, Inbox, Link2, Plus } from "lucide-react";
 import { useId, useRef, useState, type ReactNode, type RefObject } from "react";
 import { t, tRich } from "../../lib/i18n.ts";
-import { demandsOf, isStopped, obstacleOf, usageOf } from "../../lib/link-words.ts";
-import { nameOf } from "../../lib/profile-words.ts";
-import { problemOf, useQuery } from "../../lib/query.ts";
+import { demandsOf, isStopped, obstacleOf } from "../../lib/link-words.ts";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
-import { useNow } from "../../ui/use-now.ts";
 import { LinkAddress } from "./link-address.tsx";
-import { links, useLinkChange } from "./link-client.ts";
+import { links, useLinkChange, useLinks } from "./link-client.ts";
+import { Problem, TakeOver, Usage } from "./link-parts.tsx";
 import styles from "./link-section.module.css";
 import { defaultEndMs, LinkSettings, PasswordForm } from "./link-settings.tsx";
 import { LinkVisits } from "./link-visits.tsx";
+import { PublicAccessCard } from "./public-bucket.tsx";
 
 interface Linked {
   readonly id: number;
@@ -26,8 +25,11 @@ interface Linked {
 export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
   const { data, error } = useLinks(entry.id);
   const policy = data?.policy;
+  const [own = [], inherited = []] = [data?.links, data?.inheritedLinks].map((all) =>
+    all?.filter(({ bucket }) => bucket === undefined),
+  );
   // The first card is rendered even without a link, so that its switch keeps the focus when a link is created.
-  const first = data?.links.find(({ isUploadOnly }) => !isUploadOnly);
+  const first = own.find(({ isUploadOnly }) => !isUploadOnly);
   return (
     <section
       className={styles["section"]}
@@ -36,11 +38,15 @@ export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
     >
       {data !== undefined && policy !== undefined && (
         <>
+          {[...data.links, ...data.inheritedLinks].map(
+            (link) =>
+              link.bucket && <PublicAccessCard key={link.linkId} entryId={entry.id} link={link} bucket={link.bucket} />,
+          )}
           <LinkCard entry={entry} link={first} policy={policy} />
-          {data.links.map(
+          {own.map(
             (link) => link !== first && <LinkCard key={link.linkId} entry={entry} link={link} policy={policy} />,
           )}
-          {data.inheritedLinks.map((link) => (
+          {inherited.map((link) => (
             <InheritedLink key={link.linkId} link={link} />
           ))}
           {!policy.isForbidden && <AddLinkButtons entry={entry} policy={policy} hasFirst={first !== undefined} />}
@@ -105,14 +111,6 @@ export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
 function titleOf({ isUploadOnly, allowsComments }: Link): string {
   if (allowsComments) return t("Anyone with the link can view, download and comment");
   return isUploadOnly ? t("Anyone with the link can upload files") : t("Anyone with the link can view and download");
-}
-
-/** Loads the links of an entry, and the rules for new links. */
-export function useLinks(entryId: number) {
-  return useQuery({
-    queryKey: ["links", entryId],
-    queryFn: ({ signal }) => links.listLinks({ entryId: BigInt(entryId) }, { signal }),
-  });
 }
 
 /**
@@ -208,27 +206,6 @@ function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
   );
 }
 
-function Usage({ link }: { readonly link: Link }): ReactNode {
-  return <p className={styles["note"]}>{usageOf(link, useNow())}</p>;
-}
-
-function TakeOver({ link: { linkId, creator } }: { readonly link: Link }): ReactNode {
-  const takeOver = useLinkChange((requestId) => links.takeOverLink({ requestId, linkId }));
-  return (
-    <div className={styles["form"]}>
-      <div className={styles["buttons"]}>
-        <Button onClick={() => takeOver.isPending || takeOver.mutate()}>{t("Take over this link")}</Button>
-      </div>
-      <p className={styles["note"]}>
-        {t("This link was created by {name}. If you take it over, it works again for everyone who knows its URL.", {
-          name: nameOf(creator),
-        })}
-      </p>
-      <Problem error={takeOver.error} />
-    </div>
-  );
-}
-
 /**
  * Asks for confirmation before revoking a link. Revoking cannot be undone, because a new link would have a different
  * URL.
@@ -290,15 +267,5 @@ function AddLinkButtons({ entry, policy, hasFirst }: Omit<LinkCardProps, "link">
       </div>
       {form}
     </div>
-  );
-}
-
-function Problem({ error }: { readonly error: Error | null }): ReactNode {
-  return (
-    error !== null && (
-      <p role="alert" className={styles["problem"]}>
-        {problemOf(error)}
-      </p>
-    )
   );
 }

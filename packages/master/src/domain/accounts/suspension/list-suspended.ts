@@ -111,7 +111,8 @@ function linkDetail(tables: TableReader, account: AccountPrincipal, link: LinkRe
     link.allowsComments === true
       ? phrase("Allows viewing, downloading and commenting.")
       : phrase("Allows viewing and downloading.");
-  const purpose = link.isUploadOnly ? phrase("Allows uploads only.") : reading;
+  const ordinary = link.isUploadOnly ? phrase("Allows uploads only.") : reading;
+  const purpose = link.bucket === undefined ? ordinary : phrase("Makes files in this S3 bucket public.");
   const access = link.passwordHash === "" ? purpose : joinSentences(purpose, phrase("Requires a password."));
   if (link.userId === account.userId) return access;
   const name = profileName(tables, link.userId);

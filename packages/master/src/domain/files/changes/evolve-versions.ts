@@ -118,6 +118,7 @@ function rowOfNewVersion(event: EventOf<"versionCommitted">, createdAtMs: number
     objectMetadata: event.objectMetadata,
     storedAtMs: event.storedAtMs ?? (event.isFromS3 === true ? createdAtMs : undefined),
     isFromS3: event.isFromS3,
+    publicLinkId: event.publicLinkId,
   };
 }
 
@@ -185,11 +186,13 @@ export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResa
     modifiedAtMs: event.modifiedAtMs === 0 ? dateOf(context) : event.modifiedAtMs,
     clientChecksums: event.clientChecksums ?? version.clientChecksums,
   };
-  const { objectEtag, objectMetadata } = event;
+  const { objectEtag, objectMetadata, publicLinkId } = event;
   // A save through any other protocol clears `isFromS3`, and a later save through S3 does not set the flag again. An S3
   // delete request therefore cannot permanently delete content that was also saved by other means.
   const asObject =
-    event.isFromS3 === true ? { objectEtag, objectMetadata, storedAtMs: dateOf(context) } : { isFromS3: undefined };
+    event.isFromS3 === true
+      ? { objectEtag, objectMetadata, publicLinkId, storedAtMs: dateOf(context) }
+      : { isFromS3: undefined };
   const formerBytes = versionMetadataBytes(version);
   version = { ...version, ...change, ...asObject };
   addMetadata(tables, event.entryId, versionMetadataBytes(version) - formerBytes);

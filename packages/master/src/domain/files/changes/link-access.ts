@@ -1,17 +1,20 @@
 /** Determines whether a public link works, and who may manage it. */
-import { dayMs, hourMs, linkGoneMessage, ok, type LinkPrincipal, type Result } from "@holdfast/base";
-import { LinkState } from "@holdfast/proto/model/v1/link";
+import { dayMs, hourMs, linkGoneMessage, ok, phrase, type LinkPrincipal, type Result } from "@holdfast/base";
+import { LinkState, PublicSource } from "@holdfast/proto/model/v1/link";
+import type { BucketSettings } from "@holdfast/proto/model/v1/objects";
+import type { PlainOf } from "@holdfast/proto/plain";
 import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { Refusal } from "../../kernel/decision.ts";
 import { hasExpired, hasExpiryDate } from "../../kernel/expiry.ts";
 import type { Resource } from "../../kernel/feature.ts";
-import { notFound, refuse, refuseVerbatim } from "../../kernel/refusals.ts";
+import { notFound, refuse, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
-import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
+import { isEnabledPerson, teamOf, usersTable } from "../../kernel/users.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { aliveEntry, anyEntry, type EntryRef } from "../tree/access.ts";
+import { settingsOf } from "../tree/buckets.ts";
 import { mayShare } from "../tree/held-shares.ts";
 import {
   linkTable,
@@ -20,9 +23,11 @@ import {
   stopReason,
   type LinkPolicy,
   type LinkRecord,
+  type PublicBucket,
   type StopReason,
 } from "../tree/links.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { hasBucketName } from "../tree/public-buckets.ts";
 import { isSponsor } from "./carried-shares.ts";
 import { sha256Bytes } from "./checksums.ts";
 
@@ -31,6 +36,27 @@ import { sha256Bytes } from "./checksums.ts";
  * cannot find out whether a link exists.
  */
 export const linkGone = refuseVerbatim("notFound", linkGoneMessage);
+
+/** The refusal for a new link while the link policy forbids links. */
+export const linksForbidden = refuse("denied", phrase("An administrator has turned off public links."));
+
+const linksOfEntryMax = 20;
+
+/** Returns a refusal if an entry cannot have another link. */
+export function checkLinkLimit({ entry }: LocatedEntry): Refused | undefined {
+  if ((entry.linkCount ?? 0) < linksOfEntryMax) return undefined;
+  return refuse(
+    "precondition",
+    phrase("A file or folder can have at most {limit} public links. Revoke one first.", { limit: linksOfEntryMax }),
+  );
+}
+
+/** Returns the event field for a user who may link an entry, but only as an editor of its team folder. */
+export function byEditor(tables: TableReader, userId: number, entryId: number): { readonly isByEditor?: true } {
+  const found = locate(tables, entryId);
+  const isOfTeam = found !== undefined && teamOf(tables, found.ownerId)?.editorsMayLink === true;
+  return isOfTeam && !mayShare(tables, userId, found) ? { isByEditor: true } : {};
+}
 
 /** A link's row with its id. */
 export interface FoundLink extends LinkRecord {
@@ -66,7 +92,22 @@ export function stateOf(tables: TableReader, link: LinkRecord, nowMs: number): L
   if (isSuspended(tables, link)) return LinkState.SUSPENDED;
   if (policy.requiresPassword && link.passwordHash === "") return LinkState.NEEDS_PASSWORD;
   if (!isExpiryAllowed(policy, link)) return LinkState.NEEDS_EXPIRY;
+  if (link.bucket !== undefined) {
+    if (!hasBucketName(tables, found, link.bucket.name)) return LinkState.BUCKET_RENAMED;
+    if (isBlocked(settingsOf(tables, found), link.bucket.source)) return LinkState.BLOCKED;
+  }
   return link.visitorsMax !== 0 && link.visitorCount >= link.visitorsMax ? LinkState.USED_UP : LinkState.ACTIVE;
+}
+
+/** Returns whether a bucket's settings turn off its existing links of one kind. */
+export function isBlocked(settings: PlainOf<BucketSettings>, source: PublicBucket["source"]): boolean {
+  if (source === PublicSource.POLICY) return settings.publicAccessBlock?.restrictPublicBuckets === true;
+  return settings.publicAccessBlock?.ignorePublicAcls === true || areAclsDisabled(settings);
+}
+
+/** Returns whether a bucket's ownership controls turn ACLs off. */
+export function areAclsDisabled({ objectOwnership }: PlainOf<BucketSettings>): boolean {
+  return objectOwnership === "BucketOwnerEnforced";
 }
 
 /**
@@ -132,6 +173,7 @@ export function workingLink(tables: TableReader, principal: LinkPrincipal, nowMs
   const matchesPrincipal =
     link?.entryId === principal.entryId &&
     link.isUploadOnly === (principal.role === "uploader") &&
+    (link.bucket !== undefined) === (principal.role === "anonymous") &&
     link.passwordRevision === principal.passwordRevision;
   return matchesPrincipal && worksFor(tables, link, principal.visitorId, nowMs) ? ok(link) : linkGone;
 }

@@ -10,6 +10,7 @@ import { versioningIn } from "../tree/bucket-versioning.ts";
 import { childNamed } from "../tree/children.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
+import { linkTable } from "../tree/links.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { teamFolderOfBucket } from "../tree/team-buckets.ts";
 
@@ -53,10 +54,12 @@ export const topFolder: Resource<TopFolder> = (tables, principal) => {
 
 /**
  * Resolves a bucket on which the principal may perform an action. The principal's own folders take precedence over team
- * folders. Errors: `notFound`, `denied`.
+ * folders. An anonymous visitor has only the bucket of their link. Errors: `notFound`, `denied`.
  */
 export function bucketNamed(action: Action, bucket: string): Resource<LocatedEntry> {
   return (tables, principal) => {
+    if (principal.kind === "link" && tables.get(linkTable, [principal.linkId])?.bucket?.name === bucket)
+      return aliveEntry(action, principal.entryId)(tables, principal);
     const top = topFolder(tables, principal);
     if (!top.ok) return top;
     const name = normaliseName(bucket);

@@ -244,14 +244,15 @@ export function itemNamed(
     if (!named.ok) return named;
     const bucket = named.value;
     const item = findItem(tables, keyIn(tables, bucket, key), versionId);
-    const isShown =
-      item !== undefined && (isCurrent(item) || isContinuing === true || mayReadHistory(principal, bucket));
-    if (!isShown) return versionId === undefined ? noSuchKey : noSuchVersion;
+    const mayContinue = isContinuing === true && principal.kind !== "link";
+    const isShown = item !== undefined && (isCurrent(item) || mayContinue || mayReadHistory(principal, bucket));
+    const missing = versionId === undefined ? noSuchKey : noSuchVersion;
+    if (!isShown) return missing;
     if (item.entry === undefined) return ok({ bucket, item });
     const isHidden = item.entry.hiddenKey !== undefined;
     if (isHidden && versionId === undefined) return noSuchKey;
     const allowed = aliveEntry(action, isHidden ? bucket.entryId : item.entryId)(tables, principal);
-    if (!allowed.ok) return allowed;
+    if (!allowed.ok) return allowed.error.kind === "notFound" ? missing : allowed;
     return ok({
       bucket,
       item,

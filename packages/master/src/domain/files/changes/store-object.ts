@@ -40,6 +40,7 @@ import {
   storedMetadata,
   summaryOf,
 } from "./object-metadata.ts";
+import { withObjectAcl } from "./publish.ts";
 import { purgeEvents, versionPurged } from "./purge.ts";
 import { isDeletableByS3 } from "./replaced-objects.ts";
 import type { SaveContext } from "./save-space.ts";
@@ -73,9 +74,10 @@ export function decideStoreObject(
 ): DecideResult {
   const versioning = versioningIn(tables, context.target.folder.entryId);
   const { folder } = context.target;
-  const stored =
+  const saved =
     (write.lock && checkStatedLock(tables, write.lock, { ...context, folder })) ??
     decideAtKey(tables, write, context, decideFile);
+  const stored = saved.ok ? withObjectAcl(tables, write, saved.value, context) : saved;
   if (!stored.ok || versioning === undefined) return stored;
   if (stored.value.events.length === 0 || write.key.endsWith("/")) return stored;
   const { outcome } = stored.value;

@@ -18,6 +18,7 @@ import { propertiesOf, propertyBytes, type DeadProperty } from "../tree/dead-pro
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import { entryToWire, usualFileFields } from "../tree/entry-message.ts";
 import { holderOf } from "../tree/held-shares.ts";
+import { isPublicChild, placeInPublicBucket } from "../tree/public-buckets.ts";
 import { everHeldTeamFolderIds } from "../tree/share-names.ts";
 import { showChildren, shownEntry } from "../tree/shown.ts";
 import { getEntry, listFolder, sliceEntries, type Listed, type Place } from "./queries.ts";
@@ -99,12 +100,13 @@ export function* listingPage(
   }
   const answer = { totalCount: entry.childCount, folder, ancestors, index };
   const inherited = { ownerId: Number(folder.ownerId), role: folder.role, markAbove: found.restoreMark };
+  const inBucket = view.principal.kind === "link" ? undefined : placeInPublicBucket(tables, found);
   const addChild = (childId: number): void => {
     const child = must(tables.get(entryTable, [childId]), "a folder's child exists");
-    const file = usualFileFields(tables, childId, child, inherited);
+    const file = isPublicChild(inBucket, child) ? undefined : usualFileFields(tables, childId, child, inherited);
     if (file !== undefined) return page.addFile(file);
     const message = entryToWire(tables, childId, child, found.restoreMark);
-    showChildren(tables, { found, view }, [message]);
+    showChildren(tables, { found, view, inBucket }, [message]);
     page.add(message);
   };
   while (offset < endOffset) {

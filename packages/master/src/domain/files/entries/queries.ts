@@ -18,6 +18,7 @@ import { readWireEntry } from "../tree/entry-message.ts";
 import { clusterEtagSuffix } from "../tree/etags.ts";
 import { holderOf } from "../tree/held-shares.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
+import { placeInPublicBucket } from "../tree/public-buckets.ts";
 import { isNamed, listReceived, virtualEntry, type ListedReceived } from "../tree/received-listing.ts";
 import type { VirtualFolder } from "../tree/received-shares.ts";
 import { absentFolderNames, hasEverReceived } from "../tree/share-names.ts";
@@ -91,7 +92,7 @@ export function* listFolder(
   if (entry.kind !== entryKind.folder) throw absent("folder");
   const { entry: folder, ancestors } = yield* getEntry(tables, context);
   const page = yield* readPage(tables, childrenSet(entryId), { ...request, markAbove: found.restoreMark }, limit);
-  showChildren(tables, { found, view }, page.entries);
+  showChildren(tables, { found, view, inBucket: placeInPublicBucket(tables, found) }, page.entries);
   showAuthors(tables, view.principal, found, page.entries);
   return create(ListFolderResponseSchema, { ...page, totalCount: entry.childCount, folder, ancestors, index });
 }

@@ -9,27 +9,31 @@ import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature
 import { decided, invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
-import { teamOf } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { sha256Bytes } from "../changes/checksums.ts";
-import { isExpiryAllowed, isStopped, linkByToken, stateOf, type FoundLink } from "../changes/link-access.ts";
+import {
+  byEditor,
+  checkLinkLimit,
+  isExpiryAllowed,
+  isStopped,
+  linkByToken,
+  linksForbidden,
+  stateOf,
+  type FoundLink,
+} from "../changes/link-access.ts";
 import { checkShareable, checkSharedEntryLimit, type Sharing } from "../changes/sharing.ts";
 import { entryKind, entryTable } from "../tree/entries.ts";
-import { mayShare } from "../tree/held-shares.ts";
 import { firstIds } from "../tree/ids.ts";
 import { goneLinkedEntriesSet, linkIdsOf, openPolicy, readLinkPolicy } from "../tree/links.ts";
-import { locate } from "../tree/locate.ts";
 import { uploadsOfUserSet } from "../tree/upload-tables.ts";
 
-const linksOfEntryMax = 20;
 /** The highest visitor limit. It bounds the size of the link's row, which lists the visitors. */
 const highestVisitorLimit = 1000;
 const defaultUploadBytesMax = 10 ** 10;
 /** The end of the year 9999. */
 const expiresAtMsMax = 253_402_300_799_999;
-const linksForbidden = refuse("denied", phrase("An administrator has turned off public links."));
 const uploadOnlyNeedsFolder = invalid(phrase("Only a folder can have an upload-only link."));
 
 type Settings = Omit<CommandOf<"updateLink">, "kind" | "linkId">;
@@ -52,11 +56,8 @@ export function decideCreateLink(
   if (problem !== undefined) return problem;
   if (tokenSha256.length !== sha256Bytes || linkByToken(tables, tokenSha256) !== undefined)
     return invalid("Each link needs a unique token");
-  if ((entry.linkCount ?? 0) >= linksOfEntryMax)
-    return refuse(
-      "precondition",
-      phrase("A file or folder can have at most {limit} public links. Revoke one first.", { limit: linksOfEntryMax }),
-    );
+  const tooMany = checkLinkLimit(found);
+  if (tooMany !== undefined) return tooMany;
   const linkId = nextId(tables, "user");
   const uploadBytesMax = isUploadOnly ? command.uploadBytesMax || defaultUploadBytesMax : 0;
   const appPasswordSha256 = hasLevel(tables, featureLevels.isolation) ? command.appPasswordSha256 : undefined;
@@ -90,13 +91,6 @@ export function decideTakeOverLink(
   return checkAppPassword(tables, command, userId) ?? decided(event);
 }
 
-/** Returns the event field for a user who may link an entry, but only as an editor of its team folder. */
-function byEditor(tables: TableReader, userId: number, entryId: number): { readonly isByEditor?: true } {
-  const found = locate(tables, entryId);
-  const isOfTeam = found !== undefined && teamOf(tables, found.ownerId)?.editorsMayLink === true;
-  return isOfTeam && !mayShare(tables, userId, found) ? { isByEditor: true } : {};
-}
-
 function checkAppPassword(
   tables: TableReader,
   { appPasswordSha256: hash }: Pick<CommandOf<"createLink">, "appPasswordSha256">,
@@ -114,6 +108,10 @@ export function decideUpdateLink(
   { account: { userId }, link, atMs }: Clock & { readonly account: AccountPrincipal; readonly link: FoundLink },
 ): DecideResult {
   const { entryId, isUploadOnly } = link;
+  if (link.bucket !== undefined)
+    return invalid(
+      "This link belongs to a public bucket, so it has no settings. Change it with an S3 client, or revoke it",
+    );
   if (becomesUploadOnly === true && !isUploadOnly) return replaceByUploadOnly(tables, command, { link, userId, atMs });
   const problem = checkSettings(tables, command, { isUploadOnly, atMs });
   if (problem !== undefined) return problem;

@@ -2,7 +2,7 @@
 import { must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { noteId } from "../../kernel/state.ts";
+import { noteId, readCounter, setCounter } from "../../kernel/state.ts";
 import { currentEpoch } from "../../kernel/suspension.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -24,6 +24,7 @@ import {
   visitsOf,
   type LinkRecord,
 } from "../tree/links.ts";
+import { bucketLinksCounter } from "../tree/public-buckets.ts";
 import { countSharing } from "../tree/share-indexes.ts";
 
 const initialUsage = {
@@ -51,6 +52,7 @@ export function evolveLinkCreated(tables: Tables, event: EventOf<"linkCreated">,
   for (const set of [linksSet(event.entryId), allLinksSet]) orderedInsert(tables, set, idKey(linkId));
   orderedInsert(tables, linkTokensSet, tokenKey(event.tokenSha256, linkId));
   countSharing(tables, event.entryId, { links: 1 }, context);
+  if (event.bucket !== undefined) setCounter(tables, bucketLinksCounter, readCounter(tables, bucketLinksCounter) + 1);
 }
 
 /** Changes a link's settings. A new password ends all visits, and removing the visitor limit resets the count. */

@@ -1,4 +1,4 @@
-import { counted, phrase } from "@holdfast/base";
+import { counted, ok, phrase } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import {
   aboutEntry,
@@ -14,6 +14,7 @@ import { decided, notFound, unchanged } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { entryWithLinks, managedLink, ownVisit, readLink, revocableLink } from "../changes/link-access.ts";
+import { releasePublicName } from "../changes/public-names.ts";
 import { inboxChanged, ownersOfEntry } from "../notifications/recipients.ts";
 import { aliveEntry, idOrPath, ownView } from "../tree/access.ts";
 import { entryName } from "../tree/entry-names.ts";
@@ -105,9 +106,13 @@ export const linksFeature = [
   defineCommand("removeAnyLink", {
     since: "first",
     onFullDisk: "allow",
-    identify: ({ linkId }) => [linkId],
+    identify: ({ linkId, bucketName }) => (bucketName === undefined ? [linkId] : [linkId, bucketName]),
     access: () => ({ account: wholeAccount }),
-    decide(tables, { linkId }, { account }) {
+    decide(tables, { linkId, bucketName }, { account }) {
+      if (bucketName !== undefined) {
+        const released = releasePublicName(tables, bucketName, account.userId);
+        return released.ok ? ok({ events: released.value, outcome: {} }) : released;
+      }
       const link = readLink(tables, linkId);
       return link === undefined ? notFound("link") : decideRemoveLink(tables, link, account.userId);
     },

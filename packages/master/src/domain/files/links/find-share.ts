@@ -48,7 +48,7 @@ export function* findShare(
       .map((granteeId) => ({ entryId, granteeId }));
     const links = linkIdsOf(tables, entryId)
       .flatMap((linkId) => readLink(tables, linkId) ?? [])
-      .filter((link) => numberOfLink(link) === shareNumber)
+      .filter((link) => link.bucket === undefined && numberOfLink(link) === shareNumber)
       .filter(
         ({ linkId }) => aliveEntry("link", entryId)(tables, account).ok && managedLink(linkId)(tables, account).ok,
       )

@@ -36,6 +36,7 @@ import { aliveEntry, viewOf } from "../tree/access.ts";
 import { entryKind } from "../tree/entries.ts";
 import { allLinksSet, linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "../tree/links.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { allowsReading, linksOfPublicName, placeInPublicBucket } from "../tree/public-buckets.ts";
 import { shownEntry, type SeenEntry } from "../tree/shown.ts";
 import { numberOfLink } from "./find-share.ts";
 import { isRecorded } from "./visits.ts";
@@ -99,10 +100,24 @@ export function listLinks(tables: TableReader, { found, view, nowMs }: QueryCont
   const inheritedLinks = found.ancestorIds
     .filter((id) => orderedCount(tables, linksSet(id)) > 0 && aliveEntry("share", id)(tables, view.principal).ok)
     .flatMap(linksOf)
-    .filter(({ link }) => !link.isUploadOnly);
+    .filter(({ link }) => !link.isUploadOnly && link.bucket === undefined);
   const policy = readLinkPolicy(tables);
   const links = linksOf(found.entryId).filter(({ link }) => revocableLink(link.linkId)(tables, view.principal).ok);
-  return messageOf(ListLinksResponseSchema, { links, inheritedLinks, policy });
+  return messageOf(ListLinksResponseSchema, {
+    links,
+    inheritedLinks: [...inheritedLinks, ...linksFromBucket(tables, { found, view }, nowMs)],
+    policy,
+  });
+}
+
+/** Describes the links of an enclosing bucket that make an entry readable, if the principal manages them. */
+function linksFromBucket(tables: TableReader, { found, view }: SeenEntry, nowMs: number) {
+  const { key = "", links = [] } = placeInPublicBucket(tables, found) ?? {};
+  return links
+    .filter((link) => key !== "" && allowsReading(link, key, found.entry))
+    .filter(({ linkId }) => revocableLink(linkId)(tables, view.principal).ok)
+    .flatMap(({ linkId }) => describeLink(tables, linkId, nowMs) ?? [])
+    .map((described) => ({ ...described, objectKey: key }));
 }
 
 /** Returns a page of all links in the cluster, newest first. */
@@ -114,6 +129,11 @@ export function* listAllLinks(
   const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
   const totalCount = orderedCount(tables, allLinksSet);
   const always = { totalCount, policy: readLinkPolicy(tables) };
+  if (request.bucketName !== undefined) {
+    const named = linksOfPublicName(tables, request.bucketName);
+    const links = named.flatMap(({ linkId }) => describeLink(tables, linkId, nowMs) ?? []);
+    return messageOf(ListAllLinksResponseSchema, { ...always, links });
+  }
   if (request.tokenSha256.length > 0) {
     const link = linkByToken(tables, request.tokenSha256);
     const described = link && describeLink(tables, link.linkId, nowMs);

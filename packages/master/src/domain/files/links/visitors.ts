@@ -46,6 +46,7 @@ const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string
     "commitUpload",
     "abortUpload",
   ]),
+  anonymous: new Set(["recordLinkVisit", "getObject", "getFileLayout", "listObjects", "indexKeys"]),
 };
 const notAllowed = refuse("denied", phrase("This link does not allow that action."));
 const linkIsFull = refuseVerbatim(
@@ -85,7 +86,7 @@ export function decideForVisitor(
   const link = workingLink(tables, principal, atMs);
   if (!link.ok) return link;
   const result = decideUsually(withoutConflicts(tables, command, principal.visitorId));
-  if (!result.ok || principal.role === "viewer") return result;
+  if (!result.ok || principal.role !== "uploader") return result;
   const tooMuch = result.value.events.map((event) => checkLimits(tables, link.value, event)).find(Boolean);
   if (tooMuch !== undefined) return tooMuch;
   return withRoomForUpload(tables, asUploaded(result.value, principal, nameAsSent(tables, command)), link.value, atMs);

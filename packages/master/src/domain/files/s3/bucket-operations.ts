@@ -1,8 +1,8 @@
 /** Creates, configures and lists S3 buckets, which are ordinary folders. */
-import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { toBinary } from "@bufbuild/protobuf";
 import { isBucketName, must, ok, type AccountPrincipal } from "@holdfast/base";
 import { BucketSettingsSchema, type Bucket, type BucketSettings } from "@holdfast/proto/model/v1/objects";
-import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { Slices } from "../../kernel/feature.ts";
@@ -11,18 +11,18 @@ import { decided, refuse, type Refused } from "../../kernel/refusals.ts";
 import { teamOf, teamsSet } from "../../kernel/users.ts";
 import { idsIn, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { BucketFolder, Child, TopFolder } from "../changes/object-access.ts";
+import type { BucketFolder, TopFolder } from "../changes/object-access.ts";
 import { checkConsent, versioningIsInherited } from "../changes/object-lock.ts";
+import { checkUnblocking, type Publishing } from "../changes/publish.ts";
 import { decideNewFolder } from "../changes/store-object.ts";
 import { findFor, type Destination, type View } from "../tree/access.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
-import { bucketSettingsTable } from "../tree/buckets.ts";
+import { settingsOf } from "../tree/buckets.ts";
 import { childNamed } from "../tree/children.ts";
 import { firstFileKey } from "../tree/collation.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import { hiddenFor, holderOf } from "../tree/held-shares.ts";
 import { firstIds } from "../tree/ids.ts";
-import type { LocatedEntry } from "../tree/locate.ts";
 import { everHeldTeamFolderIds } from "../tree/share-names.ts";
 import { teamBucketName, teamFolderOfBucket } from "../tree/team-buckets.ts";
 import { hasTeamFolders } from "../tree/team-folders.ts";
@@ -99,8 +99,9 @@ function checkNoTeamBucket(tables: TableReader, writer: AccountPrincipal, bucket
 export function decideSetBucketSettings(
   tables: TableReader,
   command: CommandOf<"setBucketSettings">,
-  { bucket }: { readonly bucket: LocatedEntry },
+  context: Publishing,
 ): DecideResult {
+  const { bucket } = context;
   const stated: Partial<PlainOf<BucketSettings>> = command.settings ?? {};
   const original = {
     ...(command.replacesTags && { tags: stated.tags ?? [] }),
@@ -113,7 +114,7 @@ export function decideSetBucketSettings(
   };
   const tooNew = Object.keys(sinceLevel10).length > 0 ? checkFeatureLevel(tables, featureLevels.isolation) : undefined;
   const wanted = { ...settingsOf(tables, bucket), ...original, ...sinceLevel10 };
-  return tooNew ?? decideSettings(bucket.entryId, wanted);
+  return tooNew ?? checkUnblocking(tables, wanted, context) ?? decideSettings(bucket.entryId, wanted);
 }
 
 /** Replaces all settings of a folder. Errors: `tooLarge`. */
@@ -121,12 +122,6 @@ export function decideSettings(entryId: number, wanted: Partial<PlainOf<BucketSe
   const settings = toBinary(BucketSettingsSchema, messageOf(BucketSettingsSchema, wanted));
   if (settings.length > settingsBytesMax) return refuse("tooLarge", "The bucket configuration is too large.");
   return decided({ kind: "bucketSettingsSet", entryId, settings });
-}
-
-/** Returns the bucket settings of a folder, which are empty by default. */
-export function settingsOf(tables: TableReader, { entryId, entry }: Child): PlainOf<BucketSettings> {
-  const row = entry.hasBucketSettings === true ? tables.get(bucketSettingsTable, [entryId]) : undefined;
-  return plainOf(BucketSettingsSchema, fromBinary(BucketSettingsSchema, row?.settings ?? new Uint8Array(0)));
 }
 
 /** Describes a folder as a bucket. */

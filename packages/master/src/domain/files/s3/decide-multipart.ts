@@ -19,6 +19,7 @@ import { isLost } from "../changes/lost-content.ts";
 import { objectAt } from "../changes/object-access.ts";
 import { checkStatedLock } from "../changes/object-lock.ts";
 import { checkMetadata } from "../changes/object-metadata.ts";
+import { publishObject } from "../changes/publish.ts";
 import type { SaveContext } from "../changes/save-space.ts";
 import { isStaged } from "../changes/staging.ts";
 import { decideStoreObject } from "../changes/store-object.ts";
@@ -62,6 +63,9 @@ export function decideCreateMultipartUpload(
     checkStatedLock(tables, write.lock ?? {}, { folder: target.folder, writer, atMs }) ??
     checkUploadLimit(tables, writer.userId);
   if (refusal !== undefined) return refusal;
+  // The object becomes public only when the upload completes, but a refusal should come before the parts are sent.
+  const publication = write.isPublic === true ? publishObject(tables, write, { writer, atMs }) : undefined;
+  if (publication?.ok === false) return publication;
   const started: EventOf<"uploadStarted"> = {
     kind: "uploadStarted",
     uploadId,

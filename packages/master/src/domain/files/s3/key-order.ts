@@ -11,11 +11,13 @@ import { decided, notFound, unchanged } from "../../kernel/refusals.ts";
 import { orderedCount, orderedIds, orderedInsert, orderedPageAfter, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
+import { readLink } from "../changes/link-access.ts";
 import type { Child } from "../changes/object-access.ts";
 import { aliveEntry } from "../tree/access.ts";
 import { childKey, childrenByKeySet, keyIndexingTable, keyPartOf } from "../tree/buckets.ts";
 import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
 import { entryOf } from "../tree/evolve-entries.ts";
+import { locate } from "../tree/locate.ts";
 import type { PastView } from "../tree/past-view.ts";
 import { childrenAt } from "../tree/past.ts";
 import { departureKeyForS3, departuresByKeySet, departuresSet, readPlace } from "../tree/places.ts";
@@ -44,6 +46,11 @@ const noBytes = new Uint8Array(0);
 /** Resolves a folder that the principal may list. A listing of the past also reaches folders that are in the trash. */
 export function folderToIndex(entryId: number): Resource<Child> {
   return (tables, principal) => {
+    // A listing of a public prefix passes through folders that are not public themselves.
+    if (principal.kind === "link" && (readLink(tables, principal.linkId)?.bucket?.listPrefixes.length ?? 0) > 0) {
+      const found = locate(tables, entryId);
+      return found && [entryId, ...found.ancestorIds].includes(principal.entryId) ? ok(found) : notFound("item");
+    }
     if (principal.kind !== "account" || principal.atMs === undefined)
       return aliveEntry("read", entryId)(tables, principal);
     const entry = tables.get(entryTable, [entryId]);

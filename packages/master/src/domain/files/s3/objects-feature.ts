@@ -12,7 +12,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { defineCommand, defineEvent, defineQuery, unannounced, type QueryContext } from "../../kernel/feature.ts";
-import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
+import { ownAccount, ownWriter, wholeAccount } from "../../kernel/resources.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { expiryOfObject, lifecycleOf } from "../changes/expiry-dates.ts";
 import { checkExpiringTags } from "../changes/lifecycle-rules.ts";
@@ -25,19 +25,21 @@ import { decideCopyObject, decideSetObjectTags } from "../changes/store-object.t
 import { getFileLayout } from "../content/layout.ts";
 import { aliveEntry, destination, mayReadHistory, ownView, type View } from "../tree/access.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
-import { bucketSettingsTable } from "../tree/buckets.ts";
+import { bucketSettingsTable, settingsOf } from "../tree/buckets.ts";
 import { journalObject } from "../tree/change-journal.ts";
 import { entryTable } from "../tree/entries.ts";
 import { entryName } from "../tree/entry-names.ts";
 import { entryOf } from "../tree/evolve-entries.ts";
 import { addMetadata } from "../tree/sums.ts";
 import { readVersion, writeVersion } from "../tree/versions.ts";
-import { bucketOf, decideCreateBucket, decideSetBucketSettings, listBuckets, settingsOf } from "./bucket-operations.ts";
+import { bucketOf, decideCreateBucket, decideSetBucketSettings, listBuckets } from "./bucket-operations.ts";
 import { decideDeleteBucket, decideDeleteObjects } from "./decide-delete.ts";
 import { decideIndexKeys, evolveKeysIndexed, folderToIndex } from "./key-order.ts";
 import { listObjects } from "./list-objects.ts";
 import { listObjectVersions } from "./list-versions.ts";
 import { objectResponse } from "./object-response.ts";
+import { bucketToList, hasPublicAcl, publicAccessOf } from "./public-access.ts";
+import { withBucketAcl } from "./public-feature.ts";
 
 function getObject(
   tables: TableReader,
@@ -52,6 +54,7 @@ function getObject(
   const lifecycle = lifecycleOf(tables, bucket);
   const expiry = lifecycle && item.entry && isCurrent(item) ? expiryOfObject(tables, lifecycle, key, item) : undefined;
   if (expiry !== undefined) response.expiry = messageOf(ExpirySchema, expiry);
+  if (found !== undefined && hasPublicAcl(tables, found, context.nowMs)) response.hasPublicAcl = true;
   return response;
 }
 
@@ -96,7 +99,8 @@ export const objectsFeature = [
     onFullDisk: "refuse",
     identify: ({ bucket, hasObjectLock }) => [bucket, hasObjectLock],
     access: () => ({ top: topFolder, target: destination({ path: "/" }), writer: ownAccount }),
-    decide: decideCreateBucket,
+    decide: (tables, command, context) =>
+      withBucketAcl(tables, command, decideCreateBucket(tables, command, context), context),
   }),
   defineCommand("deleteBucket", {
     since: "first",
@@ -109,7 +113,7 @@ export const objectsFeature = [
     since: "first",
     onFullDisk: "refuse",
     identify: ({ bucket, replacesTags, replacesCorsRules }) => [bucket, replacesTags, replacesCorsRules],
-    access: ({ bucket }) => ({ bucket: bucketNamed("share", bucket) }),
+    access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("share", bucket) }),
     decide: decideSetBucketSettings,
   }),
   defineCommand("deleteObjects", {
@@ -177,7 +181,7 @@ export const objectsFeature = [
     onFullDisk: "allow",
     allowsPast: true,
     identify: ({ entryId }) => [entryId],
-    access: ({ entryId }) => ({ account: ownAccount, folder: folderToIndex(entryId) }),
+    access: ({ entryId }) => ({ writer: ownWriter, folder: folderToIndex(entryId) }),
     decide: (tables, _index, { folder }) => decideIndexKeys(tables, folder),
   }),
 
@@ -221,8 +225,9 @@ export const objectsFeature = [
   }),
   defineQuery("getBucket", {
     access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket) }),
-    answer: (tables, _request, { bucket }) =>
+    answer: (tables, _request, { bucket, nowMs }) =>
       messageOf(GetBucketResponseSchema, {
+        ...publicAccessOf(tables, bucket, nowMs),
         bucket: bucketOf(bucket),
         settings: settingsOf(tables, bucket),
         versioning: versioningIn(tables, bucket.entryId),
@@ -241,7 +246,7 @@ export const objectsFeature = [
     files: "none",
   }),
   defineQuery("listObjects", {
-    access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket) }),
+    access: ({ bucket, prefix }) => ({ bucket: bucketToList(bucket, prefix) }),
     answer: listObjects,
     files: "none",
   }),

@@ -11,9 +11,10 @@ import { isOwnerOf } from "../changes/object-lock.ts";
 import { isBelowKeepingFolder } from "../changes/replaced-objects.ts";
 import { aliveEntry } from "../tree/access.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
+import { settingsOf } from "../tree/buckets.ts";
 import { entryKind } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { decideSettings, settingsOf } from "./bucket-operations.ts";
+import { decideSettings } from "./bucket-operations.ts";
 
 function decideSetKeepReplaced(
   tables: TableReader,

@@ -31,6 +31,7 @@ import { childNamed } from "./children.ts";
 import { entryKind } from "./entry-record.ts";
 import { hiddenFor, holderOf, sharesReaching, topOf } from "./held-shares.ts";
 import { locate, locateFolder, type LocatedEntry } from "./locate.ts";
+import { isPublicThrough } from "./public-buckets.ts";
 import { receivedNamed, type VirtualFolder } from "./received-shares.ts";
 import { hasTeamFolders, linkFacts, teamFoldersNameOf } from "./team-folders.ts";
 
@@ -240,7 +241,10 @@ function judge(
   const found = isCollaborator
     ? { ...located, shares: sharesReaching(tables, holderOf(tables, principal.userId), located) }
     : located;
-  const facts = isCollaborator && action === "link" ? linkFacts(tables, principal.userId, located.ownerId) : undefined;
+  const facts =
+    isCollaborator && action === "link"
+      ? linkFacts(tables, principal.userId, located.ownerId)
+      : publicFacts(tables, principal, located);
   const verdict = judgeAccess(principal, action, facts === undefined ? found : { ...found, ...facts });
   if (verdict === "absent") return notFound("item");
   if (verdict === "allowed") return ok(found);
@@ -249,6 +253,11 @@ function judge(
     ? explainToCollaborator(action, name)
     : phrase('You are not allowed to do this with "{name}".', { name });
   return refuse("denied", message);
+}
+
+function publicFacts(tables: TableReader, principal: Principal, found: LocatedEntry) {
+  const isAnonymous = principal.kind === "link" && principal.role === "anonymous";
+  return isAnonymous ? { isPublic: isPublicThrough(tables, principal.linkId, found) } : undefined;
 }
 
 /** Tells a collaborator which role an action requires. */

@@ -1,10 +1,11 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import { ByteWriter } from "@holdfast/base";
-import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 import { BucketSubscriptionsSchema, type Subscription as WireSubscription } from "@holdfast/proto/webhooks/v1/model";
+import { BucketSettingsSchema, type BucketSettings } from "@holdfast/proto/model/v1/objects";
+import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
-import { defineTable } from "../../store/tables.ts";
+import { defineTable, type TableReader } from "../../store/tables.ts";
 import { blob, record } from "../../store/value-codec.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
 
@@ -23,6 +24,15 @@ export type Subscription = PlainOf<WireSubscription>;
 export function decodeSubscriptions(settings: Uint8Array): readonly Subscription[] {
   const decoded = fromBinary(BucketSubscriptionsSchema, settings, { readUnknownFields: false });
   return plainOf(BucketSubscriptionsSchema, decoded).subscriptions;
+}
+
+/** Returns the bucket settings of a folder, which are empty by default. */
+export function settingsOf(
+  tables: TableReader,
+  { entryId, entry }: { readonly entryId: number; readonly entry: EntryRecord },
+): PlainOf<BucketSettings> {
+  const row = entry.hasBucketSettings === true ? tables.get(bucketSettingsTable, [entryId]) : undefined;
+  return plainOf(BucketSettingsSchema, fromBinary(BucketSettingsSchema, row?.settings ?? new Uint8Array(0)));
 }
 
 /**

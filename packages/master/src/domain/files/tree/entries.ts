@@ -14,7 +14,8 @@ import {
   text,
   uint,
 } from "../../store/value-codec.ts";
-import { entryCodec, entryKind, objectFields, type EntryRecord, type VersionRecord } from "./entry-record.ts";
+import { entryCodec, entryKind, type EntryRecord, type VersionRecord } from "./entry-record.ts";
+import { objectFields } from "./object-fields.ts";
 
 export { entryKind };
 
@@ -63,6 +64,7 @@ export const versionTable = defineTable({
     hasLegalHold: later(optionalFlag),
     deviceId: later(optionalUint),
     gapFromId: later(optionalUint),
+    publicLinkId: later(optionalUint),
   }),
 });
 

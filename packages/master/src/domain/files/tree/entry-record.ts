@@ -12,30 +12,7 @@ import {
   uint,
   type ValueCodec,
 } from "../../store/value-codec.ts";
-
-/** The S3 attributes of a version or a folder (ADR 63). */
-export interface ObjectFields {
-  readonly objectEtag?: string | undefined;
-  /** An encoded `ObjectMetadata`; never empty. */
-  readonly objectMetadata?: Uint8Array | undefined;
-  /** The time at which the object was last stored through S3. */
-  readonly storedAtMs?: number | undefined;
-  /** Set if the object was only ever stored through S3. */
-  readonly isFromS3?: boolean | undefined;
-}
-
-/** The codecs of `ObjectFields`. */
-export const objectFields = {
-  objectEtag: later(optionalText),
-  objectMetadata: later(optionalBlob),
-  storedAtMs: later(optionalUint),
-  isFromS3: later(optionalFlag),
-};
-
-/** Picks the S3 attributes from a record. */
-export function objectFieldsOf({ objectEtag, objectMetadata, storedAtMs, isFromS3 }: ObjectFields): ObjectFields {
-  return { objectEtag, objectMetadata, storedAtMs, isFromS3 };
-}
+import { type ObjectFields, objectFields } from "./object-fields.ts";
 
 /** The retention and legal hold of a version. See `holdfast.model.v1.ObjectLock`. */
 export interface ObjectLock {
@@ -276,6 +253,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   keepsReplacedObjects: later(optionalFlag),
   hasSubscriptions: later(optionalFlag),
   hasLifecycle: later(optionalFlag),
+  publicLinkId: later(optionalUint),
 });
 
 /** Fields that have a fixed value in a file with one version, and so need not be stored. */
@@ -326,6 +304,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   placeId: later(optionalUint),
   deviceId: later(optionalUint),
   returnedAtMs: later(optionalUint),
+  publicLinkId: later(optionalUint),
 });
 
 /**
@@ -382,6 +361,7 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     objectMetadata: file.objectMetadata,
     storedAtMs: file.storedAtMs,
     isFromS3: file.isFromS3,
+    publicLinkId: file.publicLinkId,
     spelling: file.spelling,
     restoreMark: file.restoreMark,
     etagVersionId: file.etagVersionId,

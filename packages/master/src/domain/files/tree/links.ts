@@ -1,5 +1,7 @@
 /** The tables that store public links, their visits and the administrator's link policy. */
 import { concatBytes, hourMs } from "@holdfast/base";
+import type { PublicBucket as WirePublicBucket } from "@holdfast/proto/model/v1/link";
+import type { PlainOf } from "@holdfast/proto/plain";
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { idsIn, orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
@@ -13,6 +15,7 @@ import {
   nested,
   optionalBlob,
   optionalFlag,
+  optionalOf,
   optionalUint,
   record,
   text,
@@ -33,6 +36,9 @@ export interface Place {
 /** The reasons why a link can be stopped. The numbers are stored in rows, so they must not change. */
 export const stopReason = { creatorLostAccess: 1, appPasswordRevoked: 2 } as const;
 export type StopReason = (typeof stopReason)[keyof typeof stopReason];
+
+/** The part of an S3 bucket that a link makes public. */
+export type PublicBucket = PlainOf<WirePublicBucket>;
 
 /** A stored link. `holdfast.model.v1.Link` explains the fields. All times are leader time. */
 export interface LinkRecord extends Credential {
@@ -68,6 +74,8 @@ export interface LinkRecord extends Credential {
   readonly allowsComments?: boolean | undefined;
   /** See `holdfast.events.v1.LinkCreated`. Such a link never counts as a carried link. */
   readonly isByEditor?: boolean | undefined;
+  /** Set if the link makes part of a bucket public. Such a link has no token, password, expiry date or limits. */
+  readonly bucket?: PublicBucket | undefined;
 }
 
 /**
@@ -103,6 +111,17 @@ export const linkTable = defineTable({
     accessEpoch: accessEpochField,
     allowsComments: later(optionalFlag),
     isByEditor: later(optionalFlag),
+    bucket: later(
+      optionalOf(
+        nested<PublicBucket>({
+          name: text,
+          source: uint,
+          policy: text,
+          readPatterns: listOf(text),
+          listPrefixes: listOf(text),
+        }),
+      ),
+    ),
   }),
 });
 

@@ -20,6 +20,8 @@ export interface LocatedEntry extends AccessTarget {
   readonly sharedIds: readonly number[];
   /** The highest restore mark of the entry and the folders above it; undefined if none has one. */
   readonly restoreMark?: number | undefined;
+  /** Set if the entry or a folder above it has a link. */
+  readonly hasLinks?: true | undefined;
 }
 
 /**
@@ -33,6 +35,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   const sharedIds = entry.shareCount === undefined ? [] : [entryId];
   let top = entry;
   let { restoreMark } = entry;
+  let hasLinks = entry.linkCount !== undefined;
   while (top.parentId !== 0) {
     ancestorIds.push(top.parentId);
     const parent = tables.get(entryTable, [top.parentId]);
@@ -40,6 +43,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
     if (ancestorIds.length === formerAncestorsMax + 1 && !hasLevel(tables, featureLevels.isolation)) return undefined;
     if (parent.shareCount !== undefined) sharedIds.push(top.parentId);
     if (parent.restoreMark !== undefined) restoreMark = Math.max(restoreMark ?? 0, parent.restoreMark);
+    hasLinks ||= parent.linkCount !== undefined;
     top = parent;
   }
   const isInTrash = isTrashedItself(top);
@@ -54,6 +58,7 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
     isInTrash,
     visitorId: entry.visitorId,
     restoreMark,
+    hasLinks: hasLinks || undefined,
   };
 }
 

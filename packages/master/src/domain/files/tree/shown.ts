@@ -18,6 +18,7 @@ import { hiddenFor, holderOf, shareOf, topOf, type Holder } from "./held-shares.
 import type { LocatedEntry } from "./locate.ts";
 import { inheritedLockMessages } from "./locks.ts";
 import { formerPath, originalLocation } from "./lookup.ts";
+import { markPublic, markPublicChildren, type PlaceInBucket } from "./public-buckets.ts";
 import {
   bareVirtualEntry,
   groupsEtag,
@@ -74,6 +75,7 @@ function present(tables: TableReader, { found, view, top, belowIds }: Presented,
   const { principal } = view;
   const entryId = Number(message.entryId);
   if (principal.kind === "link") hideSharing(message);
+  else if (entryId === found.entryId) markPublic(tables, found, message);
   if (principal.kind === "account" && found.shares !== undefined) {
     const shares = found.shares.filter((share) => !belowIds.has(share.entryId));
     showRole(message, roleOf(principal.userId, { ownerId: found.ownerId, shares }), () =>
@@ -122,11 +124,17 @@ export function shownEntry(tables: TableReader, view: View, found: LocatedEntry)
 }
 
 /**
- * Adapts the messages of a folder's children to the principal's view. Nothing changes if the principal owns the folder.
+ * Adapts the messages of a folder's children to the principal's view. `inBucket` is the result of `placeInPublicBucket`
+ * for the folder.
  */
-export function showChildren(tables: TableReader, { found, view }: SeenEntry, children: readonly Entry[]): void {
+export function showChildren(
+  tables: TableReader,
+  { found, view, inBucket }: SeenEntry & { readonly inBucket: PlaceInBucket | undefined },
+  children: readonly Entry[],
+): void {
   const { principal } = view;
   if (principal.kind === "link") for (const child of children) hideSharing(child);
+  else markPublicChildren(tables, inBucket, children);
   if (principal.kind !== "account" || found.shares === undefined) return;
   const holder = holderOf(tables, principal.userId);
   const inherited = roleOf(principal.userId, found);
@@ -149,6 +157,7 @@ export function receivedEntries(source: TableReader, userId: number): (received:
     message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
     showRole(message, roleOf(userId, found), () => holder);
     showEditorLinks(tables, userId, message);
+    markPublic(tables, found, message);
     message.parentId = BigInt(folderId);
     message.name = name;
     return message;

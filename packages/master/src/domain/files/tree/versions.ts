@@ -3,13 +3,8 @@ import { findFirst } from "../../kernel/sequences.ts";
 import { nextId } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { entryTable, versionTable } from "./entries.ts";
-import {
-  objectFieldsOf,
-  type EntryRecord,
-  type ObjectFields,
-  type OnlyVersion,
-  type VersionRecord,
-} from "./entry-record.ts";
+import { type EntryRecord, type OnlyVersion, type VersionRecord } from "./entry-record.ts";
+import { objectFieldsOf, type ObjectFields } from "./object-fields.ts";
 
 /** A version with its id. */
 export interface Version extends VersionRecord {
@@ -117,6 +112,7 @@ export function versionWithin(entry: EntryRecord): VersionRecord | undefined {
     objectMetadata: entry.objectMetadata,
     storedAtMs: entry.storedAtMs,
     isFromS3: entry.isFromS3,
+    publicLinkId: entry.publicLinkId,
   };
 }
 

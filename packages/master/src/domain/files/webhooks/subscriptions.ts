@@ -8,9 +8,9 @@ import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { invalid, type Refused } from "../../kernel/refusals.ts";
 import { isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { decideSettings, settingsOf } from "../s3/bucket-operations.ts";
+import { decideSettings } from "../s3/bucket-operations.ts";
 import { findFor } from "../tree/access.ts";
-import { bucketSettingsTable, decodeSubscriptions, type Subscription } from "../tree/buckets.ts";
+import { settingsOf, bucketSettingsTable, decodeSubscriptions, type Subscription } from "../tree/buckets.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { destinationNamed, findDestination, type Destination, type KeyFilter } from "./state.ts";
 

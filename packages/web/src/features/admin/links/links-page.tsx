@@ -1,4 +1,4 @@
-import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
+import { PublicSource, type Link, type LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { Profile } from "@holdfast/proto/model/v1/model";
 import { formatBytes } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
@@ -95,6 +95,7 @@ function LinkRow({ link }: { readonly link: Link }): ReactNode {
     link.hasPassword && "Password",
     link.expiresAtMs > 0n && `Expires ${formatLastMinute(Number(link.expiresAtMs))}`,
     placesOf(link),
+    link.bucket && scopes[link.bucket.source],
     link.isUploadOnly && `Up to ${formatBytes(Number(link.uploadBytesMax))}`,
   ].filter(Boolean);
   return (
@@ -102,7 +103,7 @@ function LinkRow({ link }: { readonly link: Link }): ReactNode {
       <th scope="row">
         {link.entryName}
         <small className={styles["kind"]}>
-          {link.isUploadOnly ? "Upload-only folder" : link.isFolder ? "Folder" : "File"} owned by {nameOf(link.owner)}
+          {kindOf(link)} owned by {nameOf(link.owner)}
         </small>
       </th>
       <td data-title="Created by">
@@ -123,6 +124,19 @@ function LinkRow({ link }: { readonly link: Link }): ReactNode {
       </td>
     </tr>
   );
+}
+
+/** What each kind of link makes public in a bucket. The keys are not shown, because they are the names of files. */
+const scopes: Partial<Record<PublicSource, string>> = {
+  [PublicSource.POLICY]: "What the bucket policy allows",
+  [PublicSource.BUCKET_ACL]: "Listing only",
+  [PublicSource.OBJECT_ACLS]: "Files with the ACL public-read",
+};
+
+function kindOf({ bucket, isUploadOnly, isFolder }: Link): string {
+  if (bucket !== undefined) return `Public S3 bucket “${bucket.name}”`;
+  if (isUploadOnly) return "Upload-only folder";
+  return isFolder ? "Folder" : "File";
 }
 
 function nameOf(profile: Profile | undefined): string {

@@ -7,7 +7,7 @@ import type { DriveEntry } from "../model/entry.ts";
 
 const PastMarks = lazy(() => import("../history/past-marks.tsx").then((module) => ({ default: module.PastMarks })));
 
-/** The icons next to an entry's name that show whether it is starred, shared or locked, or has a link or comments. */
+/** The icons next to an entry's name that show whether it is starred, shared, public or locked, or has a link or comments. */
 export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const isStarred = useDrive((state) => state.starredIds.has(entry.id));
   if (entry.past)
@@ -19,6 +19,7 @@ export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode
   const locked = entry.locks?.[0] && t("Locked by {name}", { name: entry.locks[0].holderName });
   const count = entry.openThreadCount ?? 0;
   const comments = count > 0 && t("Unresolved comments: {count, number}", { count });
+  const linked = entry.isPublic ? t("Public") : entry.hasLink === true && t("Has a public link");
   return (
     <>
       {comments !== false && (
@@ -37,14 +38,10 @@ export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode
           <Users size={14} aria-hidden />
         </span>
       )}
-      {entry.hasLink === true && (
-        <span
-          className={styles["shared"]}
-          role="img"
-          aria-label={t("Has a public link")}
-          data-tip={t("Has a public link")}
-        >
+      {linked !== false && (
+        <span className={styles["comments"]} role="img" aria-label={linked} data-tip={linked}>
           <Link2 size={14} aria-hidden />
+          {entry.isPublic && linked}
         </span>
       )}
       {locked !== undefined && (

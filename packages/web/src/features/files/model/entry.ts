@@ -47,6 +47,8 @@ export interface DriveEntry {
   readonly isShared?: boolean | undefined;
   /** Whether the entry itself has a public link. */
   readonly hasLink?: boolean | undefined;
+  /** Whether the entry is a public S3 bucket, or an item that anyone can read through S3. */
+  readonly isPublic?: boolean | undefined;
   /** The number of unresolved comment threads. It is undefined for users who cannot see them. */
   readonly openThreadCount?: number | undefined;
   /** See `holdfast.model.v1.Entry`. If it is undefined, the value of the folders above applies. */
@@ -105,6 +107,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
     role: wire.role,
     isShared: wire.isShared,
     hasLink: wire.hasLink,
+    isPublic: wire.isPublic,
     openThreadCount: wire.openThreadCount,
     editorsMayLink: wire.editorsMayLink,
     locks: wire.locks.filter(({ isLapsed }) => !isLapsed),

@@ -14,7 +14,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/link.proto.
  */
 export const file_holdfast_model_v1_link: GenFile = /*@__PURE__*/
-  fileDesc("Chxob2xkZmFzdC9tb2RlbC92MS9saW5rLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSKHBAoETGluaxIPCgdsaW5rX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCmVudHJ5X25hbWUYAyABKAkSEQoJaXNfZm9sZGVyGAQgASgIEg8KB2FkZHJlc3MYBSABKAkSFgoOaXNfdXBsb2FkX29ubHkYBiABKAgSKwoFc3RhdGUYByABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rU3RhdGUSFAoMaGFzX3Bhc3N3b3JkGAggASgIEhUKDWV4cGlyZXNfYXRfbXMYCSABKAQSFAoMdmlzaXRvcnNfbWF4GAogASgNEhUKDXZpc2l0b3JfY291bnQYCyABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgMIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgNIAEoBBIbChN1cGxvYWRlZF9maWxlX2NvdW50GA4gASgNEhMKC3Zpc2l0X2NvdW50GA8gASgNEhgKEGxhc3RfdmlzaXRfYXRfbXMYECABKAQSFQoNY3JlYXRlZF9hdF9tcxgRIAEoBBIrCgdjcmVhdG9yGBIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgVvd25lchgTIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCCKYAQoJTGlua1Zpc2l0Eg0KBWF0X21zGAEgASgEEgoKAmlwGAIgASgJEg4KBmNsaWVudBgDIAEoCRITCgtzZW5kZXJfbmFtZRgEIAEoCRIWCg5oYXNfZG93bmxvYWRlZBgFIAEoCBIbChN1cGxvYWRlZF9maWxlX2NvdW50GAYgASgNEhYKDnVwbG9hZGVkX2J5dGVzGAcgASgEIm8KCkxpbmtQb2xpY3kSFAoMaXNfZm9yYmlkZGVuGAEgASgIEhkKEXJlcXVpcmVzX3Bhc3N3b3JkGAIgASgIEhcKD3JlcXVpcmVzX2V4cGlyeRgDIAEoCBIXCg9leHBpcnlfZGF5c19tYXgYBCABKA0q3wIKCUxpbmtTdGF0ZRIaChZMSU5LX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRTElOS19TVEFURV9BQ1RJVkUQARIWChJMSU5LX1NUQVRFX0VYUElSRUQQAhIWChJMSU5LX1NUQVRFX1VTRURfVVAQAxIXChNMSU5LX1NUQVRFX0lOX1RSQVNIEAQSHQoZTElOS19TVEFURV9PV05FUl9ESVNBQkxFRBAFEhgKFExJTktfU1RBVEVfRk9SQklEREVOEAYSHQoZTElOS19TVEFURV9ORUVEU19QQVNTV09SRBAHEhsKF0xJTktfU1RBVEVfTkVFRFNfRVhQSVJZEAgSIgoeTElOS19TVEFURV9DUkVBVE9SX0xPU1RfQUNDRVNTEAkSIwofTElOS19TVEFURV9BUFBfUEFTU1dPUkRfUkVWT0tFRBAKEhgKFExJTktfU1RBVEVfU1VTUEVOREVEEAtiBnByb3RvMw", [file_holdfast_model_v1_model]);
+  fileDesc("Chxob2xkZmFzdC9tb2RlbC92MS9saW5rLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSK5BAoETGluaxIPCgdsaW5rX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEEhIKCmVudHJ5X25hbWUYAyABKAkSEQoJaXNfZm9sZGVyGAQgASgIEg8KB2FkZHJlc3MYBSABKAkSFgoOaXNfdXBsb2FkX29ubHkYBiABKAgSKwoFc3RhdGUYByABKA4yHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rU3RhdGUSFAoMaGFzX3Bhc3N3b3JkGAggASgIEhUKDWV4cGlyZXNfYXRfbXMYCSABKAQSFAoMdmlzaXRvcnNfbWF4GAogASgNEhUKDXZpc2l0b3JfY291bnQYCyABKA0SGAoQdXBsb2FkX2J5dGVzX21heBgMIAEoBBIWCg51cGxvYWRlZF9ieXRlcxgNIAEoBBIbChN1cGxvYWRlZF9maWxlX2NvdW50GA4gASgNEhMKC3Zpc2l0X2NvdW50GA8gASgNEhgKEGxhc3RfdmlzaXRfYXRfbXMYECABKAQSFQoNY3JlYXRlZF9hdF9tcxgRIAEoBBIrCgdjcmVhdG9yGBIgASgLMhouaG9sZGZhc3QubW9kZWwudjEuUHJvZmlsZRIpCgVvd25lchgTIAEoCzIaLmhvbGRmYXN0Lm1vZGVsLnYxLlByb2ZpbGUSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCBIwCgZidWNrZXQYpBIgASgLMh8uaG9sZGZhc3QubW9kZWwudjEuUHVibGljQnVja2V0IosBCgxQdWJsaWNCdWNrZXQSDAoEbmFtZRgBIAEoCRIvCgZzb3VyY2UYAiABKA4yHy5ob2xkZmFzdC5tb2RlbC52MS5QdWJsaWNTb3VyY2USDgoGcG9saWN5GAMgASgJEhUKDXJlYWRfcGF0dGVybnMYBCADKAkSFQoNbGlzdF9wcmVmaXhlcxgFIAMoCSKYAQoJTGlua1Zpc2l0Eg0KBWF0X21zGAEgASgEEgoKAmlwGAIgASgJEg4KBmNsaWVudBgDIAEoCRITCgtzZW5kZXJfbmFtZRgEIAEoCRIWCg5oYXNfZG93bmxvYWRlZBgFIAEoCBIbChN1cGxvYWRlZF9maWxlX2NvdW50GAYgASgNEhYKDnVwbG9hZGVkX2J5dGVzGAcgASgEIm8KCkxpbmtQb2xpY3kSFAoMaXNfZm9yYmlkZGVuGAEgASgIEhkKEXJlcXVpcmVzX3Bhc3N3b3JkGAIgASgIEhcKD3JlcXVpcmVzX2V4cGlyeRgDIAEoCBIXCg9leHBpcnlfZGF5c19tYXgYBCABKA0qhAEKDFB1YmxpY1NvdXJjZRIdChlQVUJMSUNfU09VUkNFX1VOU1BFQ0lGSUVEEAASGAoUUFVCTElDX1NPVVJDRV9QT0xJQ1kQARIcChhQVUJMSUNfU09VUkNFX0JVQ0tFVF9BQ0wQAhIdChlQVUJMSUNfU09VUkNFX09CSkVDVF9BQ0xTEAMqlgMKCUxpbmtTdGF0ZRIaChZMSU5LX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRTElOS19TVEFURV9BQ1RJVkUQARIWChJMSU5LX1NUQVRFX0VYUElSRUQQAhIWChJMSU5LX1NUQVRFX1VTRURfVVAQAxIXChNMSU5LX1NUQVRFX0lOX1RSQVNIEAQSHQoZTElOS19TVEFURV9PV05FUl9ESVNBQkxFRBAFEhgKFExJTktfU1RBVEVfRk9SQklEREVOEAYSHQoZTElOS19TVEFURV9ORUVEU19QQVNTV09SRBAHEhsKF0xJTktfU1RBVEVfTkVFRFNfRVhQSVJZEAgSIgoeTElOS19TVEFURV9DUkVBVE9SX0xPU1RfQUNDRVNTEAkSIwofTElOS19TVEFURV9BUFBfUEFTU1dPUkRfUkVWT0tFRBAKEhgKFExJTktfU1RBVEVfU1VTUEVOREVEEAsSHQoZTElOS19TVEFURV9CVUNLRVRfUkVOQU1FRBAMEhYKEkxJTktfU1RBVEVfQkxPQ0tFRBANYgZwcm90bzM", [file_holdfast_model_v1_model]);
 
 /**
  * A public link, as its managers see it. Times are in ms since 1970.
@@ -144,6 +144,14 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
    * @generated from field: bool allows_comments = 1700;
    */
   allowsComments: boolean;
+
+  /**
+   * Set if the link makes part of an S3 bucket public. `address` is then the URL of the bucket on the S3 port. Among the
+   * links that an entry inherits, it is the URL of that entry.
+   *
+   * @generated from field: holdfast.model.v1.PublicBucket bucket = 2340;
+   */
+  bucket?: PublicBucket | undefined;
 };
 
 /**
@@ -152,6 +160,53 @@ export type Link = Message<"holdfast.model.v1.Link"> & {
  */
 export const LinkSchema: GenMessage<Link> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_link, 0);
+
+/**
+ * The part of an S3 bucket that a link makes public (ADR 113).
+ *
+ * @generated from message holdfast.model.v1.PublicBucket
+ */
+export type PublicBucket = Message<"holdfast.model.v1.PublicBucket"> & {
+  /**
+   * The name of the bucket in public URLs, which is unique in the cluster.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: holdfast.model.v1.PublicSource source = 2;
+   */
+  source: PublicSource;
+
+  /**
+   * The bucket policy, exactly as the client sent it. Empty for an ACL.
+   *
+   * @generated from field: string policy = 3;
+   */
+  policy: string;
+
+  /**
+   * The keys that anyone may read. A pattern is a complete key, or a prefix followed by "*".
+   *
+   * @generated from field: repeated string read_patterns = 4;
+   */
+  readPatterns: string[];
+
+  /**
+   * The prefixes that anyone may list. An empty prefix covers the whole bucket.
+   *
+   * @generated from field: repeated string list_prefixes = 5;
+   */
+  listPrefixes: string[];
+};
+
+/**
+ * Describes the message holdfast.model.v1.PublicBucket.
+ * Use `create(PublicBucketSchema)` to create a new message.
+ */
+export const PublicBucketSchema: GenMessage<PublicBucket> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_link, 1);
 
 /**
  * One visitor's use of a link.
@@ -210,7 +265,7 @@ export type LinkVisit = Message<"holdfast.model.v1.LinkVisit"> & {
  * Use `create(LinkVisitSchema)` to create a new message.
  */
 export const LinkVisitSchema: GenMessage<LinkVisit> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_link, 1);
+  messageDesc(file_holdfast_model_v1_link, 2);
 
 /**
  * The requirements that administrators set for all links. An existing link that does not comply is not deleted, but
@@ -247,7 +302,51 @@ export type LinkPolicy = Message<"holdfast.model.v1.LinkPolicy"> & {
  * Use `create(LinkPolicySchema)` to create a new message.
  */
 export const LinkPolicySchema: GenMessage<LinkPolicy> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_link, 2);
+  messageDesc(file_holdfast_model_v1_link, 3);
+
+/**
+ * The S3 setting that a link stands for.
+ *
+ * @generated from enum holdfast.model.v1.PublicSource
+ */
+export const PublicSource = {
+  /**
+   * @generated from enum value: PUBLIC_SOURCE_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED: 0,
+
+  /**
+   * @generated from enum value: PUBLIC_SOURCE_POLICY = 1;
+   */
+  POLICY: 1,
+
+  /**
+   * The bucket's ACL is public-read, so anyone may list the bucket.
+   *
+   * @generated from enum value: PUBLIC_SOURCE_BUCKET_ACL = 2;
+   */
+  BUCKET_ACL: 2,
+
+  /**
+   * The link covers the objects to which one S3 key has given the ACL public-read.
+   *
+   * @generated from enum value: PUBLIC_SOURCE_OBJECT_ACLS = 3;
+   */
+  OBJECT_ACLS: 3,
+} as const;
+
+/**
+ * The S3 setting that a link stands for.
+ *
+ * @generated from enum holdfast.model.v1.PublicSource
+ */
+export type PublicSource = (typeof PublicSource)[keyof typeof PublicSource] | UnknownEnum;
+
+/**
+ * Describes the enum holdfast.model.v1.PublicSource.
+ */
+export const PublicSourceSchema: GenEnum<PublicSource> = /*@__PURE__*/
+  enumDesc(file_holdfast_model_v1_link, 0);
 
 /**
  * Whether a link works. If it fails for several reasons, the state is the first one in this list that applies. Visitors
@@ -332,6 +431,20 @@ export const LinkState = {
    * @generated from enum value: LINK_STATE_SUSPENDED = 11;
    */
   SUSPENDED: 11,
+
+  /**
+   * The link belongs to a public bucket whose folder has been renamed or moved. Undoing that makes it work again.
+   *
+   * @generated from enum value: LINK_STATE_BUCKET_RENAMED = 12;
+   */
+  BUCKET_RENAMED: 12,
+
+  /**
+   * The link belongs to a bucket whose public access block or ownership controls turn it off.
+   *
+   * @generated from enum value: LINK_STATE_BLOCKED = 13;
+   */
+  BLOCKED: 13,
 } as const;
 
 /**
@@ -346,5 +459,5 @@ export type LinkState = (typeof LinkState)[keyof typeof LinkState] | UnknownEnum
  * Describes the enum holdfast.model.v1.LinkState.
  */
 export const LinkStateSchema: GenEnum<LinkState> = /*@__PURE__*/
-  enumDesc(file_holdfast_model_v1_link, 0);
+  enumDesc(file_holdfast_model_v1_link, 1);
 

@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/sharing/v1/links.proto.
  */
 export const file_holdfast_sharing_v1_links: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL2xpbmtzLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIsQBChFDcmVhdGVMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhYKDmlzX3VwbG9hZF9vbmx5GAMgASgIEhAKCHBhc3N3b3JkGAQgASgJEhUKDWV4cGlyZXNfYXRfbXMYBSABKAQSFAoMdmlzaXRvcnNfbWF4GAYgASgNEhgKEHVwbG9hZF9ieXRlc19tYXgYByABKAQSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCCI7ChJDcmVhdGVMaW5rUmVzcG9uc2USJQoEbGluaxgBIAEoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmsinQIKEVVwZGF0ZUxpbmtSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSDwoHbGlua19pZBgCIAEoBBIVCghwYXNzd29yZBgDIAEoCUgAiAEBEhoKDWV4cGlyZXNfYXRfbXMYBCABKARIAYgBARIZCgx2aXNpdG9yc19tYXgYBSABKA1IAogBARIdChB1cGxvYWRfYnl0ZXNfbWF4GAYgASgESAOIAQESHQoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCEgEiAEBQgsKCV9wYXNzd29yZEIQCg5fZXhwaXJlc19hdF9tc0IPCg1fdmlzaXRvcnNfbWF4QhMKEV91cGxvYWRfYnl0ZXNfbWF4QhIKEF9hbGxvd3NfY29tbWVudHMiOwoSVXBkYXRlTGlua1Jlc3BvbnNlEiUKBGxpbmsYASABKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rIjgKEVJlbW92ZUxpbmtSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSDwoHbGlua19pZBgCIAEoBCIUChJSZW1vdmVMaW5rUmVzcG9uc2UiOgoTVGFrZU92ZXJMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEg8KB2xpbmtfaWQYAiABKAQiPQoUVGFrZU92ZXJMaW5rUmVzcG9uc2USJQoEbGluaxgBIAEoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmsiUQoTUmV2aWV3QWNjZXNzUmVxdWVzdBIQCghlbnRyeV9pZBgBIAEoBBISCgpncmFudGVlX2lkGAIgASgEEhQKDGdyYW50ZWVfbmFtZRgDIAEoCSK2AQoUUmV2aWV3QWNjZXNzUmVzcG9uc2USJgoFbGlua3MYASADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rEi8KDGFkZGVkX3NoYXJlcxgCIAMoCzIZLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZRIzChByZW1haW5pbmdfc2hhcmVzGAMgAygLMhkuaG9sZGZhc3QubWFzdGVyLnYxLlNoYXJlEhAKCGhhc19tb3JlGAQgASgIIiQKEExpc3RMaW5rc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQinAEKEUxpc3RMaW5rc1Jlc3BvbnNlEiYKBWxpbmtzGAEgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluaxIwCg9pbmhlcml0ZWRfbGlua3MYAiADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rEi0KBnBvbGljeRgDIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmtQb2xpY3kiKAoVTGlzdExpbmtWaXNpdHNSZXF1ZXN0Eg8KB2xpbmtfaWQYASABKAQiRgoWTGlzdExpbmtWaXNpdHNSZXNwb25zZRIsCgZ2aXNpdHMYASADKAsyHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rVmlzaXQiRQoTTGlzdEFsbExpbmtzUmVxdWVzdBINCgVsaW1pdBgBIAEoDRIOCgZjdXJzb3IYAiABKAwSDwoHYWRkcmVzcxgDIAEoCSKSAQoUTGlzdEFsbExpbmtzUmVzcG9uc2USJgoFbGlua3MYASADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rEg4KBmN1cnNvchgCIAEoDBITCgt0b3RhbF9jb3VudBgDIAEoDRItCgZwb2xpY3kYBCABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5MaW5rUG9saWN5IjsKFFJlbW92ZUFueUxpbmtSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSDwoHbGlua19pZBgCIAEoBCIXChVSZW1vdmVBbnlMaW5rUmVzcG9uc2UiWQoUU2V0TGlua1BvbGljeVJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRItCgZwb2xpY3kYAiABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5MaW5rUG9saWN5IhcKFVNldExpbmtQb2xpY3lSZXNwb25zZSJKCgxWaXNpdFJlcXVlc3QSEAoIcGFzc3dvcmQYASABKAkSGAoLc2VuZGVyX25hbWUYAiABKAlIAIgBAUIOCgxfc2VuZGVyX25hbWUiiAIKDVZpc2l0UmVzcG9uc2USFgoObmVlZHNfcGFzc3dvcmQYASABKAgSFgoOaXNfdXBsb2FkX29ubHkYAiABKAgSJwoFZW50cnkYAyABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRITCgtzaGFyZXJfbmFtZRgEIAEoCRIVCg1leHBpcmVzX2F0X21zGAUgASgEEhMKC25lZWRzX3BsYWNlGAYgASgIEhMKC3BsYWNlc19sZWZ0GAcgASgNEhkKEXVwbG9hZF9ieXRlc19sZWZ0GAggASgEEhMKC3NlbmRlcl9uYW1lGAkgASgJEhgKD2FsbG93c19jb21tZW50cxikDSABKAgyuwUKC0xpbmtTZXJ2aWNlEl0KCkNyZWF0ZUxpbmsSJi5ob2xkZmFzdC5zaGFyaW5nLnYxLkNyZWF0ZUxpbmtSZXF1ZXN0GicuaG9sZGZhc3Quc2hhcmluZy52MS5DcmVhdGVMaW5rUmVzcG9uc2USXQoKVXBkYXRlTGluaxImLmhvbGRmYXN0LnNoYXJpbmcudjEuVXBkYXRlTGlua1JlcXVlc3QaJy5ob2xkZmFzdC5zaGFyaW5nLnYxLlVwZGF0ZUxpbmtSZXNwb25zZRJaCglMaXN0TGlua3MSJS5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RMaW5rc1JlcXVlc3QaJi5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RMaW5rc1Jlc3BvbnNlEmkKDkxpc3RMaW5rVmlzaXRzEiouaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TGlua1Zpc2l0c1JlcXVlc3QaKy5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RMaW5rVmlzaXRzUmVzcG9uc2USXQoKUmVtb3ZlTGluaxImLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlTGlua1JlcXVlc3QaJy5ob2xkZmFzdC5zaGFyaW5nLnYxLlJlbW92ZUxpbmtSZXNwb25zZRJjCgxUYWtlT3ZlckxpbmsSKC5ob2xkZmFzdC5zaGFyaW5nLnYxLlRha2VPdmVyTGlua1JlcXVlc3QaKS5ob2xkZmFzdC5zaGFyaW5nLnYxLlRha2VPdmVyTGlua1Jlc3BvbnNlEmMKDFJldmlld0FjY2VzcxIoLmhvbGRmYXN0LnNoYXJpbmcudjEuUmV2aWV3QWNjZXNzUmVxdWVzdBopLmhvbGRmYXN0LnNoYXJpbmcudjEuUmV2aWV3QWNjZXNzUmVzcG9uc2UyxwIKEExpbmtBZG1pblNlcnZpY2USYwoMTGlzdEFsbExpbmtzEiguaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0QWxsTGlua3NSZXF1ZXN0GikuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0QWxsTGlua3NSZXNwb25zZRJmCg1SZW1vdmVBbnlMaW5rEikuaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVBbnlMaW5rUmVxdWVzdBoqLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlQW55TGlua1Jlc3BvbnNlEmYKDVNldExpbmtQb2xpY3kSKS5ob2xkZmFzdC5zaGFyaW5nLnYxLlNldExpbmtQb2xpY3lSZXF1ZXN0GiouaG9sZGZhc3Quc2hhcmluZy52MS5TZXRMaW5rUG9saWN5UmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_shares, file_holdfast_model_v1_link, file_holdfast_model_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL2xpbmtzLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIsQBChFDcmVhdGVMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhYKDmlzX3VwbG9hZF9vbmx5GAMgASgIEhAKCHBhc3N3b3JkGAQgASgJEhUKDWV4cGlyZXNfYXRfbXMYBSABKAQSFAoMdmlzaXRvcnNfbWF4GAYgASgNEhgKEHVwbG9hZF9ieXRlc19tYXgYByABKAQSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCCI7ChJDcmVhdGVMaW5rUmVzcG9uc2USJQoEbGluaxgBIAEoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmsinQIKEVVwZGF0ZUxpbmtSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSDwoHbGlua19pZBgCIAEoBBIVCghwYXNzd29yZBgDIAEoCUgAiAEBEhoKDWV4cGlyZXNfYXRfbXMYBCABKARIAYgBARIZCgx2aXNpdG9yc19tYXgYBSABKA1IAogBARIdChB1cGxvYWRfYnl0ZXNfbWF4GAYgASgESAOIAQESHQoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCEgEiAEBQgsKCV9wYXNzd29yZEIQCg5fZXhwaXJlc19hdF9tc0IPCg1fdmlzaXRvcnNfbWF4QhMKEV91cGxvYWRfYnl0ZXNfbWF4QhIKEF9hbGxvd3NfY29tbWVudHMiOwoSVXBkYXRlTGlua1Jlc3BvbnNlEiUKBGxpbmsYASABKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rIjgKEVJlbW92ZUxpbmtSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSDwoHbGlua19pZBgCIAEoBCIUChJSZW1vdmVMaW5rUmVzcG9uc2UiPgoWTWFrZUZpbGVQcml2YXRlUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEIhkKF01ha2VGaWxlUHJpdmF0ZVJlc3BvbnNlIjoKE1Rha2VPdmVyTGlua1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIPCgdsaW5rX2lkGAIgASgEIj0KFFRha2VPdmVyTGlua1Jlc3BvbnNlEiUKBGxpbmsYASABKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rIlEKE1Jldmlld0FjY2Vzc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQSEgoKZ3JhbnRlZV9pZBgCIAEoBBIUCgxncmFudGVlX25hbWUYAyABKAkitgEKFFJldmlld0FjY2Vzc1Jlc3BvbnNlEiYKBWxpbmtzGAEgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluaxIvCgxhZGRlZF9zaGFyZXMYAiADKAsyGS5ob2xkZmFzdC5tYXN0ZXIudjEuU2hhcmUSMwoQcmVtYWluaW5nX3NoYXJlcxgDIAMoCzIZLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZRIQCghoYXNfbW9yZRgEIAEoCCIkChBMaXN0TGlua3NSZXF1ZXN0EhAKCGVudHJ5X2lkGAEgASgEIpwBChFMaXN0TGlua3NSZXNwb25zZRImCgVsaW5rcxgBIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmsSMAoPaW5oZXJpdGVkX2xpbmtzGAIgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluaxItCgZwb2xpY3kYAyABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5MaW5rUG9saWN5IigKFUxpc3RMaW5rVmlzaXRzUmVxdWVzdBIPCgdsaW5rX2lkGAEgASgEIkYKFkxpc3RMaW5rVmlzaXRzUmVzcG9uc2USLAoGdmlzaXRzGAEgAygLMhwuaG9sZGZhc3QubW9kZWwudjEuTGlua1Zpc2l0IkUKE0xpc3RBbGxMaW5rc1JlcXVlc3QSDQoFbGltaXQYASABKA0SDgoGY3Vyc29yGAIgASgMEg8KB2FkZHJlc3MYAyABKAkikgEKFExpc3RBbGxMaW5rc1Jlc3BvbnNlEiYKBWxpbmtzGAEgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluaxIOCgZjdXJzb3IYAiABKAwSEwoLdG90YWxfY291bnQYAyABKA0SLQoGcG9saWN5GAQgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuTGlua1BvbGljeSJmChRSZW1vdmVBbnlMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEg8KB2xpbmtfaWQYAiABKAQSGQoLYnVja2V0X25hbWUYpBIgASgJSACIAQFCDgoMX2J1Y2tldF9uYW1lIhcKFVJlbW92ZUFueUxpbmtSZXNwb25zZSJZChRTZXRMaW5rUG9saWN5UmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEi0KBnBvbGljeRgCIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmtQb2xpY3kiFwoVU2V0TGlua1BvbGljeVJlc3BvbnNlIkoKDFZpc2l0UmVxdWVzdBIQCghwYXNzd29yZBgBIAEoCRIYCgtzZW5kZXJfbmFtZRgCIAEoCUgAiAEBQg4KDF9zZW5kZXJfbmFtZSKIAgoNVmlzaXRSZXNwb25zZRIWCg5uZWVkc19wYXNzd29yZBgBIAEoCBIWCg5pc191cGxvYWRfb25seRgCIAEoCBInCgVlbnRyeRgDIAEoCzIYLmhvbGRmYXN0Lm1vZGVsLnYxLkVudHJ5EhMKC3NoYXJlcl9uYW1lGAQgASgJEhUKDWV4cGlyZXNfYXRfbXMYBSABKAQSEwoLbmVlZHNfcGxhY2UYBiABKAgSEwoLcGxhY2VzX2xlZnQYByABKA0SGQoRdXBsb2FkX2J5dGVzX2xlZnQYCCABKAQSEwoLc2VuZGVyX25hbWUYCSABKAkSGAoPYWxsb3dzX2NvbW1lbnRzGKQNIAEoCDKpBgoLTGlua1NlcnZpY2USXQoKQ3JlYXRlTGluaxImLmhvbGRmYXN0LnNoYXJpbmcudjEuQ3JlYXRlTGlua1JlcXVlc3QaJy5ob2xkZmFzdC5zaGFyaW5nLnYxLkNyZWF0ZUxpbmtSZXNwb25zZRJdCgpVcGRhdGVMaW5rEiYuaG9sZGZhc3Quc2hhcmluZy52MS5VcGRhdGVMaW5rUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuVXBkYXRlTGlua1Jlc3BvbnNlEloKCUxpc3RMaW5rcxIlLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdExpbmtzUmVxdWVzdBomLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdExpbmtzUmVzcG9uc2USaQoOTGlzdExpbmtWaXNpdHMSKi5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RMaW5rVmlzaXRzUmVxdWVzdBorLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdExpbmtWaXNpdHNSZXNwb25zZRJdCgpSZW1vdmVMaW5rEiYuaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVMaW5rUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlTGlua1Jlc3BvbnNlEmwKD01ha2VGaWxlUHJpdmF0ZRIrLmhvbGRmYXN0LnNoYXJpbmcudjEuTWFrZUZpbGVQcml2YXRlUmVxdWVzdBosLmhvbGRmYXN0LnNoYXJpbmcudjEuTWFrZUZpbGVQcml2YXRlUmVzcG9uc2USYwoMVGFrZU92ZXJMaW5rEiguaG9sZGZhc3Quc2hhcmluZy52MS5UYWtlT3ZlckxpbmtSZXF1ZXN0GikuaG9sZGZhc3Quc2hhcmluZy52MS5UYWtlT3ZlckxpbmtSZXNwb25zZRJjCgxSZXZpZXdBY2Nlc3MSKC5ob2xkZmFzdC5zaGFyaW5nLnYxLlJldmlld0FjY2Vzc1JlcXVlc3QaKS5ob2xkZmFzdC5zaGFyaW5nLnYxLlJldmlld0FjY2Vzc1Jlc3BvbnNlMscCChBMaW5rQWRtaW5TZXJ2aWNlEmMKDExpc3RBbGxMaW5rcxIoLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdEFsbExpbmtzUmVxdWVzdBopLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdEFsbExpbmtzUmVzcG9uc2USZgoNUmVtb3ZlQW55TGluaxIpLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlQW55TGlua1JlcXVlc3QaKi5ob2xkZmFzdC5zaGFyaW5nLnYxLlJlbW92ZUFueUxpbmtSZXNwb25zZRJmCg1TZXRMaW5rUG9saWN5EikuaG9sZGZhc3Quc2hhcmluZy52MS5TZXRMaW5rUG9saWN5UmVxdWVzdBoqLmhvbGRmYXN0LnNoYXJpbmcudjEuU2V0TGlua1BvbGljeVJlc3BvbnNlYgZwcm90bzM", [file_holdfast_master_v1_shares, file_holdfast_model_v1_link, file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.sharing.v1.CreateLinkRequest
@@ -215,6 +215,43 @@ export const RemoveLinkResponseSchema: GenMessage<RemoveLinkResponse> = /*@__PUR
   messageDesc(file_holdfast_sharing_v1_links, 5);
 
 /**
+ * @generated from message holdfast.sharing.v1.MakeFilePrivateRequest
+ */
+export type MakeFilePrivateRequest = Message<"holdfast.sharing.v1.MakeFilePrivateRequest"> & {
+  /**
+   * 32 random hex digits or a UUID. Use the same id for every retry.
+   *
+   * @generated from field: string request_id = 1;
+   */
+  requestId: string;
+
+  /**
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.MakeFilePrivateRequest.
+ * Use `create(MakeFilePrivateRequestSchema)` to create a new message.
+ */
+export const MakeFilePrivateRequestSchema: GenMessage<MakeFilePrivateRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_links, 6);
+
+/**
+ * @generated from message holdfast.sharing.v1.MakeFilePrivateResponse
+ */
+export type MakeFilePrivateResponse = Message<"holdfast.sharing.v1.MakeFilePrivateResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.MakeFilePrivateResponse.
+ * Use `create(MakeFilePrivateResponseSchema)` to create a new message.
+ */
+export const MakeFilePrivateResponseSchema: GenMessage<MakeFilePrivateResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_links, 7);
+
+/**
  * @generated from message holdfast.sharing.v1.TakeOverLinkRequest
  */
 export type TakeOverLinkRequest = Message<"holdfast.sharing.v1.TakeOverLinkRequest"> & {
@@ -236,7 +273,7 @@ export type TakeOverLinkRequest = Message<"holdfast.sharing.v1.TakeOverLinkReque
  * Use `create(TakeOverLinkRequestSchema)` to create a new message.
  */
 export const TakeOverLinkRequestSchema: GenMessage<TakeOverLinkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 6);
+  messageDesc(file_holdfast_sharing_v1_links, 8);
 
 /**
  * @generated from message holdfast.sharing.v1.TakeOverLinkResponse
@@ -253,7 +290,7 @@ export type TakeOverLinkResponse = Message<"holdfast.sharing.v1.TakeOverLinkResp
  * Use `create(TakeOverLinkResponseSchema)` to create a new message.
  */
 export const TakeOverLinkResponseSchema: GenMessage<TakeOverLinkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 7);
+  messageDesc(file_holdfast_sharing_v1_links, 9);
 
 /**
  * @generated from message holdfast.sharing.v1.ReviewAccessRequest
@@ -283,7 +320,7 @@ export type ReviewAccessRequest = Message<"holdfast.sharing.v1.ReviewAccessReque
  * Use `create(ReviewAccessRequestSchema)` to create a new message.
  */
 export const ReviewAccessRequestSchema: GenMessage<ReviewAccessRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 8);
+  messageDesc(file_holdfast_sharing_v1_links, 10);
 
 /**
  * See holdfast.master.v1.ReviewAccessResponse.
@@ -317,7 +354,7 @@ export type ReviewAccessResponse = Message<"holdfast.sharing.v1.ReviewAccessResp
  * Use `create(ReviewAccessResponseSchema)` to create a new message.
  */
 export const ReviewAccessResponseSchema: GenMessage<ReviewAccessResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 9);
+  messageDesc(file_holdfast_sharing_v1_links, 11);
 
 /**
  * @generated from message holdfast.sharing.v1.ListLinksRequest
@@ -334,7 +371,7 @@ export type ListLinksRequest = Message<"holdfast.sharing.v1.ListLinksRequest"> &
  * Use `create(ListLinksRequestSchema)` to create a new message.
  */
 export const ListLinksRequestSchema: GenMessage<ListLinksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 10);
+  messageDesc(file_holdfast_sharing_v1_links, 12);
 
 /**
  * @generated from message holdfast.sharing.v1.ListLinksResponse
@@ -365,7 +402,7 @@ export type ListLinksResponse = Message<"holdfast.sharing.v1.ListLinksResponse">
  * Use `create(ListLinksResponseSchema)` to create a new message.
  */
 export const ListLinksResponseSchema: GenMessage<ListLinksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 11);
+  messageDesc(file_holdfast_sharing_v1_links, 13);
 
 /**
  * @generated from message holdfast.sharing.v1.ListLinkVisitsRequest
@@ -382,7 +419,7 @@ export type ListLinkVisitsRequest = Message<"holdfast.sharing.v1.ListLinkVisitsR
  * Use `create(ListLinkVisitsRequestSchema)` to create a new message.
  */
 export const ListLinkVisitsRequestSchema: GenMessage<ListLinkVisitsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 12);
+  messageDesc(file_holdfast_sharing_v1_links, 14);
 
 /**
  * @generated from message holdfast.sharing.v1.ListLinkVisitsResponse
@@ -401,7 +438,7 @@ export type ListLinkVisitsResponse = Message<"holdfast.sharing.v1.ListLinkVisits
  * Use `create(ListLinkVisitsResponseSchema)` to create a new message.
  */
 export const ListLinkVisitsResponseSchema: GenMessage<ListLinkVisitsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 13);
+  messageDesc(file_holdfast_sharing_v1_links, 15);
 
 /**
  * @generated from message holdfast.sharing.v1.ListAllLinksRequest
@@ -422,7 +459,8 @@ export type ListAllLinksRequest = Message<"holdfast.sharing.v1.ListAllLinksReque
   cursor: Uint8Array;
 
   /**
-   * If set, only the link with this URL is returned. Use this to find a link that somebody has reported.
+   * If set, only the link with this URL is returned. Use this to find a link that somebody has reported. The URL of
+   * a public bucket or of one of its objects finds all links of that bucket.
    *
    * @generated from field: string address = 3;
    */
@@ -434,7 +472,7 @@ export type ListAllLinksRequest = Message<"holdfast.sharing.v1.ListAllLinksReque
  * Use `create(ListAllLinksRequestSchema)` to create a new message.
  */
 export const ListAllLinksRequestSchema: GenMessage<ListAllLinksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 14);
+  messageDesc(file_holdfast_sharing_v1_links, 16);
 
 /**
  * @generated from message holdfast.sharing.v1.ListAllLinksResponse
@@ -468,7 +506,7 @@ export type ListAllLinksResponse = Message<"holdfast.sharing.v1.ListAllLinksResp
  * Use `create(ListAllLinksResponseSchema)` to create a new message.
  */
 export const ListAllLinksResponseSchema: GenMessage<ListAllLinksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 15);
+  messageDesc(file_holdfast_sharing_v1_links, 17);
 
 /**
  * @generated from message holdfast.sharing.v1.RemoveAnyLinkRequest
@@ -485,6 +523,14 @@ export type RemoveAnyLinkRequest = Message<"holdfast.sharing.v1.RemoveAnyLinkReq
    * @generated from field: uint64 link_id = 2;
    */
   linkId: bigint;
+
+  /**
+   * If set, `link_id` is ignored. Instead, all links of the public bucket with this name are revoked, and the name is
+   * released, so that any account can use it.
+   *
+   * @generated from field: optional string bucket_name = 2340;
+   */
+  bucketName?: string | undefined;
 };
 
 /**
@@ -492,7 +538,7 @@ export type RemoveAnyLinkRequest = Message<"holdfast.sharing.v1.RemoveAnyLinkReq
  * Use `create(RemoveAnyLinkRequestSchema)` to create a new message.
  */
 export const RemoveAnyLinkRequestSchema: GenMessage<RemoveAnyLinkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 16);
+  messageDesc(file_holdfast_sharing_v1_links, 18);
 
 /**
  * @generated from message holdfast.sharing.v1.RemoveAnyLinkResponse
@@ -505,7 +551,7 @@ export type RemoveAnyLinkResponse = Message<"holdfast.sharing.v1.RemoveAnyLinkRe
  * Use `create(RemoveAnyLinkResponseSchema)` to create a new message.
  */
 export const RemoveAnyLinkResponseSchema: GenMessage<RemoveAnyLinkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 17);
+  messageDesc(file_holdfast_sharing_v1_links, 19);
 
 /**
  * @generated from message holdfast.sharing.v1.SetLinkPolicyRequest
@@ -529,7 +575,7 @@ export type SetLinkPolicyRequest = Message<"holdfast.sharing.v1.SetLinkPolicyReq
  * Use `create(SetLinkPolicyRequestSchema)` to create a new message.
  */
 export const SetLinkPolicyRequestSchema: GenMessage<SetLinkPolicyRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 18);
+  messageDesc(file_holdfast_sharing_v1_links, 20);
 
 /**
  * @generated from message holdfast.sharing.v1.SetLinkPolicyResponse
@@ -542,7 +588,7 @@ export type SetLinkPolicyResponse = Message<"holdfast.sharing.v1.SetLinkPolicyRe
  * Use `create(SetLinkPolicyResponseSchema)` to create a new message.
  */
 export const SetLinkPolicyResponseSchema: GenMessage<SetLinkPolicyResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 19);
+  messageDesc(file_holdfast_sharing_v1_links, 21);
 
 /**
  * The JSON body of `POST LINK_URL/visit`, which starts a visit. The request may be repeated at any time. Errors:
@@ -572,7 +618,7 @@ export type VisitRequest = Message<"holdfast.sharing.v1.VisitRequest"> & {
  * Use `create(VisitRequestSchema)` to create a new message.
  */
 export const VisitRequestSchema: GenMessage<VisitRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 20);
+  messageDesc(file_holdfast_sharing_v1_links, 22);
 
 /**
  * The JSON response to `POST LINK_URL/visit`.
@@ -655,7 +701,7 @@ export type VisitResponse = Message<"holdfast.sharing.v1.VisitResponse"> & {
  * Use `create(VisitResponseSchema)` to create a new message.
  */
 export const VisitResponseSchema: GenMessage<VisitResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 21);
+  messageDesc(file_holdfast_sharing_v1_links, 23);
 
 /**
  * Lets the owner and the managers of an entry manage its public links. It is served in the same way as
@@ -715,6 +761,17 @@ export const LinkService: GenService<{
     methodKind: "unary";
     input: typeof RemoveLinkRequestSchema;
     output: typeof RemoveLinkResponseSchema;
+  },
+  /**
+   * Removes the ACL public-read from a file. The file stays public if a bucket policy or a link covers it. Errors:
+   * notFound, denied.
+   *
+   * @generated from rpc holdfast.sharing.v1.LinkService.MakeFilePrivate
+   */
+  makeFilePrivate: {
+    methodKind: "unary";
+    input: typeof MakeFilePrivateRequestSchema;
+    output: typeof MakeFilePrivateResponseSchema;
   },
   /**
    * Makes the caller the creator of a link. A stopped link works again, with the same URL. Errors: notFound, denied.

@@ -1,0 +1,147 @@
+/** Shows what anyone can read through S3 without a key, and lets owners and managers make it private (ADR 113). */
+import { PublicSource, type Link, type PublicBucket } from "@holdfast/proto/model/v1/link";
+import { Globe } from "lucide-react";
+import { useId, useRef, useState, type ReactNode } from "react";
+import { t } from "../../lib/i18n.ts";
+import { isStopped, obstacleOf } from "../../lib/link-words.ts";
+import { nameOf } from "../../lib/profile-words.ts";
+import { Button } from "../../ui/button.tsx";
+import { HelpLink } from "../../ui/help-link.tsx";
+import { noteChange, useDrive } from "../files/drive-store.ts";
+import { withAllStale } from "../files/model/folder-pages.ts";
+import { LinkAddress } from "./link-address.tsx";
+import { links, useLinkChange, useLinks } from "./link-client.ts";
+import { Problem, TakeOver, Usage } from "./link-parts.tsx";
+import styles from "./link-section.module.css";
+import { LinkVisits } from "./link-visits.tsx";
+
+interface PublicAccessProps {
+  /** The item whose sharing is shown. It is the bucket itself, or an item that the link makes public. */
+  readonly entryId: number;
+  readonly link: Link;
+  readonly bucket: PublicBucket;
+}
+
+/** The card in the share dialog for one policy or ACL of a public bucket. */
+export function PublicAccessCard({ entryId, link, bucket }: PublicAccessProps): ReactNode {
+  const titleId = useId();
+  const isBucket = Number(link.entryId) === entryId;
+  const obstacle = obstacleOf(link);
+  return (
+    <div className={styles["card"]} role="group" aria-labelledby={titleId}>
+      <div className={styles["head"]}>
+        <span className={styles["symbol"]} data-on={obstacle === ""}>
+          <Globe size={18} aria-hidden />
+        </span>
+        <div className={styles["words"]}>
+          <p id={titleId}>{isBucket ? titleOfBucket(link, bucket) : titleOfItem(bucket)}</p>
+          {isBucket && <Usage link={link} />}
+        </div>
+      </div>
+      {isBucket && bucket.source === PublicSource.POLICY && <PolicyRules bucket={bucket} />}
+      {obstacle !== "" && <p className={styles["obstacle"]}>{obstacle}.</p>}
+      {isStopped(link) && <TakeOver link={link} />}
+      {link.address !== "" && <LinkAddress address={link.address} />}
+      <MakePrivate entryId={entryId} link={link} bucket={bucket} />
+      {isBucket && link.visitCount > 0 && <LinkVisits link={link} />}
+    </div>
+  );
+}
+
+function titleOfBucket({ creator }: Link, { source }: PublicBucket): string {
+  if (source === PublicSource.POLICY) return t("This S3 bucket has a public policy");
+  if (source === PublicSource.BUCKET_ACL) return t("Anyone can list the file names in this S3 bucket");
+  return t("Anyone can download the files that {name} made public through S3", { name: nameOf(creator) });
+}
+
+function titleOfItem({ source, name }: PublicBucket): string {
+  return source === PublicSource.POLICY
+    ? t("Anyone can download this item, because the S3 bucket “{name}” has a public policy", { name })
+    : t("Anyone can download this file through S3");
+}
+
+function PolicyRules({ bucket: { name, readPatterns, listPrefixes } }: { readonly bucket: PublicBucket }): ReactNode {
+  const pathsOf = (patterns: readonly string[]) => patterns.map((pattern) => `${name}/${pattern}`).join(", ");
+  const listed = listPrefixes.map((prefix) => `${prefix}*`);
+  return (
+    <div className={styles["words"]}>
+      {readPatterns.length > 0 && <p>{t("Anyone can download: {paths}", { paths: pathsOf(readPatterns) })}</p>}
+      {listed.length > 0 && <p>{t("Anyone can list: {paths}", { paths: pathsOf(listed) })}</p>}
+    </div>
+  );
+}
+
+/** Asks for confirmation first, because only an S3 client can make the items public again. */
+function MakePrivate({ entryId, link, bucket }: PublicAccessProps): ReactNode {
+  const [isAsking, setAsking] = useState(false);
+  const opener = useRef<HTMLButtonElement>(null);
+  const isOneFile = bucket.source === PublicSource.OBJECT_ACLS && Number(link.entryId) !== entryId;
+  const change = useLinkChange(async (requestId) => {
+    const section = opener.current?.closest("section");
+    if (isOneFile) await links.makeFilePrivate({ requestId, entryId: BigInt(entryId) });
+    else await links.removeLink({ requestId, linkId: link.linkId }).then(reloadFolders);
+    // This card is about to disappear, so the focus must go somewhere else.
+    section?.querySelector<HTMLElement>("[data-link-switch]")?.focus();
+  });
+  const cancel = () => {
+    setAsking(false);
+    opener.current?.focus();
+  };
+  return (
+    <>
+      <div className={styles["buttons"]}>
+        <Button ref={opener} aria-expanded={isAsking} onClick={() => setAsking(!isAsking)}>
+          {t("Make private")}
+        </Button>
+      </div>
+      {isAsking && (
+        <div className={styles["form"]}>
+          <p role="alert">{questionOf(bucket, isOneFile)}</p>
+          <div className={styles["buttons"]}>
+            <Button look="danger" autoFocus onClick={() => change.isPending || change.mutate()}>
+              {t("End public access")}
+            </Button>
+            <Button onClick={cancel}>{t("Cancel")}</Button>
+          </div>
+          <Problem error={change.error} />
+        </div>
+      )}
+    </>
+  );
+}
+
+/** The change feed reports only the bucket, but the items inside it lose their "Public" mark too. */
+function reloadFolders(): void {
+  useDrive.setState(({ folders }) => ({ folders: new Map([...folders].map(([id, one]) => [id, withAllStale(one)])) }));
+  noteChange();
+}
+
+function questionOf({ source, name }: PublicBucket, isOneFile: boolean): string {
+  if (isOneFile)
+    return t("Make this file private? Its URL will stop working immediately, also on websites that use it.");
+  if (source === PublicSource.BUCKET_ACL) return t("Make the list of file names private? Public files stay public.");
+  return source === PublicSource.POLICY
+    ? t("Delete the public policy of “{name}”? All URLs that depend on it will stop working immediately.", { name })
+    : t("Make all these files private? Their URLs will stop working immediately, also on websites that use them.");
+}
+
+/** The lines in the details panel for a public item. Only users who manage its links are shown the URL. */
+export function PublicSummary({ entryId, mayShare }: { entryId: number; mayShare: boolean }): ReactNode {
+  return (
+    <div className={styles["card"]}>
+      <p>
+        <HelpLink page="how-to/make-a-bucket-public">{t("Public through S3")}</HelpLink>
+      </p>
+      {mayShare && <PublicAddress entryId={entryId} />}
+    </div>
+  );
+}
+
+function PublicAddress({ entryId }: { readonly entryId: number }): ReactNode {
+  const { data } = useLinks(entryId);
+  const all = [...(data?.links ?? []), ...(data?.inheritedLinks ?? [])].filter(({ bucket }) => bucket !== undefined);
+  const link = all.find((one) => obstacleOf(one) === "") ?? all[0];
+  if (link === undefined) return null;
+  if (obstacleOf(link) !== "") return <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>;
+  return link.address !== "" && <LinkAddress address={link.address} />;
+}
