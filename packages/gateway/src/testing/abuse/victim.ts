@@ -59,18 +59,7 @@ export async function createVictim(edge: HttpGateway, usedSecrets: readonly stri
     (await gateway.files(caller, options).mkdir({ parent: { id: 0n }, name })).entryId;
   const { index } = await gateway.files(caller, scope()).listPage({ id: 0n });
   const folderId = await folder(victimFolderName, { ...scope(), requestId });
-  const destination = { parent: String(folderId), headers: { Authorization: `Bearer ${token}` } };
-  const store = async (name: string, content: string): Promise<bigint> => {
-    const response = await edge.put(name, Buffer.from(content), destination);
-    return BigInt(((await response.json()) as { entryId: string }).entryId);
-  };
-  const fileIds = [
-    await store(victimFileName, `${canary} in a small file`),
-    await store(`${canary}.bin`, `${canary} in a large file `.repeat(4000)),
-    await store(`${canary} in the trash`, canary),
-  ];
-  const trashedId = must(fileIds.at(-1), "three files are stored");
-  await gateway.files(caller, scope()).remove({ id: trashedId });
+  const fileIds = await storeFiles(edge, { caller, token }, folderId);
   const uploadId = "cd".repeat(16);
   const upload = { uploadId, parentId: folderId, name: canary, sizeBytes: 0n, conflict: ConflictPolicy.FAIL };
   await apiOf(gateway, caller, scope()).startUpload({ ...upload, modifiedAtMs: 0n });
@@ -135,6 +124,27 @@ async function createPublicBucket(edge: HttpGateway, token: string, entryId: big
   await bucket.setPolicy({ policy: "{}", readPatterns: ["*"], listPrefixes: [""] });
   const { links } = await clientOf(edge, LinkService, token).listLinks({ entryId });
   return must(links[0], "a policy is a link").linkId;
+}
+
+/** Stores a small file, a large file and a file in the trash, and returns their ids. */
+async function storeFiles(
+  edge: HttpGateway,
+  { caller, token }: { readonly caller: HttpGateway["caller"]; readonly token: string },
+  folderId: bigint,
+): Promise<readonly bigint[]> {
+  const destination = { parent: String(folderId), headers: { Authorization: `Bearer ${token}` } };
+  const store = async (name: string, content: string): Promise<bigint> => {
+    const response = await edge.put(name, Buffer.from(content), destination);
+    return BigInt(((await response.json()) as { entryId: string }).entryId);
+  };
+  const fileIds = [
+    await store(victimFileName, `${canary} in a small file`),
+    await store(`${canary}.bin`, `${canary} in a large file `.repeat(4000)),
+    await store(`${canary} in the trash`, canary),
+  ];
+  const trashedId = must(fileIds.at(-1), "three files are stored");
+  await edge.gateway.files(caller, edge.scope()).remove({ id: trashedId });
+  return fileIds;
 }
 
 /** Sends an access request from the third account. Only the victim may see or answer it. */

@@ -16,7 +16,7 @@ function createScene() {
       const cancelling = { kind: "cancelExtraction", userId, extractionId } as const;
       return world.run(cancelling);
     };
-    return { userId, rootId, command, cancel, start: () => world.must(command).extractionId };
+    return { userId, rootId, command, cancel, start: () => world.must(command).extractionId ?? 0 };
   };
   const nextId = () => Number(world.ask({ kind: "cluster" }, "getNextExtraction", {}).extractionId);
   return {
