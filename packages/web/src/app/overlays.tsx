@@ -9,6 +9,7 @@ import {
 import { ShortcutsDialog } from "../features/files/dialogs/shortcuts-dialog.tsx";
 import { draftOf } from "../features/files/editor/draft.ts";
 import { NewFileDialog } from "../features/files/editor/new-file-dialog.tsx";
+import { useWatchedExtractions } from "../features/files/extract/watched-extractions.ts";
 import { MoveDialog } from "../features/files/dialogs/move-dialog.tsx";
 import { VersionNameDialog } from "../features/files/versions/version-name-dialog.tsx";
 import { PasswordDialog } from "../features/security/password-dialog.tsx";
@@ -39,11 +40,20 @@ const RewindOverlay = lazy(() =>
   import("../features/files/rewind/rewind-dialog.tsx").then((module) => ({ default: module.RewindOverlay })),
 );
 
+const ExtractDialog = lazy(() =>
+  import("../features/files/extract/extract-dialog.tsx").then((module) => ({ default: module.ExtractDialog })),
+);
+
+const Extractions = lazy(() =>
+  import("../features/files/extract/extractions.tsx").then((module) => ({ default: module.Extractions })),
+);
+
 /** Menus, dialogs and tooltips. They are bundled separately, so that the file list appears sooner. */
 export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   const dialog = useOverlays((state) => state.dialog);
   const isPasswordRequested = usePasswordQuestion((state) => state.answer !== undefined);
   const account = useSession((state) => state.signedIn?.email);
+  const extractionIds = useWatchedExtractions(account);
   useOtherGateways();
   useUnsavedDraft(account, dialog !== undefined);
   // The next user who signs in must not see a dialog from this session.
@@ -65,9 +75,11 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
         )}
         {dialog?.kind === "share" && <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />}
         {dialog?.kind === "transfer" && <TransferDialog entryId={dialog.entryId} />}
+        {dialog?.kind === "extract" && <ExtractDialog ids={dialog.ids} rootId={rootId} />}
         {dialog?.kind === "rewind" && <RewindOverlay dialog={dialog} />}
         {dialog?.kind === "version" && <VersionViewer entryId={dialog.entryId} versionId={dialog.versionId} />}
       </Suspense>
+      <Suspense fallback={null}>{extractionIds.length > 0 && <Extractions ids={extractionIds} />}</Suspense>
       {dialog?.kind === "versionName" && <VersionNameDialog dialog={dialog} />}
       {dialog?.kind === "confirm" && <ConfirmDialog dialog={dialog} />}
       {dialog?.kind === "refusals" && <RefusalsDialog dialog={dialog} />}

@@ -4,7 +4,7 @@ import { Activity, Clock, Plus, Share2, Star, Trash2, Users } from "lucide-react
 import { lazy, Suspense, useEffect, useState, type MouseEvent, type ReactNode } from "react";
 import { appliesToAccount, isGuest, useSession } from "../features/auth/session.ts";
 import { useDrive } from "../features/files/drive-store.ts";
-import { newItems } from "../features/files/folder-menu.ts";
+import { newItems } from "../features/files/new-items.ts";
 import { useMay } from "../features/files/permissions.ts";
 import { WindowDrop } from "../features/files/window-drop.tsx";
 import { SearchField } from "../features/search/search-field.tsx";

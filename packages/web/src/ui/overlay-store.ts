@@ -38,7 +38,8 @@ export type OpenDialog =
   | { readonly kind: "editor"; readonly entryId: number; readonly encoding: Encoding }
   | { readonly kind: "rename"; readonly entryId: number }
   | { readonly kind: "move"; readonly ids: readonly number[]; readonly fromId: number }
-  | { readonly kind: "copy"; readonly ids: readonly number[] }
+  | { readonly kind: "copy" | "extract"; readonly ids: readonly number[] }
+  | { readonly kind: "extraction"; readonly extractionId: number }
   | { readonly kind: "share" | "transfer"; readonly entryId: number }
   | { readonly kind: "version"; readonly entryId: number; readonly versionId: bigint }
   | { readonly kind: "versionName"; readonly entryId: number; readonly versionId: bigint; readonly name: string }

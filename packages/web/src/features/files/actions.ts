@@ -1,4 +1,4 @@
-import { isVirtualFolder } from "@holdfast/base";
+import { isExtractable, isVirtualFolder } from "@holdfast/base";
 import {
   ClipboardPaste,
   Copy,
@@ -17,6 +17,7 @@ import {
   Link2,
   Lock,
   MessageSquare,
+  PackageOpen,
   PencilLine,
   Scissors,
   Star,
@@ -47,6 +48,9 @@ const isOneEntry = (single: DriveEntry | undefined): boolean => single !== undef
 const isOneFile = (single: DriveEntry | undefined): boolean => single?.kind === "file";
 
 const mayCopy = (): boolean => !isGuest();
+
+const areArchives = (ids: readonly number[]): boolean =>
+  ids.length > 0 && entriesOf(ids).every(({ kind, name }) => kind === "file" && isExtractable(name));
 
 const open = {
   label: t("Open"),
@@ -110,6 +114,19 @@ export const entryActions: readonly EntryAction[] = [
     },
   },
   { label: t("Download"), icon: Download, barWord: t("Download"), isForVisitors: true, run: downloadEntries },
+  {
+    label: t("Extract here"),
+    icon: PackageOpen,
+    appliesTo: (_single, _source, ids) =>
+      areArchives(ids) && ids.every((id) => parentOf(id) === parentOf(ids[0] ?? id) && may("add", parentOf(id))),
+    run: async (ids) => (await import("./extract/start-extraction.ts")).extractHere(ids),
+  },
+  {
+    label: t("Extract to…"),
+    icon: PackageOpen,
+    appliesTo: (_single, _source, ids) => mayCopy() && areArchives(ids),
+    run: (ids) => openDialog({ kind: "extract", ids }),
+  },
   { ...share, label: t("Share…"), icon: UserPlus, barWord: t("Share"), needs: "link", appliesTo: isOneEntry },
   {
     ...share,

@@ -1,44 +1,5 @@
 import { useNavigate } from "@tanstack/react-router";
-import {
-  ClipboardPaste,
-  Download,
-  FilePlus2,
-  FolderInput,
-  FolderPlus,
-  FolderUp,
-  History,
-  Info,
-  ListChecks,
-  PencilLine,
-  Star,
-  StarOff,
-  TextAlignStart,
-  UserPlus,
-} from "lucide-react";
-import { isLinkPage } from "../../lib/base-path.ts";
-import { t } from "../../lib/i18n.ts";
-import { chooseFiles } from "../../lib/upload-port.ts";
-import { openDialog, openMenu, type MenuItem, type OpenMenu } from "../../ui/overlay-store.ts";
-import { paste, useClipboard } from "./clipboard.ts";
-import { downloadEntries } from "./download.ts";
-import { areStarred, entriesOf, folderName } from "./drive-store.ts";
-import { noParentId } from "./model/entry.ts";
-import { clear, selectAll } from "./model/selection.ts";
-import { may } from "./permissions.ts";
-import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
-
-/** Returns the menu items that add something to a folder. */
-export function newItems(parentId: number): readonly MenuItem[] {
-  const target = { parentId, folderName: folderName(parentId) };
-  const newFile = (extension: "txt" | "md") => () => openDialog({ kind: "newFile", parentId, extension });
-  return [
-    { label: t("New folder"), icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
-    { label: t("Upload files"), icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
-    { label: t("Upload folder"), icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
-    { label: t("New text file"), icon: TextAlignStart, startsGroup: true, onSelect: newFile("txt") },
-    { label: t("New Markdown file"), icon: TextAlignStart, onSelect: newFile("md") },
-  ];
-}
+import type { OpenMenu } from "../../ui/overlay-store.ts";
 
 /** Returns a function that navigates to the History of a folder. */
 export function useOpenHistory(): (folderId: number) => void {
@@ -48,60 +9,12 @@ export function useOpenHistory(): (folderId: number) => void {
 
 /**
  * Opens the menu for the folder's title or for an empty area. `folderId` is undefined in lists that are not a folder.
+ * The menu is imported lazily, because the first view does not need it.
  */
 export function openFolderMenu(
   folderId: number | undefined,
   place: Omit<OpenMenu, "label" | "items">,
   openHistory: (folderId: number) => void,
 ): void {
-  const all = {
-    label: t("Select all"),
-    icon: ListChecks,
-    shortcut: "Ctrl+A",
-    onSelect: () => changeSelection(selectAll),
-  };
-  if (folderId === undefined || isLinkPage) return openMenu({ label: t("This list"), items: [all], ...place });
-  const pasting = { label: t("Paste"), icon: ClipboardPaste, shortcut: "Ctrl+V", onSelect: () => void paste(folderId) };
-  const mayAdd = may("add", folderId);
-  const items = [
-    ...(mayAdd ? newItems(folderId) : []),
-    { ...all, startsGroup: mayAdd },
-    ...(useClipboard.getState().ids.size > 0 && mayAdd ? [pasting] : []),
-    { label: t("Download"), icon: Download, startsGroup: true, onSelect: () => void downloadEntries([folderId]) },
-    ...changeItems(folderId),
-    { label: t("History"), icon: History, onSelect: () => openHistory(folderId) },
-    { label: t("Details"), icon: Info, onSelect: showFolderDetails },
-  ];
-  openMenu({ label: t("This folder"), items, ...place });
-}
-
-/** Clears the selection and opens the details panel, which then shows the open folder. */
-function showFolderDetails(): void {
-  changeSelection(clear);
-  if (!useSelection.getState().isDetailsOpen) toggleDetails();
-}
-
-/** Returns the menu items that share, rename, move or star a folder. The root folder has none of them. */
-function changeItems(entryId: number): readonly MenuItem[] {
-  const ids = [entryId];
-  const fromId = entriesOf(ids)[0]?.parentId ?? noParentId;
-  const isStarred = areStarred(ids);
-  if (fromId === noParentId) return [];
-  const changes = [
-    { label: t("Rename"), icon: PencilLine, onSelect: () => openDialog({ kind: "rename", entryId }) },
-    { label: t("Move to…"), icon: FolderInput, onSelect: () => openDialog({ kind: "move", ids, fromId }) },
-  ];
-  return [
-    {
-      label: may("link", entryId) ? t("Share…") : t("Who has access"),
-      icon: UserPlus,
-      onSelect: () => openDialog({ kind: "share", entryId }),
-    },
-    ...(may("change", entryId) ? changes : []),
-    {
-      label: isStarred ? t("Remove star") : t("Star"),
-      icon: isStarred ? StarOff : Star,
-      onSelect: () => void import("./stars.ts").then(({ setStars }) => setStars(ids, !isStarred)),
-    },
-  ];
+  void import("./folder-menu-items.ts").then(({ showFolderMenu }) => showFolderMenu(folderId, place, openHistory));
 }

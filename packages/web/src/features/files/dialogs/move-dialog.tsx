@@ -1,28 +1,12 @@
-import { FolderPlus } from "lucide-react";
-import { useRef, useState, type KeyboardEvent, type ReactNode } from "react";
-import { submitHandler } from "../../../lib/form-text.ts";
-import { formatFolderPath } from "../../../lib/format.ts";
+import type { ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
-import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
-import { drive } from "../../../lib/rpc.ts";
-import { Button } from "../../../ui/button.tsx";
-import { Modal } from "../../../ui/modal.tsx";
 import { closeDialog } from "../../../ui/overlay-store.ts";
-import { useThrottled } from "../../../ui/use-throttled.ts";
-import { isComposing } from "../../../ui/use-window-event.ts";
 import { copyEntries } from "../copy-entries.ts";
+import { entriesOf } from "../drive-store.ts";
+import { noParentId } from "../model/entry.ts";
 import { subjectOf } from "../model/item-text.ts";
-import styles from "./drive-overlays.module.css";
-import { entriesOf, folderName, storeEntries } from "../drive-store.ts";
-import { FolderTree } from "../folder-tree.tsx";
-import { loadPage } from "../load-folder.ts";
-import { nameProblem, normalizeName } from "../model/entry-name.ts";
-import { entryFromWire, noParentId } from "../model/entry.ts";
 import { moveEntries } from "../move-entries.ts";
-import { createFolder } from "../operations.ts";
-import { may } from "../permissions.ts";
-
-const typingMs = 100;
+import { FolderDialog } from "./folder-dialog.tsx";
 
 interface MoveDialogProps {
   readonly ids: readonly number[];
@@ -34,184 +18,25 @@ interface MoveDialogProps {
   readonly rootId: number;
 }
 
-/** Asks where to move or copy entries. The user can choose a folder in the tree, search for one, or create one. */
+/** Asks where to move or copy entries. */
 export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode {
   const isCopy = fromId === undefined;
-  const [targetId, setTargetId] = useState(fromId === noParentId ? undefined : (fromId ?? rootId));
-  const hasTarget = targetId !== undefined && targetId !== fromId;
-  const [typed, setTyped] = useState("");
-  const field = useRef<HTMLInputElement>(null);
-  const folders = useRef<HTMLDivElement>(null);
-  const moveButton = useRef<HTMLButtonElement>(null);
   const subject = { ...subjectOf(entriesOf(ids)), count: ids.length };
   const title = isCopy
     ? t("{count, plural, one {Copy “{name}”} other {Copy # items}}", subject)
     : t("{count, plural, one {Move “{name}”} other {Move # items}}", subject);
-  const move = () => {
-    closeDialog();
-    if (hasTarget) void (isCopy ? copyEntries : moveEntries)(ids, targetId);
-  };
-  /** Chooses a folder, and focuses the main button so that Enter confirms. */
-  const settleOn = (id: number) => {
-    setTargetId(id);
-    // Loading the folder also loads its ancestors. The tree needs them in order to expand down to the folder.
-    void loadPage(id, 0);
-    requestAnimationFrame(() => moveButton.current?.focus());
-  };
-  const onFieldKey = (event: KeyboardEvent) => {
-    if (isComposing(event)) return;
-    const first = folders.current?.querySelector<HTMLElement>("button, [tabindex='0']");
-    if (event.key === "ArrowDown") first?.focus();
-    if (event.key === "Enter" && typed.trim() !== "") first?.click();
-  };
   return (
-    <Modal
+    <FolderDialog
       title={title}
-      onClose={closeDialog}
-      // On a touch screen, focusing the search field would open a keyboard that covers the tree.
-      initialFocus={matchMedia("(hover: none)").matches ? folders : field}
-      footer={
-        <>
-          <Button onClick={closeDialog}>{t("Cancel")}</Button>
-          <Button ref={moveButton} look="primary" disabled={!hasTarget} onClick={move}>
-            {hasTarget ? confirmLabel(isCopy, folderName(targetId)) : t("Choose a folder")}
-          </Button>
-        </>
-      }
-    >
-      <input
-        ref={field}
-        type="search"
-        className={styles["input"]}
-        aria-label={t("Search folders")}
-        placeholder={t("Search folders")}
-        maxLength={255}
-        spellCheck={false}
-        value={typed}
-        onChange={(event) => setTyped(event.target.value)}
-        onKeyDown={onFieldKey}
-      />
-      <div ref={folders} className={styles["folders"]} tabIndex={-1}>
-        {typed.trim() === "" ? (
-          <FolderTree rootId={rootId} currentId={targetId} onChoose={setTargetId} disabledIds={ids} />
-        ) : (
-          <FoundFolders typed={typed.trim()} targetId={targetId} movedIds={ids} onChoose={settleOn} />
-        )}
-      </div>
-      <AddFolder
-        parentId={targetId ?? rootId}
-        onCreated={(id) => {
-          setTyped("");
-          settleOn(id);
-        }}
-      />
-    </Modal>
-  );
-}
-
-function confirmLabel(isCopy: boolean, folder: string): string {
-  return isCopy ? t("Copy to {folder}", { folder }) : t("Move to {folder}", { folder });
-}
-
-interface FoundFoldersProps {
-  readonly typed: string;
-  readonly targetId: number | undefined;
-  readonly movedIds: readonly number[];
-  readonly onChoose: (id: number) => void;
-}
-
-function FoundFolders({ typed, targetId, movedIds, onChoose }: FoundFoldersProps): ReactNode {
-  const text = useThrottled(typed, typingMs);
-  const { data, error } = useQuery({
-    queryKey: ["folders named", text],
-    queryFn: async ({ signal }) => {
-      const page = await drive.search({ text, filter: { kinds: ["folder"] } }, { signal });
-      const hits = page.entries
-        .flatMap(({ entry, folderPath }) => (entry === undefined ? [] : { ...entryFromWire(entry), folderPath }))
-        .filter(({ id }) => !movedIds.includes(id));
-      storeEntries(hits);
-      return { hits: hits.filter(({ id }) => may("add", id)), hasMore: page.cursor !== 0n };
-    },
-    placeholderData: (previous) => previous,
-  });
-  const note =
-    data?.hasMore === true
-      ? t("More folders match. Type more of the name to narrow the search.")
-      : data?.hits.length === 0 && t("No folders match this name.");
-  return (
-    <>
-      {data?.hits.map(({ id, name, folderPath }) => (
-        <button
-          key={id}
-          type="button"
-          className={styles["hit"]}
-          aria-pressed={id === targetId}
-          onClick={() => onChoose(id)}
-        >
-          {name}
-          <small>{formatFolderPath(folderPath)}</small>
-        </button>
-      ))}
-      <p role="status">{problemOf(error) || note}</p>
-    </>
-  );
-}
-
-interface AddFolderProps {
-  readonly parentId: number;
-  readonly onCreated: (id: number) => void;
-}
-
-/** A button that turns into the field for a new folder's name. */
-function AddFolder({ parentId, onCreated }: AddFolderProps): ReactNode {
-  const [name, setName] = useState<string>();
-  const [problem, setProblem] = useState<string>();
-  const { mutate, isPending } = useMutation({
-    mutationFn: (chosen: string) => createFolder(parentId, chosen),
-    onSuccess: (id) => {
-      setName(undefined);
-      onCreated(id);
-    },
-    onError: (thrown) => setProblem(problemOf(thrown)),
-  });
-  if (name === undefined)
-    return (
-      <div className={styles["adding"]}>
-        <Button look="quiet" onClick={() => setName("")}>
-          <FolderPlus size={18} strokeWidth={1.75} aria-hidden />
-          {t("New folder")}
-        </Button>
-      </div>
-    );
-  const submit = submitHandler(() => {
-    const normalized = normalizeName(name);
-    const found = nameProblem(normalized);
-    setProblem(found);
-    if (found === undefined) mutate(normalized);
-  });
-  const label = t("New folder in {folder}", { folder: folderName(parentId) });
-  return (
-    <form onSubmit={submit}>
-      <div className={styles["adding"]}>
-        <input
-          autoFocus
-          className={styles["input"]}
-          aria-label={label}
-          aria-invalid={problem !== undefined}
-          placeholder={label}
-          spellCheck={false}
-          value={name}
-          onChange={(event) => setName(event.target.value)}
-        />
-        <Button type="submit" disabled={isPending}>
-          {t("Create")}
-        </Button>
-      </div>
-      {problem !== undefined && (
-        <p role="alert" className={styles["problem"]}>
-          {problem}
-        </p>
-      )}
-    </form>
+      initialId={fromId === noParentId ? undefined : (fromId ?? rootId)}
+      rootId={rootId}
+      refusedId={fromId}
+      disabledIds={ids}
+      confirmLabel={(folder) => (isCopy ? t("Copy to {folder}", { folder }) : t("Move to {folder}", { folder }))}
+      onConfirm={(targetId) => {
+        closeDialog();
+        void (isCopy ? copyEntries : moveEntries)(ids, targetId);
+      }}
+    />
   );
 }

@@ -1,10 +1,14 @@
-import { sumOf } from "@holdfast/base";
+import { isExtractable, sumOf } from "@holdfast/base";
 import { ChevronRight, File, Lock } from "lucide-react";
 import { useState, type ReactNode } from "react";
+import { isLinkPage } from "../../../../lib/base-path.ts";
 import { explainFailure } from "../../../../lib/failure.ts";
 import { formatSize } from "../../../../lib/format.ts";
 import { t } from "../../../../lib/i18n.ts";
 import { Button } from "../../../../ui/button.tsx";
+import { openDialog } from "../../../../ui/overlay-store.ts";
+import { isGuest } from "../../../auth/session.ts";
+import { useDrive } from "../../drive-store.ts";
 import { ListFailure } from "../../list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { NotShown } from "../not-shown.tsx";
@@ -18,6 +22,8 @@ const rowsAtOnce = 500;
 /** Lists the contents of a zip without extracting it. */
 export function ZipView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { data, error, refetch } = useReading(entry, "contents");
+  const isCurrent = useDrive(({ entries }) => entries.get(entry.id)?.versionId === entry.versionId);
+  const canExtract = isCurrent && entry.past === undefined && !isLinkPage && !isGuest() && isExtractable(entry.name);
   if (error !== null) return <ListFailure failure={explainFailure(error)} onRetry={refetch} />;
   if (data === undefined) return <Opening entry={entry} />;
   if (data.value === undefined)
@@ -34,7 +40,13 @@ export function ZipView({ entry }: { readonly entry: DriveEntry }): ReactNode {
         {isTruncated
           ? t("Only the first {count, plural, one {# file} other {# files}} ({size}) are listed.", totalsOf(entries))
           : t("{count, plural, one {# file} other {# files}}, {size} when extracted.", totalsOf(entries))}{" "}
-        {t("Download the zip file to open its contents.")}
+        {canExtract ? (
+          <button type="button" onClick={() => openDialog({ kind: "extract", ids: [entry.id] })}>
+            {t("Extract to…")}
+          </button>
+        ) : (
+          t("Download the archive to open its contents.")
+        )}
       </p>
       <div className={`${styles["sheet"]} ${styles["zip"]}`}>
         <FolderList entries={entries} isTop />

@@ -1,0 +1,50 @@
+import { archiveStem } from "@holdfast/base";
+import { useState, type ReactNode } from "react";
+import { t } from "../../../lib/i18n.ts";
+import { problemOf, useMutation } from "../../../lib/query.ts";
+import { FolderDialog } from "../dialogs/folder-dialog.tsx";
+import { entriesOf } from "../drive-store.ts";
+import { may } from "../permissions.ts";
+import styles from "./extract.module.css";
+import { startExtraction } from "./start-extraction.ts";
+
+interface ExtractDialogProps {
+  readonly ids: readonly number[];
+  readonly rootId: number;
+}
+
+/** Asks where to extract archives, and starts the extraction. */
+export function ExtractDialog({ ids, rootId }: ExtractDialogProps): ReactNode {
+  const [first] = entriesOf(ids);
+  const name = first?.name ?? "";
+  // Several archives are merged into the chosen folder, so only a single archive can give its name to a new one.
+  const stem = ids.length === 1 && !/^\.{0,2}$/.test(archiveStem(name)) ? archiveStem(name) : undefined;
+  const [hasSubfolder, setHasSubfolder] = useState(true);
+  const subfolderPath = hasSubfolder ? (stem ?? "") : "";
+  const { mutate, isPending, error } = useMutation({
+    mutationFn: (folderId: number) => startExtraction(ids, { folderId, subfolderPath }),
+  });
+  return (
+    <FolderDialog
+      title={t("{count, plural, one {Extract “{name}”} other {Extract # archives}}", { count: ids.length, name })}
+      initialId={first !== undefined && may("add", first.parentId) ? first.parentId : rootId}
+      rootId={rootId}
+      disabledIds={[]}
+      confirmLabel={(folder) => t("Extract to {folder}", { folder })}
+      isBusy={isPending}
+      onConfirm={mutate}
+    >
+      {stem !== undefined && (
+        <label className={styles["choice"]}>
+          <input type="checkbox" checked={hasSubfolder} onChange={({ target }) => setHasSubfolder(target.checked)} />
+          {t("Put the files in a subfolder named “{name}”", { name: stem })}
+        </label>
+      )}
+      {error !== null && (
+        <p role="alert" className={styles["problem"]}>
+          {problemOf(error)}
+        </p>
+      )}
+    </FolderDialog>
+  );
+}

@@ -1,0 +1,81 @@
+import {
+  ExtractionState,
+  NoticeReason,
+  type Extraction,
+  type ExtractionNotice,
+} from "@holdfast/proto/extraction/v1/model";
+import { formatSize } from "../../../lib/format.ts";
+import { t } from "../../../lib/i18n.ts";
+
+/** Whether an extraction has not ended yet. */
+export function isRunning({ state }: Extraction): boolean {
+  return ![ExtractionState.DONE, ExtractionState.FAILED, ExtractionState.CANCELLED].includes(state);
+}
+
+/** Whether an extraction failed, or finished without some files that the user probably wanted. */
+export function needsAttention({ state, progress }: Extraction): boolean {
+  return state === ExtractionState.FAILED || (progress?.unreadableCount ?? 0n) > 0n;
+}
+
+/** Names the archives and says how far the extraction has got. */
+export function titleOf(extraction: Extraction): string {
+  const { state, archiveNames } = extraction;
+  const subject = { count: archiveNames.length, name: archiveNames[0] ?? "" };
+  if (isRunning(extraction))
+    return t("{count, plural, one {Extracting “{name}”} other {Extracting # archives}}", subject);
+  if (state === ExtractionState.CANCELLED) return t("The extraction was cancelled");
+  if (state === ExtractionState.FAILED)
+    return t(
+      "{count, plural, one {“{name}” could not be extracted} other {# archives could not be extracted}}",
+      subject,
+    );
+  return needsAttention(extraction)
+    ? t("{count, plural, one {“{name}” was partly extracted} other {# archives were partly extracted}}", subject)
+    : t("{count, plural, one {“{name}” was extracted} other {# archives were extracted}}", subject);
+}
+
+/** Describes the current step or the result. */
+export function statusOf({ state, progress, failure }: Extraction): string {
+  const count = Number(progress?.extractedFileCount ?? 0n);
+  if (state === ExtractionState.FAILED) return failure;
+  if (state === ExtractionState.WAITING) return t("Waiting to start…");
+  if (state === ExtractionState.CHECKING) return t("Checking for damage…");
+  if (state === ExtractionState.EXTRACTING)
+    return t("{count, number} of {total, plural, one {# file} other {# files}} extracted", {
+      count: count + Number(progress?.presentFileCount ?? 0n),
+      total: Number(progress?.totalFileCount ?? 0n),
+    });
+  return t(
+    "{count, plural, =0 {No files were extracted.} one {# file ({size}) was extracted.} other {# files ({size}) were extracted.}}",
+    { count, size: formatSize(Number(progress?.extractedBytes ?? 0n)) },
+  );
+}
+
+/** Returns additional sentences about the result of an extraction. */
+export function remarksOf({ progress }: Extraction): readonly string[] {
+  const [present, dated] = [Number(progress?.presentFileCount ?? 0n), Number(progress?.datedFileCount ?? 0n)];
+  return [
+    present > 0 &&
+      t("{count, plural, one {# file was already there.} other {# files were already there.}}", { count: present }),
+    dated > 0 &&
+      t(
+        "{count, plural, one {# file got its date from Google Takeout.} other {# files got their dates from Google Takeout.}}",
+        {
+          count: dated,
+        },
+      ),
+  ].filter((remark) => remark !== false);
+}
+
+/** Says what happened to an item that was renamed or skipped. */
+export function noticeText({ reason, newName: name }: ExtractionNotice): string {
+  const texts: Readonly<Partial<Record<NoticeReason, string>>> = {
+    [NoticeReason.NAME_TAKEN]: t("Saved as “{name}”, because a different item has this name.", { name }),
+    [NoticeReason.NAME_INVALID]: t("Saved as “{name}”, because this name is not allowed.", { name }),
+    [NoticeReason.LINK]: t("Skipped, because it is a link."),
+    [NoticeReason.SPECIAL_FILE]: t("Skipped, because it is not an ordinary file."),
+    [NoticeReason.ENCRYPTED]: t("Skipped, because it is password-protected. Download the archive to open it."),
+    [NoticeReason.MAC_METADATA]: t("Skipped, because it contains only macOS metadata."),
+  };
+  return texts[reason] ?? t("Skipped, because its format is not supported. Download the archive to open it.");
+}

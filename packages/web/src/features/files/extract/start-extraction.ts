@@ -1,0 +1,31 @@
+import { safeInteger } from "@holdfast/base";
+import { randomHex } from "../../../lib/random.ts";
+import { showFailure } from "../../../ui/failure-toast.ts";
+import { openDialog } from "../../../ui/overlay-store.ts";
+import { extractions } from "./extraction-client.ts";
+import { watchExtraction } from "./watched-extractions.ts";
+
+/** Where an extraction puts its files. See `StartExtractionRequest`. */
+export interface Destination {
+  readonly folderId: number;
+  readonly subfolderPath: string;
+}
+
+/** Starts to extract archives, and shows the progress. Without a destination, it extracts into their own folder. */
+export async function startExtraction(ids: readonly number[], destination?: Destination): Promise<void> {
+  const started = await extractions.startExtraction({
+    requestId: randomHex(),
+    entryIds: ids.map(BigInt),
+    folderId: BigInt(destination?.folderId ?? 0),
+    subfolderPath: destination?.subfolderPath ?? "",
+    timeZone: new Intl.DateTimeFormat().resolvedOptions().timeZone,
+  });
+  const extractionId = safeInteger(started.extractionId);
+  watchExtraction(extractionId);
+  openDialog({ kind: "extraction", extractionId });
+}
+
+/** Extracts archives into their own folder. If the extraction cannot start, a toast says why. */
+export function extractHere(ids: readonly number[]): Promise<void> {
+  return startExtraction(ids).catch(showFailure);
+}
