@@ -456,6 +456,9 @@ importers:
       age-encryption:
         specifier: 'catalog:'
         version: 0.3.1
+      saxes:
+        specifier: 'catalog:'
+        version: 6.0.0
 
   packages/client:
     dependencies:

@@ -107,7 +107,7 @@ export {
 export { extensionOf, isConvertedFormat, fileKinds, kindOf, mayBeTransportStream, type FileKind } from "./file-kind.ts";
 export { extractionLimits } from "./extraction-limits.ts";
 export { labelledName, shortenedName } from "./labelled-name.ts";
-export { counted } from "./counted.ts";
+export { counted, groupDigits } from "./counted.ts";
 export { dayMs, hourMs, minuteMs, secondMs } from "./durations.ts";
 export { sumOf } from "./sum-of.ts";
 export { distinctBytesFormat, formatBytes } from "./format-bytes.ts";

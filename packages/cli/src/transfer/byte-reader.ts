@@ -1,5 +1,4 @@
 import type { FileHandle } from "node:fs/promises";
-import type { Readable } from "node:stream";
 import { HoldfastError } from "@holdfast/base";
 
 /** Reads a file or a stream from start to end, in pieces whose size the caller chooses. */
@@ -38,14 +37,14 @@ export function readerOfFile(file: FileHandle, sizeBytes: number): ByteReader {
   };
 }
 
-/** Reads a stream of unknown length. */
-export function readerOfStream(source: Readable): ByteReader {
-  const pieces = source[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
+/** Reads a stream. Pass `sizeBytes` if the stream is known to have exactly that length. */
+export function readerOfStream(source: AsyncIterable<Uint8Array>, sizeBytes?: number): ByteReader {
+  const pieces = source[Symbol.asyncIterator]();
   let held: Uint8Array[] = [];
   let heldBytes = 0;
   let isEnded = false;
   return {
-    sizeBytes: undefined,
+    sizeBytes,
     async read(lengthBytes) {
       while (heldBytes < lengthBytes && !isEnded) {
         const step = await pieces.next();

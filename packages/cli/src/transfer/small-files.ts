@@ -5,7 +5,7 @@ import { ignoreSystemError, isHoldfastError, keptModifiedAtMs, must, packedFileB
 import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } from "@holdfast/proto/drive/v1/drive";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
-import { conflictPolicies, requestIdFor, type UploadTarget } from "./upload-parts.ts";
+import { conflictPolicies, requestIdFor, type StoredVersion, type UploadTarget } from "./upload-parts.ts";
 
 /** These limits keep a request, including the names, below the 1 MiB that the gateway and nginx allow. */
 const itemsMax = 128;
@@ -51,6 +51,20 @@ export class SmallFiles {
     if (this.#isRefused || target.signal.aborted || !found.isFile() || found.size > packedFileBytesMax) return false;
     const content = readUnchanged(path, found);
     if (content === undefined) return false;
+    return (await this.tryPutContent(content, keptModifiedAtMs(found.mtimeMs), target)) !== undefined;
+  }
+
+  /**
+   * Like `tryPut`, for content of at most `packedFileBytesMax` that is already in memory. Returns undefined if the
+   * caller must upload it separately.
+   */
+  async tryPutContent(
+    content: Uint8Array,
+    modifiedAtMs: number,
+    target: UploadTarget,
+  ): Promise<StoredVersion | undefined> {
+    // A batch cannot carry a condition.
+    if (this.#isRefused || target.signal.aborted || target.ifVersionId !== undefined) return undefined;
     const { files, answer } = this.#withRoomFor(content.length);
     const position = files.length;
     const sha256 = hash("sha256", content, "buffer");
@@ -59,11 +73,12 @@ export class SmallFiles {
       parentId: target.parentId,
       name: target.name,
       conflict: conflictPolicies[target.conflict],
-      modifiedAtMs: BigInt(keptModifiedAtMs(found.mtimeMs)),
+      modifiedAtMs: BigInt(modifiedAtMs),
       content,
       sha256,
     });
-    return ((await answer.promise)?.results[position]?.entryId ?? 0n) !== 0n;
+    const result = (await answer.promise)?.results[position];
+    return result?.entryId === 0n ? undefined : result;
   }
 
   /** Tries to create a folder as part of a batch. Returns undefined if the caller must create the folder separately. */

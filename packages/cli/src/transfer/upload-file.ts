@@ -1,7 +1,8 @@
 import { constants } from "node:fs";
 import { open } from "node:fs/promises";
+import { resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { HoldfastError, keptModifiedAtMs, toHex } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, keptModifiedAtMs, toHex } from "@holdfast/base";
 import { displayPath } from "../local/escaped-name.ts";
 import { locally } from "../local/local-failure.ts";
 import type { FileProgress } from "../progress.ts";
@@ -11,7 +12,7 @@ import { BodyRefusedError, readAll, sendBytes } from "./http-bytes.ts";
 import { withRetries } from "./retry.ts";
 import { beginsWith, hashedRange, type HashedRange } from "./same-content.ts";
 import { openUploadMemory } from "./upload-memory.ts";
-import { putInParts, requestIdFor, type Upload, type UploadTarget } from "./upload-parts.ts";
+import { putInParts, requestIdFor, type StoredVersion, type Upload, type UploadTarget } from "./upload-parts.ts";
 
 /** Files up to this size are uploaded in a single request. */
 const singleRequestMaxBytes = 8 * 1024 * 1024;
@@ -43,7 +44,7 @@ export async function uploadFile(
       parentId: target.parentId,
       name: target.name,
       conflict: target.conflict,
-      localPath,
+      source: resolve(localPath.toString("latin1")),
       sizeBytes: before.size,
       modifiedAtMs,
     });
@@ -74,8 +75,11 @@ export async function uploadStream(session: Session, source: Readable, target: U
   await upload({ session, target, onStored: () => undefined }, readerOfStream(source));
 }
 
-/** Uploads the source. If a proxy refuses a request as too large, the upload starts again with smaller requests. */
-async function upload(work: Upload, source: ByteReader): Promise<void> {
+/**
+ * Uploads the source. Nothing is stored unless the source can be read to its end. If a proxy refuses a request as too
+ * large, the upload starts again with smaller requests. Throws the errors of the source and of the server.
+ */
+export async function upload(work: Upload, source: ByteReader): Promise<StoredVersion> {
   const { bodyLimit } = work.session;
   for (;;) {
     const whole = await readWhole(source, Math.min(singleRequestMaxBytes, bodyLimit.bytesMax));
@@ -99,7 +103,7 @@ async function readWhole(source: ByteReader, bytesMax: number): Promise<Uint8Arr
   return undefined;
 }
 
-async function putWhole(work: Upload, bytes: Uint8Array): Promise<void> {
+async function putWhole(work: Upload, bytes: Uint8Array): Promise<StoredVersion> {
   const { session, target, onStored, modifiedAtMs } = work;
   const range = hashedRange(bytes);
   await work.requireUnchanged?.([range]);
@@ -108,12 +112,19 @@ async function putWhole(work: Upload, bytes: Uint8Array): Promise<void> {
     "X-Content-SHA256": toHex(range.sha256),
     "Idempotency-Key": requestIdFor(target, range.sha256),
     ...(modifiedAtMs === undefined ? {} : { "X-Modified-At-Ms": String(modifiedAtMs) }),
+    ...(target.ifVersionId === undefined ? {} : { "If-Match": `"v${target.ifVersionId}"` }),
   };
   const path = `/api/v1/files?${query}`;
-  await withRetries(
+  const answer = await withRetries(
     async () =>
       readAll(await sendBytes(session.profile, { method: "PUT", path, headers, body: bytes, signal: target.signal })),
     target.signal,
-  );
+  ).catch((cause: unknown) => {
+    // HTTP reports a failed If-Match as a failed precondition, unlike the API for uploads in parts.
+    if (target.ifVersionId === undefined || !isHoldfastError(cause, "precondition")) throw cause;
+    throw new HoldfastError("versionConflict", cause.message, { cause });
+  });
   onStored(bytes.length);
+  const { entryId, versionId } = JSON.parse(answer) as Readonly<Record<keyof StoredVersion, string>>;
+  return { entryId: BigInt(entryId), versionId: BigInt(versionId) };
 }

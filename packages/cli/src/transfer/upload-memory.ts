@@ -20,7 +20,8 @@ export interface UploadIdentity {
   readonly parentId: bigint;
   readonly name: string;
   readonly conflict: string;
-  readonly localPath: Uint8Array;
+  /** Identifies the content, for example by its absolute path. */
+  readonly source: string;
   readonly sizeBytes: number;
   readonly modifiedAtMs: number;
 }
@@ -33,8 +34,8 @@ export function openUploadMemory(identity: UploadIdentity): UploadMemory {
   const profile = profileFolder();
   if (profile === undefined)
     return { recall: async () => undefined, remember: async () => undefined, forget: async () => undefined };
-  const { parentId, localPath, ...others } = identity;
-  const text = JSON.stringify([others, String(parentId), path.resolve(Buffer.from(localPath).toString("latin1"))]);
+  const { parentId, source, ...others } = identity;
+  const text = JSON.stringify([others, String(parentId), source]);
   const folder = path.join(profile, "uploads");
   const file = path.join(folder, createHash("sha256").update(text).digest("hex").slice(0, 32));
   return {

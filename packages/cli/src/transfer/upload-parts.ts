@@ -5,6 +5,7 @@ import {
   ignoringKinds,
   isHoldfastError,
   listedPartBytes,
+  must,
   toHex,
 } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -28,7 +29,15 @@ export interface UploadTarget {
   readonly parentId: bigint;
   readonly name: string;
   readonly conflict: "replace" | "fail";
+  /** If set, the upload fails with `versionConflict` unless it replaces exactly this version. */
+  readonly ifVersionId?: bigint;
   readonly signal: AbortSignal;
+}
+
+/** The file and the version that an upload has stored. */
+export interface StoredVersion {
+  readonly entryId: bigint;
+  readonly versionId: bigint;
 }
 
 /** The state and the callbacks of one file's upload. */
@@ -95,6 +104,7 @@ async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
     conflict: conflictPolicies[target.conflict],
     bodyBytesMax: Number.isFinite(bytesMax) ? bytesMax : 0,
     modifiedAtMs: BigInt(work.modifiedAtMs ?? 0),
+    ifVersionId: target.ifVersionId,
   };
   const { partSizeBytes } = await withRetries(() => session.drive.startUpload(wanted), target.signal);
   return { uploadId, partSizeBytes, storedSha256: new Map() };
@@ -104,7 +114,7 @@ async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
  * Uploads a source in parts, resuming an earlier upload if there is one. Throws the server's errors. Throws
  * `BodyRefusedError` only if a proxy refuses the first part, and the source can then be read again from its start.
  */
-export async function putInParts(work: Upload, source: ByteReader): Promise<void> {
+export async function putInParts(work: Upload, source: ByteReader): Promise<StoredVersion> {
   const { session, target, onStored, memory } = work;
   const { uploadId, partSizeBytes, storedSha256 } = (await recall(work)) ?? (await start(work, source));
   let sizeBytes = 0;
@@ -136,8 +146,9 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
     const passesProxy = ranges.length * listedPartBytes <= session.bodyLimit.bytesMax;
     const partSha256s = passesProxy ? ranges.map(({ sha256 }) => sha256) : [];
     const whole = { uploadId, sizeBytes: BigInt(sizeBytes), partSha256s };
-    await withRetries(() => session.drive.commitUpload(whole), target.signal);
+    const { entry } = await withRetries(() => session.drive.commitUpload(whole), target.signal);
     await memory?.forget();
+    return must(entry, "the answer has the stored file");
   } catch (error) {
     if (memory !== undefined && isInterruption(error)) throw error;
     await memory?.forget();

@@ -1,0 +1,80 @@
+import { exhaustive, isHoldfastError } from "@holdfast/base";
+import { forEachConcurrently } from "../../../transfer/concurrency.ts";
+import { carryAttributes } from "./attributes.ts";
+import { FileCopy } from "./file-copy.ts";
+import type { Item } from "./inventory.ts";
+import { reportFailure, type Job } from "./job.ts";
+import { readablePath } from "./paths.ts";
+import { chooseForFile, fingerprintOf, type FileChoice } from "./plan.ts";
+import { reasons } from "./reasons.ts";
+import { reasonToSkip } from "./scan.ts";
+
+/** Most of these files wait for the source or for their batch. Only small files wait with their content in memory. */
+const filesInFlightMax = 256;
+
+/** Copies the files of the inventory that Holdfast lacks. A file that fails is reported, and the others continue. */
+export async function copyFiles(job: Job): Promise<void> {
+  const { inventory, report } = job;
+  let [count, bytes] = [0, 0];
+  for (const file of inventory.files())
+    if (choiceFor(job, file) === "copy") [count, bytes] = [count + 1, bytes + file.properties.sizeBytes];
+  report.setTotals(count, bytes);
+  await forEachConcurrently(
+    inventory.files(),
+    { concurrencyMax: filesInFlightMax, signal: job.signal },
+    (file, signal) =>
+      importFile({ ...job, signal }, file).catch((thrown: unknown) => {
+        // The name was taken or the file was changed in Holdfast after its folder had been listed.
+        if (!isHoldfastError(thrown, "nameTaken", "versionConflict")) return reportFailure(job, file, thrown);
+        return report.notImported(readablePath(file.path), reasons.conflict);
+      }),
+  );
+}
+
+/** Returns "skipped" for a file that is not imported at all, and undefined if its folder has failed. */
+function choiceFor(job: Job, file: Item): FileChoice | "skipped" | undefined {
+  const { inventory, journal, settings } = job;
+  const destination = inventory.destinationOf(file);
+  if (destination === undefined) return undefined;
+  if (reasonToSkip(job, file.properties) !== undefined) return "skipped";
+  const choice = chooseForFile(
+    file.properties,
+    inventory.existingAt(file),
+    journal.read(file.path),
+    settings.overwrites,
+  );
+  return destination === "removed" && choice === "copy" ? "conflict" : choice;
+}
+
+async function importFile(job: Job, file: Item): Promise<void> {
+  const { inventory, journal, report } = job;
+  const path = readablePath(file.path);
+  const destination = inventory.destinationOf(file);
+  const existing = inventory.existingAt(file);
+  const choice = choiceFor(job, file);
+  switch (choice) {
+    case undefined:
+      return;
+    case "skipped":
+      return report.notImported(path, reasonToSkip(job, file.properties) ?? reasons.sharedWithAccount);
+    case "removed":
+      // If the whole folder was removed, the report lists only the folder.
+      return destination === "removed" ? undefined : report.notImported(path, reasons.removedInHoldfast);
+    case "conflict":
+      return report.notImported(path, existing?.versionId === 0n ? reasons.kindConflict : reasons.conflict);
+    case "adopt":
+    case "unchanged":
+      if (choice === "adopt" && existing)
+        journal.recordCopied(file.path, fingerprintOf(file.properties), existing.versionId);
+      report.unchanged();
+      return carryAttributes(job, file, existing?.entryId);
+    case "copy": {
+      const isReal = typeof destination === "bigint" && !job.settings.isDryRun;
+      const stored = isReal ? await new FileCopy(job, file, destination).run() : undefined;
+      report.imported(path, stored?.sizeBytes ?? file.properties.sizeBytes);
+      return carryAttributes(job, file, stored?.entryId);
+    }
+    default:
+      return exhaustive(choice);
+  }
+}

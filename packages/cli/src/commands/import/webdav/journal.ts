@@ -1,0 +1,95 @@
+import { hash } from "node:crypto";
+import { existsSync, mkdirSync } from "node:fs";
+import path from "node:path";
+import { DatabaseSync, type StatementSync } from "node:sqlite";
+import { errorMessageOf, HoldfastError } from "@holdfast/base";
+import { profileFolder } from "../../../profile.ts";
+import type { Recorded, Stamp } from "./plan.ts";
+
+const sqliteBusy = 5;
+
+/** What the journal knows about one path of the source. */
+export interface JournalRecord extends Recorded {
+  /** Whether a folder was created or found in Holdfast for this path. */
+  readonly hasFolder: boolean;
+  /** Whether the favourite became a star. If so, a star that the user has removed is not added again. */
+  readonly isStarred: boolean;
+}
+
+interface Row {
+  readonly fingerprint?: string;
+  readonly versionId?: string;
+  readonly started?: readonly Stamp[];
+  readonly hasFolder?: true;
+  readonly isStarred?: true;
+}
+
+/**
+ * Records on the user's computer what an import has copied, so that a later run can tell a change on the source from a
+ * change in Holdfast (ADR 116). Every record survives the death of the process. If records are lost, the import reports
+ * conflicts and overwrites nothing.
+ */
+export class Journal {
+  readonly #database: DatabaseSync;
+  readonly #select: StatementSync;
+  readonly #patch: StatementSync;
+  readonly #isReadOnly: boolean;
+
+  /**
+   * Opens the journal of the import that `identity` names. Throws `locked` if the same import is running in another
+   * process, and `denied` if the journal cannot be written.
+   */
+  constructor(identity: readonly string[], { isReadOnly }: { readonly isReadOnly: boolean }) {
+    const folder = path.join(profileFolder() ?? ".", "imports");
+    const file = path.join(folder, `${hash("sha256", JSON.stringify(identity)).slice(0, 32)}.sqlite`);
+    this.#isReadOnly = isReadOnly;
+    try {
+      if (!isReadOnly) mkdirSync(folder, { recursive: true, mode: 0o700 });
+      this.#database = new DatabaseSync(isReadOnly && !existsSync(file) ? ":memory:" : file);
+      this.#database.exec(`
+        PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
+        CREATE TABLE IF NOT EXISTS records (path TEXT PRIMARY KEY, record TEXT NOT NULL) WITHOUT ROWID`);
+    } catch (cause) {
+      if ((cause as { readonly errcode?: number }).errcode === sqliteBusy)
+        throw new HoldfastError("locked", "The same import is already running. Wait until it has ended.", { cause });
+      const message = `The import cannot record its progress in ${file} (${errorMessageOf(cause)}). Set XDG_CONFIG_HOME to a writable folder, or delete the file if it is damaged.`;
+      throw new HoldfastError("denied", message, { cause });
+    }
+    this.#select = this.#database.prepare("SELECT record FROM records WHERE path = ?");
+    this.#patch = this.#database.prepare(
+      "INSERT INTO records VALUES (?1, json_patch('{}', ?2)) ON CONFLICT DO UPDATE SET record = json_patch(record, ?2)",
+    );
+  }
+
+  read(sourcePath: string): JournalRecord {
+    const row = JSON.parse(String(this.#select.get(sourcePath)?.["record"] ?? "{}")) as Row;
+    const { fingerprint, versionId = "0", started = [], hasFolder = false, isStarred = false } = row;
+    const copied = fingerprint === undefined ? undefined : { fingerprint, versionId: BigInt(versionId) };
+    return { copied, started, hasFolder, isStarred };
+  }
+
+  /** Call this before an upload, with its stamp and the stamp of the unfinished copy that it replaces, if any. */
+  recordStarted(sourcePath: string, started: readonly Stamp[]): void {
+    this.#write(sourcePath, { started: started.map(({ sizeBytes, modifiedAtMs }) => ({ sizeBytes, modifiedAtMs })) });
+  }
+
+  recordCopied(sourcePath: string, fingerprint: string, versionId: bigint): void {
+    this.#write(sourcePath, { fingerprint, versionId: String(versionId), started: [] });
+  }
+
+  recordFolder(sourcePath: string): void {
+    this.#write(sourcePath, { hasFolder: true });
+  }
+
+  recordStar(sourcePath: string): void {
+    this.#write(sourcePath, { isStarred: true });
+  }
+
+  close(): void {
+    this.#database.close();
+  }
+
+  #write(sourcePath: string, change: Row): void {
+    if (!this.#isReadOnly) this.#patch.run(sourcePath, JSON.stringify(change));
+  }
+}
