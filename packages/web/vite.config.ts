@@ -84,6 +84,7 @@ export default defineConfig(({ command }) => {
           "holdfast.sharing.v1.AccessRequestService",
           "holdfast.drive.v1.AdminService",
           "holdfast.encryption.v1.EncryptionService",
+          "holdfast.extraction.v1.ExtractionService",
           "holdfast.fleet.v1.FleetQueryService",
           "holdfast.fleet.v1.FleetControlService",
           "holdfast.fsck.v1.FsckService",
@@ -106,7 +107,7 @@ export default defineConfig(({ command }) => {
         ],
         messages: ["holdfast.errors.v1.ErrorDetail", "holdfast.offsite.v1.SnapshotListing"],
         driveServices:
-          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Link|Lock|Drive|Change|Rewind|Warning)Service$/,
+          /\.(AccessRequest|Share|Guest|Team|Activity|Session|Security|Device|Comment|Lifecycle|Link|Lock|Drive|Change|Rewind|Warning|Extraction)Service$/,
       }),
       translations(),
       withoutJson(),
@@ -144,10 +145,10 @@ export default defineConfig(({ command }) => {
       rolldownOptions: {
         output: {
           codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }, adminChunk, smallModulesChunk] },
-          // Chunks are named by their hash only, because the first view lists all lazily loaded files and readable
+          // Chunks are named by a short hash only, because the first view lists all lazily loaded files and readable
           // names would add a kilobyte to it.
-          chunkFileNames: "assets/[hash].js",
-          assetFileNames: "assets/[hash][extname]",
+          chunkFileNames: "assets/[hash:7].js",
+          assetFileNames: "assets/[hash:7][extname]",
         },
       },
     },

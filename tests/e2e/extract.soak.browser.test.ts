@@ -1,5 +1,5 @@
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { mustSkipBrowser, untilFocused } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
@@ -12,11 +12,11 @@ describe.skipIf(mustSkipBrowser("extract"))("Extracting archives", () => {
   });
   afterAll(() => shown.stop());
 
-  async function enterFolder(name: string, files: Readonly<Record<string, Uint8Array>>) {
-    const folderId = await shown.makeFolder(name);
+  async function enterFolder(name: string, files: Readonly<Record<string, Uint8Array>>, where = shown) {
+    const folderId = await where.makeFolder(name);
     for (const [file, bytes] of Object.entries(files))
-      await shown.cluster.put(file, bytes, { parent: String(folderId) });
-    return shown.enter({ path: `/f/${folderId}` });
+      await where.cluster.put(file, bytes, { parent: String(folderId) });
+    return where.enter({ path: `/f/${folderId}` });
   }
 
   const rowOf = (page: Page, name: string) => page.getByRole("row").filter({ hasText: name });
@@ -75,8 +75,11 @@ describe.skipIf(mustSkipBrowser("extract"))("Extracting archives", () => {
   });
 
   test("a running extraction is shown after a reload, and can be cancelled", async () => {
-    const files = Object.fromEntries(Array.from({ length: 3000 }, (_, number) => [`Many/${number}.txt`, "text"]));
-    const { page, leave } = await enterFolder("Slow", { "many.zip": zipOf(files) });
+    // No gateway of this cluster takes extractions, so this one cannot end before it is cancelled.
+    const idle = await startClusterPage({ browser: shown.browser, gateway: { extractionsMax: 0 } });
+    onTestFinished(() => idle.stop());
+    const { page } = await enterFolder("Slow", { "many.zip": zipOf({ "a.txt": "one" }) }, idle);
+    await rowOf(page, "many.zip").waitFor();
     await page.setViewportSize({ width: 390, height: 800 });
     await page.getByRole("grid").press("Control+a");
     await page.keyboard.press("Shift+F10");
@@ -89,6 +92,5 @@ describe.skipIf(mustSkipBrowser("extract"))("Extracting archives", () => {
     await notice.getByRole("button", { name: "Details" }).press("Enter");
     await page.getByRole("button", { name: "Cancel the extraction" }).press("Enter");
     await page.getByRole("dialog", { name: "The extraction was cancelled" }).waitFor();
-    await leave();
   });
 });

@@ -20,6 +20,7 @@ import { Toasts } from "../ui/toasts.tsx";
 import { TooltipHost } from "../ui/tooltip-host.tsx";
 import { useOtherGateways } from "./use-other-gateways.ts";
 
+export { newItems } from "../features/files/folder-menu-items.ts";
 export { openAccountMenu } from "./account-menu.ts";
 
 const VersionViewer = lazy(() =>

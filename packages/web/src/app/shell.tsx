@@ -4,7 +4,6 @@ import { Activity, Clock, Plus, Share2, Star, Trash2, Users } from "lucide-react
 import { lazy, Suspense, useEffect, useState, type MouseEvent, type ReactNode } from "react";
 import { appliesToAccount, isGuest, useSession } from "../features/auth/session.ts";
 import { useDrive } from "../features/files/drive-store.ts";
-import { newItems } from "../features/files/new-items.ts";
 import { useMay } from "../features/files/permissions.ts";
 import { WindowDrop } from "../features/files/window-drop.tsx";
 import { SearchField } from "../features/search/search-field.tsx";
@@ -166,13 +165,10 @@ function NewButton({
 }): ReactNode {
   const mayAdd = useMay("add", parentId);
   if ((isRound || isGuest()) && !mayAdd) return null;
-  const open = (event: MouseEvent<HTMLButtonElement>) =>
-    openMenu({
-      label: t("New"),
-      anchor: event.currentTarget,
-      align: isRound ? "end" : "start",
-      items: newItems(parentId),
-    });
+  const open = ({ currentTarget: anchor }: MouseEvent<HTMLButtonElement>) =>
+    void loadOverlays().then((module) =>
+      openMenu({ label: t("New"), anchor, align: isRound ? "end" : "start", items: module.newItems(parentId) }),
+    );
   return (
     <button
       type="button"

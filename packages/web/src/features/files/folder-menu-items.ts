@@ -1,26 +1,43 @@
 import {
   ClipboardPaste,
   Download,
+  FilePlus2,
   FolderInput,
+  FolderPlus,
+  FolderUp,
   History,
   Info,
   ListChecks,
   PencilLine,
   Star,
   StarOff,
+  TextAlignStart,
   UserPlus,
 } from "lucide-react";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { t } from "../../lib/i18n.ts";
+import { chooseFiles } from "../../lib/upload-port.ts";
 import { openDialog, openMenu, type MenuItem, type OpenMenu } from "../../ui/overlay-store.ts";
 import { paste, useClipboard } from "./clipboard.ts";
 import { downloadEntries } from "./download.ts";
-import { areStarred, entriesOf } from "./drive-store.ts";
+import { areStarred, entriesOf, folderName } from "./drive-store.ts";
 import { noParentId } from "./model/entry.ts";
 import { clear, selectAll } from "./model/selection.ts";
-import { newItems } from "./new-items.ts";
 import { may } from "./permissions.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
+
+/** Returns the menu items that add something to a folder. */
+export function newItems(parentId: number): readonly MenuItem[] {
+  const target = { parentId, folderName: folderName(parentId) };
+  const newFile = (extension: "txt" | "md") => () => openDialog({ kind: "newFile", parentId, extension });
+  return [
+    { label: t("New folder"), icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
+    { label: t("Upload files"), icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
+    { label: t("Upload folder"), icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
+    { label: t("New text file"), icon: TextAlignStart, startsGroup: true, onSelect: newFile("txt") },
+    { label: t("New Markdown file"), icon: TextAlignStart, onSelect: newFile("md") },
+  ];
+}
 
 /** Builds and opens the menu that `openFolderMenu` describes. */
 export function showFolderMenu(

@@ -9,7 +9,7 @@ import { t } from "../../../lib/i18n.ts";
 
 /** Whether an extraction has not ended yet. */
 export function isRunning({ state }: Extraction): boolean {
-  return ![ExtractionState.DONE, ExtractionState.FAILED, ExtractionState.CANCELLED].includes(state);
+  return state !== ExtractionState.DONE && state !== ExtractionState.FAILED && state !== ExtractionState.CANCELLED;
 }
 
 /** Whether an extraction failed, or finished without some files that the user probably wanted. */
