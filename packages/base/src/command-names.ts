@@ -26,7 +26,7 @@ export function commandNamesOf(installation: Installation, program?: string): Co
 /** The words that can follow "holdfast" in a command. A test of the CLI compares them with its commands. */
 const firstWords =
   `COMMAND activity admin app-password cat changes comment completion cp df du encrypt export extract get group guest help
-  init join keep-replaced locks login logout ls master metadata mkdir mv node notifications object-lock put ready rewind rm s3-key
+  import init join keep-replaced locks login logout ls master metadata mkdir mv node notifications object-lock put ready rewind rm s3-key
   search service share star start stat suspended team trash undo unlock unstar uploads user versions warnings whoami`.split(
     /\s+/,
   );

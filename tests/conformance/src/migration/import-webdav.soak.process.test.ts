@@ -1,7 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { ScriptedNextcloud, type ScriptedItem } from "../../../../packages/cli/src/testing/scripted-nextcloud.ts";
+import {
+  listingXml,
+  responseXml,
+  ScriptedNextcloud,
+  type ScriptedItem,
+} from "../../../../packages/cli/src/testing/scripted-nextcloud.ts";
 import { mustSkipPrograms, Workstation, type DatedFiles } from "./workstation.ts";
 
 describe.skipIf(mustSkipPrograms("rclone"))("holdfast import webdav", { timeout: 300_000 }, () => {
@@ -39,6 +44,21 @@ describe.skipIf(mustSkipPrograms("rclone"))("holdfast import webdav", { timeout:
       expect(versions.map(({ modifiedAt }) => Date.parse(modifiedAt) / 1000)).toEqual([1000 + number, 2, 1]);
     }
     expect(await station.run(line)).toContain("151 files were already up to date");
+  });
+
+  test("a folder whose listing is larger than the memory of the command is read completely", async () => {
+    const source = await new ScriptedNextcloud({ "/Huge": {} }).start();
+    onTestFinished(() => source.stop());
+    const fileCount = 100_000;
+    const file = { content: "x", properties: `<oc:permissions>${"G".repeat(1000)}</oc:permissions>` };
+    source.intercept = ({ url = "" }, response) => {
+      if (!url.endsWith("/Huge/")) return false;
+      const responses = Array.from({ length: fileCount }, (_, number) => responseXml(url + number, file));
+      response.writeHead(207).end(listingXml(responses));
+      return true;
+    };
+    const line = `NODE_OPTIONS=--max-old-space-size=64 holdfast import webdav ${source.url} /Huge --user ada --dry-run`;
+    expect(JSON.parse(await station.run(`${line} --json | tail -n 1`))).toMatchObject({ filesImported: fileCount });
   });
 
   test("a folder of rclone's WebDAV server is imported, and a second run copies only a change", async () => {

@@ -47,8 +47,8 @@ export const importWebdav = defineCommand({
   },
   examples: [
     "holdfast import webdav https://cloud.example.org --user ada",
-    "holdfast import webdav https://cloud.example.org /Photos --user ada --from /Photos --dry-run",
-    "holdfast import webdav https://nas.example.org/dav/projects /Projects --user ada --password-stdin",
+    "holdfast import webdav cloud.example.org --user ada --from /Photos --dry-run",
+    "holdfast import webdav https://nas.example.org/dav/work /Work --user ada",
   ],
   async run(given, context) {
     const { url, user, versions } = given;
