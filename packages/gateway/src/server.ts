@@ -146,25 +146,8 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const readiness = new Readiness(masters, clock, timers);
   const { encryptor, ...signIn } = createSignIn(config, deps, { cache, pace, readiness, branding });
   const failures = new FailureReporter(deps);
-  const { name: gatewayName, pageUrl } = config;
-  const emails = new NotificationEmails({ ...deps, ...signIn, gatewayName, pageUrl, signal: stopping.signal });
-  feed.listen((message) => emails.onChange(message));
-  feed.start();
-  const offsite = new Offsite({ ...deps, feed, encryptor, s3Keys: signIn.s3Keys, signal: stopping.signal });
-  const extractions = new Extractions({ ...deps, ...files, ...signIn, config, feed, signal: stopping.signal });
-  const webhooks = new Webhooks({ ...deps, feed, encryptor, gatewayName, signal: stopping.signal });
-  const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
-  const secrets = [
-    signIn.linkSecrets,
-    signIn.s3Keys,
-    ...(deps.createMailTransport ? [signIn.storedMailServer] : []),
-    offsite,
-    webhooks,
-  ];
-  const accounts = runFirstAccounts(
-    { ...deps, feed, gatewayName, hasher: deps.passwordHasher, encryptor, secrets, s3Keys: signIn.s3Keys },
-    { accounts: config.firstAccounts, signal: stopping.signal, onSeeded: () => readiness.accountsSeeded() },
-  );
+  const parts = { ...files, ...signIn, encryptor, feed, readiness, signal: stopping.signal };
+  const { offsite, webhooks, extractions, stopped } = startBackgroundWork(config, deps, parts);
   return {
     config,
     masters,
@@ -194,17 +177,38 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       statusFeed.stop();
       await extractions.stopped();
       await feed.stop();
-      await Promise.all([
-        accounts,
-        compaction.stop(),
-        emails.stopped(),
-        offsite.stopped(),
-        webhooks.stopped(),
-        failures.stop(),
-      ]);
+      await Promise.all([stopped(), failures.stop()]);
       masters.stop();
     },
   };
+}
+
+type BackgroundParts = Omit<ReturnType<typeof assembleFiles>, "isTransferring" | "early"> &
+  ReturnType<typeof createSignIn> & {
+    readonly feed: ChangeFeed;
+    readonly readiness: Readiness;
+    readonly signal: AbortSignal;
+  };
+
+/** Starts the change feed and the work that follows it. `stopped` resolves after the signal has ended that work. */
+function startBackgroundWork(config: GatewayConfig, gatewayDeps: GatewayDeps, parts: BackgroundParts) {
+  const { feed, signal, readiness, linkSecrets, s3Keys, storedMailServer } = parts;
+  const deps = { ...gatewayDeps, ...parts, config, gatewayName: config.name, pageUrl: config.pageUrl };
+  const emails = new NotificationEmails(deps);
+  feed.listen((message) => emails.onChange(message));
+  feed.start();
+  const offsite = new Offsite(deps);
+  const extractions = new Extractions(deps);
+  const webhooks = new Webhooks(deps);
+  const compaction = startCompaction(gatewayDeps, config.compactionIntervalMs, signal);
+  const secrets = [linkSecrets, s3Keys, ...(deps.createMailTransport ? [storedMailServer] : []), offsite, webhooks];
+  const accounts = runFirstAccounts(
+    { ...deps, hasher: deps.passwordHasher, secrets },
+    { accounts: config.firstAccounts, signal, onSeeded: () => readiness.accountsSeeded() },
+  );
+  const stopped = () =>
+    Promise.all([accounts, compaction.stop(), emails.stopped(), offsite.stopped(), webhooks.stopped()]);
+  return { offsite, webhooks, extractions, stopped };
 }
 
 /** Creates the services with which administrators manage nodes and machines. */

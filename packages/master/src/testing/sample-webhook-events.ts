@@ -2,8 +2,17 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 
 const destinationId = 1;
 
-/** One sample of each event about webhooks. */
+/** One sample of each event about the first S3 key and about webhooks. */
 export const webhookSampleEvents: readonly DomainEvent[] = [
+  { kind: "userEmailChanged", userId: 1, email: "ada.lovelace@example.org" },
+  {
+    kind: "firstS3KeySet",
+    tokenSha256: new Uint8Array(32).fill(1),
+    userId: 1,
+    fingerprint: new Uint8Array(32).fill(2),
+    salt: "0123abcd",
+    isSuspended: false,
+  },
   {
     kind: "webhookDestinationSet",
     destination: {
