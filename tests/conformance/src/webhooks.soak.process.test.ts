@@ -87,7 +87,7 @@ test.skipIf(!hasMc)(
 
     expect(await holdfast("admin webhook test primary")).toContain("accepted the test event");
     expect(await holdfast("admin webhook ls")).toMatch(/primary\s+http\S+\s+0\s+0 .* ok/);
-    await mc(`event rm s3/photos ${arn}`);
+    await mc(`event rm s3/photos ${arn} --event put,delete --suffix .jpg`);
     expect(await mc("event ls s3/photos")).toBe("");
   },
 );
