@@ -47,7 +47,7 @@ export const adminWebhookAdd = defineCommand({
     "The owner of a bucket then subscribes with an S3 client, using the ARN that this command prints. See /help/how-to/send-webhooks in the web app.",
   arguments: { name: nameArgument, url: { value: anyText("URL"), help: "the URL that receives the events" } },
   options: settingOptions,
-  examples: ["holdfast admin webhook add primary https://app.example.org/s3-events --token-file token.txt"],
+  examples: ["holdfast admin webhook add primary https://app.example.org/s3-events"],
   async run(given, { output, signal }) {
     const { name, url } = given;
     const session = await openSession();

@@ -55,7 +55,7 @@ export function leasedQueue(
 ): Result<{ readonly destination: Destination; readonly queue: Queue }, Refusal> {
   const [destination, queue] = [findDestination(tables, destinationId), queueOf(tables, destinationId)];
   if (destination === undefined || isSuspended(tables, destination) || leaseId === "" || queue.leaseId !== leaseId)
-    return refuse("versionConflict", "The lease on this webhook destination has ended.");
+    return refuse("versionConflict", "The lease on this webhook destination has expired.");
   return ok({ destination, queue });
 }
 
