@@ -68,7 +68,7 @@ test.skipIf(!hasMc)(
         return response.end();
       });
     }).listen(await freePort(), "127.0.0.1");
-    onTestFinished(() => void receiver.close().closeAllConnections());
+    onTestFinished(() => receiver.close().closeAllConnections());
     await new Promise((resolve) => receiver.once("listening", resolve));
     await holdfast(`admin webhook add primary http://127.0.0.1:${(receiver.address() as { port: number }).port}`);
 

@@ -13,6 +13,7 @@ import { extractionSampleEvents } from "./sample-extraction-events.ts";
 import { folderRestoreSampleEvents } from "./sample-folder-restore-events.ts";
 import { lockSampleEvents } from "./sample-lock-events.ts";
 import { namedUploadSampleEvents } from "./sample-named-upload-events.ts";
+import { mailServerSampleEvents } from "./sample-mail-server-events.ts";
 import { multipartSampleEvents } from "./sample-multipart-events.ts";
 import { objectSampleEvents, versioningSampleEvents } from "./sample-object-events.ts";
 import { heightSampleEvents } from "./sample-height-events.ts";
@@ -357,16 +358,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...rollbackSampleEvents,
   ...syncSampleEvents,
   { kind: "languageSet", userId: 1, chosenLanguage: "de", browserLanguage: "es" },
-  {
-    kind: "mailServerSet",
-    host: "mail.example.org",
-    port: 587,
-    user: "files",
-    sender: "files@example.org",
-    sealedPassword: Uint8Array.of(1, 2, 3),
-    isImplicitTls: false,
-  },
-  { kind: "mailServerRemoved" },
+  ...mailServerSampleEvents,
   { kind: "backupKeyMoved", machineId: 2 },
   ...encryptionSampleEvents,
   ...offsiteSampleEvents,
