@@ -6,6 +6,7 @@ import { measureAppPasswords } from "./accounts/app-passwords.ts";
 import { measureMetadataSize } from "./versus/metadata-size.ts";
 import { measureEncryption } from "./files/encryption.ts";
 import { measureExtract } from "./files/extract.ts";
+import { measureImport } from "./files/import.ts";
 import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
@@ -100,6 +101,12 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
       runCount: Math.ceil(numberOf(values.runs, "runs")),
       isCold: values.cold,
     }),
+  import: () =>
+    measureImport({
+      scale: numberOf(values.scale, "scale"),
+      runCount: Math.ceil(numberOf(values.runs, "runs")),
+      isOnLoopback: values.loopback,
+    }),
   "app-passwords": () => measureAppPasswords(),
   thumbnails: (options) => measureThumbnails(options.photos),
   "sign-ins": () => withCluster(measureSignIns, ["--trusted-proxies", "127.0.0.1"]),
@@ -170,7 +177,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "webdav", "offsite", "rewind" and "second-sync" run (about 15 minutes).
+Runs whole-system benchmarks, each on a new cluster. By default, all benchmarks except "noisy-neighbour", "scale", "erasure", "tracing", "encryption", "extract", "search-inside", "search-quality", "search-latency", "webdav", "offsite", "import", "rewind" and "second-sync" run (about 15 minutes).
 Benchmarks: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated.
                       "rewind" uses only the first
@@ -189,6 +196,7 @@ Benchmarks: ${Object.keys(benches).join(", ")}
   --scale N           "versus", "erasure" and "tracing" multiply times and sizes by this, such as 0.1 to try it out (1);
                       "noisy-neighbour" multiplies only its times; "offsite", which needs restic and 21 GB or more, multiplies its input
                       "extract", which needs zip, multiplies its 20,000 files, and also takes --loopback and --runs (at least 3)
+                      "import", which needs .ci/install-s3-clients and also takes --runs and --loopback, multiplies its 20,000 objects
   --cold              "offsite" empties the page cache before each measurement, which needs root
   --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
                       ${attackNames.join(", ")}
@@ -342,6 +350,7 @@ const rare = [
   "search-latency",
   "webdav",
   "offsite",
+  "import",
   "rewind",
   "second-sync",
 ];

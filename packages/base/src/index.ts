@@ -36,6 +36,7 @@ export {
 export { joinAddress, splitAddress } from "./address.ts";
 export { archiveStem, isExtractable } from "./archive-names.ts";
 export { assert, AssertionError, exhaustive, must } from "./assert.ts";
+export { tagsCrc32Of } from "./object-tags.ts";
 export { AsyncQueue } from "./async-queue.ts";
 export { commentLimits } from "./comment-limits.ts";
 export { backupKeyIdOf } from "./backup-key-id.ts";

@@ -86,6 +86,7 @@ import {
   groupShow,
 } from "./commands/group.ts";
 import { guestConvert, guestLs, guestPolicy, guestRemove } from "./commands/guest.ts";
+import { importS3 } from "./commands/import/s3.ts";
 import { importWebdav } from "./commands/import/webdav/command.ts";
 import { init } from "./commands/init.ts";
 import { join } from "./commands/join.ts";
@@ -165,7 +166,7 @@ export const commandGroups: readonly CommandGroup[] = [
   },
   { title: "Browsing and searching", commands: [ls, stat, search, du, df, metadataLs, activity, notifications] },
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
-  { title: "Importing", commands: [importWebdav] },
+  { title: "Importing", commands: [importS3, importWebdav] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak, metadataClear] },
   { title: "Extracting archives", commands: [extract, extractLs, extractCancel] },
   { title: "Warnings about mass changes", commands: [warningsLs, warningsRewind, warningsDismiss] },

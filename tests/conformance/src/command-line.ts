@@ -20,6 +20,8 @@ export interface RunOptions {
   readonly folder?: string;
   /** When this promise settles, the command receives SIGINT, as with Ctrl+C. */
   readonly interrupt?: Promise<void>;
+  /** When this promise settles, the command receives SIGKILL. */
+  readonly kill?: Promise<void>;
   /** Closes the command's standard output early, as `| head` would. */
   readonly isOutputClosed?: boolean;
 }
@@ -62,6 +64,7 @@ export class CommandLine {
       child.stdin.on("error", () => undefined);
       child.stdin.end(options.input ?? "");
       void options.interrupt?.then(() => child.kill("SIGINT"));
+      void options.kill?.finally(() => child.kill("SIGKILL"));
       child.once("close", (code) => {
         const whole = Buffer.concat(stdout);
         resolve({ code: code ?? -1, stdout: whole, stderr, json: <T>() => JSON.parse(whole.toString()) as T });

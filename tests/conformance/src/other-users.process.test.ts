@@ -31,7 +31,10 @@ async function innerServices(): Promise<readonly Service[]> {
   const folder = path.join(root, "proto");
   for (const file of await readdir(folder, { recursive: true })) {
     // Gateways serve these to people, over HTTP.
-    if (!file.endsWith(".proto") || /^holdfast.(drive|sharing|devices|extraction|offsite|rewind|webhooks)\b/.test(file))
+    if (
+      !file.endsWith(".proto") ||
+      /^holdfast.(drive|sharing|devices|extraction|imports|offsite|rewind|webhooks)\b/.test(file)
+    )
       continue;
     const text = await readFile(path.join(folder, file), "utf8");
     const [, packageName = ""] = /^package ([\w.]+);/m.exec(text) ?? [];

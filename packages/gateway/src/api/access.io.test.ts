@@ -95,6 +95,7 @@ describe("every Connect method", () => {
       ...["ListComments", "AddComment", "EditComment", "DeleteComment", "ResolveThread", "ListMentionablePeople"],
       "WatchComments",
       ...["StartExtraction", "GetExtraction", "ListExtractions", "CancelExtraction"],
+      ...["ListOrigins", "ImportObjects", "StartObjectUpload", "CompleteObjectUpload", "UpdateObject"],
       ...["ListTeamFolders", "SetEditorLinks"],
     ]);
   });

@@ -7,6 +7,7 @@ import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
+import { ObjectImportService } from "@holdfast/proto/imports/v1/objects";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { FolderRestoreService } from "@holdfast/proto/offsite/v1/folder_restore";
 import { OffsiteService } from "@holdfast/proto/offsite/v1/offsite";
@@ -46,6 +47,7 @@ import { guestAdminHandlers, guestHandlers } from "./guest-service.ts";
 import { lifecycleHandlers } from "./lifecycle-service.ts";
 import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
 import { lockHandlers } from "./lock-service.ts";
+import { objectImportHandlers } from "./object-import-service.ts";
 import { offsiteHandlers } from "./offsite-service.ts";
 import { rewindHandlers } from "./rewind-service.ts";
 import { securityHandlers } from "./security-service.ts";
@@ -97,6 +99,7 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(CommentService, commentHandlers),
   ...methodsOf(RewindService, rewindHandlers),
   ...methodsOf(ExtractionService, extractionHandlers),
+  ...methodsOf(ObjectImportService, objectImportHandlers),
   ...methodsOf(AdminService, adminHandlers),
   ...methodsOf(TeamService, teamHandlers),
   ...methodsOf(TeamAdminService, teamAdminHandlers),

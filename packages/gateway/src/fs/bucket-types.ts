@@ -3,6 +3,7 @@ import type { Expiry } from "@holdfast/proto/model/v1/lifecycle";
 import type {
   Bucket as WireBucket,
   BucketSettings,
+  ImportTerms,
   ObjectChecksum,
   ObjectConditions as WireConditions,
   ObjectLock as WireLock,
@@ -79,6 +80,7 @@ export interface ObjectToDelete {
   readonly conditions?: ObjectConditions | undefined;
   /** The version or delete marker to delete permanently. If omitted, a versioned bucket gets a delete marker. */
   readonly versionId?: string | undefined;
+  readonly imported?: ImportTerms | undefined;
 }
 
 /** The result of deleting one object: an error, or the id of any delete marker that was added or removed. */

@@ -33,6 +33,7 @@ import {
   type BucketSettings,
   type NamedValue,
   type ObjectConditions as WireConditions,
+  type ObjectOrigin,
   type ObjectResult,
   type ObjectWrite,
 } from "@holdfast/proto/model/v1/objects";
@@ -180,7 +181,7 @@ export class Bucket {
 
   /** Like `list`, but returns the versions and delete markers of each key, newest first. */
   async listVersions(
-    options: ListOptions & { readonly afterVersionId?: string | undefined } = {},
+    options: ListOptions & { readonly afterVersionId?: string | undefined; readonly withOrigins?: boolean } = {},
   ): Promise<ListObjectVersionsResponse> {
     const request = { ...options, bucket: this.#name, limit: Math.min(options.limit ?? pageKeysMax, pageKeysMax) };
     for (;;) {
@@ -328,8 +329,14 @@ export class Bucket {
   }
 
   /** Replaces the tags of an object, and returns its `ObjectInfo.versionId`. Errors: notFound (NoSuchKey), denied. */
-  async setTags(key: string, tags: readonly PlainOf<NamedValue>[], versionId?: string): Promise<string | undefined> {
-    const fields = { bucket: this.#name, key, versionId, tags: tags.map((tag) => messageOf(NamedValueSchema, tag)) };
+  async setTags(key: string, tags: readonly PlainOf<NamedValue>[], versionId?: string, origin?: ObjectOrigin) {
+    const fields = {
+      bucket: this.#name,
+      key,
+      versionId,
+      origin,
+      tags: tags.map((tag) => messageOf(NamedValueSchema, tag)),
+    };
     return (await this.#requester.execute("setObjectTags", fields)).outcome?.objectResults[0]?.taggedVersionId;
   }
 

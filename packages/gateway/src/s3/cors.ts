@@ -55,8 +55,7 @@ export async function getBucketCors({ address, files, response }: S3Request): Pr
 
 /** Serves PutBucketCors, which replaces all rules. */
 export async function putBucketCors(request: S3Request): Promise<void> {
-  const corsRules = childrenNamed(await readDocument(request, "CORSConfiguration"), "CORSRule").map(ruleOf);
-  if (corsRules.length === 0 || corsRules.length > rulesMax) throw malformedXml(`it must have 1 to ${rulesMax} rules.`);
+  const corsRules = corsRulesOf(await readDocument(request, "CORSConfiguration"));
   await request.files.bucket(request.address.bucket).configure({ corsRules });
   sendEmpty(request.response, 200);
 }
@@ -65,6 +64,13 @@ export async function putBucketCors(request: S3Request): Promise<void> {
 export async function deleteBucketCors({ address, files, response }: S3Request): Promise<void> {
   await files.bucket(address.bucket).configure({ corsRules: [] });
   sendEmpty(response, 204);
+}
+
+/** Parses the rules in a `CORSConfiguration` document. Errors: InvalidRequest, MalformedXML. */
+export function corsRulesOf(root: XmlElement): Rule[] {
+  const rules = childrenNamed(root, "CORSRule").map(ruleOf);
+  if (rules.length === 0 || rules.length > rulesMax) throw malformedXml(`it must have 1 to ${rulesMax} rules.`);
+  return rules;
 }
 
 function ruleOf(rule: XmlElement): Rule {

@@ -11,7 +11,8 @@ import { readDocument, sendDocument, sendEmpty } from "./xml.ts";
 /** This header only affects transitions, which Holdfast refuses. It is stored because Terraform compares it. */
 export const minimumSizeHeader = "x-amz-transition-default-minimum-object-size";
 const defaultMinimumSize = "all_storage_classes_128K";
-const documentLimits = { bytesMax: 2 ** 20, elementsMax: 50_000 };
+/** The size limits of a `LifecycleConfiguration` document. */
+export const lifecycleLimits = { bytesMax: 2 ** 20, elementsMax: 50_000 };
 
 /** Serves GetBucketLifecycleConfiguration. Errors: NoSuchLifecycleConfiguration. */
 export async function getBucketLifecycle({ address, files, response }: S3Request): Promise<void> {
@@ -25,7 +26,7 @@ export async function getBucketLifecycle({ address, files, response }: S3Request
 /** Serves PutBucketLifecycleConfiguration, which replaces all rules. A rule without an ID gets one. */
 export async function putBucketLifecycle(request: S3Request): Promise<void> {
   const { address, headers, files, gateway, response } = request;
-  const stated = rulesOfDocument(await readDocument(request, "LifecycleConfiguration", documentLimits));
+  const stated = rulesOfDocument(await readDocument(request, "LifecycleConfiguration", lifecycleLimits));
   const rules = stated.map((rule) => ({ ...rule, id: rule.id || toHex(gateway.random.bytes(16)) }));
   const transitionMinimumSize = headers[minimumSizeHeader] ?? "";
   await files.bucket(address.bucket).setLifecycle({ rules, transitionMinimumSize });

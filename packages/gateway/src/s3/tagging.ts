@@ -9,7 +9,8 @@ import { headVersion, versionIdOf } from "./versions.ts";
 import { childrenNamed, element, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf } from "./xml.ts";
 
 const objectTagsMax = 10;
-const bucketTagsMax = 50;
+/** The largest number of tags on a bucket. */
+export const bucketTagsMax = 50;
 const keyLengthMax = 128;
 const valueLengthMax = 256;
 
@@ -38,7 +39,8 @@ function tagsIn(set: XmlElement | undefined, countMax: number): NamedText[] {
   return validTags(childrenNamed(set, "Tag").map(tagOf), countMax);
 }
 
-function validTags(tags: readonly NamedText[], countMax: number): NamedText[] {
+/** Checks tags, and returns them sorted by key. Errors: InvalidTag. */
+export function validTags(tags: readonly NamedText[], countMax = objectTagsMax): NamedText[] {
   const refusal = (rule: string) => new S3Error("InvalidTag", `${rule}. Nothing was changed.`);
   if (tags.length > countMax) throw refusal(`At most ${countMax} tags are allowed`);
   if (tags.some(({ name, value }) => name === "" || name.length > keyLengthMax || value.length > valueLengthMax))

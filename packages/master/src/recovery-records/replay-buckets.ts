@@ -54,7 +54,7 @@ export function* replayMarkers(tables: TableReader, tree: RecoveryTree, recorded
       else {
         const isNull = kind === hiddenKind.nullMarker;
         yield {
-          events: [{ kind: "deleteMarkerAdded", bucketId, key, markerId, isNull }],
+          events: [{ kind: "deleteMarkerAdded", bucketId, key, markerId, isNull, originalAtMs: hidden.originalAtMs }],
           datedAtMs: hidden.createdAtMs,
         };
       }

@@ -12,14 +12,22 @@ export interface S3Access {
   readonly sessionToken: string;
   /** The PEM certificates of a private certificate authority, which are trusted instead of the public ones. */
   readonly authorityPem: string;
+  /** Whether the bucket is named in the host name instead of the path. By default, this is done only for Amazon S3. */
+  readonly isVirtualHost?: boolean | undefined;
 }
 
 /**
  * The values that a user has given explicitly. `authorityFile` is the path of a PEM file. `credentialsFile` is the path
- * of a file with lines such as `AWS_ACCESS_KEY_ID=...`, or of an AWS credentials file with profiles.
+ * of a file with lines such as `AWS_ACCESS_KEY_ID=...`, or of an AWS credentials file with profiles. If that file has already been read, pass its content as `credentialsText`.
  */
 export type S3AccessOptions = {
-  readonly [Name in Exclude<keyof S3Access, "authorityPem"> | "authorityFile" | "credentialsFile"]?: string | undefined;
+  readonly [
+    Name in
+      | Exclude<keyof S3Access, "authorityPem" | "isVirtualHost">
+      | "authorityFile"
+      | "credentialsFile"
+      | "credentialsText"
+  ]?: string | undefined;
 };
 
 type Variables = Readonly<Record<string, string | undefined>>;
@@ -30,7 +38,7 @@ type Variables = Readonly<Record<string, string | undefined>>;
  * AWS_SESSION_TOKEN and AWS_CA_BUNDLE. Throws `invalidArgument` if credentials are missing or a file cannot be read.
  */
 export async function resolveS3Access(options: S3AccessOptions, environment: Variables): Promise<S3Access> {
-  const fileText = await readOptionalFile(options.credentialsFile, "credentials");
+  const fileText = options.credentialsText ?? (await readOptionalFile(options.credentialsFile, "credentials"));
   const fromFile = parseCredentials(fileText, environment["AWS_PROFILE"] ?? "default");
   const sources = [fromFile, environment];
   const first = (option: string | undefined, ...names: readonly string[]): string =>

@@ -1,12 +1,12 @@
 import type { Agent } from "node:http";
 import { backOffMs, errorCodeOf, HoldfastError, isHoldfastError, minuteMs, s3Region } from "@holdfast/base";
-import { AwsV4Signer } from "aws4fetch";
 import { formatLocation, type S3Location } from "../core/location.ts";
 import type { RepositoryPorts } from "../repository.ts";
 import type { TransferOptions } from "../target.ts";
 import type { S3Access } from "./s3-access.ts";
 import { createAgent, exchange, type HttpResponse } from "./s3-http.ts";
 import { isCertificateError, networkError, refusalOf, type S3Refusal } from "./s3-responses.ts";
+import { S3Signer } from "./s3-signer.ts";
 
 export interface S3Limits {
   /** A request fails if its connection is silent for this long. */
@@ -27,6 +27,8 @@ export interface S3Request extends TransferOptions {
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: readonly Uint8Array[];
+  /** Returns the content as `stream`. An error while the caller reads that stream is not retried. */
+  readonly isStreamed?: boolean;
 }
 
 export interface S3Response extends HttpResponse {
@@ -63,7 +65,7 @@ export class S3Client {
     this.#endpoint = endpoint === "" ? undefined : parseEndpoint(endpoint);
     this.#region = region === "" ? s3Region : region;
     // Servers other than Amazon's rarely have a wildcard in DNS.
-    this.#isVirtualHost = this.#endpoint === undefined && fitsInHostName(bucket);
+    this.#isVirtualHost = (access.isVirtualHost ?? this.#endpoint === undefined) && fitsInHostName(bucket);
     this.#ports = ports;
     this.#limits = limits;
     this.#agent = createAgent(this.#urlOf({ key: "" }), access.authorityPem);
@@ -102,10 +104,10 @@ export class S3Client {
   }
 
   async #attempt(request: S3Request): Promise<HttpResponse | { readonly error: unknown }> {
-    const { method, body, signal, pace } = request;
+    const { method, body, signal, pace, isStreamed } = request;
     const { accessKeyId, secretAccessKey, sessionToken } = this.#access;
     const url = this.#urlOf(request);
-    const signed = await new AwsV4Signer({
+    const signed = await new S3Signer({
       method,
       url: url.href,
       headers: request.headers ?? {},
@@ -119,7 +121,8 @@ export class S3Client {
     const headers = Object.fromEntries(signed.headers);
     try {
       const { idleMsMax } = this.#limits;
-      const response = await exchange({ method, url, headers, body, agent: this.#agent, idleMsMax, signal, pace });
+      const agent = this.#agent;
+      const response = await exchange({ method, url, headers, body, agent, idleMsMax, signal, pace, isStreamed });
       this.#hasResponded = true;
       return response;
     } catch (error) {

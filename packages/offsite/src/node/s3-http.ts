@@ -21,12 +21,15 @@ export interface HttpRequest extends TransferOptions {
   readonly agent: http.Agent;
   /** The request fails with the code ETIMEDOUT if the connection is silent for this long. */
   readonly idleMsMax: number;
+  readonly isStreamed?: boolean | undefined;
 }
 
 export interface HttpResponse {
   readonly status: number;
   readonly headers: http.IncomingHttpHeaders;
   readonly body: Uint8Array;
+  /** Replaces `body` in a successful response if the request has `isStreamed`. The caller must read or destroy it. */
+  readonly stream?: http.IncomingMessage;
 }
 
 /** Returns the name of the environment variable that sets a proxy for a URL. A loopback address never has a proxy. */
@@ -59,23 +62,45 @@ function proxyUrlIn(name: string): string {
   throw new HoldfastError("invalidArgument", `${name} must be a URL such as http://proxy.example.org:3128.`);
 }
 
-/** Sends a request and reads the whole response. Network errors are passed on. */
+/** Sends a request and reads its response. Network errors are passed on. */
 export async function exchange(options: HttpRequest): Promise<HttpResponse> {
-  const { method, url, body = [], agent, signal, pace, idleMsMax } = options;
-  const lengthBytes = sumOf(body, ({ length }) => length);
-  // A server that refuses a large upload may close the connection, and its reason would be lost in a write error.
-  const isAnnounced = lengthBytes > mebibyte;
-  const headers = {
-    ...options.headers,
-    ...(options.body !== undefined && { "content-length": lengthBytes }),
-    ...(isAnnounced && { expect: "100-continue" }),
-  };
+  const response = await (options.body === undefined ? sendWithoutBody(options) : sendWithBody(options, options.body));
+  const { statusCode: status = 0, headers } = response;
+  if (options.isStreamed === true && status < 300) return { status, headers, body: new Uint8Array(), stream: response };
+  return { status, headers, body: await readBody(response, options.pace) };
+}
+
+function startRequest(options: HttpRequest, moreHeaders: http.OutgoingHttpHeaders = {}): http.ClientRequest {
+  const { method, url, agent, signal, idleMsMax } = options;
+  const headers = { ...options.headers, ...moreHeaders };
   const transport = url.protocol === "http:" ? http : https;
   const request = transport.request(url, { method, headers, agent, timeout: idleMsMax, ...(signal && { signal }) });
-  const ended = new AbortController();
   // Errors after the response has begun also end the response's stream.
   request.on("error", handledElsewhere);
   request.on("timeout", () => request.destroy(Object.assign(new Error("timed out"), { code: "ETIMEDOUT" })));
+  return request;
+}
+
+async function responseTo(request: http.ClientRequest, signal: AbortSignal | undefined): Promise<http.IncomingMessage> {
+  // While a proxy is connecting, the request has no socket, and does not report that it was aborted.
+  const [response] = (await once(request, "response", { signal })) as [http.IncomingMessage];
+  return response;
+}
+
+function sendWithoutBody(options: HttpRequest): Promise<http.IncomingMessage> {
+  return responseTo(startRequest(options).end(), options.signal);
+}
+
+async function sendWithBody(options: HttpRequest, body: readonly Uint8Array[]): Promise<http.IncomingMessage> {
+  const { signal, pace } = options;
+  const lengthBytes = sumOf(body, ({ length }) => length);
+  // A server that refuses a large upload may close the connection, and its reason would be lost in a write error.
+  const isAnnounced = lengthBytes > mebibyte;
+  const request = startRequest(options, {
+    "content-length": lengthBytes,
+    ...(isAnnounced && { expect: "100-continue" }),
+  });
+  const ended = new AbortController();
   const send = async (): Promise<void> => {
     if (isAnnounced) await untilContinue(request);
     for (const slice of slicesOf(body, pace === undefined ? mebibyte : pacedSliceBytes)) {
@@ -87,13 +112,15 @@ export async function exchange(options: HttpRequest): Promise<HttpResponse> {
   };
   send().catch((error: unknown) => ended.signal.aborted || request.destroy(error as Error));
   try {
-    // While a proxy is connecting, the request has no socket, and does not report that it was aborted.
-    const [response] = (await once(request, "response", { signal })) as [http.IncomingMessage];
-    ended.abort();
-    return { status: response.statusCode ?? 0, headers: response.headers, body: await readBody(response, pace) };
+    const response = await responseTo(request, signal);
+    // If the server has answered early, the connection can't be reused, because the rest of the body is never sent.
+    response.once("close", () => request.writableEnded || request.destroy());
+    return response;
+  } catch (error) {
+    request.destroy();
+    throw error;
   } finally {
     ended.abort();
-    if (!request.writableEnded) request.destroy();
   }
 }
 

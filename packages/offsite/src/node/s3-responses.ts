@@ -29,6 +29,39 @@ export function parseXmlTexts(body: Uint8Array): ReadonlyMap<string, readonly st
   return isWellFormed ? texts : new Map();
 }
 
+/** A child of a document's root element. `fields` has the text of each element inside it, by name. */
+export interface XmlItem {
+  readonly name: string;
+  readonly text: string;
+  readonly fields: Readonly<Record<string, string | undefined>>;
+}
+
+/**
+ * Returns the children of a document's root element, in order. Returns undefined if the document is not well-formed, or
+ * has another root than `rootName`.
+ */
+export function parseXmlItems(body: Uint8Array, rootName: string): readonly XmlItem[] | undefined {
+  const items: XmlItem[] = [];
+  let fields: Record<string, string> = {};
+  let [text, depth, isExpected] = ["", 0, true];
+  const parser = new SaxesParser();
+  parser.on("error", () => (isExpected = false));
+  parser.on("opentag", ({ name }) => {
+    if (depth++ === 0 && name !== rootName) isExpected = false;
+    text = "";
+  });
+  parser.on("text", (more) => (text += more));
+  parser.on("cdata", (more) => (text += more));
+  parser.on("closetag", ({ name }) => {
+    if (--depth > 1) fields[name] = text;
+    if (depth !== 1) return;
+    items.push({ name, text, fields });
+    fields = {};
+  });
+  parser.write(new TextDecoder().decode(body)).close();
+  return isExpected ? items : undefined;
+}
+
 /** The details of a response that is not a success. The strings are empty if the server has not stated them. */
 export interface S3Refusal {
   readonly status: number;
@@ -64,7 +97,8 @@ export function refusalOf({ status, headers, body }: HttpResponse): S3Refusal {
   };
 }
 
-const credentialCodes = ["InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken"];
+/** The error codes with which servers refuse an access key itself, and not only one request. */
+export const credentialCodes = ["InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken"];
 
 /** Returns the error for a refused request. `action` is a phrase such as "write to". */
 export function refusalError(location: string, action: string, refusal: S3Refusal): HoldfastError {

@@ -1,3 +1,3 @@
-export type { HashAlgorithm, RunningHash, StartHash } from "../ports/hashes.ts";
+export type { HashAlgorithm, HashStep, RunningHash, StartHash } from "../ports/hashes.ts";
 export { startLocalHash } from "./local-hash.mjs";
 export { digestsOf, StreamHash } from "./stream-hash.ts";

@@ -10,7 +10,7 @@ import { getContent, getContentByPath } from "./download-route.ts";
 import { getClusterMetrics, getMetricsToken } from "./health-routes.ts";
 import { beginSingleSignOn, endProviderSessions, finishSingleSignOn } from "./single-sign-on-routes.ts";
 import { documentRoute, getCapabilities, getThumbnail } from "./thumbnail-route.ts";
-import { putFile, putPart } from "./upload-routes.ts";
+import { putFile, putImportedPart, putPart } from "./upload-routes.ts";
 
 interface Route {
   readonly name: string;
@@ -46,6 +46,13 @@ export const apiRoutes: readonly Route[] = [
     methods: ["PUT"],
     pattern: /^\/api\/v1\/uploads\/([^/]+)\/parts\/([^/]+)$/,
     serve: putPart,
+  },
+  {
+    name: "PutImportedPart",
+    requires: "write",
+    methods: ["PUT"],
+    pattern: /^\/api\/v1\/imported-parts$/,
+    serve: putImportedPart,
   },
   {
     name: "PostArchive",

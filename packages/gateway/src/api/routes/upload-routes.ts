@@ -89,6 +89,34 @@ export async function putPart(
   });
 }
 
+/**
+ * `PUT /api/v1/imported-parts?bucket=&key=&upload=&part=`: uploads a part of an imported object as the request body. See
+ * `holdfast.imports.v1.ObjectImportService.StartObjectUpload`.
+ */
+export async function putImportedPart(gateway: Gateway, exchange: Exchange): Promise<void> {
+  const { request, response, url, scope } = exchange;
+  requireWholeBody(exchange);
+  const caller = await exchange.caller();
+  const [bucket, key, uploadId, part = ""] = ["bucket", "key", "upload", "part"].map((name) => queryText(url, name));
+  if (bucket === undefined || key === undefined || uploadId === undefined || !/^[1-9]\d{0,4}$/.test(part))
+    throw new HoldfastError(
+      "invalidArgument",
+      'The query parameters "bucket", "key", "upload" and "part" are required, and parts start at 1. Nothing was stored.',
+    );
+  await gateway
+    .files(caller, scope)
+    .bucket(bucket)
+    .upload(key, uploadId)
+    .storePart(Number(part), {
+      source: bodyWhileSignedIn(exchange),
+      lengthBytes: contentLengthOf(request),
+      sha256: announcedSha256(exchange),
+      needsSha256: true,
+      describe: (sha256) => ({ etag: toHex(sha256), checksum: undefined }),
+    });
+  sendJson(response, 200, {});
+}
+
 /** Refuses a partial PUT request. RFC 9110, section 14.5, requires this if a server does not support such requests. */
 function requireWholeBody({ request }: Exchange): void {
   if (header(request, "content-range") === undefined) return;

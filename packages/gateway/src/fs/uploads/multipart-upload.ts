@@ -18,6 +18,7 @@ import {
   type ObjectChecksum,
   type ObjectConditions,
   type ObjectMetadata,
+  type ObjectWrite,
 } from "@holdfast/proto/model/v1/objects";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { FileSystemDeps } from "../deps.ts";
@@ -76,6 +77,8 @@ export interface Completion {
   readonly conditions: Partial<PlainOf<ObjectConditions>> | undefined;
   /** Selects the stored parts that make up the object. If it throws, the upload is left unchanged. */
   readonly join: (uploaded: UploadedParts) => Promise<JoinedParts>;
+  /** Replaces properties of the object. An import uses it to keep the source's metadata, lock and time. */
+  readonly overrides?: Pick<ObjectWrite, "metadata" | "lock" | "imported">;
 }
 
 export interface CompletedObject extends Omit<JoinedParts, "parts"> {
@@ -213,7 +216,11 @@ export class MultipartUpload {
     }
   }
 
-  async #planCompletion({ join, conditions }: Completion): Promise<CommandFields<"completeMultipartUpload">> {
+  async #planCompletion({
+    join,
+    conditions,
+    overrides,
+  }: Completion): Promise<CommandFields<"completeMultipartUpload">> {
     const { bucket, key } = this.#name;
     const found = await this.#requester
       .query("getMultipartUpload", { upload: this.#name, limit: partsMax })
@@ -234,7 +241,7 @@ export class MultipartUpload {
       }),
     );
     // The bucket may have been renamed since the upload began.
-    const object = { ...found.object, bucket, etag, metadata: toBinary(ObjectMetadataSchema, metadata) };
+    const object = { ...found.object, bucket, etag, metadata: toBinary(ObjectMetadataSchema, metadata), ...overrides };
     return {
       object: { ...object, conditions: conditions && messageOf(ObjectConditionsSchema, conditions) },
       parts: parts.map(({ number, writeId }) => create(StoredPieceSchema, { number: BigInt(number), writeId })),

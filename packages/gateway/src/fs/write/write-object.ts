@@ -1,7 +1,12 @@
 import { create, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { featureLevels } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { ObjectMetadataSchema, type ObjectLock, type ObjectWrite } from "@holdfast/proto/model/v1/objects";
+import {
+  ObjectMetadataSchema,
+  type ImportTerms,
+  type ObjectLock,
+  type ObjectWrite,
+} from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { FileSystemDeps } from "../deps.ts";
 import type { Requester } from "../requester.ts";
@@ -25,6 +30,7 @@ export interface ObjectBody extends StreamedBody, Pick<FileBody, "modifiedAtMs">
    * throws, nothing is stored.
    */
   readonly describe: (sha256: Uint8Array) => { readonly etag: string; readonly metadata: StatedMetadata };
+  readonly imported?: ImportTerms | undefined;
   /** Whether the client may send this request again with the same request id. */
   readonly mayBeRetried?: boolean;
 }
@@ -36,6 +42,7 @@ export function writeObject(
   object: ObjectWrite,
   body: ObjectBody,
 ): Promise<StoredFile> {
+  object.imported = body.imported;
   const complete: FileBody["complete"] = ({ sha256 }) => {
     const { etag, metadata } = body.describe(sha256);
     object.etag = etag;

@@ -9,7 +9,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { usageTable } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { oldFilesIn } from "./old-files.ts";
+import { isRecentImport, oldFilesIn } from "./old-files.ts";
 import { actsForOwner } from "./readers.ts";
 import { changeTally, tallyOf, warningTable, writeWarning, type Period, type Source, type Tally } from "./state.ts";
 import { addDamage, countedForMs, findMassChange, withChange } from "./thresholds.ts";
@@ -34,6 +34,8 @@ export function countChange(tables: Tables, event: DomainEvent, context: EvolveC
   const { userId, deviceId } = changerOf(context);
   if (isRewindDevice(deviceId)) return;
   const dateMs = dateOf(context);
+  const isImport = "originalAtMs" in event && event.originalAtMs !== undefined;
+  if (isImport && isRecentImport(tables, entry, { userId, deviceId, dateMs })) return;
   const { fileCount, storedDateMs } = oldFilesIn(tables, event.entryId, entry, { userId, deviceId, dateMs });
   const found = fileCount === 0 ? undefined : locate(tables, event.entryId);
   if (found === undefined || found.isInTrash) return;

@@ -12,6 +12,8 @@ import { orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 
 const oldAfterMs = dayMs;
+/** For this long, an import may replace the versions that it has stored without being counted. */
+const importCatchUpMs = 30 * dayMs;
 /** The maximum number of entries that are read to estimate how many files in a folder are old. */
 const sampleEntriesMax = 250;
 
@@ -49,6 +51,21 @@ function oldFile(tables: TableReader, entry: EntryRecord, change: Change): OldFi
   const isReplacedByChanger = isOwn && isReplaced;
   if (!isOld(version.createdAtMs) && (!hasOldTime || isReplacedByChanger)) return none;
   return wasJustCounted(tables, entry, change) ? none : { fileCount: 1, storedDateMs: isOwn ? version.createdAtMs : 0 };
+}
+
+/**
+ * Returns whether the changer has recently imported a file's current version, which then has an earlier time in S3 than
+ * in Holdfast. Any client can claim to be an import, so an import is counted like any other change if it replaces
+ * anything else.
+ */
+export function isRecentImport(tables: TableReader, entry: EntryRecord, change: Change): boolean {
+  const version = currentVersionOf(tables, entry);
+  const { createdAtMs, storedAtMs = createdAtMs } = version;
+  return (
+    storedAtMs < createdAtMs &&
+    change.dateMs - createdAtMs < importCatchUpMs &&
+    isSameChanger(changerOfVersion(version, entry.ownerId), change)
+  );
 }
 
 /** Returns whether the changer has just renamed a file, or deleted it and put it back, as apps do when they save. */

@@ -116,7 +116,7 @@ function rowOfNewVersion(event: EventOf<"versionCommitted">, createdAtMs: number
     appPasswordId: event.appPasswordId,
     objectEtag: event.objectEtag,
     objectMetadata: event.objectMetadata,
-    storedAtMs: event.storedAtMs ?? (event.isFromS3 === true ? createdAtMs : undefined),
+    storedAtMs: event.originalAtMs ?? event.storedAtMs ?? (event.isFromS3 === true ? createdAtMs : undefined),
     isFromS3: event.isFromS3,
     publicLinkId: event.publicLinkId,
   };
@@ -191,7 +191,7 @@ export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResa
   // delete request therefore cannot permanently delete content that was also saved by other means.
   const asObject =
     event.isFromS3 === true
-      ? { objectEtag, objectMetadata, publicLinkId, storedAtMs: dateOf(context) }
+      ? { objectEtag, objectMetadata, publicLinkId, storedAtMs: event.originalAtMs ?? dateOf(context) }
       : { isFromS3: undefined };
   const formerBytes = versionMetadataBytes(version);
   version = { ...version, ...change, ...asObject };

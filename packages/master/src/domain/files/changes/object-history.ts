@@ -36,7 +36,10 @@ export interface MarkerItem {
   readonly id: number;
   readonly isNull: boolean;
   readonly entry?: undefined;
+  /** The time at which the marker was added in Holdfast. */
   readonly atMs: number;
+  /** Set if the marker was imported. The importer chooses this time, so use it only for display. */
+  readonly originalAtMs?: number | undefined;
 }
 
 export type Item = StoredItem | MarkerItem;
@@ -122,8 +125,10 @@ function* hiddenItems(
       const entry = must(tables.get(entryTable, [entryId]), "a hidden file exists");
       if (wasHidden(tables, { entryId, entry }, moment))
         yield* listedFrom(tables, { entryId, entry }, versionWithId(tables, entry.versionId));
-    } else if (moment === undefined || existedAt(moment, "version", markerId, hidden.createdAtMs))
-      yield { id: markerId, isNull: kind === hiddenKind.nullMarker, atMs: hidden.createdAtMs };
+    } else if (moment === undefined || existedAt(moment, "version", markerId, hidden.createdAtMs)) {
+      const { createdAtMs: atMs, originalAtMs } = hidden;
+      yield { id: markerId, isNull: kind === hiddenKind.nullMarker, atMs, originalAtMs };
+    }
   }
 }
 
@@ -197,7 +202,7 @@ export function entryAt({ entry, version }: StoredItem): EntryRecord {
 /** Returns the ETag, size and time of an item. A delete marker has only a time. */
 export function summaryOfItem(tables: TableReader, item: Item): Omit<ListedObject, "key"> {
   return item.entry === undefined
-    ? { etag: "", sizeBytes: 0, storedAtMs: item.atMs }
+    ? { etag: "", sizeBytes: 0, storedAtMs: item.originalAtMs ?? item.atMs }
     : summaryOf(tables, entryAt(item));
 }
 

@@ -32,7 +32,7 @@ import { noObjectLock } from "./object-access.ts";
 import type { StoredItem } from "./object-history.ts";
 
 /** Clients compute retention dates with their own clocks, which S3 allows to be off by this much. */
-const clockSkewMs = 15 * minuteMs;
+export const clockSkewMs = 15 * minuteMs;
 
 /** The refusal for a retention or legal hold on a folder. */
 export const folderHasNoLock = invalid('A key that ends with "/" is a folder, which has no versions to lock');

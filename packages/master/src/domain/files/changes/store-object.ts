@@ -18,6 +18,7 @@ import type { LocatedEntry } from "../tree/locate.ts";
 import { readVersion, versionsOf, type Version } from "../tree/versions.ts";
 import { decideContent, type ContentContext } from "./commit.ts";
 import { expiryOfWrite } from "./expiry-dates.ts";
+import { checkImportedWrite, locksOf } from "./imported-objects.ts";
 import { checkNotLost } from "./lost-content.ts";
 import { decideCreateFolder, decideIn, type PathFolder } from "./new-entries.ts";
 import { bucketNamed } from "./object-access.ts";
@@ -74,9 +75,11 @@ export function decideStoreObject(
 ): DecideResult {
   const versioning = versioningIn(tables, context.target.folder.entryId);
   const { folder } = context.target;
+  const { checkedLock, lock } = locksOf(write, versioning, context.atMs);
   const saved =
-    (write.lock && checkStatedLock(tables, write.lock, { ...context, folder })) ??
-    decideAtKey(tables, write, context, decideFile);
+    checkImportedWrite(tables, write, context) ??
+    (checkedLock && checkStatedLock(tables, checkedLock, { ...context, folder })) ??
+    decideAtKey(tables, { ...write, lock }, context, decideFile);
   const stored = saved.ok ? withObjectAcl(tables, write, saved.value, context) : saved;
   if (!stored.ok || versioning === undefined) return stored;
   if (stored.value.events.length === 0 || write.key.endsWith("/")) return stored;
@@ -156,6 +159,7 @@ function decideLastName(tables: TableReader, write: Write, parent: LocatedEntry,
     objectEtag: write.etag || undefined,
     objectMetadata: storedMetadata(write.metadata),
     isFromS3: true,
+    ...(write.imported && { originalAtMs: write.imported.originalAtMs }),
   };
   return withEvents(decideFile(tables, { parent, name, conflict: ConflictPolicy.REPLACE, isFromS3: true }), (event) => {
     if (event.kind === "fileCreated" && name !== spelled) return { ...event, spelling: spelled };
@@ -244,10 +248,11 @@ export function decideCopyObject(
 /** Replaces the tags of an object without creating a version. */
 export function decideSetObjectTags(
   tables: TableReader,
-  { tags }: CommandOf<"setObjectTags">,
+  { tags, origin }: CommandOf<"setObjectTags">,
   { found: { entryId, entry, item } }: { readonly found: LocatedEntry & { readonly item: StoredItem } },
 ): DecideResult {
-  const objectMetadata = encodeMetadata({ ...decodeMetadata(metadataOf(tables, entry)), tags });
+  const present = decodeMetadata(metadataOf(tables, entry));
+  const objectMetadata = encodeMetadata({ ...present, tags, origin: present.origin && (origin ?? present.origin) });
   const event = { kind: "objectMetadataSet", entryId, versionId: entry.versionId, objectMetadata } as const;
   const objectResults = [{ taggedVersionId: versioningIn(tables, entry.parentId) && idText(item) }];
   return checkMetadata(objectMetadata) ?? ok({ events: [event], outcome: { objectResults } });

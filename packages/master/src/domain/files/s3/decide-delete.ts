@@ -9,6 +9,7 @@ import { findFirst } from "../../kernel/sequences.ts";
 import { nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkDepth } from "../changes/depth.ts";
+import { checkImportedMarker } from "../changes/imported-objects.ts";
 import { createNestedFolders } from "../changes/new-entries.ts";
 import { freeWayTo } from "../changes/object-access.ts";
 import { checkConditions } from "../changes/object-conditions.ts";
@@ -111,11 +112,15 @@ function usesOf(tables: TableReader, { writer, bucket, foldersInUse }: DeleteCon
   };
 }
 
-function deleteObject(deletion: Deletion, { key, conditions, versionId }: ObjectToDelete): Deleted {
+function deleteObject(deletion: Deletion, toDelete: ObjectToDelete): Deleted {
+  const { key, conditions, versionId, imported } = toDelete;
   const { draft, writer, bucket } = deletion;
   const versioning = key.endsWith("/") ? undefined : versioningIn(draft.tables, bucket.entryId);
   const place = placeOf(deletion, key);
   const { object } = place;
+  const notImportable =
+    imported && checkImportedMarker(draft.tables, { ...deletion, place, versioning, versionId }, imported);
+  if (notImportable !== undefined) return notImportable;
   const namesNullVersion = versionId === undefined || versionId === nullVersionId;
   if (versioning === undefined && (object === undefined || !namesNullVersion)) return ok(undefined);
   const found = object && findFor(draft.tables, writer, "change", object.entryId);
@@ -139,7 +144,7 @@ function deleteObject(deletion: Deletion, { key, conditions, versionId }: Object
     removeWithImplied(deletion, found, [trashing(found, writer.userId)]);
     return ok(undefined);
   }
-  if (versioning !== undefined) return addMarker(deletion, key, versioning.isSuspended === true);
+  if (versioning !== undefined) return addMarker(deletion, toDelete, versioning.isSuspended === true);
   const { entryId, entry } = must(found, "a missing object was counted as deleted");
   if (entry.childCount > 0) draft.add([{ kind: "folderMarked", entryId, isImplied: true, objectMetadata: noBytes }]);
   else removeWithImplied(deletion, locateFolder(draft.tables, entryId));
@@ -156,7 +161,7 @@ function placeOf({ draft, bucket: { entryId } }: Pick<Deletion, "draft" | "bucke
 }
 
 /** Adds a delete marker. While versioning is suspended, the marker replaces the key's "null" version. */
-function addMarker(deletion: Deletion, key: string, isNull: boolean): Deleted {
+function addMarker(deletion: Deletion, { key, imported }: ObjectToDelete, isNull: boolean): Deleted {
   const { draft, bucket } = deletion;
   // An invalid key cannot have an object, so it needs no marker.
   if (checkKey(key) !== undefined) return ok(undefined);
@@ -168,7 +173,7 @@ function addMarker(deletion: Deletion, key: string, isNull: boolean): Deleted {
     checkMetadataLimit(draft.tables, bucket.ownerId, markerBytes(key));
   if (tooMany !== undefined) return refused(refusalFor(deletion.writer, tooMany.error));
   const markerId = nextId(draft.tables, "version");
-  const marker = { bucketId: bucket.entryId, key, markerId };
+  const marker = { bucketId: bucket.entryId, key, markerId, ...(imported && { originalAtMs: imported.originalAtMs }) };
   const storedAtMs = distinctTimeAfter(draft.tables, placeOf(deletion, key), deletion.atMs);
   draft.add([{ kind: "deleteMarkerAdded", ...marker, isNull, storedAtMs }]);
   const { object } = placeOf(deletion, key);

@@ -5,9 +5,11 @@ import {
   type ListObjectVersionsResponse,
 } from "@holdfast/proto/master/v1/s3";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { Slices } from "../../kernel/feature.ts";
 import { takeFirst } from "../../kernel/sequences.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { originOf } from "../changes/imported-objects.ts";
 import type { BucketFolder, Child } from "../changes/object-access.ts";
 import { historyBelow, historyOf, idText, keyIn, summaryOfItem, type Item } from "../changes/object-history.ts";
 import { hiddenAfter } from "../tree/hidden-set.ts";
@@ -50,6 +52,7 @@ export function* listObjectVersions(
     if (line === undefined || lines.length % sliceItems === 0) yield;
   }
   const last = lines.splice(limit).length > 0 ? lines.at(-1) : undefined;
+  const hasOrigins = (request.withOrigins === true && hasLevel(tables, featureLevels.isolation)) || undefined;
   const page: PlainOf<ListObjectVersionsResponse> = {
     versions: lines.flatMap(({ key, item, isLatest = false }) =>
       item === undefined
@@ -60,6 +63,7 @@ export function* listObjectVersions(
             isLatest,
             isDeleteMarker: item.entry === undefined,
             ...summaryOfItem(tables, item),
+            ...(hasOrigins && { itemId: item.id, origin: originOf(item) }),
           },
     ),
     commonPrefixes: lines.filter(({ item }) => item === undefined).map(({ key }) => key),
@@ -69,6 +73,7 @@ export function* listObjectVersions(
     nextAfterVersionId: last?.item && String(last.item.id),
     ownerId: source.bucket.ownerId,
     unindexedFolderId: walk.unindexedFolderId,
+    hasOrigins,
   };
   return messageOf(ListObjectVersionsResponseSchema, page);
 }

@@ -20,6 +20,8 @@ interface Marker {
   readonly key: string;
   readonly markerId: number;
   readonly createdAtMs: number;
+  /** Set if the marker was imported: the time that S3 shows for it. */
+  readonly originalAtMs?: number | undefined;
 }
 
 /** The file that a delete marker hides. */
@@ -35,7 +37,8 @@ export type Hidden = Marker | HiddenFile;
 
 /**
  * The size of a one-byte field and an eight-byte field together. In `hiddenSet`, two such pairs follow the S3 key:
- * first a separator and the marker id, and then the kind and either the creation time or the entry id.
+ * first a separator and the marker id, and then the kind and either the creation time or the entry id. The key of
+ * an imported marker ends with eight more bytes for its original time.
  */
 const fieldPairBytes = 9;
 const pageKeys = 32;
@@ -53,17 +56,21 @@ export function hiddenKeyOf(hidden: Hidden): Uint8Array {
   const writer = new ByteWriter(fieldPairBytes);
   writer.byte(hidden.kind);
   writer.bigEndian(hidden.kind === hiddenKind.file ? hidden.entryId : hidden.createdAtMs, 8);
+  if (hidden.kind !== hiddenKind.file && hidden.originalAtMs !== undefined) writer.bigEndian(hidden.originalAtMs, 8);
   return concatBytes([markerPrefix(hidden.key, hidden.markerId), writer.take()]);
 }
 
 /** The inverse of `hiddenKeyOf`. */
-export function parseHiddenKey(bytes: Uint8Array): Hidden {
+export function parseHiddenKey(whole: Uint8Array): Hidden {
+  // A valid S3 key contains no zero byte.
+  const bytes = whole.subarray(0, whole.indexOf(0) + 2 * fieldPairBytes);
   const key = decodeUtf8(bytes.subarray(0, -2 * fieldPairBytes));
   const markerId = Number.MAX_SAFE_INTEGER - idAtEnd(bytes.subarray(0, -fieldPairBytes));
   const storedKind = bytes.at(-fieldPairBytes);
   if (storedKind === hiddenKind.file) return { kind: storedKind, key, markerId, entryId: idAtEnd(bytes) };
   const kind = storedKind === hiddenKind.nullMarker ? storedKind : hiddenKind.marker;
-  return { kind, key, markerId, createdAtMs: idAtEnd(bytes) };
+  const marker = { kind, key, markerId, createdAtMs: idAtEnd(bytes) };
+  return whole.length === bytes.length ? marker : { ...marker, originalAtMs: idAtEnd(whole) };
 }
 
 /** Yields the members of a bucket's `hiddenSet` that sort after the key `after`. */

@@ -5,7 +5,10 @@ export interface ObjectFields {
   readonly objectEtag?: string | undefined;
   /** An encoded `ObjectMetadata`; never empty. */
   readonly objectMetadata?: Uint8Array | undefined;
-  /** The time at which the object was last stored through S3. */
+  /**
+   * The time at which the object was last stored through S3. An importer can choose this time for a version, so rules
+   * that protect data must use `createdAtMs` instead.
+   */
   readonly storedAtMs?: number | undefined;
   /** Set if the object was only ever stored through S3. */
   readonly isFromS3?: boolean | undefined;

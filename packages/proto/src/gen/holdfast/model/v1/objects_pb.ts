@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/objects.proto.
  */
 export const file_holdfast_model_v1_objects: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tb2RlbC92MS9vYmplY3RzLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSLQAQoOT2JqZWN0TWV0YWRhdGESLgoHaGVhZGVycxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSKwoEdGFncxgCIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSMwoIY2hlY2tzdW0YAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bRIsCgVwYXJ0cxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFBhcnQiKQoKTmFtZWRWYWx1ZRIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJIkAKDk9iamVjdENoZWNrc3VtEhEKCWFsZ29yaXRobRgBIAEoCRINCgV2YWx1ZRgCIAEoCRIMCgR0eXBlGAMgASgJIkcKCk9iamVjdFBhcnQSEwoLcGFydF9udW1iZXIYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBIQCghjaGVja3N1bRgDIAEoCSKbAgoQT2JqZWN0Q29uZGl0aW9ucxIQCghpZl9tYXRjaBgBIAMoCRIVCg1pZl9ub25lX21hdGNoGAIgAygJEhoKDWlmX3NpemVfYnl0ZXMYAyABKARIAIgBARIeChFpZl9tb2RpZmllZF9hdF9tcxgEIAEoBEgBiAEBEiEKFGlmX21vZGlmaWVkX3NpbmNlX21zGAUgASgESAKIAQESIwoWaWZfdW5tb2RpZmllZF9zaW5jZV9tcxgGIAEoBEgDiAEBQhAKDl9pZl9zaXplX2J5dGVzQhQKEl9pZl9tb2RpZmllZF9hdF9tc0IXChVfaWZfbW9kaWZpZWRfc2luY2VfbXNCGQoXX2lmX3VubW9kaWZpZWRfc2luY2VfbXMi2AEKC09iamVjdFdyaXRlEg4KBmJ1Y2tldBgBIAEoCRILCgNrZXkYAiABKAkSDAoEZXRhZxgDIAEoCRIQCghtZXRhZGF0YRgEIAEoDBI3Cgpjb25kaXRpb25zGAUgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucxIsCgRsb2NrGJQFIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdExvY2sSFwoJaXNfcHVibGljGKQSIAEoCEgAiAEBQgwKCl9pc19wdWJsaWMiqwMKDkJ1Y2tldFNldHRpbmdzEisKBHRhZ3MYASADKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5OYW1lZFZhbHVlEi8KCmNvcnNfcnVsZXMYAiADKAsyGy5ob2xkZmFzdC5tb2RlbC52MS5Db3JzUnVsZRJCChNwdWJsaWNfYWNjZXNzX2Jsb2NrGPwRIAEoCzIkLmhvbGRmYXN0Lm1vZGVsLnYxLlB1YmxpY0FjY2Vzc0Jsb2NrEh4KEG9iamVjdF9vd25lcnNoaXAY/REgASgJSACIAQESJwoZaXNfYWNjZWxlcmF0aW9uX3N1c3BlbmRlZBj+ESABKAhIAYgBARIkChZrZWVwc19yZXBsYWNlZF9vYmplY3RzGP8RIAEoCEgCiAEBEjoKDXN1YnNjcmlwdGlvbnMYuBIgAygLMiIuaG9sZGZhc3Qud2ViaG9va3MudjEuU3Vic2NyaXB0aW9uQhMKEV9vYmplY3Rfb3duZXJzaGlwQhwKGl9pc19hY2NlbGVyYXRpb25fc3VzcGVuZGVkQhkKF19rZWVwc19yZXBsYWNlZF9vYmplY3RzIogBChFQdWJsaWNBY2Nlc3NCbG9jaxIZChFibG9ja19wdWJsaWNfYWNscxgBIAEoCBIaChJpZ25vcmVfcHVibGljX2FjbHMYAiABKAgSGwoTYmxvY2tfcHVibGljX3BvbGljeRgDIAEoCBIfChdyZXN0cmljdF9wdWJsaWNfYnVja2V0cxgEIAEoCCKrAQoIQ29yc1J1bGUSCgoCaWQYASABKAkSFwoPYWxsb3dlZF9vcmlnaW5zGAIgAygJEhcKD2FsbG93ZWRfbWV0aG9kcxgDIAMoCRIXCg9hbGxvd2VkX2hlYWRlcnMYBCADKAkSFgoOZXhwb3NlX2hlYWRlcnMYBSADKAkSHAoPbWF4X2FnZV9zZWNvbmRzGAYgASgNSACIAQFCEgoQX21heF9hZ2Vfc2Vjb25kcyJRCgZCdWNrZXQSDAoEbmFtZRgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBBIQCghvd25lcl9pZBgDIAEoBBIVCg1jcmVhdGVkX2F0X21zGAQgASgEIr8BCgxDcmVhdGVCdWNrZXQSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSHQoPaGFzX29iamVjdF9sb2NrGJQFIAEoCEgAiAEBEjQKCHNldHRpbmdzGPwRIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLkJ1Y2tldFNldHRpbmdzEhcKCWlzX3B1YmxpYxikEiABKAhIAYgBAUISChBfaGFzX29iamVjdF9sb2NrQgwKCl9pc19wdWJsaWMiLwoMRGVsZXRlQnVja2V0Eg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJIvACChFTZXRCdWNrZXRTZXR0aW5ncxIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCRIzCghzZXR0aW5ncxgDIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLkJ1Y2tldFNldHRpbmdzEhUKDXJlcGxhY2VzX3RhZ3MYBCABKAgSGwoTcmVwbGFjZXNfY29yc19ydWxlcxgFIAEoCBIqChxyZXBsYWNlc19wdWJsaWNfYWNjZXNzX2Jsb2NrGPwRIAEoCEgAiAEBEicKGXJlcGxhY2VzX29iamVjdF9vd25lcnNoaXAY/REgASgISAGIAQESIwoVcmVwbGFjZXNfYWNjZWxlcmF0aW9uGP4RIAEoCEgCiAEBQh8KHV9yZXBsYWNlc19wdWJsaWNfYWNjZXNzX2Jsb2NrQhwKGl9yZXBsYWNlc19vYmplY3Rfb3duZXJzaGlwQhgKFl9yZXBsYWNlc19hY2NlbGVyYXRpb24inwEKDURlbGV0ZU9iamVjdHMSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMgoHb2JqZWN0cxgDIAMoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFRvRGVsZXRlEiEKE2J5cGFzc2VzX2dvdmVybmFuY2UYlAUgASgISACIAQFCFgoUX2J5cGFzc2VzX2dvdmVybmFuY2UifwoOT2JqZWN0VG9EZWxldGUSCwoDa2V5GAEgASgJEjcKCmNvbmRpdGlvbnMYAiABKAsyIy5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDb25kaXRpb25zEhgKCnZlcnNpb25faWQYlAUgASgJSACIAQFCDQoLX3ZlcnNpb25faWQiogMKDE9iamVjdFJlc3VsdBIXCgplcnJvcl9raW5kGAEgASgJSACIAQESGgoNZXJyb3JfbWVzc2FnZRgCIAEoCUgBiAEBEhkKDGVycm9yX3JlYXNvbhgDIAEoCUgCiAEBEhEKBGV0YWcYBCABKAlIA4gBARIZCgxzdG9yZWRfYXRfbXMYBSABKARIBIgBARIzCghjaGVja3N1bRgGIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENoZWNrc3VtEhcKCW1hcmtlcl9pZBiUBSABKAlIBYgBARIfChFzb3VyY2VfdmVyc2lvbl9pZBiVBSABKAlIBogBARIfChF0YWdnZWRfdmVyc2lvbl9pZBiqBiABKAlIB4gBAUINCgtfZXJyb3Jfa2luZEIQCg5fZXJyb3JfbWVzc2FnZUIPCg1fZXJyb3JfcmVhc29uQgcKBV9ldGFnQg8KDV9zdG9yZWRfYXRfbXNCDAoKX21hcmtlcl9pZEIUChJfc291cmNlX3ZlcnNpb25faWRCFAoSX3RhZ2dlZF92ZXJzaW9uX2lkIrkCCgpDb3B5T2JqZWN0Eg8KB3VzZXJfaWQYASABKAQSFQoNc291cmNlX2J1Y2tldBgCIAEoCRISCgpzb3VyY2Vfa2V5GAMgASgJEj4KEXNvdXJjZV9jb25kaXRpb25zGAQgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucxIuCgZ0YXJnZXQYBSABKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RXcml0ZRIYChByZXBsYWNlc19oZWFkZXJzGAYgASgIEhUKDXJlcGxhY2VzX3RhZ3MYByABKAgSFwoObW9kaWZpZWRfYXRfbXMY/wQgASgEEh8KEXNvdXJjZV92ZXJzaW9uX2lkGJQFIAEoCUgAiAEBQhQKEl9zb3VyY2VfdmVyc2lvbl9pZCKTAQoNU2V0T2JqZWN0VGFncxIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCRILCgNrZXkYAyABKAkSKwoEdGFncxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSGAoKdmVyc2lvbl9pZBiUBSABKAlIAIgBAUINCgtfdmVyc2lvbl9pZCIuCglJbmRleEtleXMSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBCKeAQoKT2JqZWN0TG9jaxIbCg5yZXRlbnRpb25fbW9kZRgBIAEoCUgAiAEBEhwKD3JldGFpbl91bnRpbF9tcxgCIAEoBEgBiAEBEhsKDmhhc19sZWdhbF9ob2xkGAMgASgISAKIAQFCEQoPX3JldGVudGlvbl9tb2RlQhIKEF9yZXRhaW5fdW50aWxfbXNCEQoPX2hhc19sZWdhbF9ob2xkIvABCgpWZXJzaW9uaW5nEhkKDGlzX3N1c3BlbmRlZBgBIAEoCEgAiAEBEhwKD2hhc19vYmplY3RfbG9jaxgCIAEoCEgBiAEBEhkKDGRlZmF1bHRfbW9kZRgDIAEoCUgCiAEBEhkKDGRlZmF1bHRfZGF5cxgEIAEoDUgDiAEBEhoKDWRlZmF1bHRfeWVhcnMYBSABKA1IBIgBAUIPCg1faXNfc3VzcGVuZGVkQhIKEF9oYXNfb2JqZWN0X2xvY2tCDwoNX2RlZmF1bHRfbW9kZUIPCg1fZGVmYXVsdF9kYXlzQhAKDl9kZWZhdWx0X3llYXJzImMKDVNldFZlcnNpb25pbmcSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMQoKdmVyc2lvbmluZxgDIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLlZlcnNpb25pbmcirwEKDVNldE9iamVjdExvY2sSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSCwoDa2V5GAMgASgJEhcKCnZlcnNpb25faWQYBCABKAlIAIgBARIrCgRsb2NrGAUgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0TG9jaxIbChNieXBhc3Nlc19nb3Zlcm5hbmNlGAYgASgIQg0KC192ZXJzaW9uX2lkIpUBCg1MaXN0ZWRWZXJzaW9uEgsKA2tleRgBIAEoCRISCgp2ZXJzaW9uX2lkGAIgASgJEhEKCWlzX2xhdGVzdBgDIAEoCBIYChBpc19kZWxldGVfbWFya2VyGAQgASgIEgwKBGV0YWcYBSABKAkSEgoKc2l6ZV9ieXRlcxgGIAEoBBIUCgxzdG9yZWRfYXRfbXMYByABKARiBnByb3RvMw", [file_holdfast_webhooks_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9tb2RlbC92MS9vYmplY3RzLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSKCAgoOT2JqZWN0TWV0YWRhdGESLgoHaGVhZGVycxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSKwoEdGFncxgCIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSMwoIY2hlY2tzdW0YAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bRIsCgVwYXJ0cxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFBhcnQSMAoGb3JpZ2luGMwSIAEoCzIfLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdE9yaWdpbiJxCgxPYmplY3RPcmlnaW4SCgoCaWQYASABKAkSFAoMc3RvcmVkX2F0X21zGAIgASgEEhIKCnRhZ3NfY3JjMzIYAyABKAcSKwoEbG9jaxgEIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdExvY2siOwoLSW1wb3J0VGVybXMSFgoOb3JpZ2luYWxfYXRfbXMYASABKAQSFAoMaWZfbmV3ZXN0X2lkGAIgASgEIikKCk5hbWVkVmFsdWUSDAoEbmFtZRgBIAEoCRINCgV2YWx1ZRgCIAEoCSJACg5PYmplY3RDaGVja3N1bRIRCglhbGdvcml0aG0YASABKAkSDQoFdmFsdWUYAiABKAkSDAoEdHlwZRgDIAEoCSJHCgpPYmplY3RQYXJ0EhMKC3BhcnRfbnVtYmVyGAEgASgNEhIKCnNpemVfYnl0ZXMYAiABKAQSEAoIY2hlY2tzdW0YAyABKAkimwIKEE9iamVjdENvbmRpdGlvbnMSEAoIaWZfbWF0Y2gYASADKAkSFQoNaWZfbm9uZV9tYXRjaBgCIAMoCRIaCg1pZl9zaXplX2J5dGVzGAMgASgESACIAQESHgoRaWZfbW9kaWZpZWRfYXRfbXMYBCABKARIAYgBARIhChRpZl9tb2RpZmllZF9zaW5jZV9tcxgFIAEoBEgCiAEBEiMKFmlmX3VubW9kaWZpZWRfc2luY2VfbXMYBiABKARIA4gBAUIQCg5faWZfc2l6ZV9ieXRlc0IUChJfaWZfbW9kaWZpZWRfYXRfbXNCFwoVX2lmX21vZGlmaWVkX3NpbmNlX21zQhkKF19pZl91bm1vZGlmaWVkX3NpbmNlX21zIosCCgtPYmplY3RXcml0ZRIOCgZidWNrZXQYASABKAkSCwoDa2V5GAIgASgJEgwKBGV0YWcYAyABKAkSEAoIbWV0YWRhdGEYBCABKAwSNwoKY29uZGl0aW9ucxgFIAEoCzIjLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENvbmRpdGlvbnMSLAoEbG9jaxiUBSABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RMb2NrEhcKCWlzX3B1YmxpYxikEiABKAhIAIgBARIxCghpbXBvcnRlZBjMEiABKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5JbXBvcnRUZXJtc0IMCgpfaXNfcHVibGljIqsDCg5CdWNrZXRTZXR0aW5ncxIrCgR0YWdzGAEgAygLMh0uaG9sZGZhc3QubW9kZWwudjEuTmFtZWRWYWx1ZRIvCgpjb3JzX3J1bGVzGAIgAygLMhsuaG9sZGZhc3QubW9kZWwudjEuQ29yc1J1bGUSQgoTcHVibGljX2FjY2Vzc19ibG9jaxj8ESABKAsyJC5ob2xkZmFzdC5tb2RlbC52MS5QdWJsaWNBY2Nlc3NCbG9jaxIeChBvYmplY3Rfb3duZXJzaGlwGP0RIAEoCUgAiAEBEicKGWlzX2FjY2VsZXJhdGlvbl9zdXNwZW5kZWQY/hEgASgISAGIAQESJAoWa2VlcHNfcmVwbGFjZWRfb2JqZWN0cxj/ESABKAhIAogBARI6Cg1zdWJzY3JpcHRpb25zGLgSIAMoCzIiLmhvbGRmYXN0LndlYmhvb2tzLnYxLlN1YnNjcmlwdGlvbkITChFfb2JqZWN0X293bmVyc2hpcEIcChpfaXNfYWNjZWxlcmF0aW9uX3N1c3BlbmRlZEIZChdfa2VlcHNfcmVwbGFjZWRfb2JqZWN0cyKIAQoRUHVibGljQWNjZXNzQmxvY2sSGQoRYmxvY2tfcHVibGljX2FjbHMYASABKAgSGgoSaWdub3JlX3B1YmxpY19hY2xzGAIgASgIEhsKE2Jsb2NrX3B1YmxpY19wb2xpY3kYAyABKAgSHwoXcmVzdHJpY3RfcHVibGljX2J1Y2tldHMYBCABKAgiqwEKCENvcnNSdWxlEgoKAmlkGAEgASgJEhcKD2FsbG93ZWRfb3JpZ2lucxgCIAMoCRIXCg9hbGxvd2VkX21ldGhvZHMYAyADKAkSFwoPYWxsb3dlZF9oZWFkZXJzGAQgAygJEhYKDmV4cG9zZV9oZWFkZXJzGAUgAygJEhwKD21heF9hZ2Vfc2Vjb25kcxgGIAEoDUgAiAEBQhIKEF9tYXhfYWdlX3NlY29uZHMiUQoGQnVja2V0EgwKBG5hbWUYASABKAkSEAoIZW50cnlfaWQYAiABKAQSEAoIb3duZXJfaWQYAyABKAQSFQoNY3JlYXRlZF9hdF9tcxgEIAEoBCK/AQoMQ3JlYXRlQnVja2V0Eg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEh0KD2hhc19vYmplY3RfbG9jaxiUBSABKAhIAIgBARI0CghzZXR0aW5ncxj8ESABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5CdWNrZXRTZXR0aW5ncxIXCglpc19wdWJsaWMYpBIgASgISAGIAQFCEgoQX2hhc19vYmplY3RfbG9ja0IMCgpfaXNfcHVibGljIi8KDERlbGV0ZUJ1Y2tldBIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCSLwAgoRU2V0QnVja2V0U2V0dGluZ3MSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMwoIc2V0dGluZ3MYAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5CdWNrZXRTZXR0aW5ncxIVCg1yZXBsYWNlc190YWdzGAQgASgIEhsKE3JlcGxhY2VzX2NvcnNfcnVsZXMYBSABKAgSKgoccmVwbGFjZXNfcHVibGljX2FjY2Vzc19ibG9jaxj8ESABKAhIAIgBARInChlyZXBsYWNlc19vYmplY3Rfb3duZXJzaGlwGP0RIAEoCEgBiAEBEiMKFXJlcGxhY2VzX2FjY2VsZXJhdGlvbhj+ESABKAhIAogBAUIfCh1fcmVwbGFjZXNfcHVibGljX2FjY2Vzc19ibG9ja0IcChpfcmVwbGFjZXNfb2JqZWN0X293bmVyc2hpcEIYChZfcmVwbGFjZXNfYWNjZWxlcmF0aW9uIp8BCg1EZWxldGVPYmplY3RzEg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEjIKB29iamVjdHMYAyADKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RUb0RlbGV0ZRIhChNieXBhc3Nlc19nb3Zlcm5hbmNlGJQFIAEoCEgAiAEBQhYKFF9ieXBhc3Nlc19nb3Zlcm5hbmNlIrIBCg5PYmplY3RUb0RlbGV0ZRILCgNrZXkYASABKAkSNwoKY29uZGl0aW9ucxgCIAEoCzIjLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENvbmRpdGlvbnMSGAoKdmVyc2lvbl9pZBiUBSABKAlIAIgBARIxCghpbXBvcnRlZBjMEiABKAsyHi5ob2xkZmFzdC5tb2RlbC52MS5JbXBvcnRUZXJtc0INCgtfdmVyc2lvbl9pZCKiAwoMT2JqZWN0UmVzdWx0EhcKCmVycm9yX2tpbmQYASABKAlIAIgBARIaCg1lcnJvcl9tZXNzYWdlGAIgASgJSAGIAQESGQoMZXJyb3JfcmVhc29uGAMgASgJSAKIAQESEQoEZXRhZxgEIAEoCUgDiAEBEhkKDHN0b3JlZF9hdF9tcxgFIAEoBEgEiAEBEjMKCGNoZWNrc3VtGAYgASgLMiEuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q2hlY2tzdW0SFwoJbWFya2VyX2lkGJQFIAEoCUgFiAEBEh8KEXNvdXJjZV92ZXJzaW9uX2lkGJUFIAEoCUgGiAEBEh8KEXRhZ2dlZF92ZXJzaW9uX2lkGKoGIAEoCUgHiAEBQg0KC19lcnJvcl9raW5kQhAKDl9lcnJvcl9tZXNzYWdlQg8KDV9lcnJvcl9yZWFzb25CBwoFX2V0YWdCDwoNX3N0b3JlZF9hdF9tc0IMCgpfbWFya2VyX2lkQhQKEl9zb3VyY2VfdmVyc2lvbl9pZEIUChJfdGFnZ2VkX3ZlcnNpb25faWQiuQIKCkNvcHlPYmplY3QSDwoHdXNlcl9pZBgBIAEoBBIVCg1zb3VyY2VfYnVja2V0GAIgASgJEhIKCnNvdXJjZV9rZXkYAyABKAkSPgoRc291cmNlX2NvbmRpdGlvbnMYBCABKAsyIy5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDb25kaXRpb25zEi4KBnRhcmdldBgFIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFdyaXRlEhgKEHJlcGxhY2VzX2hlYWRlcnMYBiABKAgSFQoNcmVwbGFjZXNfdGFncxgHIAEoCBIXCg5tb2RpZmllZF9hdF9tcxj/BCABKAQSHwoRc291cmNlX3ZlcnNpb25faWQYlAUgASgJSACIAQFCFAoSX3NvdXJjZV92ZXJzaW9uX2lkIsUBCg1TZXRPYmplY3RUYWdzEg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEgsKA2tleRgDIAEoCRIrCgR0YWdzGAQgAygLMh0uaG9sZGZhc3QubW9kZWwudjEuTmFtZWRWYWx1ZRIYCgp2ZXJzaW9uX2lkGJQFIAEoCUgAiAEBEjAKBm9yaWdpbhjMEiABKAsyHy5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RPcmlnaW5CDQoLX3ZlcnNpb25faWQiLgoJSW5kZXhLZXlzEg8KB3VzZXJfaWQYASABKAQSEAoIZW50cnlfaWQYAiABKAQingEKCk9iamVjdExvY2sSGwoOcmV0ZW50aW9uX21vZGUYASABKAlIAIgBARIcCg9yZXRhaW5fdW50aWxfbXMYAiABKARIAYgBARIbCg5oYXNfbGVnYWxfaG9sZBgDIAEoCEgCiAEBQhEKD19yZXRlbnRpb25fbW9kZUISChBfcmV0YWluX3VudGlsX21zQhEKD19oYXNfbGVnYWxfaG9sZCLwAQoKVmVyc2lvbmluZxIZCgxpc19zdXNwZW5kZWQYASABKAhIAIgBARIcCg9oYXNfb2JqZWN0X2xvY2sYAiABKAhIAYgBARIZCgxkZWZhdWx0X21vZGUYAyABKAlIAogBARIZCgxkZWZhdWx0X2RheXMYBCABKA1IA4gBARIaCg1kZWZhdWx0X3llYXJzGAUgASgNSASIAQFCDwoNX2lzX3N1c3BlbmRlZEISChBfaGFzX29iamVjdF9sb2NrQg8KDV9kZWZhdWx0X21vZGVCDwoNX2RlZmF1bHRfZGF5c0IQCg5fZGVmYXVsdF95ZWFycyJjCg1TZXRWZXJzaW9uaW5nEg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEjEKCnZlcnNpb25pbmcYAyABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5WZXJzaW9uaW5nIq8BCg1TZXRPYmplY3RMb2NrEg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEgsKA2tleRgDIAEoCRIXCgp2ZXJzaW9uX2lkGAQgASgJSACIAQESKwoEbG9jaxgFIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdExvY2sSGwoTYnlwYXNzZXNfZ292ZXJuYW5jZRgGIAEoCEINCgtfdmVyc2lvbl9pZCLqAQoNTGlzdGVkVmVyc2lvbhILCgNrZXkYASABKAkSEgoKdmVyc2lvbl9pZBgCIAEoCRIRCglpc19sYXRlc3QYAyABKAgSGAoQaXNfZGVsZXRlX21hcmtlchgEIAEoCBIMCgRldGFnGAUgASgJEhIKCnNpemVfYnl0ZXMYBiABKAQSFAoMc3RvcmVkX2F0X21zGAcgASgEEhUKB2l0ZW1faWQYzBIgASgESACIAQESMAoGb3JpZ2luGM0SIAEoCzIfLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdE9yaWdpbkIKCghfaXRlbV9pZGIGcHJvdG8z", [file_holdfast_webhooks_v1_model]);
 
 /**
  * The S3 metadata of a version, apart from its ETag. It is transmitted and stored in encoded form, and may use at most
@@ -47,6 +47,13 @@ export type ObjectMetadata = Message<"holdfast.model.v1.ObjectMetadata"> & {
    * @generated from field: repeated holdfast.model.v1.ObjectPart parts = 4;
    */
   parts: ObjectPart[];
+
+  /**
+   * Set if the version was imported from another S3 server. From feature level 10.
+   *
+   * @generated from field: holdfast.model.v1.ObjectOrigin origin = 2380;
+   */
+  origin?: ObjectOrigin | undefined;
 };
 
 /**
@@ -55,6 +62,77 @@ export type ObjectMetadata = Message<"holdfast.model.v1.ObjectMetadata"> & {
  */
 export const ObjectMetadataSchema: GenMessage<ObjectMetadata> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 0);
+
+/**
+ * Records which version on another S3 server an object was imported from (ADR 115). A later run of the import uses it to
+ * skip the version, and to tell changes on the source from changes in Holdfast.
+ *
+ * @generated from message holdfast.model.v1.ObjectOrigin
+ */
+export type ObjectOrigin = Message<"holdfast.model.v1.ObjectOrigin"> & {
+  /**
+   * The importer's name for the source version. It is empty for a delete marker.
+   *
+   * @generated from field: string id = 1;
+   */
+  id: string;
+
+  /**
+   * The version's time on the source. Copies share the metadata of their source but get a new time, so the origin applies
+   * only to a version that has this time.
+   *
+   * @generated from field: uint64 stored_at_ms = 2;
+   */
+  storedAtMs: bigint;
+
+  /**
+   * This field and the next describe the tags and the lock that the source had when they were last imported.
+   *
+   * @generated from field: fixed32 tags_crc32 = 3;
+   */
+  tagsCrc32: number;
+
+  /**
+   * @generated from field: holdfast.model.v1.ObjectLock lock = 4;
+   */
+  lock?: ObjectLock | undefined;
+};
+
+/**
+ * Describes the message holdfast.model.v1.ObjectOrigin.
+ * Use `create(ObjectOriginSchema)` to create a new message.
+ */
+export const ObjectOriginSchema: GenMessage<ObjectOrigin> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_objects, 1);
+
+/**
+ * Marks a new version or delete marker as imported. From feature level 10.
+ *
+ * @generated from message holdfast.model.v1.ImportTerms
+ */
+export type ImportTerms = Message<"holdfast.model.v1.ImportTerms"> & {
+  /**
+   * The time that S3 shows as Last-Modified. It may be at most 15 minutes in the future.
+   *
+   * @generated from field: uint64 original_at_ms = 1;
+   */
+  originalAtMs: bigint;
+
+  /**
+   * The command fails with versionConflict unless the key's newest version or delete marker has this id. The value 0
+   * requires that the key has neither.
+   *
+   * @generated from field: uint64 if_newest_id = 2;
+   */
+  ifNewestId: bigint;
+};
+
+/**
+ * Describes the message holdfast.model.v1.ImportTerms.
+ * Use `create(ImportTermsSchema)` to create a new message.
+ */
+export const ImportTermsSchema: GenMessage<ImportTerms> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_objects, 2);
 
 /**
  * A header or a tag.
@@ -78,7 +156,7 @@ export type NamedValue = Message<"holdfast.model.v1.NamedValue"> & {
  * Use `create(NamedValueSchema)` to create a new message.
  */
 export const NamedValueSchema: GenMessage<NamedValue> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 1);
+  messageDesc(file_holdfast_model_v1_objects, 3);
 
 /**
  * The checksum of an object, in S3's format.
@@ -113,7 +191,7 @@ export type ObjectChecksum = Message<"holdfast.model.v1.ObjectChecksum"> & {
  * Use `create(ObjectChecksumSchema)` to create a new message.
  */
 export const ObjectChecksumSchema: GenMessage<ObjectChecksum> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 2);
+  messageDesc(file_holdfast_model_v1_objects, 4);
 
 /**
  * A part of a multipart object.
@@ -144,7 +222,7 @@ export type ObjectPart = Message<"holdfast.model.v1.ObjectPart"> & {
  * Use `create(ObjectPartSchema)` to create a new message.
  */
 export const ObjectPartSchema: GenMessage<ObjectPart> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 3);
+  messageDesc(file_holdfast_model_v1_objects, 5);
 
 /**
  * Conditions on the existing object at a key. If they do not hold when the command is decided, it fails with
@@ -199,7 +277,7 @@ export type ObjectConditions = Message<"holdfast.model.v1.ObjectConditions"> & {
  * Use `create(ObjectConditionsSchema)` to create a new message.
  */
 export const ObjectConditionsSchema: GenMessage<ObjectConditions> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 4);
+  messageDesc(file_holdfast_model_v1_objects, 6);
 
 /**
  * Describes where and how content is stored as an object. Missing folders are created. A key that ends with "/" creates
@@ -250,6 +328,11 @@ export type ObjectWrite = Message<"holdfast.model.v1.ObjectWrite"> & {
    * @generated from field: optional bool is_public = 2340;
    */
   isPublic?: boolean | undefined;
+
+  /**
+   * @generated from field: holdfast.model.v1.ImportTerms imported = 2380;
+   */
+  imported?: ImportTerms | undefined;
 };
 
 /**
@@ -257,7 +340,7 @@ export type ObjectWrite = Message<"holdfast.model.v1.ObjectWrite"> & {
  * Use `create(ObjectWriteSchema)` to create a new message.
  */
 export const ObjectWriteSchema: GenMessage<ObjectWrite> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 5);
+  messageDesc(file_holdfast_model_v1_objects, 7);
 
 /**
  * The settings of a bucket.
@@ -316,7 +399,7 @@ export type BucketSettings = Message<"holdfast.model.v1.BucketSettings"> & {
  * Use `create(BucketSettingsSchema)` to create a new message.
  */
 export const BucketSettingsSchema: GenMessage<BucketSettings> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 6);
+  messageDesc(file_holdfast_model_v1_objects, 8);
 
 /**
  * The switches that prevent a bucket and its objects from being public.
@@ -358,7 +441,7 @@ export type PublicAccessBlock = Message<"holdfast.model.v1.PublicAccessBlock"> &
  * Use `create(PublicAccessBlockSchema)` to create a new message.
  */
 export const PublicAccessBlockSchema: GenMessage<PublicAccessBlock> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 7);
+  messageDesc(file_holdfast_model_v1_objects, 9);
 
 /**
  * A CORS rule, which allows web pages from other origins to access a bucket.
@@ -402,7 +485,7 @@ export type CorsRule = Message<"holdfast.model.v1.CorsRule"> & {
  * Use `create(CorsRuleSchema)` to create a new message.
  */
 export const CorsRuleSchema: GenMessage<CorsRule> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 8);
+  messageDesc(file_holdfast_model_v1_objects, 10);
 
 /**
  * A folder as a bucket.
@@ -436,7 +519,7 @@ export type Bucket = Message<"holdfast.model.v1.Bucket"> & {
  * Use `create(BucketSchema)` to create a new message.
  */
 export const BucketSchema: GenMessage<Bucket> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 9);
+  messageDesc(file_holdfast_model_v1_objects, 11);
 
 /**
  * Creates a bucket, which is a folder in the caller's root folder. Errors: invalidArgument, nameTaken, denied,
@@ -484,7 +567,7 @@ export type CreateBucket = Message<"holdfast.model.v1.CreateBucket"> & {
  * Use `create(CreateBucketSchema)` to create a new message.
  */
 export const CreateBucketSchema: GenMessage<CreateBucket> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 10);
+  messageDesc(file_holdfast_model_v1_objects, 12);
 
 /**
  * Deletes an empty bucket. Errors: notFound, notEmpty, denied.
@@ -510,7 +593,7 @@ export type DeleteBucket = Message<"holdfast.model.v1.DeleteBucket"> & {
  * Use `create(DeleteBucketSchema)` to create a new message.
  */
 export const DeleteBucketSchema: GenMessage<DeleteBucket> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 11);
+  messageDesc(file_holdfast_model_v1_objects, 13);
 
 /**
  * Replaces some of a bucket's settings. The caller must own or manage the bucket. Errors: notFound, denied, tooLarge.
@@ -570,7 +653,7 @@ export type SetBucketSettings = Message<"holdfast.model.v1.SetBucketSettings"> &
  * Use `create(SetBucketSettingsSchema)` to create a new message.
  */
 export const SetBucketSettingsSchema: GenMessage<SetBucketSettings> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 12);
+  messageDesc(file_holdfast_model_v1_objects, 14);
 
 /**
  * Deletes objects, starting with the first in the list. The command deletes as many objects as fit into one log entry,
@@ -609,7 +692,7 @@ export type DeleteObjects = Message<"holdfast.model.v1.DeleteObjects"> & {
  * Use `create(DeleteObjectsSchema)` to create a new message.
  */
 export const DeleteObjectsSchema: GenMessage<DeleteObjects> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 13);
+  messageDesc(file_holdfast_model_v1_objects, 15);
 
 /**
  * One object of DeleteObjects.
@@ -633,6 +716,13 @@ export type ObjectToDelete = Message<"holdfast.model.v1.ObjectToDelete"> & {
    * @generated from field: optional string version_id = 660;
    */
   versionId?: string | undefined;
+
+  /**
+   * If set, the deletion can only add a delete marker, and requires that versioning is enabled.
+   *
+   * @generated from field: holdfast.model.v1.ImportTerms imported = 2380;
+   */
+  imported?: ImportTerms | undefined;
 };
 
 /**
@@ -640,7 +730,7 @@ export type ObjectToDelete = Message<"holdfast.model.v1.ObjectToDelete"> & {
  * Use `create(ObjectToDeleteSchema)` to create a new message.
  */
 export const ObjectToDeleteSchema: GenMessage<ObjectToDelete> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 14);
+  messageDesc(file_holdfast_model_v1_objects, 16);
 
 /**
  * The result of a command for one object.
@@ -710,7 +800,7 @@ export type ObjectResult = Message<"holdfast.model.v1.ObjectResult"> & {
  * Use `create(ObjectResultSchema)` to create a new message.
  */
 export const ObjectResultSchema: GenMessage<ObjectResult> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 15);
+  messageDesc(file_holdfast_model_v1_objects, 17);
 
 /**
  * Copies an object to another key without copying its data. Errors: notFound (the source), and the errors of
@@ -781,7 +871,7 @@ export type CopyObject = Message<"holdfast.model.v1.CopyObject"> & {
  * Use `create(CopyObjectSchema)` to create a new message.
  */
 export const CopyObjectSchema: GenMessage<CopyObject> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 16);
+  messageDesc(file_holdfast_model_v1_objects, 18);
 
 /**
  * Replaces the tags of an object, without changing its ETag or modification time. Errors: notFound, denied, tooLarge.
@@ -817,6 +907,13 @@ export type SetObjectTags = Message<"holdfast.model.v1.SetObjectTags"> & {
    * @generated from field: optional string version_id = 660;
    */
   versionId?: string | undefined;
+
+  /**
+   * If set, it replaces the origin of an imported object.
+   *
+   * @generated from field: holdfast.model.v1.ObjectOrigin origin = 2380;
+   */
+  origin?: ObjectOrigin | undefined;
 };
 
 /**
@@ -824,7 +921,7 @@ export type SetObjectTags = Message<"holdfast.model.v1.SetObjectTags"> & {
  * Use `create(SetObjectTagsSchema)` to create a new message.
  */
 export const SetObjectTagsSchema: GenMessage<SetObjectTags> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 17);
+  messageDesc(file_holdfast_model_v1_objects, 19);
 
 /**
  * Adds the next batch of a folder's children to the index that sorts them by key. See
@@ -851,7 +948,7 @@ export type IndexKeys = Message<"holdfast.model.v1.IndexKeys"> & {
  * Use `create(IndexKeysSchema)` to create a new message.
  */
 export const IndexKeysSchema: GenMessage<IndexKeys> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 18);
+  messageDesc(file_holdfast_model_v1_objects, 20);
 
 /**
  * The retention and legal hold that protect a version from deletion (ADR 66).
@@ -882,7 +979,7 @@ export type ObjectLock = Message<"holdfast.model.v1.ObjectLock"> & {
  * Use `create(ObjectLockSchema)` to create a new message.
  */
 export const ObjectLockSchema: GenMessage<ObjectLock> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 19);
+  messageDesc(file_holdfast_model_v1_objects, 21);
 
 /**
  * A bucket's versioning and Object Lock settings. Once enabled, versioning can only be suspended, and Object Lock
@@ -926,7 +1023,7 @@ export type Versioning = Message<"holdfast.model.v1.Versioning"> & {
  * Use `create(VersioningSchema)` to create a new message.
  */
 export const VersioningSchema: GenMessage<Versioning> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 20);
+  messageDesc(file_holdfast_model_v1_objects, 22);
 
 /**
  * Configures Object Lock if has_object_lock is set, and otherwise configures versioning. The caller must own or manage
@@ -958,7 +1055,7 @@ export type SetVersioning = Message<"holdfast.model.v1.SetVersioning"> & {
  * Use `create(SetVersioningSchema)` to create a new message.
  */
 export const SetVersioningSchema: GenMessage<SetVersioning> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 21);
+  messageDesc(file_holdfast_model_v1_objects, 23);
 
 /**
  * Sets a version's legal hold if has_legal_hold is present, and otherwise sets its retention. The caller must own or
@@ -1009,7 +1106,7 @@ export type SetObjectLock = Message<"holdfast.model.v1.SetObjectLock"> & {
  * Use `create(SetObjectLockSchema)` to create a new message.
  */
 export const SetObjectLockSchema: GenMessage<SetObjectLock> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 22);
+  messageDesc(file_holdfast_model_v1_objects, 24);
 
 /**
  * A version or a delete marker in a listing.
@@ -1053,6 +1150,20 @@ export type ListedVersion = Message<"holdfast.model.v1.ListedVersion"> & {
    * @generated from field: uint64 stored_at_ms = 7;
    */
   storedAtMs: bigint;
+
+  /**
+   * This field and the next are set only if the request has `with_origins`. Unlike `version_id`, this id is never "null".
+   *
+   * @generated from field: optional uint64 item_id = 2380;
+   */
+  itemId?: bigint | undefined;
+
+  /**
+   * Absent if the version or delete marker was not imported.
+   *
+   * @generated from field: holdfast.model.v1.ObjectOrigin origin = 2381;
+   */
+  origin?: ObjectOrigin | undefined;
 };
 
 /**
@@ -1060,5 +1171,5 @@ export type ListedVersion = Message<"holdfast.model.v1.ListedVersion"> & {
  * Use `create(ListedVersionSchema)` to create a new message.
  */
 export const ListedVersionSchema: GenMessage<ListedVersion> = /*@__PURE__*/
-  messageDesc(file_holdfast_model_v1_objects, 23);
+  messageDesc(file_holdfast_model_v1_objects, 25);
 

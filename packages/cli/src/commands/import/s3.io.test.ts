@@ -1,0 +1,188 @@
+/** Imports from another account's buckets. `import-s3.soak.process.test.ts` imports from MinIO and Garage. */
+import { hash, randomBytes } from "node:crypto";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { newPerson } from "../../../../gateway/src/testing/access-table/scene.ts";
+import { startHttpGateway, type HttpGateway } from "../../../../gateway/src/testing/http-gateway.ts";
+import { connectS3, type S3Client } from "../../../../gateway/src/testing/s3-client.ts";
+import { exitCodeOf } from "../../exit-code.ts";
+import { recordedContext } from "../../testing/recorded-context.ts";
+import { importS3 } from "./s3.ts";
+
+let cluster: HttpGateway;
+let directory: string;
+let source: S3Client;
+let target: S3Client;
+
+beforeAll(async () => {
+  cluster = await startHttpGateway();
+  directory = await mkdtemp(path.join(tmpdir(), "holdfast-import-"));
+  const origin = await cluster.serveS3();
+  source = await connectS3({ ...cluster, caller: (await newPerson(cluster)).caller }, origin);
+  target = await connectS3(cluster, origin);
+  vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
+  vi.stubEnv("HOLDFAST_TOKEN", cluster.bearer.Authorization.slice("Bearer ".length));
+  vi.stubEnv("XDG_CONFIG_HOME", directory);
+  vi.stubEnv("AWS_ENDPOINT_URL", origin);
+  vi.stubEnv("AWS_ACCESS_KEY_ID", source.key.accessKeyId);
+  vi.stubEnv("AWS_SECRET_ACCESS_KEY", source.key.secretAccessKey);
+});
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await cluster.stop();
+  await rm(directory, { recursive: true });
+});
+
+/** Returns the exit code, the copied objects, and the lines of the report. */
+async function run(...words: string[]) {
+  const context = recordedContext();
+  const code = await importS3.run(words, context).then(() => 0, exitCodeOf);
+  const records = context.documents as { messageType: string; path: string; reason: string }[];
+  const ofType = (type: string) => records.filter(({ messageType }) => messageType === type);
+  return {
+    code,
+    copied: ofType("file")
+      .map((record) => record.path)
+      .toSorted(),
+    skipped: ofType("notImported")
+      .map((record) => `${record.reason} ${record.path.replace(/ \(.*/, "")}`)
+      .toSorted(),
+  };
+}
+
+async function put(client: S3Client, name: string, body: string | Uint8Array = "", headers = {}): Promise<void> {
+  expect((await client.send("PUT", name, { body, headers })).outcome).toBe("200");
+}
+
+const tagging = (value: string) => `<Tagging><TagSet><Tag><Key>k</Key><Value>${value}</Value></Tag></TagSet></Tagging>`;
+const hold = (status: string) => `<LegalHold><Status>${status}</Status></LegalHold>`;
+
+/** Describes everything that S3 shows about a bucket, except ids and the times of folders. */
+async function stateOf(client: S3Client, bucket: string): Promise<unknown[]> {
+  const state: unknown[] = [];
+  for (const setting of ["versioning", "object-lock", "tagging", "cors"])
+    state.push((await client.send("GET", `/${bucket}?${setting}`)).text.replace(/<RequestId>.*/, ""));
+  const { text } = await client.send("GET", `/${bucket}?versions`);
+  for (const [, key = "", id, time] of text.matchAll(/<Key>(.*?)<\/Key><VersionId>(.*?)<.*?<LastModified>(.*?)</g)) {
+    const name = `/${bucket}/${encodeURI(key)}?versionId=${id}`;
+    const { status, headers, bytes } = await client.send("GET", name, {
+      headers: { "x-amz-checksum-mode": "ENABLED" },
+    });
+    const shown = Object.entries(headers).filter(([header]) =>
+      /^(etag|content-type|x-amz-(meta|object|checksum))/.test(header),
+    );
+    const tags = (await client.send("GET", `${name}&tagging`)).all("Tag");
+    state.push([
+      key,
+      key.endsWith("/") || time,
+      status,
+      status === 200 && [Object.fromEntries(shown), tags, hash("sha256", bytes)],
+    ]);
+  }
+  return state;
+}
+
+test("a locked bucket arrives whole, and a second run catches up", async () => {
+  await put(source, "/vault", "", { "x-amz-bucket-object-lock-enabled": "true" });
+  const until = new Date(Date.now() + 86_400_000).toISOString();
+  await put(source, "/vault/a/b%20c", "first", {
+    "x-amz-tagging": "k=1",
+    "x-amz-meta-colour": "red",
+    "content-type": "a/b",
+  });
+  await source.send("DELETE", "/vault/a/b%20c");
+  await put(source, "/vault/a/b%20c", randomBytes(5000), {
+    "x-amz-checksum-algorithm": "CRC32C",
+    "x-amz-object-lock-legal-hold": "ON",
+  });
+  await put(source, "/vault/large", randomBytes(800_000), {
+    "x-amz-object-lock-mode": "COMPLIANCE",
+    "x-amz-object-lock-retain-until-date": until,
+  });
+  await put(source, "/vault/empty/");
+  await source.send("PUT", "/vault?tagging", { body: tagging("bucket") });
+  await put(
+    source,
+    "/vault?cors",
+    "<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>GET</AllowedMethod></CORSRule></CORSConfiguration>",
+  );
+  const rule = "<Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>2</Days></DefaultRetention></Rule>";
+  await put(
+    source,
+    "/vault?object-lock",
+    `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>${rule}</ObjectLockConfiguration>`,
+  );
+  const first = { code: 0, copied: ["vault/a/b c", "vault/a/b c", "vault/large"], skipped: ["versionIds vault"] };
+  expect(await run("--dry-run")).toEqual(first);
+  expect((await target.send("HEAD", "/vault")).status).toBe(404);
+  expect(await run()).toEqual(first);
+  expect(await stateOf(target, "vault")).toEqual(await stateOf(source, "vault"));
+
+  await put(source, "/vault/a/b%20c?legal-hold", hold("OFF"));
+  await put(source, "/vault/large?tagging", tagging("2"));
+  await put(source, "/vault/large", "newer");
+  await source.send("DELETE", "/vault/a/b%20c");
+  expect(await run("vault")).toEqual({ ...first, copied: ["vault/large"] });
+  expect(await stateOf(target, "vault")).toEqual(await stateOf(source, "vault"));
+});
+
+test("changes in Holdfast are kept and reported, and deletions on the source are only reported", async () => {
+  await put(source, "/plain");
+  for (const key of ["both", "gone", "ours", "tags", "theirs"]) await put(source, `/plain/${key}`, "1");
+  await put(target, "/plain");
+  await put(target, "/plain/folder/a");
+  await put(source, "/plain/folder");
+  expect(await run("plain")).toMatchObject({ code: 8, copied: { length: 5 }, skipped: ["keyConflict plain/folder"] });
+  for (const key of ["folder", "gone"]) await source.send("DELETE", `/plain/${key}`);
+  for (const key of ["both", "theirs"]) await put(source, `/plain/${key}`, "source");
+  for (const key of ["both", "ours"]) await put(target, `/plain/${key}`, "Holdfast");
+  await put(source, "/plain/tags?tagging", tagging("source"));
+  await put(target, "/plain/tags?tagging", tagging("Holdfast"));
+  await put(source, "/plain/new", "source");
+  expect(await run("plain/both", "s3://plain/t", "plain/gone")).toEqual({
+    code: 8,
+    copied: ["plain/theirs"],
+    skipped: ["changedInHoldfast plain/both", "changedInHoldfast plain/tags", "deletedOnSource plain/gone"],
+  });
+  const read = async (name: string) => (await target.send("GET", `/plain/${name}`)).text;
+  expect([await read("both"), await read("gone"), await read("tags?tagging")]).toEqual([
+    "Holdfast",
+    "1",
+    expect.stringContaining("Holdfast"),
+  ]);
+  await run("plain/both", "plain/tags", "--overwrite");
+  expect([await read("both"), await read("ours"), await read("tags?tagging")]).toEqual([
+    "source",
+    "Holdfast",
+    expect.stringContaining("source"),
+  ]);
+});
+
+test("two imports that run at the same time store each version once", async () => {
+  await put(source, "/twice");
+  await put(source, "/twice?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+  for (const body of ["1", "2", "3"]) await put(source, "/twice/a", body);
+  await put(
+    source,
+    "/twice?versioning",
+    "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>",
+  );
+  await put(target, "/twice");
+  expect(await Promise.all([run("twice"), run("twice")])).toMatchObject([{ code: 0 }, { code: 0 }]);
+  expect(await stateOf(target, "twice")).toEqual(await stateOf(source, "twice"));
+});
+
+test("the exit code says why a bucket can't be imported", async () => {
+  await put(source, "/locked", "", { "x-amz-bucket-object-lock-enabled": "true" });
+  await put(target, "/unlocked");
+  const codeOf = async (...words: string[]) => (await run(...words)).code;
+  expect([await codeOf("missing"), await codeOf("locked", "--to", "unlocked"), await codeOf("http://a")]).toEqual([
+    3, 4, 2,
+  ]);
+  expect(await run("missing", "locked")).toMatchObject({ code: 8, skipped: ["failed missing", "versionIds locked"] });
+  vi.stubEnv("AWS_SECRET_ACCESS_KEY", "wrong");
+  expect(await codeOf("locked")).toBe(5);
+  vi.stubEnv("AWS_SECRET_ACCESS_KEY", source.key.secretAccessKey);
+});

@@ -1,0 +1,182 @@
+/** Imports one bucket: prepares it, copies its keys, compares both sides, and applies its settings. */
+import { setMaxListeners } from "node:events";
+import { checkKey } from "@holdfast/base";
+import type { S3Access } from "@holdfast/offsite/node";
+import type { Session } from "../../../session.ts";
+import { createLimit, forEachConcurrently } from "../../../transfer/concurrency.ts";
+import type { ImportReport } from "../report.ts";
+import { historiesIn, joinHistories, type TargetListing } from "./histories.ts";
+import { importKey, pathOf, type BucketImport, type ImportChoices } from "./import-key.ts";
+import { planKey, type KeyHistories } from "./plan.ts";
+import { reasons } from "./reasons.ts";
+import { listSource } from "./source-listing.ts";
+import { checkPermissions, readSettings, type OnSkipped, type SourceSettings } from "./source-settings.ts";
+import { Source } from "./source.ts";
+import { errorOf, Target } from "./target.ts";
+
+/** The keys to import from one bucket. */
+export interface Selection {
+  readonly bucket: string;
+  /** None of the prefixes begins with another one. The empty prefix selects the whole bucket. */
+  readonly prefixes: readonly string[];
+  /** The name of the bucket in Holdfast. */
+  readonly targetBucket: string;
+}
+
+/** What all buckets of one run share. */
+export interface ImportRun {
+  readonly session: Session;
+  readonly access: S3Access;
+  readonly choices: ImportChoices;
+  /** The largest number of concurrent requests for small objects. */
+  readonly requestsMax: number;
+  readonly report: ImportReport;
+  readonly signal: AbortSignal;
+}
+
+/** Enough keys are in progress to fill the next batches while the earlier ones are being committed. */
+const keysAtOnceMax = 384;
+const mediumObjectsMax = 16;
+const largeObjectsMax = 4;
+/** The final comparison remembers this many failed keys, so that it does not report them twice. */
+const failedKeysMax = 100_000;
+
+interface Pass extends BucketImport {
+  readonly settings: SourceSettings;
+  readonly onSkipped: OnSkipped;
+  /** False if a dry run has not created the bucket. */
+  readonly hasTarget: boolean;
+  readonly failedKeys: Set<string>;
+}
+
+/** Imports a bucket. Failures of single keys go into the report. Throws if the bucket as a whole can't be imported. */
+export async function importBucket(run: ImportRun, { bucket, prefixes, targetBucket }: Selection): Promise<void> {
+  const { choices, report } = run;
+  const stop = new AbortController();
+  const signal = AbortSignal.any([run.signal, stop.signal]);
+  setMaxListeners(0, signal);
+  const source = new Source(bucket, run.access, signal);
+  const target = new Target(run.session, targetBucket, signal);
+  const onSkipped: OnSkipped = (reason, detail) => report.notImported(bucket, reasons[reason], detail);
+  try {
+    const settings = await readSettings(source, prefixes[0] ?? "", onSkipped);
+    const limits = {
+      requests: createLimit(run.requestsMax),
+      medium: createLimit(mediumObjectsMax),
+      large: createLimit(Math.min(run.requestsMax, largeObjectsMax)),
+    };
+    const common = {
+      source,
+      target,
+      signal,
+      limits,
+      choices,
+      report,
+      settings,
+      onSkipped,
+      failedKeys: new Set<string>(),
+    };
+    const pass = { ...common, ...(await prepare(target, settings, run)) };
+    if (settings.versioning !== undefined) onSkipped("versionIds");
+    for (const prefix of prefixes) await copyKeys(pass, prefix, () => stop.abort());
+    for (const prefix of prefixes) await compareListings(pass, prefix);
+    await applySettings(pass);
+  } finally {
+    stop.abort();
+    source.close();
+  }
+}
+
+async function prepare(target: Target, { versioning }: SourceSettings, { choices: { isDryRun }, report }: ImportRun) {
+  const wanted = { hasVersioning: versioning !== undefined, hasObjectLock: versioning?.hasObjectLock === true };
+  const { isNew, versioning: former } = await target.call("prepareBucket", { ...wanted, isDryRun });
+  if (isNew) report.count("bucket");
+  const wasEnabled = former !== undefined && former.isSuspended !== true;
+  if (!isNew && !wasEnabled && versioning?.isSuspended === false)
+    report.note(`The source has versioning, so the import enables it for the existing folder "${target.bucket}".`);
+  return { hasTarget: !isNew || !isDryRun, hasDefaultRetention: former?.defaultMode !== undefined };
+}
+
+function keysOf({ source, target, settings, hasTarget }: Pass, prefix: string) {
+  const pages = listSource(source, { prefix, hasVersions: settings.versioning !== undefined });
+  const nothing: TargetListing = {
+    histories: { next: async () => ({ done: true, value: undefined }) },
+    historyOf: async () => [],
+  };
+  return joinHistories(historiesIn(pages), hasTarget ? target.list(prefix) : nothing);
+}
+
+/** `cancel` is called when an error ends the import, so that the requests for other keys stop too. */
+async function copyKeys(pass: Pass, prefix: string, cancel: () => void): Promise<void> {
+  const running = new Map<string, Promise<boolean>>();
+  let permissions: Promise<void> | undefined;
+  const copy = async (histories: KeyHistories, earlier: readonly Promise<unknown>[]): Promise<boolean> => {
+    const { key, source } = histories;
+    const sample =
+      permissions === undefined && !key.endsWith("/") && checkKey(key) === undefined
+        ? source.find((item) => !item.isDeleteMarker)
+        : undefined;
+    const hasObjectLock = pass.settings.versioning?.hasObjectLock === true;
+    if (sample !== undefined) permissions = checkPermissions(pass.source, sample, { ...pass, hasObjectLock });
+    await Promise.all([permissions, ...earlier]);
+    return importKey(pass, histories);
+  };
+  let failure: { readonly thrown: unknown } | undefined;
+  const options = { concurrencyMax: keysAtOnceMax, signal: pass.signal };
+  await forEachConcurrently(keysOf(pass, prefix), options, async (histories) => {
+    const { key } = histories;
+    // The key "a" may have been deleted before "a/b" was stored. A name can't be both a file and a folder, so "a" is first.
+    const copying = copy(
+      histories,
+      folderNamesOf(key).flatMap((name) => running.get(name) ?? []),
+    );
+    running.set(key, copying);
+    try {
+      if (!(await copying) && pass.failedKeys.size < failedKeysMax) pass.failedKeys.add(key);
+    } catch (thrown) {
+      failure ??= { thrown };
+      cancel();
+      throw failure.thrown;
+    } finally {
+      running.delete(key);
+    }
+  });
+}
+
+/** Returns "a" and "a/b" for the key "a/b/c". */
+function folderNamesOf(key: string): string[] {
+  return Array.from(key.matchAll(/\//g), ({ index }) => key.slice(0, index));
+}
+
+/** Lists both sides again, and reports every difference. */
+async function compareListings(pass: Pass, prefix: string): Promise<void> {
+  const { report, choices, failedKeys } = pass;
+  for await (const histories of keysOf(pass, prefix)) {
+    const { key, isTruncated } = histories;
+    const path = pathOf(pass, key);
+    const { pending, findings } = planKey(histories, choices);
+    for (const finding of findings)
+      report.notImported(path, reasons[finding], finding === "invalidKey" ? checkKey(key)?.message : undefined);
+    if (isTruncated) report.notImported(path, reasons.tooManyVersions);
+    const isExplained = choices.isDryRun || failedKeys.has(key) || failedKeys.size === failedKeysMax;
+    if (pending.length > 0 && !isExplained) report.notImported(path, reasons.changedDuringImport);
+  }
+}
+
+async function applySettings({ source, target, settings, choices, report, onSkipped }: Pass): Promise<void> {
+  const { versioning, ...documents } = settings;
+  const { isDryRun, overwrites } = choices;
+  const { results } = await target.call("finishBucket", {
+    ...documents,
+    ...(versioning && { versioning }),
+    isDryRun,
+    overwrites,
+  });
+  for (const { name, hasConflict, error, isUnsupported, isDisabled } of results) {
+    if (error !== undefined) report.failed(`${source.bucket} (${name})`, errorOf(error));
+    else if (hasConflict) onSkipped("settingKept", name);
+    else if (isUnsupported) onSkipped("otherSetting", name);
+    else if (isDisabled) onSkipped("lifecycleDisabled");
+    else report.count("bucket setting");
+  }
+}

@@ -1,0 +1,81 @@
+/** Runs `holdfast import s3`. */
+import { text } from "node:stream/consumers";
+import { HoldfastError } from "@holdfast/base";
+import { resolveS3Access, type S3Access } from "@holdfast/offsite/node";
+import { isUnknownRequest } from "../../../call-errors.ts";
+import type { CommandContext } from "../../../command.ts";
+import { UsageError } from "../../../exit-code.ts";
+import { openSession } from "../../../session.ts";
+import { runImport } from "../report.ts";
+import { importBucket, type Selection } from "./import-bucket.ts";
+import { listBuckets } from "./source.ts";
+
+/** The arguments and options of the command. */
+export interface ImportRequest {
+  readonly source: readonly string[];
+  readonly to: string | undefined;
+  readonly endpoint: string | undefined;
+  readonly region: string | undefined;
+  readonly addressing: "path" | "virtual" | undefined;
+  readonly credentialsFile: string | undefined;
+  readonly caFile: string | undefined;
+  readonly concurrency: number;
+  readonly overwrite: boolean;
+  readonly newOnly: boolean;
+  readonly skipFailedVersions: boolean;
+  readonly dryRun: boolean;
+  readonly fullReport: boolean;
+}
+
+/** Imports the chosen buckets one after another, and prints the report. Errors: those of `runImport`, `UsageError`. */
+export async function importBuckets(given: ImportRequest, context: CommandContext): Promise<void> {
+  const { signal } = context;
+  const named = selectionsOf(given.source, given.to);
+  const access = await accessOf(given);
+  const session = await openSession();
+  const selections = named.length > 0 ? named : selectionsOf(await listBuckets(access, signal), undefined);
+  const choices = {
+    isDryRun: given.dryRun,
+    overwrites: given.overwrite,
+    isNewOnly: given.newOnly,
+    skipsFailedVersions: given.skipFailedVersions,
+  };
+  await runImport(context, { isDryRun: given.dryRun, listsAll: given.fullReport }, async (report) => {
+    for (const selection of selections)
+      try {
+        await importBucket({ session, access, choices, requestsMax: given.concurrency, report, signal }, selection);
+      } catch (error) {
+        if (isUnknownRequest(error))
+          throw new HoldfastError("precondition", "This server is too old to import buckets. Upgrade it first.");
+        // With a single bucket, the exit code can say why it has failed.
+        if (selections.length === 1) throw error;
+        report.failed(selection.bucket, error);
+      }
+  });
+}
+
+/** Groups arguments such as "photos" and "s3://photos/2024/" by bucket. Throws `UsageError`. */
+export function selectionsOf(sources: readonly string[], to: string | undefined): readonly Selection[] {
+  const parsed = sources.map((source) => {
+    const [, bucket, prefix = ""] = /^(?:s3:\/\/)?([a-z\d][\w.-]*)(?:\/(.*))?$/is.exec(source) ?? [];
+    if (bucket !== undefined) return { bucket, prefix };
+    // The argument is not quoted, because a URL may contain a secret.
+    throw new UsageError("A source must be BUCKET or BUCKET/PREFIX. To choose the server, use --endpoint URL.");
+  });
+  const byBucket = Map.groupBy(parsed, ({ bucket }) => bucket);
+  if (to !== undefined && byBucket.size !== 1) throw new UsageError("--to requires exactly one source bucket.");
+  return Array.from(byBucket, ([bucket, chosen]) => {
+    const all = [...new Set(chosen.map(({ prefix }) => prefix))];
+    const prefixes = all.filter((prefix) => !all.some((other) => other !== prefix && prefix.startsWith(other)));
+    return { bucket, prefixes: prefixes.toSorted(), targetBucket: to ?? bucket };
+  });
+}
+
+async function accessOf({ endpoint, region, addressing, credentialsFile, caFile }: ImportRequest): Promise<S3Access> {
+  const credentials =
+    credentialsFile === "-"
+      ? { credentialsFile: "standard input", credentialsText: await text(process.stdin) }
+      : { credentialsFile };
+  const access = await resolveS3Access({ endpoint, region, authorityFile: caFile, ...credentials }, process.env);
+  return { ...access, isVirtualHost: addressing && addressing === "virtual" };
+}

@@ -1,0 +1,132 @@
+/** The import service names buckets instead of entries, so it has its own access table. */
+import { errorKinds } from "@holdfast/base";
+import { ObjectImportService } from "@holdfast/proto/imports/v1/objects";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { newName, newPerson, type Person } from "../testing/access-table/scene.ts";
+import { apiOf } from "../testing/calls.ts";
+import { clientOf, outcomeOf } from "../testing/connect-clients.ts";
+import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+
+const bucket = "vault";
+let edge: HttpGateway;
+let bucketId: bigint;
+let owner: ReturnType<typeof importsOf>;
+
+const importsOf = (credential: string) => clientOf(edge, ObjectImportService, credential);
+const versionOf = (more: object = {}) => ({
+  key: newName(),
+  originId: "a",
+  etag: "e",
+  terms: { originalAtMs: 5n },
+  ...more,
+});
+
+beforeAll(async () => {
+  edge = await startHttpGateway();
+  owner = importsOf(edge.bearer.Authorization.slice("Bearer ".length));
+  await owner.prepareBucket({ bucket, hasObjectLock: true });
+  await owner.finishBucket({ bucket, versioning: { defaultMode: "GOVERNANCE", defaultDays: 1 } });
+  bucketId = BigInt((await edge.gateway.files(edge.caller, edge.scope()).bucket(bucket).stat()).entryId);
+});
+afterAll(async () => edge.stop());
+
+function appPassword({ caller }: Pick<Person, "caller">, folderId: bigint, isReadOnly = false): Promise<string> {
+  return edge.gateway.appPasswords.create(
+    caller,
+    { name: newName(), isReadOnly, folderId, lifetimeMs: 0n },
+    edge.scope(),
+  );
+}
+
+async function collaborator(role: Role): Promise<string> {
+  const person = await newPerson(edge);
+  const share = (given: Role) =>
+    apiOf(edge.gateway, edge.caller, edge.scope()).setShares({
+      entryId: bucketId,
+      granteeIds: [person.caller.userId],
+      role: given,
+    });
+  // Only an editor can create an app password that may write to the folder.
+  await share(Role.EDITOR);
+  const credential = await appPassword(person, bucketId);
+  await share(role);
+  return credential;
+}
+
+/** Returns the letters of the requests that take effect. */
+async function allowedWith(credential: string): Promise<string> {
+  const client = importsOf(credential);
+  const isDone = async (method: string, request: object) =>
+    (await outcomeOf(client, method, { bucket, ...request })) === "done";
+  const isStored = (item: object) =>
+    client.importObjects({ bucket, items: [item] }).then(
+      ({ results }) => results[0]?.error === undefined,
+      () => false,
+    );
+  const existing = versionOf();
+  const itemId = (await owner.importObjects({ bucket, items: [{ version: existing }] })).results[0]?.itemId;
+  const large = versionOf();
+  const { uploadId } = await client
+    .startObjectUpload({ bucket, version: large })
+    .catch(() => ({ uploadId: "0".repeat(32) }));
+  const query = new URLSearchParams({ bucket, key: large.key, upload: uploadId, part: "1" });
+  const headers = { Authorization: `Bearer ${credential}` };
+  await fetch(`${edge.origin}/api/v1/imported-parts?${query}`, { method: "PUT", headers, body: "part" });
+  const partSha256s = [new Uint8Array(await crypto.subtle.digest("SHA-256", Buffer.from("part")))];
+  const taggingXml = Buffer.from(`<Tagging><TagSet><Tag><Key>${newName()}</Key></Tag></TagSet></Tagging>`);
+  const outcomes = {
+    r: await isDone("listOrigins", {}),
+    a: await isStored({ version: versionOf() }),
+    m: await isStored({ version: versionOf(), isDeleteMarker: true }),
+    u: await isDone("completeObjectUpload", { uploadId, version: large, partSha256s }),
+    t: await isDone("updateObject", { key: existing.key, itemId, tags: [{ name: "a" }] }),
+    s: await client.finishBucket({ bucket, taggingXml, overwrites: true }).then(
+      ({ results }) => results[0]?.error === undefined,
+      () => false,
+    ),
+    l: await isStored({ version: versionOf({ lock: { hasLegalHold: true } }) }),
+    h: await isDone("updateObject", { key: existing.key, itemId, lock: { hasLegalHold: true } }),
+  };
+  return Object.entries(outcomes)
+    .flatMap(([letter, isAllowed]) => (isAllowed ? letter : []))
+    .join("");
+}
+
+// r: list, a: add, m: delete marker, u: upload in parts, t: tags, s: bucket settings, l: locked object, h: legal hold
+test.each([
+  ["the owner's app password", "ramutslh", () => appPassword(edge, 0n)],
+  ["the owner's app password for the folder", "ramuts", () => appPassword(edge, bucketId)],
+  ["the owner's read-only app password", "r", () => appPassword(edge, 0n, true)],
+  ["an editor", "ramut", () => collaborator(Role.EDITOR)],
+  ["a viewer", "r", () => collaborator(Role.VIEWER)],
+  ["a stranger", "", async () => (await newPerson(edge)).token],
+  [
+    "the owner's app password for another folder",
+    "",
+    async () =>
+      appPassword(
+        edge,
+        (await edge.gateway.files(edge.caller, edge.scope()).mkdir({ parent: { id: 0n }, name: "other" })).entryId,
+      ),
+  ],
+])("%s may do %j", async (_, letters, credentialOf) => {
+  expect(await allowedWith(await credentialOf())).toBe(letters);
+});
+
+test("attributes that S3 would refuse are refused, and the rest of the batch is stored", async () => {
+  const withHeader = (name: string, value: string) => ({ metadata: { headers: [{ name, value }] } });
+  const versions = [
+    withHeader("content-type", "a\nb"),
+    withHeader("x-amz-meta-a", "€"),
+    { etag: 'a"b' },
+    { metadata: { tags: [{ name: "" }] } },
+    { terms: { originalAtMs: 2n ** 50n } },
+    withHeader("x-amz-meta-a", "é"),
+  ].map((more) => ({ version: versionOf(more) }));
+  const { results } = await owner.importObjects({ bucket, items: versions });
+  expect(results.map(({ error }) => error && errorKinds[error.kind - 1])).toEqual([
+    ...Array<string>(5).fill("invalidArgument"),
+    undefined,
+  ]);
+});
