@@ -54,16 +54,11 @@ export function splitPath(path: string): Pick<Address, "bucket" | "key"> {
 }
 
 /**
- * Returns the key that a client means. Some apps begin their keys with a slash, and rely on servers such as MinIO to drop
- * it. The key "/" is left as it is, because a request without a key would apply to the bucket.
+ * Returns the key, prefix or marker that a client means. Some apps begin their keys with a slash, and rely on servers
+ * such as MinIO to drop it. A lone "/" is left as it is, because an empty key or prefix stands for the whole bucket.
  */
 export function keyOf(sent: string): string {
-  return sent === "/" ? sent : withoutLeadingSlash(sent);
-}
-
-/** Drops one leading slash from a key prefix or a marker. See `keyOf`. */
-export function withoutLeadingSlash(text: string): string {
-  return text.startsWith("/") ? text.slice(1) : text;
+  return sent.length > 1 && sent.startsWith("/") ? sent.slice(1) : sent;
 }
 
 /** Returns a host without its port. */

@@ -2,7 +2,7 @@
 import { pageKeysMax } from "@holdfast/base";
 import type { ObjectPage } from "../fs/bucket-types.ts";
 import type { Caller } from "../fs/caller.ts";
-import { percentEncoded, percentEncodedPath, withoutLeadingSlash } from "./address.ts";
+import { keyOf, percentEncoded, percentEncodedPath } from "./address.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import { element, field, sendDocument, timeField } from "./xml.ts";
@@ -51,7 +51,7 @@ export function listingQueryOf({ address: { query } }: S3Exchange, limitName = "
   if (encodingType !== undefined && encodingType !== "url")
     throw new S3Error("InvalidArgument", 'The only supported encoding-type is "url".');
   return {
-    prefix: withoutLeadingSlash(query.get("prefix") ?? ""),
+    prefix: keyOf(query.get("prefix") ?? ""),
     delimiter: query.get("delimiter") ?? "",
     limit: countOf(limitName, query.get(limitName), pageKeysMax),
     encodingType,
@@ -60,7 +60,7 @@ export function listingQueryOf({ address: { query } }: S3Exchange, limitName = "
 }
 
 function pageOf({ address, files }: S3Request, { prefix, delimiter, limit }: ListingQuery, after: string) {
-  return files.bucket(address.bucket).list({ prefix, delimiter, limit, after: withoutLeadingSlash(after) });
+  return files.bucket(address.bucket).list({ prefix, delimiter, limit, after: keyOf(after) });
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Creating, listing and aborting multipart uploads (ADR 67). */
-import { withoutLeadingSlash } from "./address.ts";
+import { keyOf } from "./address.ts";
 import { partsMax } from "../fs/uploads/multipart-upload.ts";
 import { asksForPublicRead } from "./acl.ts";
 import { parseAlgorithm } from "./checksums.ts";
@@ -105,7 +105,7 @@ function uploadXml({ caller }: S3Request, checksum: { algorithm: string; type: s
 export async function listMultipartUploads(request: S3Request): Promise<void> {
   const { bucket, query } = request.address;
   const { prefix, delimiter, limit, encodingType, keyField } = listingQueryOf(request, "max-uploads");
-  const after = withoutLeadingSlash(query.get("key-marker") ?? "");
+  const after = keyOf(query.get("key-marker") ?? "");
   const idMarker = query.get("upload-id-marker") ?? "";
   const asked = { prefix, delimiter, limit, after, afterUploadId: parseUploadId(idMarker).uploadId };
   const { uploads, commonPrefixes, nextAfter } = await request.files.bucket(bucket).listUploads(asked);

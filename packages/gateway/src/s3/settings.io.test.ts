@@ -178,7 +178,7 @@ test("one leading slash of a key is dropped in every operation", async () => {
   await s3.postForm("slashes", { key: "/posted" });
   await s3.send("POST", "/slashes//parts?uploads");
   const keys = async (query: string) => (await s3.send("GET", `/slashes?${query}`)).all("Key");
-  expect(await keys("prefix=/")).toEqual(["copied", "posted", "put"]);
+  expect([await keys("prefix="), await keys("prefix=/")]).toEqual([["copied", "posted", "put"], []]);
   expect([await keys("prefix=/p&marker=/posted"), await keys("uploads&prefix=/p")]).toEqual([["put"], ["parts"]]);
   expect((await s3.send("GET", "/slashes//copied")).text).toBe("x");
   await s3.send("DELETE", "/slashes//put");

@@ -6,7 +6,7 @@ import type { ObjectInfo } from "../fs/bucket-types.ts";
 import type { StoredFile } from "../fs/write/file-commit.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";
-import { withoutLeadingSlash } from "./address.ts";
+import { keyOf } from "./address.ts";
 import { notImplemented, S3Error } from "./errors.ts";
 import { listingQueryOf, ownerXml } from "./listing.ts";
 import type { S3Request } from "./request.ts";
@@ -72,7 +72,7 @@ export async function putBucketVersioning(request: S3Request): Promise<void> {
 export async function listObjectVersions(request: S3Request): Promise<void> {
   const { address, caller, files, response } = request;
   const { prefix, delimiter, limit, encodingType, keyField } = listingQueryOf(request);
-  const after = withoutLeadingSlash(address.query.get("key-marker") ?? "");
+  const after = keyOf(address.query.get("key-marker") ?? "");
   const afterVersionId = address.query.get("version-id-marker") || undefined;
   if (after === "" && afterVersionId !== undefined)
     throw new S3Error("InvalidArgument", "A version-id-marker needs a key-marker.");
