@@ -9,7 +9,7 @@ import { Button } from "../../../ui/button.tsx";
 import { HelpLink } from "../../../ui/help-link.tsx";
 import { Problem } from "../actions/problem.tsx";
 import { showAdminToast } from "../admin-toast.ts";
-import { Actions, AdminSheet } from "../parts/admin-sheet.tsx";
+import { AdminSheet } from "../parts/admin-sheet.tsx";
 import { FormDialog } from "../parts/form-dialog.tsx";
 import pages from "../parts/pages.module.css";
 import { Shape } from "../parts/state-mark.tsx";
@@ -71,7 +71,7 @@ function DestinationCard({ destination }: { readonly destination: Destination })
         {audience} may subscribe to <code>{arn}</code>
       </p>
       <Status status={status} />
-      <Actions>
+      <div className={styles["buttons"]}>
         <Button disabled={isPending} onClick={() => run(test)}>
           Send a test event
         </Button>
@@ -82,7 +82,7 @@ function DestinationCard({ destination }: { readonly destination: Destination })
         {status.backlogCount > 0 && <Button onClick={() => setDialog("discard")}>Discard events</Button>}
         <Button onClick={() => setDialog("edit")}>Edit</Button>
         <Button onClick={() => setDialog("remove")}>Remove</Button>
-      </Actions>
+      </div>
       {dialog === "edit" && <DestinationDialog destination={destination} onClose={onClose} />}
       {dialog === "discard" && <DiscardDialog name={name} onClose={onClose} />}
       {dialog === "remove" && <RemoveDialog name={name} onClose={onClose} />}
