@@ -1,5 +1,6 @@
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { openThumbnailsForTest } from "../../packages/previews/src/testing/thumbnails-for-test.ts";
 import { axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { mustSkipBrowser, untilFocused } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
@@ -7,10 +8,15 @@ import { zipOf } from "./src/sample-documents.ts";
 
 describe.skipIf(mustSkipBrowser("extract"))("Extracting archives", () => {
   let shown: ClusterPage;
+  let thumbnails: Awaited<ReturnType<typeof openThumbnailsForTest>>;
   beforeAll(async () => {
-    shown = await startClusterPage();
+    thumbnails = await openThumbnailsForTest();
+    shown = await startClusterPage({ thumbnails });
   });
-  afterAll(() => shown.stop());
+  afterAll(async () => {
+    await shown.stop();
+    await thumbnails.stop();
+  });
 
   async function enterFolder(name: string, files: Readonly<Record<string, Uint8Array>>, where = shown) {
     const folderId = await where.makeFolder(name);
@@ -36,7 +42,6 @@ describe.skipIf(mustSkipBrowser("extract"))("Extracting archives", () => {
     await result.getByText("because a different item has this name").waitFor();
     await untilFocused(result.getByRole("button", { name: "Close" }));
     expect(await axeFindingsInBothThemes(page)).toEqual([]);
-    await page.screenshot({ path: `/tmp/w/davimport/result-${width}.png` }); // SHOT
     await page.keyboard.press("Escape");
     await page.getByRole("row", { name: /Takeout/ }).waitFor();
     await page.getByRole("group", { name: "2 archives were extracted" }).waitFor({ state: "detached" });
@@ -53,7 +58,6 @@ describe.skipIf(mustSkipBrowser("extract"))("Extracting archives", () => {
     const question = page.getByRole("dialog", { name: "Extract “Trip.zip”" });
     await question.getByRole("checkbox", { name: "subfolder named “Trip”", checked: true }).waitFor();
     expect(await axeFindingsInBothThemes(page)).toEqual([]);
-    await page.screenshot({ path: `/tmp/w/davimport/choose.png` }); // SHOT
     await question.getByRole("button", { name: "Extract to Preview" }).click();
     await page.getByRole("button", { name: "Open the folder" }).click();
     await rowOf(page, "plan.txt").waitFor();
@@ -88,7 +92,6 @@ describe.skipIf(mustSkipBrowser("extract"))("Extracting archives", () => {
     await page.reload();
     const notice = page.getByRole("group", { name: "Extracting “many.zip”" });
     await notice.getByRole("progressbar").waitFor();
-    await page.screenshot({ path: `/tmp/w/davimport/notice.png` }); // SHOT
     await notice.getByRole("button", { name: "Details" }).press("Enter");
     await page.getByRole("button", { name: "Cancel the extraction" }).press("Enter");
     await page.getByRole("dialog", { name: "The extraction was cancelled" }).waitFor();

@@ -1,5 +1,6 @@
 import { isExtractable, isVirtualFolder } from "@holdfast/base";
 import {
+  Archive,
   ClipboardPaste,
   Copy,
   CopyPlus,
@@ -17,7 +18,6 @@ import {
   Link2,
   Lock,
   MessageSquare,
-  PackageOpen,
   PencilLine,
   Scissors,
   Star,
@@ -116,14 +116,14 @@ export const entryActions: readonly EntryAction[] = [
   { label: t("Download"), icon: Download, barWord: t("Download"), isForVisitors: true, run: downloadEntries },
   {
     label: t("Extract here"),
-    icon: PackageOpen,
+    icon: Archive,
     appliesTo: (_single, _source, ids) =>
       areArchives(ids) && ids.every((id) => parentOf(id) === parentOf(ids[0] ?? id) && may("add", parentOf(id))),
     run: async (ids) => (await import("./extract/start-extraction.ts")).extractHere(ids),
   },
   {
     label: t("Extract to…"),
-    icon: PackageOpen,
+    icon: Archive,
     appliesTo: (_single, _source, ids) => mayCopy() && areArchives(ids),
     run: (ids) => openDialog({ kind: "extract", ids }),
   },
