@@ -35,7 +35,8 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
     const page = await context.newPage();
     for (const key of ["pages/index.html", "logo.svg"]) {
       expect((await page.goto(`${s3.origin}/website/${key}`))?.status()).toBe(200);
-      expect([await page.title(), await context.cookies()]).toEqual(["", []]);
+      await expect.poll(() => page.title()).toBe("");
+      expect(await context.cookies()).toEqual([]);
     }
     const site = createServer((_request, response) => {
       response.writeHead(200, { "Content-Type": "text/html", "Cross-Origin-Embedder-Policy": "require-corp" });
@@ -44,7 +45,7 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
     await new Promise<void>((resolve) => site.listen(0, "127.0.0.1", resolve));
     onTestFinished(() => void site.close());
     await page.goto(`http://localhost:${(site.address() as AddressInfo).port}/`);
-    expect(await page.locator("img").evaluate((one: HTMLImageElement) => one.naturalWidth)).toBe(7);
+    await expect.poll(() => page.locator("img").evaluate((one: HTMLImageElement) => one.naturalWidth)).toBe(7);
   });
 
   test("the owner sees what is public and its URL, and makes a file and a prefix private", async () => {
@@ -52,11 +53,11 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
     await markOf(page, "website").waitFor();
     await goWithin(page, `/f/${(await shown.find("/website"))?.entryId}`);
     for (const name of ["pages", "logo.svg"]) await markOf(page, name).waitFor();
-    expect(await markOf(page, "notes.txt").count()).toBe(0);
+    await expect.poll(() => markOf(page, "notes.txt").count()).toBe(0);
     await rowOf(page, "logo.svg").click();
     await page.getByRole("button", { name: "Show details" }).click();
     const details = page.getByRole("complementary", { name: "Details" });
-    expect(await details.getByLabel("Link URL").inputValue()).toBe(`${s3.origin}/website/logo.svg`);
+    await expect.poll(() => details.getByLabel("Link URL").inputValue()).toBe(`${s3.origin}/website/logo.svg`);
 
     for (const [name, key] of [
       ["logo.svg", "logo.svg"],

@@ -27,7 +27,7 @@ import {
   ownershipHeader,
   putBucketOwnershipControls,
 } from "./ownership.ts";
-import { deleteBucketPolicy, getBucketPolicy, getBucketPolicyStatus, putBucketPolicy } from "./policy.ts";
+import { deleteBucketPolicy, getBucketPolicy, getBucketPolicyStatus, putBucketPolicy } from "./bucket-policy.ts";
 import { postObject } from "./post-object.ts";
 import { deletePublicAccessBlock, getPublicAccessBlock, putPublicAccessBlock } from "./public-access-block.ts";
 import { copyObject, copySourceHeaders, putObject } from "./put-object.ts";

@@ -17,8 +17,11 @@ export function* checkEditorLinks(step: Step, events: readonly DomainEvent[]): G
   const { world, sender, command, before, after } = step;
   const isAllowedIn = (entryId: number) =>
     world.tables.get(usersTable, [after.byId.get(entryId)?.ownerId ?? 0])?.editorsMayLink === true;
+  // CreateBucket can publish the folder that it creates, so the role on the parent folder counts for a new entry.
+  const former = (entryId: number) =>
+    before.byId.get(entryId) ?? before.byId.get(after.byId.get(entryId)?.parentId ?? 0);
   const isManagerOf = (entryId: number) =>
-    sender.isAdministrator === true || includesRole(roleOn(before.byId.get(entryId), sender.userId), roles.manager);
+    sender.isAdministrator === true || includesRole(roleOn(former(entryId), sender.userId), roles.manager);
   const isAboutLink = ["updateLink", "removeLink", "takeOverLink"].includes(command.kind);
   for (const event of events) {
     if (event.kind === "editorLinksSet" && !isManagerOf(event.entryId)) yield "an editor changed the link setting";
