@@ -30,6 +30,7 @@ const noItems = xml("IsTruncated", "false");
 const answers: Readonly<Record<string, unknown>> = {
   abac: xml("AbacStatus Status", "Disabled"),
   accelerate: xml("AccelerateConfiguration"),
+  acl: expect.stringMatching(/^<AccessControlPolicy>.*<Permission>FULL_CONTROL</),
   analytics: xml("ListBucketAnalyticsConfigurationResult", noItems),
   "analytics&id=a": "404 NoSuchConfiguration",
   cors: "404 NoSuchCORSConfiguration",
@@ -39,14 +40,18 @@ const answers: Readonly<Record<string, unknown>> = {
   "intelligent-tiering&id=a": "404 NoSuchConfiguration",
   inventory: xml("ListInventoryConfigurationsResult", noItems),
   "inventory&id=a": "404 NoSuchConfiguration",
+  lifecycle: "404 NoSuchLifecycleConfiguration",
   location: xml("LocationConstraint"),
   logging: xml("BucketLoggingStatus"),
   metadataConfiguration: "404 MetadataConfigurationNotFound",
   metadataTable: "404 MetadataTableConfigurationNotFound",
   metrics: xml("ListMetricsConfigurationsResult", noItems),
   "metrics&id=a": "404 NoSuchConfiguration",
+  notification: xml("NotificationConfiguration"),
   "object-lock": "404 ObjectLockConfigurationNotFoundError",
   ownershipControls: "404 OwnershipControlsNotFoundError",
+  policy: "404 NoSuchBucketPolicy",
+  policyStatus: xml("PolicyStatus IsPublic", "false"),
   publicAccessBlock: "404 NoSuchPublicAccessBlockConfiguration",
   replication: "404 ReplicationConfigurationNotFoundError",
   requestPayment: xml("RequestPaymentConfiguration Payer", "BucketOwner"),
@@ -58,7 +63,7 @@ const answers: Readonly<Record<string, unknown>> = {
 /** The subresources that are not settings which can be read from a bucket. */
 const otherSubresources = `annotation attributes delete legal-hold metadataAnnotationTable metadataInventoryTable
   metadataJournalTable part partNumber renameObject restore retention select select-type session torrent uploadId uploads
-  versionId versions acl lifecycle notification policy policyStatus`.split(/\s+/);
+  versionId versions`.split(/\s+/);
 
 test("the table of answers covers every subresource", () => {
   expect([...subresources].filter((name) => !(name in answers) && !otherSubresources.includes(name))).toEqual([]);
@@ -70,8 +75,8 @@ test.for(Object.entries(answers))("GET ?%s gets a true answer", async ([query, a
 });
 
 test.for(
-  `analytics&id=a cors encryption intelligent-tiering&id=a inventory&id=a metadataConfiguration metadataTable
-  metrics&id=a ownershipControls publicAccessBlock replication tagging website`.split(/\s+/),
+  `analytics&id=a cors encryption intelligent-tiering&id=a inventory&id=a lifecycle metadataConfiguration metadataTable
+  metrics&id=a ownershipControls policy publicAccessBlock replication tagging website`.split(/\s+/),
 )("DELETE ?%s succeeds although the bucket lacks the setting", async (query) => {
   expect(await outcomeOf("DELETE", `/plain?${query}`)).toBe("204");
   expect(await outcomeOf("DELETE", `/missing?${query}`)).toBe("404 NoSuchBucket");

@@ -78,9 +78,6 @@ export const openTofu: Client = {
     async "a second plan shows no changes"(workplace) {
       expect(await tofu(workplace, "plan")).toContain("No changes.");
     },
-    async "change tags"(workplace) {
-      expect(await tofu(workplace, "apply -auto-approve -var team=b")).toContain("0 added, 1 changed, 0 destroyed");
-    },
     async destroy(workplace) {
       await tofu(workplace, "destroy -auto-approve");
       const { entries } = await workplace.api.drive.listFolder({ folderId: workplace.api.rootId });

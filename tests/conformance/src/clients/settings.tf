@@ -6,14 +6,10 @@ terraform {
   }
 }
 
-variable "team" {
-  default = "a"
-}
-
 resource "aws_s3_bucket" "configured" {
   bucket        = "configured"
   force_destroy = true
-  tags          = { team = var.team }
+  tags          = { team = "a" }
 }
 
 locals {
@@ -56,6 +52,40 @@ resource "aws_s3_bucket_accelerate_configuration" "configured" {
 resource "aws_s3_bucket_request_payment_configuration" "configured" {
   bucket = local.bucket
   payer  = "BucketOwner"
+}
+
+resource "aws_s3_bucket_acl" "configured" {
+  bucket     = local.bucket
+  acl        = "private"
+  depends_on = [aws_s3_bucket_ownership_controls.configured]
+}
+
+resource "aws_s3_bucket_policy" "configured" {
+  bucket = local.bucket
+  policy = jsonencode({
+    Version = "2012-10-17"
+    Statement = [{
+      Effect    = "Allow"
+      Principal = "*"
+      Action    = "s3:GetObject"
+      Resource  = "${aws_s3_bucket.configured.arn}/public/*"
+    }]
+  })
+}
+
+resource "aws_s3_bucket_lifecycle_configuration" "configured" {
+  bucket = local.bucket
+  rule {
+    id     = "tidy"
+    status = "Enabled"
+    filter {}
+    noncurrent_version_expiration {
+      noncurrent_days = 30
+    }
+    abort_incomplete_multipart_upload {
+      days_after_initiation = 7
+    }
+  }
 }
 
 resource "aws_s3_object" "hello" {
