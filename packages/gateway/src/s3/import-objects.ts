@@ -19,7 +19,8 @@ import type {
 } from "@holdfast/proto/imports/v1/objects";
 import { ObjectLockSchema, ObjectOriginSchema, type ObjectMetadata } from "@holdfast/proto/model/v1/objects";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
-import type { Bucket, ObjectLock } from "../fs/bucket.ts";
+import type { ObjectLock } from "../fs/bucket-types.ts";
+import type { Bucket } from "../fs/bucket.ts";
 import { once } from "../fs/incoming-bytes.ts";
 import { partsMax } from "../fs/uploads/multipart-upload.ts";
 import { encodeMetadata } from "../fs/write/write-object.ts";
