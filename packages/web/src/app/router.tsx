@@ -46,17 +46,14 @@ const loadOffsite = () => import("../features/admin/offsite/offsite-page.tsx");
 const OffsitePage = lazyRouteComponent(loadOffsite, "OffsitePage");
 const TargetPage = lazyRouteComponent(loadOffsite, "TargetPage");
 const WebhooksPage = lazyRouteComponent(loadOffsite, "WebhooksPage");
-const EncryptionPage = lazyRouteComponent(
-  () => import("../features/admin/encryption/encryption-page.tsx"),
-  "EncryptionPage",
-);
+const EncryptionPage = lazyRouteComponent(loadOffsite, "EncryptionPage");
 const AddMachinePage = lazyRouteComponent(() => import("../features/admin/add/add-machine-page.tsx"), "AddMachinePage");
 const loadPeople = () => import("../features/admin/people/people-page.tsx");
 const PeoplePage = lazyRouteComponent(loadPeople, "PeoplePage");
 const GuestsPage = lazyRouteComponent(loadPeople, "GuestsPage");
 const GroupsPage = lazyRouteComponent(loadPeople, "GroupsPage");
 const TeamFoldersPage = lazyRouteComponent(loadPeople, "TeamFoldersPage");
-const LinksPage = lazyRouteComponent(() => import("../features/admin/links/links-page.tsx"), "LinksPage");
+const LinksPage = lazyRouteComponent(loadPeople, "LinksPage");
 const SetUpPage = lazyRouteComponent(() => import("../features/auth/set-up-page.tsx"), "SetUpPage");
 const ForgottenPage = lazyRouteComponent(() => import("../features/auth/forgotten-page.tsx"), "ForgottenPage");
 const GuestPage = lazyRouteComponent(() => import("../features/auth/guest-page.tsx"), "GuestPage");

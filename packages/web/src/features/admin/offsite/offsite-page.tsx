@@ -20,6 +20,7 @@ import { offsiteProblemOf, useOffsite } from "./use-offsite.ts";
 
 // The router loads these pages from this file, because each lazy import adds to the first download.
 export { TargetPage } from "./target-page.tsx";
+export { EncryptionPage } from "../encryption/encryption-page.tsx";
 export { WebhooksPage } from "../webhooks/webhooks-page.tsx";
 
 /** `/admin/offsite`: lists the off-site targets with their state, and adds targets. */

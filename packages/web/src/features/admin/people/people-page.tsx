@@ -13,6 +13,7 @@ import { matching, type Person } from "./person.ts";
 
 // The router loads these pages from this file too, because each lazy import adds to the first download.
 export { GroupsPage } from "../teams/groups-page.tsx";
+export { LinksPage } from "../links/links-page.tsx";
 export { TeamFoldersPage } from "../teams/team-folders-page.tsx";
 export { GuestsPage } from "./guests-page.tsx";
 
