@@ -55,7 +55,10 @@ export const mcAnonymousChecks: Client["checks"] = {
       [200, 200, 200],
       expect.stringContaining("Anonymous: Enabled"),
     ]);
+    // mc removes only the rule for the given path, and writes the other prefixes back.
     await mc("anonymous set none BUCKET");
+    expect(await statuses()).toEqual([403, 200, 403]);
+    await mc("anonymous set none BUCKET/downloads/");
     expect(await statuses()).toEqual([403, 403, 403]);
   },
 };
