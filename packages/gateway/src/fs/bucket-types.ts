@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import type { HoldfastError } from "@holdfast/base";
 import type { Expiry } from "@holdfast/proto/model/v1/lifecycle";
 import type {
   Bucket as WireBucket,

@@ -124,10 +124,7 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
     serveSecond: async () => serveMore(await addGateway(simulated, running), "drive"),
     async serveS3({ isSecond = false } = {}) {
       const one = isSecond ? await addGateway(simulated, running) : simulated;
-      const endpoint = await serveMore(one, "s3");
-      const listener = { port: Number(new URL(endpoint).port), isSecure: false, publicUrl: "" };
-      Object.assign(one.gateway, { s3Listener: () => listener });
-      return endpoint;
+      return announceS3(one, await serveMore(one, "s3"));
     },
     async stop() {
       for (const one of running) await one.stop();
@@ -170,4 +167,11 @@ async function serveGateway(
     },
     parts,
   );
+}
+
+/** Tells a gateway where its S3 API listens, so that it can form the URLs of public objects. Returns the endpoint. */
+function announceS3({ gateway }: ConnectedGateway, endpoint: string): string {
+  const listener = { port: Number(new URL(endpoint).port), isSecure: false, publicUrl: "" };
+  Object.assign(gateway, { s3Listener: () => listener });
+  return endpoint;
 }

@@ -153,7 +153,6 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
     targetParentPath: path,
     bucket,
     sourceBucket: bucket,
-    bucketName: bucket,
     key,
     sourceKey: key,
     versionId,
@@ -236,6 +235,7 @@ function plainValuesByName({ random, world }: Source): ValuesByName {
       const rule = { id: "a", isEnabled: true, filterForm: 0, tags: [], prefix: random.pick(names), expirationDays: 1 };
       return { rules: [rule], transitionMinimumSize: "" };
     },
+    bucketName: () => random.pick(["vault", "shared"]),
     readPatterns: () => random.pick(["*", "a/*", "b"]),
   };
 }
