@@ -51,7 +51,11 @@ export async function measureImport({ scale, runCount, isOnLoopback }: ImportOpt
     place,
   );
   const key = await admin.devices.createS3Key({ name: "bench" });
-  const env = { MC_HOST_minio: urlOf(minio.origin, minio.key), MC_HOST_holdfast: urlOf(s3Origins[0] ?? "", key) };
+  const env = {
+    ...process.env,
+    MC_HOST_minio: urlOf(minio.origin, minio.key),
+    MC_HOST_holdfast: urlOf(s3Origins[0] ?? "", key),
+  };
   const mc = (...words: string[]) =>
     promisify(execFile)(mcProgram, ["--config-dir", path.join(place.folder, "mc"), "--quiet", ...words], {
       env,

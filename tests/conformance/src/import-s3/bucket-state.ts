@@ -48,8 +48,9 @@ export async function historiesOf(s3: S3, Bucket: string, { hasVersions = true }
   const of = (key: string) => (histories[key] ??= { versions: [], markers: [] });
   const decoded = (text = "") => decodeURIComponent(text.replaceAll("+", " "));
   if (!hasVersions) {
+    // Like Amazon S3, Holdfast gives whole seconds in this listing.
     for (const { Key = "", LastModified } of (await s3.listObjectsV2({ Bucket })).Contents ?? [])
-      of(Key).versions.push([Key.endsWith("/") || LastModified, await versionOf(s3, { Bucket, Key })]);
+      of(Key).versions.push([Key.endsWith("/") || LastModified?.toUTCString(), await versionOf(s3, { Bucket, Key })]);
     return histories;
   }
   for (let position: object | undefined = {}; position !== undefined;) {

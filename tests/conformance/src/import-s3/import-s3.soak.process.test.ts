@@ -155,8 +155,9 @@ describe.skipIf(!hasServers)("import s3", { timeout: 400_000 }, () => {
     await commandLine.ok(["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"], {
       input: testUser.password,
     });
+    // Without this permission, the key would not see the unfinished uploads of the import.
     account = {
-      ...(await commandLine.ok(["s3-key", "create", "test", "--json"])).json<S3Account>(),
+      ...(await commandLine.ok(["s3-key", "create", "test", "--allow-permanent-delete", "--json"])).json<S3Account>(),
       endpoint: cluster.s3Endpoint,
     };
     [holdfast, minio] = [clientOf(account), clientOf(server.access)];

@@ -35,7 +35,8 @@ const skippedSettings: readonly (readonly [query: string, pattern: RegExp, reaso
   ["encryption", /<SSEAlgorithm>/, "encryption"],
   ["replication", /<ReplicationConfiguration[^]*<Rule>/, "otherSetting", "replication"],
   ["website", /<IndexDocument>|<RedirectAllRequestsTo>/, "otherSetting", "website hosting"],
-  ["logging", /<TargetBucket>/, "otherSetting", "access logging"],
+  // MinIO answers with an empty TargetBucket.
+  ["logging", /<TargetBucket>[^<]/, "otherSetting", "access logging"],
   ["uploads", /<Upload>/, "unfinishedUploads"],
 ];
 
