@@ -50,7 +50,7 @@ const lazyBuiltins = {
   load(id) {
     const [, name] = /^\0builtin-(.+)\.cjs$/.exec(id) ?? [];
     if (name === undefined) return undefined;
-    const keys = JSON.stringify(Object.keys(process.getBuiltinModule(name)));
+    const keys = JSON.stringify(Object.keys(process.getBuiltinModule(`node:${name}`)));
     return `let loaded;
       for (const key of ${keys})
         Object.defineProperty(exports, key, {
