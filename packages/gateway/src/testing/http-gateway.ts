@@ -64,7 +64,6 @@ export interface HttpGatewayOptions extends SimulatedGatewayDeps {
 export async function startHttpGateway(options: HttpGatewayOptions = {}): Promise<HttpGateway> {
   const metrics = createMetrics();
   const simulated = await startSimulatedGateway(options.gateway, { wallMs: Date.now(), metrics, ...options });
-  const { cluster, gateway, masters, process, scope } = simulated;
   const { caller, token } = await simulated.signIn();
   const realTime = simulated.followRealTime();
   const config: HttpConfig = {
@@ -79,7 +78,7 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
     serveGateway(one, { port, config, metrics, requests, logger: options.logger ?? silentLogger });
   const server = await serve(simulated);
   const origin = `http://${server.address}`;
-  const running: { stop(): Promise<void> }[] = [gateway, server];
+  const running: { stop(): Promise<void> }[] = [simulated.gateway, server];
   const serveMore = async (one: ConnectedGateway, port: Port): Promise<string> => {
     const more = await serve(one, port);
     running.push(more);
@@ -106,21 +105,7 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
     },
     get: async (entryId, headers = {}, query = "") =>
       fetch(`${origin}/api/v1/files/${entryId}/content${query}`, { headers: { ...bearer, ...headers } }),
-    damage: async (entryId, position) => {
-      const request = create(GetFileLayoutRequestSchema, {
-        readsExtents: true,
-        principal: { kind: { case: "account", value: { userId: caller.userId } } },
-        entryId: BigInt(entryId),
-      });
-      const { chunks } = await masters.queries.getFileLayout(request, scope());
-      const { chunkId, generation } = must(chunks.at(position), "the file has that chunk");
-      const path = pathOf({ chunkId: Number(chunkId), generation });
-      for (const { machine } of cluster.nodes) {
-        // The last replica may not be written yet.
-        while (machine.disk.data.stat(path) === undefined) await process.timers.sleep(5);
-        machine.disk.corrupt(path, 0);
-      }
-    },
+    damage: (entryId, position) => damageChunk(simulated, caller.userId, entryId, position),
     serveSecond: async () => serveMore(await addGateway(simulated, running), "drive"),
     async serveS3({ isSecond = false } = {}) {
       const one = isSecond ? await addGateway(simulated, running) : simulated;
@@ -131,6 +116,28 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
       await realTime.stop();
     },
   };
+}
+
+/** Corrupts every replica of the chunk at this position of a file. */
+async function damageChunk(
+  { cluster, masters, process, scope }: SimulatedGateway,
+  userId: bigint,
+  entryId: string,
+  position: number,
+): Promise<void> {
+  const request = create(GetFileLayoutRequestSchema, {
+    readsExtents: true,
+    principal: { kind: { case: "account", value: { userId } } },
+    entryId: BigInt(entryId),
+  });
+  const { chunks } = await masters.queries.getFileLayout(request, scope());
+  const { chunkId, generation } = must(chunks.at(position), "the file has that chunk");
+  const path = pathOf({ chunkId: Number(chunkId), generation });
+  for (const { machine } of cluster.nodes) {
+    // The last replica may not be written yet.
+    while (machine.disk.data.stat(path) === undefined) await process.timers.sleep(5);
+    machine.disk.corrupt(path, 0);
+  }
 }
 
 type Port = keyof ReturnType<typeof createHttpHandlers>;

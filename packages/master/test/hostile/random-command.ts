@@ -110,6 +110,10 @@ function withContent(fields: Fields, { random, world }: Source): Fields {
   return { ...fields, chunks, inlineContent, ["sizeBytes" in fields ? "sizeBytes" : "lengthBytes"]: lengthBytes };
 }
 
+const isFile = ({ isFolder }: CountedEntry) => !isFolder;
+const isNearTop = ({ depth }: CountedEntry) => depth < 5;
+const isTopOfTree = (entry: CountedEntry) => entry.name === "deep" && entry.depth < 3;
+
 /**
  * Returns ids and names for the fields of one message. All the values refer to the same entry, to keep the message
  * consistent.
@@ -121,9 +125,6 @@ function referencesByName({ random, world, census, userId, visible }: Source): V
   };
   // Some commands try to stack deep trees, by moving the top of one tree to the bottom of another.
   const isStacking = random.chance(0.3) && visible.some((entry) => entry.depth > 100);
-  const isFile = ({ isFolder }: CountedEntry) => !isFolder;
-  const isNearTop = ({ depth }: CountedEntry) => depth < 5;
-  const isTopOfTree = (entry: CountedEntry) => entry.name === "deep" && entry.depth < 3;
   const subject = pickEntry(isStacking ? isTopOfTree : random.pick([isFile, isFile, isNearTop]));
   const neighbour = !isStacking && random.chance(0.5) ? pickEntry(isFile) : undefined;
   const folderId = () =>

@@ -51,7 +51,7 @@ export class Journal {
         CREATE TABLE IF NOT EXISTS records (path TEXT PRIMARY KEY, record TEXT NOT NULL) WITHOUT ROWID`);
     } catch (cause) {
       if ((cause as { readonly errcode?: number }).errcode === sqliteBusy)
-        throw new HoldfastError("locked", "The same import is already running. Wait until it has ended.", { cause });
+        throw new HoldfastError("locked", "The same import is already running. Wait until it has finished.", { cause });
       const message = `The import cannot record its progress in ${file} (${errorMessageOf(cause)}). Set XDG_CONFIG_HOME to a writable folder, or delete the file if it is damaged.`;
       throw new HoldfastError("denied", message, { cause });
     }
