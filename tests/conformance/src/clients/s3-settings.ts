@@ -3,7 +3,7 @@ import { symlink } from "node:fs/promises";
 import path from "node:path";
 import { expect } from "vitest";
 import type { Client, Workplace } from "./client.ts";
-import { condaBin, expectStored, guideSnippet, loginOf, prepareS3, shell } from "./s3-workplace.ts";
+import { condaBin, expectStored, guideSnippet, loginOf, prepareS3 } from "./s3-workplace.ts";
 
 const cache = path.resolve(condaBin, "../..");
 const minioPython = `${cache}/minio-python/bin/python`;
@@ -50,9 +50,9 @@ export const flydrive: Client = {
 
 const providerVersion = "6.46.0";
 
-/** Runs OpenTofu. Its provider comes from a folder, so nothing is downloaded. */
+/** Runs OpenTofu. The provider starts slowly, and then waits about a minute for lifecycle rules to settle. */
 function tofu(workplace: Workplace, words: string): Promise<string> {
-  return shell(workplace, `tofu ${words} -no-color -input=false`);
+  return workplace.run("tofu", [...words.split(" "), "-no-color", "-input=false"], { timeoutMs: 280_000 });
 }
 
 export const openTofu: Client = {
