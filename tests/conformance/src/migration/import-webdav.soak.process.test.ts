@@ -49,8 +49,8 @@ describe.skipIf(mustSkipPrograms("rclone"))("holdfast import webdav", { timeout:
   test("a folder whose listing is larger than the memory of the command is read completely", async () => {
     const source = await new ScriptedNextcloud({ "/Huge": {} }).start();
     onTestFinished(() => source.stop());
-    const fileCount = 100_000;
-    const file = { content: "x", properties: `<oc:permissions>${"G".repeat(1000)}</oc:permissions>` };
+    const fileCount = 20_000;
+    const file = { content: "x", properties: `<oc:permissions>${"G".repeat(5000)}</oc:permissions>` };
     source.intercept = ({ url = "" }, response) => {
       if (!url.endsWith("/Huge/")) return false;
       const responses = Array.from({ length: fileCount }, (_, number) => responseXml(url + number, file));
