@@ -102,7 +102,7 @@ export class ContainerDriver implements ClusterDriver {
     const placed = this.#placed.get(name);
     if (placed === undefined) return;
     const handle = this.#handle(name);
-    if (signal === "SIGSTOP" && !placed.isPaused) await handle.pause();
+    if (signal === "SIGSTOP" && !placed.isPaused) await pause(handle);
     // Unpause the container, because a paused container receives signals only after it has been resumed.
     else if (placed.isPaused && signal !== "SIGUSR2") await handle.unpause();
     placed.isPaused = signal === "SIGSTOP";
@@ -184,4 +184,20 @@ async function removeLeftovers(): Promise<void> {
     for (const name of names)
       await runCommand(["docker", what, "rm", ...(what === "container" ? ["--force", "--volumes"] : []), name]);
   }
+}
+
+const pauseAttemptsMax = 10;
+
+/**
+ * Pauses a container. With cgroup v1 on a busy machine, runc can give up with "unable to freeze" before all threads have
+ * stopped. The container then keeps running, so the attempt is repeated.
+ */
+async function pause(container: { pause(): Promise<unknown> }): Promise<void> {
+  for (let attempt = 1; ; attempt++)
+    try {
+      await container.pause();
+      return;
+    } catch (error) {
+      if (attempt === pauseAttemptsMax || !String(error).includes("unable to freeze")) throw error;
+    }
 }
