@@ -53,9 +53,9 @@ export async function serveAnonymously(exchange: S3Exchange, operation: Operatio
     mayBeRetried: false,
     // A visitor has no key to check again. The masters recheck the link during a download.
     checkCallerAgain: async () => {},
+    recordDownload: () => visit.recordDownload(),
   };
   try {
-    if (operation.name === "GetObject") await visit.recordDownload();
     await operation.serve(request);
   } catch (thrown) {
     // The link was revoked after it had been found.

@@ -38,6 +38,7 @@ export async function getObject(request: S3Request): Promise<void> {
   acceptVersion(request, object);
   const isCached = isNotModified(headers, object);
   const piece = isCached ? undefined : pieceOf(request, object);
+  if (!isHead) await request.recordDownload?.();
   setObjectHeaders(request, object);
   await reportEncryption(request);
   if (isCached) return void response.writeHead(304).end();

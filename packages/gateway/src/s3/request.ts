@@ -32,6 +32,8 @@ export interface S3Request extends S3Exchange {
   readonly mayBeRetried: boolean;
   /** Checks that the key is still valid during a long request. Errors: InvalidAccessKeyId, unavailable. */
   readonly checkCallerAgain: () => Promise<unknown>;
+  /** Records an anonymous caller's download, once the object has been found. */
+  readonly recordDownload?: () => Promise<void>;
 }
 
 /** An entry in the table of operations. If a handler throws, `sendS3Error` sends the error response. */
