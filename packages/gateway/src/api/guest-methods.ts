@@ -5,6 +5,7 @@ import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { ChangeService } from "@holdfast/proto/rewind/v1/changes";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { CommentService } from "@holdfast/proto/sharing/v1/comments";
+import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { LockService } from "@holdfast/proto/sharing/v1/locks";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 
@@ -65,6 +66,7 @@ export const guestMethods: ReadonlySet<DescMethod> = new Set([
     "listMentionablePeople",
     "watchComments",
   ]),
+  ...methodsNamed(LinkService, ["makeFilePrivate"]),
   ...methodsNamed(LockService, ["listLocks"]),
   ...methodsNamed(LifecycleService, ["getLifecycle"]),
 ]);
