@@ -12,10 +12,14 @@ it("calls a machine neither up nor down before it has reported to a new leader",
     getOverview: async () => create(GetOverviewResponseSchema, { status: {}, machines }),
   };
   const mac: Encryptor["mac"] = async () => Uint8Array.of(1);
-  // Masters of version 0.1.0 refuse to list off-site targets and storage classes.
+  // Masters of version 0.1.0 refuse to list off-site targets, storage classes and webhook destinations.
   const refuse = () => Promise.reject(new HoldfastError("precondition", "Unknown method."));
   const [offsite, fleet] = [{ getOffsiteState: refuse }, { getStorage: refuse }];
-  const metrics = createClusterMetrics({ overview, offsite, fleet } as unknown as Masters, { mac } as Encryptor);
+  const queries = { listWebhookDestinations: refuse };
+  const metrics = createClusterMetrics(
+    { overview, offsite, fleet, queries } as unknown as Masters,
+    { mac } as Encryptor,
+  );
   const text = await metrics.render("hfm_01", { requestId: "1", signal: new AbortController().signal });
   expect(text.match(/^holdfast_machine_up.*/gm)?.toSorted()).toEqual([
     'holdfast_machine_up{machine="away"} 0',

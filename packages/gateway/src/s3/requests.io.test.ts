@@ -33,7 +33,9 @@ test("each S3 operation is either recognised correctly or gets 501, and is never
   const served = new Set(operations.map(({ name }) => name));
   // These two operations differ from ListBuckets and from a form upload only in their host.
   const told = s3Model.filter(({ name }) => name !== "ListDirectoryBuckets" && name !== "WriteGetObjectResponse");
-  for (const { name, method, target, isCopy } of told) {
+  for (const { name: modelName, method, target, isCopy } of told) {
+    // The model keeps four deprecated operations that send the same requests as their successors.
+    const name = modelName.replace(/^(Get|Put)Bucket(Lifecycle|Notification)$/, "$&Configuration");
     const headers = isCopy ? { "x-amz-copy-source": "bucket/key" } : {};
     expect(route(method, parseAddress("", target, []), headers)?.name).toBe(served.has(name) ? name : undefined);
     if (!served.has(name)) expect([name, (await s3.send(method, target, { headers })).status]).toEqual([name, 501]);
