@@ -35,7 +35,6 @@ const skippedSettings: readonly (readonly [query: string, pattern: RegExp, reaso
   ["encryption", /<SSEAlgorithm>/, "encryption"],
   ["replication", /<ReplicationConfiguration[^]*<Rule>/, "otherSetting", "replication"],
   ["website", /<IndexDocument>|<RedirectAllRequestsTo>/, "otherSetting", "website hosting"],
-  // MinIO answers with an empty TargetBucket.
   ["logging", /<TargetBucket>[^<]/, "otherSetting", "access logging"],
   ["uploads", /<Upload>/, "unfinishedUploads"],
 ];
@@ -50,7 +49,10 @@ export async function readSettings(source: Source, prefix: string, onSkipped: On
     const { body, refusal } = await source.ask({ query: { [name]: "" } });
     if (refusal?.isTemporary === true) throw refusalError(refusal);
     if (refusal?.status === 403) onSkipped(ifDenied, name);
-    return refusal === undefined && pattern.test(Buffer.from(body).toString()) ? body : noBytes;
+    // MinIO 2025-01-20 answers ?logging with an example configuration inside an XML comment.
+    const text = Buffer.from(body).toString();
+    const withoutComments = text.startsWith("<") ? text.replace(/<!--[^]*?(?:-->|$)/g, "") : text;
+    return refusal === undefined && pattern.test(withoutComments) ? body : noBytes;
   };
   const [versioningXml, lockXml, taggingXml, corsXml, lifecycleXml] = await Promise.all([
     documentOf("versioning", /<Status>/, "settingDenied"),
