@@ -47,7 +47,8 @@ export const objectLockEnable = defineCommand({
 export const adminMaxRetention = defineCommand({
   name: "admin max-retention",
   summary: "show or set the longest retention that Object Lock accepts",
-  details: "The limit applies to default retentions, explicit dates and extensions. Existing locks keep their dates.",
+  details:
+    "The limit applies to default retentions and to locks in compliance mode. It does not apply to a date in governance mode, which the owner can remove. Existing locks keep their dates.",
   arguments: { days: { value: wholeNumber(retentionDaysMax), isOptional: true, help: "a number of days" } },
   examples: ["holdfast admin max-retention", "holdfast admin max-retention 3650"],
   async run({ days }, context) {

@@ -132,6 +132,18 @@ test("the administrator's maximum applies to defaults, dates and extensions, and
   expect([protectedDays(vaultId), protectedDays(world.file(annId, vaultId, "new"))]).toEqual([900, 10]);
 });
 
+test("a governance date may exceed the maximum, but it cannot become a compliance date or a default", () => {
+  run(ordinary, { kind: "enableObjectLock", entryId: vaultId });
+  const setLock = (lock: ObjectLock) => ({ kind: "setObjectLock", bucket, key: "file", lock });
+  expect([manager, limited].map((key) => run(key, put(retention("GOVERNANCE", 5000))))).toEqual(["denied", "ok"]);
+  for (const bypassesGovernance of [false, true])
+    expect(run(permitted, { ...setLock(retention("COMPLIANCE", 5000)), bypassesGovernance })).toBe("invalidArgument");
+  expect(run(permitted, configure(byDefault("GOVERNANCE", 367)))).toBe("invalidArgument");
+  expect(protectedDays(vaultId)).toBe(5000);
+  expect(run(ordinary, { ...setLock(retention("GOVERNANCE", 1)), bypassesGovernance: true })).toBe("ok");
+  expect(protectedDays(vaultId)).toBe(1);
+});
+
 test("a bucket with its own settings can't evade the default retention above it", () => {
   const [innerId, outsideId] = [world.folder(annId, vaultId, "inner"), world.folder(annId, rootId, "outside")];
   const fullId = world.folder(annId, rootId, "full");

@@ -148,9 +148,11 @@ function checkLimit(tables: TableReader, days: number): Refused | undefined {
 }
 
 /**
- * Returns a refusal if a requested lock is malformed, ends in the past, or lasts longer than the administrator allows.
- * A lock that is stricter than the default retention of `folder` must also pass `checkConsent`. `present` is the
- * version's current lock.
+ * Returns a refusal if a requested lock is malformed or ends in the past. A lock that is stricter than the default
+ * retention of `folder` must also pass `checkConsent`. `present` is the version's current lock.
+ *
+ * The administrator's maximum applies to compliance mode, which nobody can undo. A date in governance mode needs the
+ * same consent as a legal hold, which has no end at all, and the owner can remove either of them at any time.
  */
 export function checkStatedLock(
   tables: TableReader,
@@ -181,7 +183,7 @@ export function checkStatedLock(
   const isConsented = isWithin(defaultRetention(versioning, clientAtMs));
   return (
     (isConsented ? undefined : checkBeyondDefault("lock an object beyond the bucket's default retention")) ??
-    checkLimit(tables, (retainUntilMs - clientAtMs) / dayMs)
+    (retentionMode === retentionModes.governance ? undefined : checkLimit(tables, (retainUntilMs - clientAtMs) / dayMs))
   );
 }
 

@@ -196,7 +196,7 @@ export function RetentionLimitSetting({ days }: { readonly days: number }): Reac
   return (
     <Setting
       title="Object Lock"
-      text="Nobody can delete a locked file before its retention ends, so it uses space for at least that long."
+      text="Nobody can delete a file that is locked in compliance mode before its retention ends. This maximum applies to those locks and to default retentions."
     >
       <div className={styles["fields"]}>
         <NumberField
