@@ -6,6 +6,8 @@ export const extractionLimits = {
   unfinishedMax: 20,
   /** The number of files and folders in all archives of one extraction. The gateway keeps a record of each in memory. */
   itemsMax: 250_000,
+  /** The length of one path, in characters. Placing a path takes more than linear time, and can't be interrupted. */
+  pathLengthMax: 4096,
   /** The length of all their paths together, in characters. */
   pathsLengthMax: 40_000_000,
   /** The number of items that the existing folders which an extraction adds to may contain in total. */

@@ -5,7 +5,7 @@ import { StreamHash } from "@holdfast/runtime/hashes";
 import { isAppleDouble, isInMacFolder, leavesFolder } from "./core/item-path.ts";
 import { isJsonName, sidecarBytesMax, takenAtMsIn } from "./core/takeout.ts";
 import type { Attempt } from "./deps.ts";
-import { pathOutsideFolder, tooManyItems } from "./failures.ts";
+import { pathOutsideFolder, pathTooLong, tooManyItems } from "./failures.ts";
 import { localTimeConverter } from "./local-time.ts";
 import { visitItems } from "./stored-archive.ts";
 
@@ -50,6 +50,7 @@ export async function checkArchives(attempt: Attempt): Promise<readonly CheckedA
       pathsLength += path.length;
       if (++itemCount > extractionLimits.itemsMax || pathsLength > extractionLimits.pathsLengthMax)
         throw tooManyItems();
+      if (path.length > extractionLimits.pathLengthMax) throw pathTooLong(file.entry.name);
       if (leavesFolder(path)) throw pathOutsideFolder(file.entry.name, path);
       const kind = isInMacFolder(path) ? "macMetadata" : item.kind;
       const modifiedAtMs =

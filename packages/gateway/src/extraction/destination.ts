@@ -10,7 +10,7 @@ import {
   teamFoldersName,
   toHex,
 } from "@holdfast/base";
-import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
 import { digestsOf } from "@holdfast/runtime/hashes";
 import type { CheckedItem } from "./check-archives.ts";
 import type { Attempt } from "./deps.ts";
@@ -41,6 +41,8 @@ export interface ExistingFile {
   readonly modifiedAtMs: number;
   /** Whether the file has got new content since it was created. */
   readonly isEdited: boolean;
+  /** Whether the cluster has lost the content. The archive's file is then extracted beside it. */
+  readonly isLost: boolean;
   /** In hex. It is empty if the masters do not know it. */
   sha256: string;
 }
@@ -114,7 +116,7 @@ export class Destination {
       const child = children.get(name);
       if (child === undefined) return add(name);
       if (child.kind === "new") search.filesBySha256.set(child.item.sha256 ?? "", child);
-      if (child.kind !== "existing") continue;
+      if (child.kind !== "existing" || child.isLost) continue;
       if (child.sha256 === "" && child.sizeBytes === item.sizeBytes) child.sha256 = await this.#readSha256(child);
       search.filesBySha256.set(child.sha256, child);
     }
@@ -166,6 +168,7 @@ function childOf(parent: Folder, entry: Entry): Child {
     createdAtMs: Number(entry.createdAtMs),
     modifiedAtMs: Number(entry.modifiedAtMs),
     isEdited: entry.arrivedAtMs > entry.createdAtMs,
+    isLost: entry.unreadable === Unreadable.LOST,
     sha256: toHex(entry.sha256),
   };
 }

@@ -22,6 +22,17 @@ export function pathOutsideFolder(archive: string, path: string): HoldfastError 
   );
 }
 
+/** Returns the failure for an archive with a path that no file system would allow. */
+export function pathTooLong(archive: string): HoldfastError {
+  return new HoldfastError(
+    "tooLarge",
+    phrase('"{archive}" contains a path of more than {limit} characters. Create the archive with shorter paths.', {
+      archive,
+      limit: extractionLimits.pathLengthMax,
+    }),
+  );
+}
+
 /** Returns the failure for archives that exceed the limits on the number of items or the length of their paths. */
 export function tooManyItems(): HoldfastError {
   return new HoldfastError(
