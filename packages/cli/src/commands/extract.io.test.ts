@@ -112,6 +112,8 @@ describe("an archive that is refused changes nothing", async () => {
     ["a tgz with a wrong CRC", changed(gzipSync(tar), (tgz) => tgz.writeUInt32LE(1, tgz.length - 8)), 9, "damaged"],
     ["a parent folder", zipOf({ ...files, "a\\..\\..\\b": "b" }), 2, '"a/../../b", which points outside'],
     ["an absolute path", await tarOf({ ...files, "/b": "b" }), 2, '"/b", which points outside'],
+    ["a very long path", await tarOf({ ["a/".repeat(2049)]: "" }), 2, "a path of more than 4096 characters"],
+    ["a very large header", await tarOf({ a: { pax: { comment: "a".repeat(2 ** 20) } } }), 9, "damaged"],
     ["a password", zipOf(files, { flags: 1 }), 2, "protected with a password"],
     ["another format", Buffer.from("7z"), 2, "not in a format"],
     ["a compressed file that is no tar", gzipSync(large), 2, "not in a format"],
@@ -198,6 +200,26 @@ describe("a running extraction", () => {
     resume();
     expect((await result).document).toMatchObject({ state: "done", extractedFileCount: 2n, renamedCount: 1n });
     expect(await tree("/out")).toMatchObject({ first: "1", stop: "1", "stop (2)": "2" });
+  });
+
+  test("is undone without the changes that the user has made in the meantime", async () => {
+    const { put, tree, files } = await newUser();
+    await put("/a.zip", zipOf({ "d/first": "1", "d/stop": "2", "e/edited": "3", "f/other": "4" }));
+    await put("/old", "old");
+    const { reached, resume } = pauseAtStop();
+    const result = holdfast("extract /a.zip");
+    await reached;
+    await expect.poll(() => tree("")).toHaveProperty(["e/edited"]);
+    for (const path of ["/d/mine", "/e/edited", "/elsewhere"]) await put(path, "mine");
+    await files().remove({ path: "/old" });
+    await holdfastOk("mkdir /d/folder");
+    resume();
+    await result;
+    await holdfastOk("undo");
+    const kept = ["a.zip", "d", "d/folder", "d/mine", "e", "e/edited", "elsewhere"];
+    expect(Object.keys(await tree("")).toSorted()).toEqual(kept);
+    await holdfastOk("undo");
+    expect(Object.keys(await tree("")).toSorted()).toEqual(kept.toSpliced(2, 1));
   });
 
   test("says what it has left behind if it fails", async () => {

@@ -6,10 +6,12 @@ export interface Changer {
   readonly userId: number;
   /** The id of an app password, an S3 key or a rewind. It is 0 for a browser session. See `AccountPrincipal`. */
   readonly deviceId: number;
+  /** Set if the change was part of an action with an id, such as one run of a command. See `actionTagOf`. */
+  readonly actionTag?: number | undefined;
 }
 
 /** A changer as a batch records it. See `AccountPrincipal.actionId`. */
-export interface BatchChanger extends Changer {
+export interface BatchChanger extends Omit<Changer, "actionTag"> {
   readonly actionId?: number | undefined;
 }
 
@@ -24,14 +26,26 @@ export function isRewindDevice(deviceId = 0): boolean {
   return deviceId >= firstRewindDeviceId;
 }
 
+/** Every change stores its action's tag, so tags are limited to three bytes. */
+const actionTagMax = 2 ** 21 - 2;
+
+/**
+ * Shortens an action id to the tag that its changes store. The tag only has to distinguish the actions that one person
+ * runs at the same time. The result is undefined for changes without an action id.
+ */
+export function actionTagOf(actionId = 0): number | undefined {
+  return actionId === 0 ? undefined : (actionId % actionTagMax) + 1;
+}
+
 /** Returns who caused the events of a batch. */
 export function changerOf({
   changer,
   actor,
 }: {
-  readonly changer?: Changer | undefined;
+  readonly changer?: BatchChanger | undefined;
   readonly actor: string;
 }): Changer {
-  if (changer !== undefined) return { userId: changer.userId, deviceId: changer.deviceId };
+  if (changer !== undefined)
+    return { userId: changer.userId, deviceId: changer.deviceId, actionTag: actionTagOf(changer.actionId) };
   return { userId: userIdOfActor(actor) ?? linkIdOfActor(actor) ?? 0, deviceId: 0 };
 }

@@ -1,5 +1,6 @@
 import { assert, must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
+import { actionTagOf } from "../../kernel/changer.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { addToUsage, noteId } from "../../kernel/state.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
@@ -47,6 +48,7 @@ export function evolveVersionCommitted(
     ...rowOfNewVersion(event, dateOf(context)),
     contentId,
     deviceId: deviceId === event.appPasswordId || deviceId === 0 ? undefined : deviceId,
+    actionTag: actionTagOf(context.changer?.actionId),
     ...versioningFields(tables, entry, event, context),
     ...(event.recordedRow && recordedFields(event.recordedRow)),
   };

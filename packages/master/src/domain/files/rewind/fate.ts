@@ -65,7 +65,8 @@ export function fateOf(step: Step, found: IdentifiedEntry, { mayResume = false }
 
 function judgeCreation({ selection }: Step, { entryId, entry }: IdentifiedEntry): Verdict {
   const { createdAtMs: dateMs, creatorId: userId = 0, creatorDeviceId: deviceId = 0 } = entry;
-  return judgeChange(selection, { entryId, kind: "added", series: "entry", id: entryId, dateMs, userId, deviceId });
+  const changer = { userId, deviceId, actionTag: entry.creatorActionTag };
+  return judgeChange(selection, { entryId, kind: "added", series: "entry", id: entryId, dateMs, ...changer });
 }
 
 /** Returns whether the selected changes took an entry out of the trash, or out of a folder in the trash. */

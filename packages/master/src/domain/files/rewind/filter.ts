@@ -14,6 +14,7 @@ export interface FilteredChange {
   readonly entryId: number;
   readonly kind: "added" | "edited" | "moved" | "deleted" | "restored";
   readonly dateMs: number;
+  readonly actionTag?: number | undefined;
   /** For a change of place, the folders before and after it. */
   readonly folderIds?: readonly [number, number];
 }
@@ -43,7 +44,7 @@ export function isValidFilter({ kinds, entryIds, addedToIds }: Filter): boolean 
  */
 export function filterTest(
   tables: TableReader,
-  { kinds, entryIds, addedToIds, withinId }: Filter,
+  { kinds, entryIds, addedToIds, withinId, actionTag }: Filter,
   lastPlaceId: number,
 ): (change: FilteredChange) => boolean {
   const parentOf = memoised((id) => folderBefore(tables, id, (_place, placeId) => placeId > lastPlaceId));
@@ -58,6 +59,7 @@ export function filterTest(
   });
   return (change) => {
     const { entryId, kind, dateMs } = change;
+    if (actionTag !== undefined && actionTag !== (change.actionTag ?? 0)) return false;
     const isRename = kind === "moved" && change.folderIds?.[0] === change.folderIds?.[1];
     if (kinds.length > 0 && !kinds.includes(isRename ? ChangeKind.RENAMED : changeKinds[kind])) return false;
     if (addedToIds.length === 0 && withinId === 0) return entryIds.length === 0 || entryIds.includes(entryId);

@@ -97,6 +97,7 @@ export const rewindTable = defineTable({
         addedToIds: listOf(uint),
         withinId: uint,
         subjectId: uint,
+        actionTag: optionalUint,
       }),
     ),
     undoesRewindId: uint,

@@ -54,10 +54,10 @@ export function readNumbered(step: Step, placeId: number): NumberedPlace | undef
 
 /** Returns how the rewind treats the change that took an entry from `place` to `next`. */
 export function judgePlace({ selection }: Step, place: NumberedPlace, next: Place): Verdict {
-  const { entryId, placeId: id, dateMs, userId, deviceId } = place;
+  const { entryId, placeId: id, dateMs, userId, deviceId, actionTag } = place;
   const kind = isAway(next) ? "deleted" : isAway(place) ? "restored" : "moved";
   const folderIds = [place.folderId, next.folderId] as const;
-  return judgeChange(selection, { entryId, kind, series: "place", id, dateMs, userId, deviceId, folderIds });
+  return judgeChange(selection, { entryId, kind, series: "place", id, dateMs, userId, deviceId, actionTag, folderIds });
 }
 
 /** Returns whether a place is in the trash or behind a delete marker. */
@@ -170,8 +170,8 @@ export function followVersions(step: Step, { entryId, entry }: IdentifiedEntry):
   const isOld = entryId <= selection.from.start.entry;
   const verdicts = versions.map(({ versionId: id, createdAtMs: dateMs }, position) => {
     const kind = isOld || position < versions.length - 1 ? "edited" : "added";
-    const { userId, deviceId } = changerOfVersion(versions[position] as Version, entry.ownerId);
-    return judgeChange(selection, { entryId, kind, series: "version", id, dateMs, userId, deviceId });
+    const changer = changerOfVersion(versions[position] as Version, entry.ownerId);
+    return judgeChange(selection, { entryId, kind, series: "version", id, dateMs, ...changer });
   });
   const position = firstSurviving(step, versions, verdicts);
   const [version, current] = [versions[position], versions[0] as Version];

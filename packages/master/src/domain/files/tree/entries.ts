@@ -65,6 +65,7 @@ export const versionTable = defineTable({
     deviceId: later(optionalUint),
     gapFromId: later(optionalUint),
     publicLinkId: later(optionalUint),
+    actionTag: later(optionalUint),
   }),
 });
 

@@ -60,6 +60,8 @@ export interface VersionRecord extends ObjectFields, ObjectLock {
   readonly olderVersionId?: number | undefined;
   /** The app password that stored the version, unless `appPasswordId` names it. Use `changerOfVersion`. */
   readonly deviceId?: number | undefined;
+  /** See `Changer.actionTag`. */
+  readonly actionTag?: number | undefined;
   /** The first deleted version that followed this one. From that id on, the file's past content is not known exactly. */
   readonly gapFromId?: number | undefined;
 }
@@ -167,6 +169,7 @@ export interface EntryRecord extends ObjectFields {
   /** Folders only: the `Changer` who created the folder. Zero is stored as undefined. */
   readonly creatorId?: number | undefined;
   readonly creatorDeviceId?: number | undefined;
+  readonly creatorActionTag?: number | undefined;
   /**
    * Set while the file's only version is embedded in this row. `readVersion` handles both embedded and separately
    * stored versions.
@@ -187,7 +190,7 @@ export function hasComments({ openThreadCount }: EntryRecord): boolean {
 /** The fields of an embedded version that the file's row does not already contain. */
 export interface OnlyVersion extends Pick<
   VersionRecord,
-  "crc32" | "offsetBytes" | "authorId" | "appPasswordId" | "deviceId"
+  "crc32" | "offsetBytes" | "authorId" | "appPasswordId" | "deviceId" | "actionTag"
 > {
   /** The version's only chunk, or 0 for an empty file. */
   readonly chunkId: number;
@@ -254,6 +257,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   hasSubscriptions: later(optionalFlag),
   hasLifecycle: later(optionalFlag),
   publicLinkId: later(optionalUint),
+  creatorActionTag: later(optionalUint),
 });
 
 /** Fields that have a fixed value in a file with one version, and so need not be stored. */
@@ -268,7 +272,8 @@ type FolderField =
   | "hasSubscriptions"
   | "hasLifecycle"
   | "creatorId"
-  | "creatorDeviceId";
+  | "creatorDeviceId"
+  | "creatorActionTag";
 /** Fields of S3 versioning and Object Lock. The versions of a file that uses either feature have their own rows. */
 type VersioningField = "hasVersioning" | "hiddenCount" | "hiddenKey" | "protectedUntilMs";
 
@@ -305,6 +310,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   deviceId: later(optionalUint),
   returnedAtMs: later(optionalUint),
   publicLinkId: later(optionalUint),
+  actionTag: later(optionalUint),
 });
 
 /**
@@ -375,6 +381,7 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
       authorId: file.authorId,
       appPasswordId: file.appPasswordId,
       deviceId: file.deviceId,
+      actionTag: file.actionTag,
     },
   };
 }

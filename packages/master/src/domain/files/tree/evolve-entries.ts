@@ -113,9 +113,11 @@ function create(tables: Tables, created: Created, context: EvolveContext): void 
   attach(tables, entryId, entry, { isCountedLater: created.countedFolders === 0 });
 }
 
-function creatorFields(context: EvolveContext): Pick<EntryRecord, "creatorId" | "creatorDeviceId"> {
-  const { userId, deviceId } = changerOf(context);
-  return { creatorId: userId || undefined, creatorDeviceId: deviceId || undefined };
+function creatorFields(
+  context: EvolveContext,
+): Pick<EntryRecord, "creatorId" | "creatorDeviceId" | "creatorActionTag"> {
+  const { userId, deviceId, actionTag } = changerOf(context);
+  return { creatorId: userId || undefined, creatorDeviceId: deviceId || undefined, creatorActionTag: actionTag };
 }
 
 /** Moves or renames an entry. */

@@ -127,9 +127,10 @@ export function contentAt(tables: TableReader, entry: EntryRecord, moment: Momen
 }
 
 /** Returns who stored a version. Versions without an author come from a release in which only owners could write. */
-export function changerOfVersion({ authorId, appPasswordId = 0, deviceId }: VersionRecord, ownerId: number): Changer {
+export function changerOfVersion(version: VersionRecord, ownerId: number): Changer {
+  const { authorId, appPasswordId = 0, deviceId, actionTag } = version;
   const isDevice = appPasswordId < firstCollaboratorWriterId || appPasswordId >= firstRewindDeviceId;
-  return { userId: authorId ?? ownerId, deviceId: deviceId ?? (isDevice ? appPasswordId : 0) };
+  return { userId: authorId ?? ownerId, deviceId: deviceId ?? (isDevice ? appPasswordId : 0), actionTag };
 }
 
 /** A key in a folder's children or departures. Both sets are in display order. */

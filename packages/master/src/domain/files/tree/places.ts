@@ -10,7 +10,7 @@ import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { later, optionalText, record, text, uint } from "../../store/value-codec.ts";
+import { later, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
 import { childKey } from "./buckets.ts";
 import { childSortKey } from "./collation.ts";
 import { entryTable } from "./entries.ts";
@@ -67,6 +67,7 @@ export const formerPlaceTable = defineTable({
     spelling: later(optionalText),
     position: later(uint),
     skipId: later(uint),
+    actionTag: later(optionalUint),
   }),
 });
 

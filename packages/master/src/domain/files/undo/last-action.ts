@@ -3,6 +3,7 @@ import { RewindState, type ChangeKind } from "@holdfast/proto/rewind/v1/model";
 import { UndoObstacle, type LastAction } from "@holdfast/proto/master/v1/activity";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { ActivityKinds } from "../../kernel/activity.ts";
+import { actionTagOf } from "../../kernel/changer.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { ownerChangeKind, recentActionsMax, recentActionsOf, type RecentAction } from "../activity/recent-actions.ts";
 import { newestRewinds, rewindsOfAccountMax } from "../rewind/decide.ts";
@@ -69,18 +70,17 @@ function isAction(rewind: Rewind): boolean {
 
 /**
  * Selects everything that the user's sessions changed during an action, which includes the changes that have no
- * activity of their own, such as the outer folders of `mkdir -p`. If another action ran at the same time, the terms are
- * narrowed to the action's own folder and kinds of change.
+ * activity of their own, such as the outer folders of `mkdir -p`. Actions without an id can't be told apart exactly, so
+ * if two of them overlap, the terms are narrowed to the action's own folder and kinds of change.
  */
 function termsOfAction(
   action: RecentAction,
   { userId, recent, kinds }: { userId: number; recent: readonly RecentAction[]; kinds: ActivityKinds },
 ): Omit<Terms, "entryId"> {
-  const { ownerId, firstAtMs, lastAtMs, folderId } = action;
-  const isOverlapped = recent.some(
-    (other) =>
-      other !== action && other.ownerId === ownerId && other.firstAtMs <= lastAtMs && other.lastAtMs >= firstAtMs,
-  );
+  const { actionId, ownerId, firstAtMs, lastAtMs, folderId } = action;
+  const isOverlapped = recent
+    .filter((other) => other !== action && other.actionId === actionId && other.ownerId === ownerId)
+    .some((other) => other.firstAtMs <= lastAtMs && other.lastAtMs >= firstAtMs);
   const narrowing = isOverlapped
     ? { kinds: changeKindsOf(action, kinds), withinId: folderId }
     : { kinds: [], withinId: 0 };
@@ -89,7 +89,7 @@ function termsOfAction(
     toMs: lastAtMs + 1,
     changer: { userId, deviceId: 0 },
     keepsNew: false,
-    filter: { ...narrowing, entryIds: [], addedToIds: [], subjectId: folderId },
+    filter: { ...narrowing, entryIds: [], addedToIds: [], subjectId: folderId, actionTag: actionTagOf(actionId) ?? 0 },
   };
 }
 

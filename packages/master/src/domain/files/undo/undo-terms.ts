@@ -34,6 +34,8 @@ export function isUndoOf(rewind: Rewind, wanted: Omit<Terms, "entryId">): boolea
   if (filter === undefined || !isEffective || rewind.isUndone) return false;
   if (changer?.userId !== wanted.changer?.userId || changer?.deviceId !== wanted.changer?.deviceId) return false;
   if (fromMs > wanted.fromMs || (toMs || rewind.startedAtMs + 1) < wanted.toMs) return false;
+  const { actionTag = wanted.filter?.actionTag } = filter;
+  if (actionTag !== (wanted.filter?.actionTag ?? actionTag)) return false;
   const keyOf = (one: Terms["filter"]) => [one?.kinds, one?.entryIds, one?.addedToIds, one?.withinId].join(" ");
   return filter.kinds.length === 0 || keyOf(filter) === keyOf(wanted.filter);
 }

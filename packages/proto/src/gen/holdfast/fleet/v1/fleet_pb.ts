@@ -561,7 +561,7 @@ export const SetTrashRetentionSchema: GenMessage<SetTrashRetention> = /*@__PURE_
   messageDesc(file_holdfast_fleet_v1_fleet, 14);
 
 /**
- * Sets the longest retention that Object Lock accepts. Existing locks keep their dates.
+ * Sets the longest default retention, and the longest retention in compliance mode. Existing locks keep their dates.
  * Errors: invalidArgument.
  *
  * @generated from message holdfast.fleet.v1.SetRetentionLimit
