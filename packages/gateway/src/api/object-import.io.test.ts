@@ -31,10 +31,14 @@ beforeAll(async () => {
 });
 afterAll(async () => edge.stop());
 
-function appPassword({ caller }: Pick<Person, "caller">, folderId: bigint, isReadOnly = false): Promise<string> {
+function appPassword(
+  { caller }: Pick<Person, "caller">,
+  folderId: bigint,
+  rights: object = { mayDeletePermanently: true },
+): Promise<string> {
   return edge.gateway.appPasswords.create(
     caller,
-    { name: newName(), isReadOnly, folderId, lifetimeMs: 0n },
+    { name: newName(), isReadOnly: false, folderId, lifetimeMs: 0n, ...rights },
     edge.scope(),
   );
 }
@@ -97,8 +101,9 @@ async function allowedWith(credential: string): Promise<string> {
 test.each([
   ["the owner's app password", "ramutslh", () => appPassword(edge, 0n)],
   ["the owner's app password for the folder", "ramuts", () => appPassword(edge, bucketId)],
-  ["the owner's read-only app password", "r", () => appPassword(edge, 0n, true)],
-  ["an editor", "ramut", () => collaborator(Role.EDITOR)],
+  ["the owner's read-only app password", "r", () => appPassword(edge, 0n, { isReadOnly: true })],
+  ["the owner's restricted app password", "r", () => appPassword(edge, 0n, {})],
+  ["an editor", "rt", () => collaborator(Role.EDITOR)],
   ["a viewer", "r", () => collaborator(Role.VIEWER)],
   ["a stranger", "", async () => (await newPerson(edge)).token],
   [
@@ -129,4 +134,23 @@ test("attributes that S3 would refuse are refused, and the rest of the batch is 
     ...Array<string>(5).fill("invalidArgument"),
     undefined,
   ]);
+});
+
+test("only a user who has just entered their password can weaken a lock or a default retention", async () => {
+  const lock = { retentionMode: "GOVERNANCE", retainUntilMs: BigInt(Date.now() + 3_600_000), hasLegalHold: true };
+  const version = versionOf({ lock });
+  const itemId = (await owner.importObjects({ bucket, items: [{ version }] })).results[0]?.itemId;
+  const versioning = { defaultMode: "GOVERNANCE", defaultDays: 2 };
+  const outcomesOf = async (client: typeof owner) => [
+    await outcomeOf(client, "updateObject", {
+      bucket,
+      key: version.key,
+      itemId,
+      lock: { ...lock, hasLegalHold: false },
+    }),
+    await outcomeOf(client, "updateObject", { bucket, key: version.key, itemId, lock: { hasLegalHold: true } }),
+    (await client.finishBucket({ bucket, versioning, overwrites: true })).results[0]?.error === undefined,
+  ];
+  expect(await outcomesOf(importsOf(await appPassword(edge, 0n)))).toEqual(["passwordNeeded", "passwordNeeded", false]);
+  expect(await outcomesOf(owner)).toEqual(["done", "done", true]);
 });

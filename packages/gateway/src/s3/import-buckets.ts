@@ -8,7 +8,7 @@ import type { Versioning } from "../fs/bucket-types.ts";
 import type { Bucket } from "../fs/bucket.ts";
 import { corsRulesOf } from "./cors.ts";
 import { S3Error } from "./errors.ts";
-import type { NextBucket } from "./import-objects.ts";
+import { passwordNeededTo, type NextBucket } from "./import-objects.ts";
 import { ruleXml, rulesOfDocument } from "./lifecycle-xml.ts";
 import { lifecycleLimits } from "./lifecycle.ts";
 import { bucketTagsMax, tagsOfDocument } from "./tagging.ts";
@@ -32,7 +32,12 @@ export async function prepareBucket(next: NextBucket, request: PrepareBucketRequ
     const isEnabled = hasObjectLock || (versioning !== undefined && versioning.isSuspended !== true);
     if (hasVersioning && !isEnabled) await next().setVersioning({ isSuspended: false });
   }
-  return { isNew: present === undefined, ...(versioning && { versioning: messageOf(VersioningSchema, versioning) }) };
+  const entryId = BigInt((present ?? (isDryRun ? undefined : await next().stat()))?.entryId ?? 0);
+  return {
+    isNew: present === undefined,
+    entryId,
+    ...(versioning && { versioning: messageOf(VersioningSchema, versioning) }),
+  };
 }
 
 /** See `holdfast.imports.v1.SettingResult`. */
@@ -51,16 +56,25 @@ interface Difference {
   readonly apply: (bucket: Bucket) => Promise<void>;
 }
 
-/** Applies the source's settings that the bucket lacks, and returns a result for each difference. Errors: notFound. */
-export async function finishBucket(next: NextBucket, request: FinishBucketRequest): Promise<SettingResult[]> {
-  const { overwrites, isDryRun } = request;
+/**
+ * Applies the source's settings that the bucket lacks, and returns a result for each difference. `isConfirmed` says whether
+ * the caller has recently entered their password. Errors: notFound.
+ */
+export async function finishBucket(
+  next: NextBucket,
+  request: FinishBucketRequest,
+  { isConfirmed }: { readonly isConfirmed: boolean },
+): Promise<SettingResult[]> {
+  const { overwrites, isDryRun, keptNames } = request;
   const found = await (isDryRun ? next().stat().catch(ignoringKinds("notFound")) : next().stat());
   const results: SettingResult[] = [];
   for (const [name, compare] of Object.entries(comparisons(request, found))) {
     try {
       const { present, wanted, apply } = await compare();
       if (wanted.length === 0 || isDeepStrictEqual(present, wanted)) continue;
-      const hasConflict = present.length > 0 && !overwrites;
+      const hasConflict = (present.length > 0 || keptNames.includes(name)) && !overwrites;
+      if (name === "default retention" && present.length > 0 && overwrites && !isConfirmed)
+        throw passwordNeededTo("replace a default retention");
       if (!hasConflict && !isDryRun) await apply(next());
       results.push({ name, hasConflict });
     } catch (error) {
@@ -74,7 +88,7 @@ export async function finishBucket(next: NextBucket, request: FinishBucketReques
 /** Stores the source's lifecycle rules as disabled. A rule that Holdfast can't enforce in full is skipped. */
 async function importLifecycle(
   next: NextBucket,
-  { lifecycleXml, overwrites, isDryRun }: FinishBucketRequest,
+  { lifecycleXml, overwrites, isDryRun, keptNames }: FinishBucketRequest,
   { exists }: { readonly exists: boolean },
 ): Promise<SettingResult[]> {
   if (lifecycleXml.length === 0) return [];
@@ -99,7 +113,8 @@ async function importLifecycle(
       rules.map(ruleXml),
     );
     if (rules.length === 0 || isSame) return skipped;
-    if (present.length > 0 && !overwrites) return [...skipped, { name, hasConflict: true }];
+    if ((present.length > 0 || keptNames.includes(name)) && !overwrites)
+      return [...skipped, { name, hasConflict: true }];
     if (!isDryRun) await next().setLifecycle({ rules, transitionMinimumSize: "" });
     return [...skipped, { name, isDisabled: true }];
   } catch (error) {

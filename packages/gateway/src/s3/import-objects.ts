@@ -103,9 +103,14 @@ export async function completeUpload(bucket: Bucket, request: CompleteObjectUplo
 
 /**
  * Applies the source's changes to the tags, retention and legal hold of an imported version. A value that has also been
- * changed in Holdfast is kept, unless the request overwrites it. Errors: notFound, denied, invalidArgument.
+ * changed in Holdfast is kept, unless the request overwrites it. `isConfirmed` says whether the caller has recently
+ * entered their password. Errors: notFound, denied, invalidArgument, passwordNeeded.
  */
-export async function updateObject(next: NextBucket, request: UpdateObjectRequest, nowMs: number) {
+export async function updateObject(
+  next: NextBucket,
+  request: UpdateObjectRequest,
+  { nowMs, isConfirmed }: { readonly nowMs: number; readonly isConfirmed: boolean },
+) {
   const name = { key: request.key, versionId: request.itemId === 0n ? undefined : String(request.itemId) };
   const { metadata, lock: present = {} } = await next().head(name.key, name.versionId);
   const { origin } = metadata;
@@ -121,8 +126,11 @@ export async function updateObject(next: NextBucket, request: UpdateObjectReques
   const forTags = merge(origin.tagsCrc32, tagsCrc32Of(metadata.tags), tagsCrc32Of(tags));
   const forHold = mergeLocks(({ hasLegalHold = false }) => hasLegalHold);
   const forRetention = mergeLocks((lock) => JSON.stringify(activeRetentionOf(lock, nowMs)));
+  const liftsHold = forHold === "set" && present.hasLegalHold === true && wanted.hasLegalHold !== true;
+  const shortens = forRetention === "set" && isWeaker(wanted, activeRetentionOf(present, nowMs));
+  if ((liftsHold || shortens) && !isConfirmed) throw passwordNeededTo("lift or shorten a lock as the source has done");
   if (forRetention === "set")
-    await next().setLock(name, activeRetentionOf(wanted, nowMs), { bypassesGovernance: true });
+    await next().setLock(name, activeRetentionOf(wanted, nowMs), { bypassesGovernance: shortens });
   if (forHold === "set") await next().setLock(name, { hasLegalHold: wanted.hasLegalHold === true });
   // The origin is updated last and not for conflicts, so that the next run finds whatever remains to be done.
   const { retentionMode, retainUntilMs } = forRetention === "conflict" ? former : wanted;
@@ -133,6 +141,19 @@ export async function updateObject(next: NextBucket, request: UpdateObjectReques
     lock: messageOf(ObjectLockSchema, { retentionMode, retainUntilMs, hasLegalHold }),
   });
   return { hasConflict: [forTags, forHold, forRetention].includes("conflict") };
+}
+
+/** Returns the error for a change that weakens Object Lock. `change` is a verb phrase. */
+export function passwordNeededTo(change: string): HoldfastError {
+  return new HoldfastError(
+    "passwordNeeded",
+    `You must have entered your password in the last ten minutes to ${change}. Run \`holdfast login\`, and then import this item again.`,
+  );
+}
+
+/** Returns whether a retention ends before the present one, or has another mode. Both need a bypass in S3. */
+function isWeaker(wanted: ObjectLock, { retentionMode, retainUntilMs = 0 }: ObjectLock): boolean {
+  return retainUntilMs > (wanted.retainUntilMs ?? 0) || (retainUntilMs > 0 && retentionMode !== wanted.retentionMode);
 }
 
 function activeRetentionOf({ retentionMode, retainUntilMs = 0 }: ObjectLock, nowMs: number): ObjectLock {

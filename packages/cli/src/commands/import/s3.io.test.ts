@@ -160,6 +160,43 @@ test("changes in Holdfast are kept and reported, and deletions on the source are
   ]);
 });
 
+test("a later run brings back nothing that was deleted, restored or turned off in Holdfast", async () => {
+  const versioning = (status: string) =>
+    `<VersioningConfiguration><Status>${status}</Status></VersioningConfiguration>`;
+  for (const bucket of ["/flat", "/deep"]) await put(source, bucket);
+  await source.send("PUT", "/flat?tagging", { body: tagging("source") });
+  await put(source, "/deep?versioning", versioning("Enabled"));
+  for (const key of ["flat/deleted", "flat/edited", "deep/restored"]) await put(source, `/${key}`, "1");
+  await source.send("DELETE", "/deep/restored");
+  await put(source, "/deep?versioning", versioning("Suspended"));
+  await run("flat", "deep");
+  const [markerId] = (await target.send("GET", "/deep?versions")).all("VersionId");
+  for (const name of ["/flat/deleted", "/flat?tagging", `/deep/restored?versionId=${markerId}`])
+    await target.send("DELETE", name);
+  await put(target, "/flat/edited", "mine");
+  await put(target, "/deep?versioning", versioning("Enabled"));
+  const states = async () => [await stateOf(target, "flat"), await stateOf(target, "deep")];
+  const before = await states();
+  const removed = ["removedInHoldfast deep/restored", "removedInHoldfast flat/deleted"];
+  const skipped = [...removed, "settingKept deep", "settingKept flat", "versionIds deep"];
+  expect(await run("flat", "deep")).toEqual({ code: 0, copied: [], skipped });
+  expect(await states()).toEqual(before);
+  expect(await run("flat", "--overwrite")).toEqual({ code: 0, copied: ["flat/deleted"], skipped: [] });
+});
+
+test("objects from another source are replaced only with --overwrite, and the report says so", async () => {
+  for (const name of ["/one", "/other"]) await put(source, name);
+  for (const name of ["/one/a", "/other/a"]) await put(source, name, name);
+  await run("one");
+  const words = ["other", "--to", "one"];
+  expect(await run(...words)).toEqual({ code: 8, copied: [], skipped: ["changedInHoldfast other/a"] });
+  expect(await run(...words, "--overwrite")).toEqual({
+    code: 0,
+    copied: ["other/a"],
+    skipped: ["overwritten other/a"],
+  });
+});
+
 test("two imports that run at the same time store each version once", async () => {
   await put(source, "/twice");
   await put(source, "/twice?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");

@@ -49,7 +49,7 @@ export const apiRoutes: readonly Route[] = [
   },
   {
     name: "PutImportedPart",
-    requires: "write",
+    requires: "purge",
     methods: ["PUT"],
     pattern: /^\/api\/v1\/imported-parts$/,
     serve: putImportedPart,

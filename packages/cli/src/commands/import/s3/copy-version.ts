@@ -79,7 +79,7 @@ async function copyInBatch({ source, target, limits, signal }: Copier, copy: Cop
   };
   const { headers, body, content, tags } = await limits.requests(download, signal);
   copy.startProgress().add(body.length);
-  const version = versionOf(copy, { headers, tags, content });
+  const version = versionOf(target, copy, { headers, tags, content });
   return {
     itemId: await target.store({ version, content: body, sha256: hash("sha256", body, "buffer") }),
     content,
@@ -93,7 +93,7 @@ async function copyInParts({ source, target, signal }: Copier, copy: Copy): Prom
   const { headers } = await readVersion(source, item, { method: "HEAD" });
   const tags = hasTags(headers) ? await readTags(source, item) : [];
   const partSizes = await readPartSizes(source, item, signal);
-  const planned = versionOf(copy, { headers, tags, content: { etag: "unknown", parts: [] } });
+  const planned = versionOf(target, copy, { headers, tags, content: { etag: "unknown", parts: [] } });
   const { uploadId, storedParts } = await target.call("startObjectUpload", { version: planned });
   const upload = { key: item.key, uploadId, sizeBytes: item.sizeBytes, storedParts };
   let check = new ContentCheck(item, headers, partSizes);
@@ -115,7 +115,7 @@ async function copyInParts({ source, target, signal }: Copier, copy: Copy): Prom
       partSha256s: await uploadParts(target, upload, read, signal),
       content: await check.finish(),
     }));
-    const version = versionOf(copy, { headers, tags, content });
+    const version = versionOf(target, copy, { headers, tags, content });
     const { itemId } = await target.call("completeObjectUpload", { uploadId, version, partSha256s });
     return { itemId, content, headers };
   } catch (error) {
@@ -150,8 +150,9 @@ interface Described {
   readonly content: Pick<CheckedContent, "etag" | "checksum" | "parts">;
 }
 
-function versionOf(copy: Copy, { headers, tags, content: { etag, checksum, parts } }: Described) {
-  const { key, originId } = copy.item;
+function versionOf(target: Target, copy: Copy, { headers, tags, content: { etag, checksum, parts } }: Described) {
+  const { key } = copy.item;
+  const originId = copy.item.originId + target.originSuffix;
   // Folders can't be locked in Holdfast.
   const lock = key.endsWith("/") ? undefined : lockOf(headers);
   const metadata = { headers: storedHeadersOf(headers), tags, parts, ...(checksum && { checksum }) };

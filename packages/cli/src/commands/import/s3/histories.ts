@@ -18,6 +18,11 @@ const digestOf = (text: string, length: number): string => hash("sha256", text, 
 /** Every origin id of a version begins with this text, which shows whether a file still has the key that it was given. */
 export const originPrefixOf = (key: string): string => digestOf(key, 6);
 
+/** A stored origin id ends with this text, which shows whether a version came from this server and bucket. */
+export function originSuffixOf(endpoint: string, bucket: string): string {
+  return ` ${digestOf(`${endpoint.replace(/^https?:\/\/|\/+$/g, "")} ${bucket}`, 6)}`;
+}
+
 /** Delete markers store no origin id, so they are identified by their time. */
 export const markerOriginId = (modifiedAtMs: number): string => `marker ${modifiedAtMs}`;
 

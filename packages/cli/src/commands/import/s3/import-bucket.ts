@@ -4,9 +4,11 @@ import { checkKey } from "@holdfast/base";
 import type { S3Access } from "@holdfast/offsite/node";
 import type { Session } from "../../../session.ts";
 import { createLimit, forEachConcurrently } from "../../../transfer/concurrency.ts";
+import { journalFileOf } from "../journal-file.ts";
 import type { ImportReport } from "../report.ts";
-import { historiesIn, joinHistories, type TargetListing } from "./histories.ts";
+import { historiesIn, joinHistories, originSuffixOf, type TargetListing } from "./histories.ts";
 import { importKey, pathOf, type BucketImport, type ImportChoices } from "./import-key.ts";
+import { Journal } from "./journal.ts";
 import { planKey, type KeyHistories } from "./plan.ts";
 import { reasons } from "./reasons.ts";
 import { listSource } from "./source-listing.ts";
@@ -41,11 +43,15 @@ const largeObjectsMax = 4;
 /** The final comparison remembers this many failed keys, so that it does not report them twice. */
 const failedKeysMax = 100_000;
 
+/** See `holdfast.imports.v1.SettingResult.name`. */
+const suspendedVersioning = "suspended versioning";
+
 interface Pass extends BucketImport {
   readonly settings: SourceSettings;
   readonly onSkipped: OnSkipped;
   /** False if a dry run has not created the bucket. */
   readonly hasTarget: boolean;
+  readonly wasVersioningEnabled: boolean;
   readonly failedKeys: Set<string>;
 }
 
@@ -56,7 +62,9 @@ export async function importBucket(run: ImportRun, { bucket, prefixes, targetBuc
   const signal = AbortSignal.any([run.signal, stop.signal]);
   setMaxListeners(0, signal);
   const source = new Source(bucket, run.access, signal);
-  const target = new Target(run.session, targetBucket, signal);
+  const originSuffix = originSuffixOf(run.access.endpoint, bucket);
+  const target = new Target(run.session, { bucket: targetBucket, originSuffix }, signal);
+  let journal: Journal | undefined;
   const onSkipped: OnSkipped = (reason, detail) => report.notImported(bucket, reasons[reason], detail);
   try {
     const settings = await readSettings(source, prefixes[0] ?? "", onSkipped);
@@ -77,6 +85,7 @@ export async function importBucket(run: ImportRun, { bucket, prefixes, targetBuc
       failedKeys: new Set<string>(),
     };
     const pass = { ...common, ...(await prepare(target, settings, run)) };
+    ({ journal } = pass);
     if (settings.versioning !== undefined) onSkipped("versionIds");
     for (const prefix of prefixes) await copyKeys(pass, prefix, () => stop.abort());
     for (const prefix of prefixes) await compareListings(pass, prefix);
@@ -84,26 +93,41 @@ export async function importBucket(run: ImportRun, { bucket, prefixes, targetBuc
   } finally {
     stop.abort();
     source.close();
+    journal?.close();
   }
 }
 
-async function prepare(target: Target, { versioning }: SourceSettings, { choices: { isDryRun }, report }: ImportRun) {
+async function prepare(
+  target: Target,
+  { versioning }: SourceSettings,
+  { session, choices, report, signal }: ImportRun,
+) {
+  const { isDryRun } = choices;
   const wanted = { hasVersioning: versioning !== undefined, hasObjectLock: versioning?.hasObjectLock === true };
-  const { isNew, versioning: former } = await target.call("prepareBucket", { ...wanted, isDryRun });
+  const { isNew, entryId, versioning: former } = await target.call("prepareBucket", { ...wanted, isDryRun });
   if (isNew) report.count("bucket");
   const wasEnabled = former !== undefined && former.isSuspended !== true;
   if (!isNew && !wasEnabled && versioning?.isSuspended === false)
     report.note(`The source has versioning, so the import enables it for the existing folder "${target.bucket}".`);
-  return { hasTarget: !isNew || !isDryRun, hasDefaultRetention: former?.defaultMode !== undefined };
+  const file = await journalFileOf(session, [target.originSuffix, entryId], signal);
+  const journal = new Journal(file, { isReadOnly: isDryRun, onFailure: (message) => report.note(message) });
+  if (wanted.hasVersioning && !wasEnabled) journal.recordBucket({ hasEnabledVersioning: true });
+  return {
+    journal,
+    wasVersioningEnabled: wasEnabled,
+    hasTarget: !isNew || !isDryRun,
+    hasDefaultRetention: former?.defaultMode !== undefined,
+  };
 }
 
-function keysOf({ source, target, settings, hasTarget }: Pass, prefix: string) {
+async function* keysOf({ source, target, settings, hasTarget, journal }: Pass, prefix: string) {
   const pages = listSource(source, { prefix, hasVersions: settings.versioning !== undefined });
   const nothing: TargetListing = {
     histories: { next: async () => ({ done: true, value: undefined }) },
     historyOf: async () => [],
   };
-  return joinHistories(historiesIn(pages), hasTarget ? target.list(prefix) : nothing);
+  for await (const histories of joinHistories(historiesIn(pages), hasTarget ? target.list(prefix) : nothing))
+    yield { ...histories, recordedId: histories.key === "" ? undefined : journal.read(histories.key) };
 }
 
 /** `cancel` is called when an error ends the import, so that the requests for other keys stop too. */
@@ -163,14 +187,20 @@ async function compareListings(pass: Pass, prefix: string): Promise<void> {
   }
 }
 
-async function applySettings({ source, target, settings, choices, report, onSkipped }: Pass): Promise<void> {
+async function applySettings(pass: Pass): Promise<void> {
+  const { source, target, settings, choices, report, journal, onSkipped } = pass;
   const { versioning, ...documents } = settings;
   const { isDryRun, overwrites } = choices;
+  const recorded = journal.readBucket();
+  const settingNames = new Set(recorded.settingNames);
+  // The import suspends versioning only if it has enabled versioning itself.
+  const isUsersVersioning = pass.wasVersioningEnabled && !recorded.hasEnabledVersioning;
   const { results } = await target.call("finishBucket", {
     ...documents,
     ...(versioning && { versioning }),
     isDryRun,
     overwrites,
+    keptNames: [...settingNames, ...(isUsersVersioning ? [suspendedVersioning] : [])],
   });
   for (const { name, hasConflict, error, isUnsupported, isDisabled } of results) {
     if (error !== undefined) report.failed(`${source.bucket} (${name})`, errorOf(error));
@@ -178,5 +208,7 @@ async function applySettings({ source, target, settings, choices, report, onSkip
     else if (isUnsupported) onSkipped("otherSetting", name);
     else if (isDisabled) onSkipped("lifecycleDisabled");
     else report.count("bucket setting");
+    if (error === undefined && !hasConflict && !isUnsupported && name !== suspendedVersioning) settingNames.add(name);
   }
+  journal.recordBucket({ settingNames: [...settingNames], hasEnabledVersioning: false });
 }

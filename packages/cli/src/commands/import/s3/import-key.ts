@@ -6,8 +6,10 @@ import { FinalError } from "../../../transfer/retry.ts";
 import type { ImportReport } from "../report.ts";
 import { copyMarker, copyVersion, lockMessageOf, type Copied, type Copier } from "./copy-version.ts";
 import { historyItemsMax } from "./histories.ts";
+import type { Journal } from "./journal.ts";
 import { planKey, type KeyHistories, type KeyPlan, type Lock, type PlanOptions, type SourceItem } from "./plan.ts";
 import { reasons, type ReasonCode } from "./reasons.ts";
+import { isStillListed } from "./source-listing.ts";
 import { hasTags, lockOf, readTags, readVersion, SourceChangedError } from "./source-objects.ts";
 
 /** The choices that the user has made. */
@@ -23,6 +25,7 @@ export interface ImportChoices extends PlanOptions {
 export interface BucketImport extends Copier {
   readonly choices: ImportChoices;
   readonly report: ImportReport;
+  readonly journal: Journal;
   /** Whether the bucket in Holdfast had a default retention when the import began. */
   readonly hasDefaultRetention: boolean;
 }
@@ -36,6 +39,8 @@ const replansMax = 3;
  */
 export async function importKey(work: BucketImport, histories: KeyHistories): Promise<boolean> {
   let plan = planKey(histories, work.choices);
+  if (plan.doneId !== undefined && plan.doneId !== histories.recordedId)
+    work.journal.record(histories.key, plan.doneId);
   for (const pair of plan.imported) await catchUp(work, pair);
   let newestId = histories.target.at(-1)?.itemId ?? 0n;
   let isComplete = true;
@@ -44,9 +49,12 @@ export async function importKey(work: BucketImport, histories: KeyHistories): Pr
     if (item === undefined) return isComplete;
     try {
       newestId = await copyItem(work, item, newestId);
+      work.journal.record(item.key, item.originId);
+      if (plan.isOverwriting === true) work.report.notImported(pathOf(work, item.key), reasons.overwritten);
+      plan = { ...plan, isOverwriting: false };
     } catch (error) {
       // The final comparison reports whatever has replaced this version.
-      if (error instanceof SourceChangedError) continue;
+      if (error instanceof SourceChangedError && !(await isStillListed(work.source, item))) continue;
       // A write may also have succeeded without an answer, in this run or in one that was killed.
       if (
         isHoldfastError(error, "versionConflict", "notFound") &&
@@ -83,7 +91,10 @@ function skipped(work: BucketImport, item: SourceItem, reason: ReasonCode, detai
 
 function reportFailure(work: BucketImport, item: SourceItem, thrown: unknown): void {
   if (work.signal.aborted) throw thrown;
-  const error = toHoldfastError(thrown);
+  const error =
+    thrown instanceof SourceChangedError
+      ? new FinalError("notFound", "The source lists this object, but does not return it with the listed ETag.")
+      : toHoldfastError(thrown);
   if (error.kind === "nameTaken") return skipped(work, item, "keyConflict", error.message);
   work.report.failed(labelOf(work, item), error);
 }

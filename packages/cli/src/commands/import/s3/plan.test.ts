@@ -24,8 +24,9 @@ const targetOf = (names: string, key = "k"): (TargetItem & { key: string })[] =>
     lock: undefined,
   }));
 
-function plan(source: string, target: string, { key = "k", overwrites = false } = {}): string {
-  const { pending, findings } = planKey({ key, source: sourceOf(source), target: targetOf(target) }, { overwrites });
+function plan(source: string, target: string, { key = "k", overwrites = false, recordedId = "" } = {}): string {
+  const histories = { key, source: sourceOf(source), target: targetOf(target), recordedId };
+  const { pending, findings } = planKey(histories, { overwrites });
   return [pending.map(({ originId }) => originId).join(""), ...findings].join(" ").trim();
 }
 
@@ -46,6 +47,23 @@ describe("planKey", () => {
 
   test("replaces a change in Holdfast only if asked to", () => {
     expect(plan("ab", "a*", { overwrites: true })).toBe("b");
+  });
+
+  test.each([
+    ["a deleted object", "a", "", "a", "removedInHoldfast"],
+    ["a removed delete marker", "ax", "a", "x", "removedInHoldfast"],
+    ["an object that was replaced only in Holdfast", "a", "*", "a", ""],
+    ["a deleted version that the source has replaced", "abc", "a", "b", "changedInHoldfast"],
+    ["a new object at the key of a deleted one", "b", "", "a", "b"],
+    ["a journal that is out of date", "abc", "b", "a", "c olderVersionMissing"],
+  ])("handles %s with the journal", (_, source, target, recordedId, expected) => {
+    expect(plan(source, target, { recordedId })).toBe(expected);
+  });
+
+  test("imports a version again if Holdfast has lost its content", () => {
+    const target = targetOf("a").map((item) => ({ ...item, isLost: true }));
+    const { pending } = planKey({ key: "k", source: sourceOf("a"), target, recordedId: "a" }, { overwrites: false });
+    expect(pending).toHaveLength(1);
   });
 
   test("imports only the current state of a folder, and no invalid key", () => {

@@ -31,6 +31,10 @@ export interface TargetItem extends Item {
   readonly itemId: bigint;
   readonly tagsCrc32: number;
   readonly lock: Lock | undefined;
+  /** Set if the version was imported from another server or bucket, or through another URL. */
+  readonly isFromOtherSource?: boolean;
+  /** Set if Holdfast has lost the content. */
+  readonly isLost?: boolean;
 }
 
 /** The versions and delete markers of a key on both sides, oldest first. */
@@ -38,6 +42,8 @@ export interface KeyHistories {
   readonly key: string;
   readonly source: readonly SourceItem[];
   readonly target: readonly TargetItem[];
+  /** The origin id of the newest item that an earlier run has imported, if the journal has it. */
+  readonly recordedId?: string | undefined;
 }
 
 /** A difference that the import does not remove. Each finding is the code of a reason in the report. */
@@ -46,6 +52,7 @@ export type Finding =
   | "folderWithContent"
   | "folderHistory"
   | "changedInHoldfast"
+  | "removedInHoldfast"
   | "olderVersionMissing"
   | "deletedOnSource"
   | "currentVersionDiffers"
@@ -58,6 +65,10 @@ export interface KeyPlan {
   /** The versions that Holdfast already has, without delete markers. */
   readonly imported: readonly { readonly source: SourceItem; readonly target: TargetItem }[];
   readonly findings: readonly Finding[];
+  /** The origin id of the newest source item that Holdfast has. */
+  readonly doneId?: string | undefined;
+  /** Set if copying the pending items replaces something that was not imported from this source. */
+  readonly isOverwriting?: boolean;
 }
 
 /** The options that a plan depends on. */
@@ -80,16 +91,37 @@ function nothing(...findings: readonly Finding[]): KeyPlan {
 }
 
 /** Folders have no versions in Holdfast, so only the current state is imported. */
-function planFolder({ key, source, target }: KeyHistories, options: PlanOptions): KeyPlan {
+function planFolder(histories: KeyHistories, options: PlanOptions): KeyPlan {
+  const { source, target } = histories;
   const newest = source.at(-1);
   if (newest !== undefined && newest.sizeBytes > 0) return nothing("folderWithContent");
   const current = newest === undefined || newest.isDeleteMarker ? [] : [newest];
-  const isOwnFolder = target.some(({ originId }) => originId === undefined);
-  const plan = isOwnFolder ? nothing() : planObject({ key, source: current, target }, options);
+  const isOwnFolder = target.some(({ originId, isFromOtherSource }) => originId === undefined || isFromOtherSource);
+  const plan = isOwnFolder ? nothing() : planObject({ ...histories, source: current }, options);
   return source.length > current.length ? { ...plan, findings: [...plan.findings, "folderHistory"] } : plan;
 }
 
-function planObject({ source, target }: KeyHistories, { overwrites }: PlanOptions): KeyPlan {
+/**
+ * Returns the items in Holdfast that a plan compares with the source. A version from another source counts as a change in
+ * Holdfast. An imported version whose content is lost is left out, so that it is imported again.
+ */
+function comparableItems({ source, target }: KeyHistories): readonly TargetItem[] {
+  const sourceIds = new Set<string | undefined>(source.map(({ originId }) => originId));
+  return target.flatMap((item) => {
+    if (sourceIds.has(item.originId)) return item.isLost === true ? [] : item;
+    return item.isFromOtherSource === true ? { ...item, originId: undefined } : item;
+  });
+}
+
+/** Returns the number of source items up to the recorded one if that item has been removed in Holdfast, or else 0. */
+function removedCountOf({ source, target, recordedId }: KeyHistories): number {
+  if (recordedId === undefined || target.some(({ originId }) => originId === recordedId)) return 0;
+  return source.findLastIndex(({ originId }) => originId === recordedId) + 1;
+}
+
+function planObject(histories: KeyHistories, { overwrites }: PlanOptions): KeyPlan {
+  const { source } = histories;
+  const target = comparableItems(histories);
   const unmatched = Map.groupBy(target, ({ originId }) => originId);
   const matches = source.map(({ originId }) => unmatched.get(originId)?.shift());
   const doneCount = matches.findLastIndex((match) => match !== undefined) + 1;
@@ -100,7 +132,15 @@ function planObject({ source, target }: KeyHistories, { overwrites }: PlanOption
   const missing = source.slice(doneCount);
   const newest = target.at(-1);
   const isChangedInHoldfast = newest !== undefined && newest.originId === undefined;
-  const isBlocked = missing.length > 0 && isChangedInHoldfast && !overwrites;
+  const removedCount = removedCountOf(histories);
+  const isRemoved = removedCount > doneCount;
+  if (isRemoved && removedCount === source.length) {
+    // The source has nothing new, so there is no reason to replace an object that the user has stored.
+    if (isChangedInHoldfast) return { pending: [], imported, findings: [] };
+    if (!overwrites) return { pending: [], imported, findings: ["removedInHoldfast"] };
+  }
+  const hasConflict = missing.length > 0 && (isChangedInHoldfast || isRemoved);
+  const isBlocked = hasConflict && !overwrites;
   const findings: Finding[] = isBlocked ? ["changedInHoldfast"] : [];
   if (matches.slice(0, doneCount).includes(undefined)) findings.push("olderVersionMissing");
   if (imported.some((pair) => pair.source.sizeBytes !== pair.target.sizeBytes)) findings.push("sizeDiffers");
@@ -110,5 +150,7 @@ function planObject({ source, target }: KeyHistories, { overwrites }: PlanOption
   if (current !== undefined && missing.length === 0 && !isChangedInHoldfast && isSameState !== true)
     findings.push("currentVersionDiffers");
   else if (hasLeftovers && missing.length === 0) findings.push("deletedOnSource");
-  return { pending: isBlocked ? [] : missing, imported, findings };
+  const doneId = isRemoved ? undefined : source[doneCount - 1]?.originId;
+  const isOverwriting = hasConflict && overwrites && newest !== undefined;
+  return { pending: isBlocked ? [] : missing, imported, findings, doneId, isOverwriting };
 }

@@ -14,7 +14,7 @@ const explanations = {
     'These keys end with "/" but have content. Holdfast treats such keys as folders, so copy them to other keys on the source.',
   ),
   changedInHoldfast: problem(
-    "These objects were stored or changed in Holdfast, and the source has different changes. Holdfast's state was kept. To apply the source's changes, add --overwrite.",
+    "These objects were stored, changed or deleted in Holdfast, or imported from another source, and this source has different changes. Holdfast's state was kept. To apply the source's changes, add --overwrite.",
   ),
   changedDuringImport: problem(
     "These keys changed while the import was running. Run the same command again to catch up.",
@@ -31,6 +31,12 @@ const explanations = {
   tooManyVersions: problem("These keys have more than 10,000 versions. Only the newest 10,000 were imported."),
   settingDenied: problem(
     "The source's access key may not read these settings, so the import may be incomplete. Use a key that can read everything.",
+  ),
+  removedInHoldfast: notice(
+    "These objects, or their newest versions or delete markers, were imported earlier, and were then moved, renamed or deleted in Holdfast. To import them again, add --overwrite.",
+  ),
+  overwritten: notice(
+    "These objects had been changed in Holdfast, and --overwrite has replaced those changes with the source's state.",
   ),
   olderVersionMissing: notice(
     "Some older versions of these keys are missing in Holdfast. They were deleted there or skipped earlier, and can't be added below newer versions.",
@@ -70,7 +76,7 @@ const explanations = {
   unfinishedUploads: notice("These buckets have unfinished multipart uploads, which are not imported."),
   otherSetting: notice("Holdfast does not have these features, so their settings were not imported."),
   settingKept: notice(
-    "These settings have other values in Holdfast, which were kept. To replace them, add --overwrite.",
+    "These settings have other values in Holdfast, or were removed there, so Holdfast's state was kept. To replace them, add --overwrite.",
   ),
   settingUnchecked: notice(
     "The source's access key may not read these settings. Check on the source whether you use them.",

@@ -1,6 +1,6 @@
 import { ignoringInstancesOf } from "@holdfast/base";
 import type { XmlItem } from "@holdfast/offsite/node";
-import { compareKeys, originIdOf } from "./histories.ts";
+import { compareKeys, historiesIn, originIdOf } from "./histories.ts";
 import type { SourceItem } from "./plan.ts";
 import { notS3Error, type Source } from "./source.ts";
 
@@ -19,13 +19,23 @@ export async function* listSource(source: Source, scope: ListingScope): AsyncGen
   // Keys can contain characters that XML does not allow, so they are requested in URL encoding.
   const common = { ...(hasVersions ? { versions: "" } : { "list-type": "2" }), prefix, "encoding-type": "url" };
   const rootName = hasVersions ? "ListVersionsResult" : "ListBucketResult";
+  // Comparing each position with those at pages 1, 2, 4, 8 and so on finds a cycle of any length.
+  let [pageCount, checkpoint] = [0, "{}"];
   for (let position: Query | undefined = {}; position !== undefined;) {
     const elements = await source.readItems({ query: { ...common, ...position } }, rootName);
     const { items, next } = parsePage(elements);
-    if (next !== undefined && JSON.stringify(next) === JSON.stringify(position)) throw notS3Error();
+    if (JSON.stringify(next) === checkpoint) throw notS3Error();
+    if (Number.isInteger(Math.log2(++pageCount))) checkpoint = JSON.stringify(next);
     yield items;
     position = next;
   }
+}
+
+/** Returns whether the source still lists an item, which it has failed to deliver. Errors: those of `listSource`. */
+export async function isStillListed(source: Source, { key, versionId, originId }: SourceItem): Promise<boolean> {
+  for await (const history of historiesIn(listSource(source, { prefix: key, hasVersions: versionId !== undefined })))
+    return history.items.some((item) => item.originId === originId);
+  return false;
 }
 
 /** Returns the items of a page, and the query parameters for the next page if there is one. */
@@ -57,7 +67,8 @@ function itemOf({ name, fields }: XmlItem, decode: (text: string) => string): Li
     sizeBytes: Number(fields["Size"] ?? 0),
     modifiedAtMs: Math.max(0, Date.parse(fields["LastModified"] ?? "")),
   };
-  if (!Number.isSafeInteger(item.sizeBytes) || Number.isNaN(item.modifiedAtMs)) throw notS3Error();
+  if (!Number.isSafeInteger(item.sizeBytes) || item.sizeBytes < 0 || Number.isNaN(item.modifiedAtMs))
+    throw notS3Error();
   return { ...item, originId: originIdOf(item) };
 }
 

@@ -57,6 +57,9 @@ export async function* streamVersion(source: Source, item: SourceItem): AsyncGen
         throw notS3Error();
       for await (const piece of stream as AsyncIterable<Uint8Array>) {
         offsetBytes += piece.length;
+        // An endless response would otherwise fill the quota with parts.
+        if (offsetBytes > item.sizeBytes)
+          throw new FinalError("checksumMismatch", "The source sent more bytes than it lists for this object.");
         stallCount = 0;
         yield piece;
       }

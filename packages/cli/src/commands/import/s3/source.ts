@@ -17,6 +17,8 @@ import { FinalError } from "../../../transfer/retry.ts";
 /** A request that reads from the source. The default method is GET, and the default key is the bucket itself. */
 export type Read = Partial<Pick<S3Request, "key" | "query" | "headers" | "isStreamed">> & { readonly method?: "HEAD" };
 
+/** A page has up to 10,000 buckets, and Amazon S3 allows an account a million. */
+const bucketPagesMax = 100;
 const limits = { idleMsMax: minuteMs, retryMsMax: minuteMs };
 
 /** One bucket on the source. Requests are retried for a minute after temporary errors. */
@@ -102,7 +104,8 @@ export async function listBuckets(access: S3Access, signal: AbortSignal): Promis
   const server = new Source("", access, signal);
   const names: string[] = [];
   try {
-    for (let query: Read["query"] = {}; query !== undefined;) {
+    for (let query: Read["query"] = {}, pageCount = 0; query !== undefined; pageCount++) {
+      if (pageCount === bucketPagesMax) throw notS3Error();
       const { body } = await server.read({ query });
       const texts = parseXmlTexts(body);
       if (!texts.has("ListAllMyBucketsResult")) throw notS3Error();

@@ -9,6 +9,7 @@ import {
   type ImportResult,
   type ListOriginsResponse,
 } from "@holdfast/proto/imports/v1/objects";
+import { Unreadable } from "@holdfast/proto/model/v1/model";
 import { ObjectLockSchema } from "@holdfast/proto/model/v1/objects";
 import { plainOf } from "@holdfast/proto/plain";
 import { edgeClient, type Session } from "../../../session.ts";
@@ -40,13 +41,16 @@ interface Batch {
 export class Target {
   readonly session: Session;
   readonly bucket: string;
+  /** See `originSuffixOf`. */
+  readonly originSuffix: string;
   readonly #client: ImportClient;
   readonly #signal: AbortSignal;
   #batch: Batch | undefined;
 
-  constructor(session: Session, bucket: string, signal: AbortSignal) {
+  constructor(session: Session, names: Pick<Target, "bucket" | "originSuffix">, signal: AbortSignal) {
     this.session = session;
-    this.bucket = bucket;
+    this.bucket = names.bucket;
+    this.originSuffix = names.originSuffix;
     this.#client = edgeClient(ObjectImportService, session.profile);
     this.#signal = signal;
   }
@@ -75,7 +79,7 @@ export class Target {
   async *#pages(prefix: string, limit: number): AsyncGenerator<readonly (TargetItem & { readonly key: string })[]> {
     for (let position: { after?: string; afterVersionId?: string } | undefined = {}; position !== undefined;) {
       const page: ListOriginsResponse = await this.call("listOrigins", { prefix, limit, ...position });
-      yield page.versions.map(itemOf);
+      yield page.versions.map((version) => itemOf(version, this.originSuffix));
       const { nextAfter: after, nextAfterVersionId: afterVersionId } = page;
       position = after === undefined ? undefined : { after, ...(afterVersionId !== undefined && { afterVersionId }) };
     }
@@ -127,15 +131,18 @@ export function errorOf({ kind, message, requestId }: ErrorDetail): HoldfastErro
   return new HoldfastError(errorKinds[kind - 1] ?? "internal", message, { requestId });
 }
 
-function itemOf({ key, itemId = 0n, isDeleteMarker, sizeBytes, origin }: ListOriginsResponse["versions"][number]) {
+function itemOf(version: ListOriginsResponse["versions"][number], originSuffix: string) {
+  const { key, itemId = 0n, isDeleteMarker, sizeBytes, origin, unreadable } = version;
   // A file that was moved here from another key counts as a change in Holdfast.
-  const versionOriginId = origin?.id.startsWith(originPrefixOf(key)) === true ? origin.id : undefined;
+  const versionOriginId = origin?.id.startsWith(originPrefixOf(key)) === true ? origin.id.split(" ")[0] : undefined;
   return {
     key,
     itemId,
     isDeleteMarker,
     sizeBytes: Number(sizeBytes),
     originId: isDeleteMarker && origin !== undefined ? markerOriginId(Number(origin.storedAtMs)) : versionOriginId,
+    isFromOtherSource: !isDeleteMarker && origin?.id.endsWith(originSuffix) === false,
+    isLost: unreadable === Unreadable.LOST,
     tagsCrc32: origin?.tagsCrc32 ?? 0,
     lock: origin?.lock && plainOf(ObjectLockSchema, origin.lock),
   };

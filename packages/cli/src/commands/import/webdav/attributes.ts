@@ -3,7 +3,7 @@ import { counted, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import { sendChange } from "../../../transfer/retry.ts";
 import type { Item } from "./inventory.ts";
 import type { Job } from "./job.ts";
-import { isRenamed, positionOf, readablePath } from "./paths.ts";
+import { isRenamed, positionOf, readablePath, segmentOf } from "./paths.ts";
 import { reasons } from "./reasons.ts";
 import { propfind, readJson } from "./source.ts";
 
@@ -29,6 +29,15 @@ export async function carryAttributes(job: Job, item: Item, entryId: bigint | un
   } catch (thrown) {
     if (!isHoldfastError(thrown, "precondition")) throw thrown;
     report.notImported(path, reasons.starLimit);
+  }
+}
+
+/** Reports the items that an earlier run has imported, and that the source no longer has. */
+export function reportDeletions({ inventory, journal, report }: Job): void {
+  for (const { folderPath, name } of inventory.onlyInTarget()) {
+    const path = `${folderPath}/${segmentOf(name)}`;
+    const { copied, hasFolder } = journal.read(path);
+    if (copied !== undefined || hasFolder) report.notImported(readablePath(path), reasons.deletedOnSource);
   }
 }
 

@@ -32,17 +32,12 @@ export async function copyFiles(job: Job): Promise<void> {
 }
 
 /** Returns "skipped" for a file that is not imported at all, and undefined if its folder has failed. */
-function choiceFor(job: Job, file: Item): FileChoice | "skipped" | undefined {
-  const { inventory, journal, settings } = job;
+function choiceFor(job: Job, file: Item, overwrites = job.settings.overwrites): FileChoice | "skipped" | undefined {
+  const { inventory, journal } = job;
   const destination = inventory.destinationOf(file);
   if (destination === undefined) return undefined;
   if (reasonToSkip(job, file.properties) !== undefined) return "skipped";
-  const choice = chooseForFile(
-    file.properties,
-    inventory.existingAt(file),
-    journal.read(file.path),
-    settings.overwrites,
-  );
+  const choice = chooseForFile(file.properties, inventory.existingAt(file), journal.read(file.path), overwrites);
   return destination === "removed" && choice === "copy" ? "conflict" : choice;
 }
 
@@ -70,8 +65,10 @@ async function importFile(job: Job, file: Item): Promise<void> {
       return carryAttributes(job, file, existing?.entryId);
     case "copy": {
       const isReal = typeof destination === "bigint" && !job.settings.isDryRun;
+      const isOverwriting = existing !== undefined && choiceFor(job, file, false) === "conflict";
       const stored = isReal ? await new FileCopy(job, file, destination).run() : undefined;
       report.imported(path, stored?.sizeBytes ?? file.properties.sizeBytes);
+      if (isOverwriting) report.notImported(path, reasons.overwritten);
       return carryAttributes(job, file, stored?.entryId);
     }
     default:

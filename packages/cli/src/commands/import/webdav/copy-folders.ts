@@ -1,4 +1,4 @@
-import { must } from "@holdfast/base";
+import { isVirtualFolder, must } from "@holdfast/base";
 import { childrenOf } from "../../../remote-path.ts";
 import { forEachConcurrently } from "../../../transfer/concurrency.ts";
 import { newRequestId, withRetries } from "../../../transfer/retry.ts";
@@ -40,6 +40,9 @@ async function copyFolder(job: Job, folder: Item): Promise<void> {
     return inventory.setDestination(folder, "removed");
   }
   const entryId = settings.isDryRun || parent === "planned" ? undefined : await createFolder(job, folder, parent);
+  // The names "Shared with me" and "Team folders" lead to the folders of other people.
+  if (entryId !== undefined && isVirtualFolder(entryId))
+    return report.notImported(readablePath(folder.path), reasons.reservedName);
   report.count("folder");
   journal.recordFolder(folder.path);
   inventory.setDestination(folder, entryId ?? "planned");

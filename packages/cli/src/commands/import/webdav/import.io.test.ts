@@ -133,8 +133,28 @@ describe("a second run", () => {
     });
     expect(await starredNames()).toEqual([]);
     const copied = ["/Gone/a", "/Gone/b", "/both", "/deleted", "/taken"];
-    expect(await target.run(source, ["--overwrite"])).toMatchObject({ code: 0, copied, left: [] });
+    expect(await target.run(source, ["--overwrite"])).toMatchObject({
+      code: 0,
+      copied,
+      left: ["overwritten /both", "overwritten /taken"],
+    });
     expect(await target.history("/both")).toHaveLength(3);
+  });
+
+  test("reports what was deleted on the source, unless its folder could not be listed or is skipped", async () => {
+    const file = { content: "x" };
+    const shared = { properties: "<oc:permissions>S</oc:permissions>" };
+    const source = await startSource({ "/a": file, "/B": {}, "/B/b": file, "/C": {}, "/C/c": file, "/D": shared });
+    await target.run(source, ["--include-shared"]);
+    await target.edit("mine", "mine");
+    for (const path of ["/a", "/B", "/B/b"]) source.items.delete(path);
+    source.intercept = ({ url = "" }, response) => url.endsWith("/C/") && Boolean(response.writeHead(500).end());
+    expect((await target.run(source)).left).toEqual([
+      "deletedOnSource /B",
+      "deletedOnSource /a",
+      "failed /C",
+      "sharedWithAccount /D",
+    ]);
   });
 
   test("keeps an edit that is saved while the file is being downloaded", async () => {
@@ -222,6 +242,13 @@ describe("a hostile source", () => {
     };
     expect(await target.run(source)).toMatchObject({ code: 8, left: ["loop /Loop/again", "outsideFolder /Odd"] });
     expect(await target.contents()).toEqual({ "/Odd": null, "/Loop": null, "/Loop/x": "x" });
+  });
+
+  test('cannot add files to "Shared with me", and the report says why', async () => {
+    const top = "/Shared with me";
+    const source = await startSource({ [top]: {}, [`${top}/Plans`]: {}, [`${top}/Plans/a`]: { content: "a" } });
+    target.folder = "/";
+    expect(await target.run(source)).toMatchObject({ code: 8, copied: [], left: [`reservedName ${top}`] });
   });
 
   test("cannot make the import send the password to another origin", async () => {

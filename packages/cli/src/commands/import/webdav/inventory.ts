@@ -41,9 +41,10 @@ export class Inventory {
       PRAGMA journal_mode = OFF;
       CREATE TABLE items (
         id INTEGER PRIMARY KEY, parent_id INTEGER, depth INTEGER, is_folder INTEGER, path TEXT, segment TEXT, name TEXT,
-        properties TEXT, signature TEXT, destination TEXT, UNIQUE (parent_id, name, segment));
+        properties TEXT, signature TEXT, destination TEXT, is_incomplete INTEGER, UNIQUE (parent_id, name, segment));
       CREATE INDEX folders ON items (depth) WHERE is_folder;
       CREATE TABLE existing (folder_id INTEGER, name TEXT, entry TEXT, PRIMARY KEY (folder_id, name)) WITHOUT ROWID;
+      CREATE TABLE skipped (parent_id INTEGER, name TEXT, PRIMARY KEY (parent_id, name) ON CONFLICT IGNORE);
       BEGIN`);
   }
 
@@ -51,7 +52,7 @@ export class Inventory {
   add(parent: Item | undefined, segment: string, properties: Properties): boolean {
     const [parentId, depth, path] = parent ? [parent.id, parent.depth + 1, `${parent.path}/${segment}`] : [0, 0, ""];
     const values = [Number(properties.isFolder), path, segment, storedNameOf(segment), JSON.stringify(properties)];
-    const sql = "INSERT OR IGNORE INTO items VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, NULL, NULL)";
+    const sql = "INSERT OR IGNORE INTO items VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, NULL, NULL, 0)";
     return this.#prepared(sql).run(parentId, depth, ...values).changes > 0;
   }
 
@@ -73,6 +74,23 @@ export class Inventory {
   remove(folder: Item): void {
     this.removeChildren(folder);
     this.#prepared("DELETE FROM items WHERE id = ?").run(folder.id);
+    // The source still has the folder, so `onlyInTarget` must not yield it.
+    this.#prepared("INSERT INTO skipped VALUES (?, ?)").run(folder.parentId, folder.name);
+  }
+
+  /** Notes that the source may have more items in a folder than it has listed. */
+  markIncomplete(folder: Item): void {
+    this.#prepared("UPDATE items SET is_incomplete = 1 WHERE id = ?").run(folder.id);
+  }
+
+  /** Yields the entries in Holdfast that are certainly missing in the corresponding folder of the source. */
+  *onlyInTarget(): Generator<{ readonly folderPath: string; readonly name: string }> {
+    const rows = this.#prepared(`
+      SELECT folder.path, existing.name FROM existing JOIN items folder ON folder.id = existing.folder_id
+      WHERE NOT folder.is_incomplete
+        AND NOT EXISTS (SELECT 1 FROM items WHERE parent_id = folder.id AND name = existing.name)
+        AND NOT EXISTS (SELECT 1 FROM skipped WHERE parent_id = folder.id AND name = existing.name)`);
+    for (const row of rows.iterate()) yield { folderPath: String(row["path"]), name: String(row["name"]) };
   }
 
   hasFoldersAt(depth: number): boolean {

@@ -1,9 +1,7 @@
-import { hash } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { errorMessageOf, HoldfastError } from "@holdfast/base";
-import { profileFolder } from "../../../profile.ts";
 import type { Recorded, Stamp } from "./plan.ts";
 
 const sqliteBusy = 5;
@@ -36,15 +34,13 @@ export class Journal {
   readonly #isReadOnly: boolean;
 
   /**
-   * Opens the journal of the import that `identity` names. Throws `locked` if the same import is running in another
+   * Opens the journal in a file from `journalFileOf`. Throws `locked` if the same import is running in another
    * process, and `denied` if the journal cannot be written.
    */
-  constructor(identity: readonly string[], { isReadOnly }: { readonly isReadOnly: boolean }) {
-    const folder = path.join(profileFolder() ?? ".", "imports");
-    const file = path.join(folder, `${hash("sha256", JSON.stringify(identity)).slice(0, 32)}.sqlite`);
+  constructor(file: string, { isReadOnly }: { readonly isReadOnly: boolean }) {
     this.#isReadOnly = isReadOnly;
     try {
-      if (!isReadOnly) mkdirSync(folder, { recursive: true, mode: 0o700 });
+      if (!isReadOnly) mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
       this.#database = new DatabaseSync(isReadOnly && !existsSync(file) ? ":memory:" : file);
       this.#database.exec(`
         PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;

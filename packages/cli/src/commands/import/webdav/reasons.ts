@@ -18,6 +18,10 @@ const explanations = {
   olderVersions: "Some older versions of these files were not imported.",
   unpinned: "A version of each of these files was imported without its pin and name, so Holdfast may delete it later.",
   renamed: "Holdfast cannot store these names, so the items were imported under the names that are shown.",
+  deletedOnSource:
+    "These items were imported earlier, and were then moved, renamed or deleted on the source. They are still in Holdfast, so delete them if you no longer need them.",
+  overwritten:
+    "These files had other content in Holdfast. Because of --overwrite, that content is now an older version.",
   removedInHoldfast:
     "These items were imported earlier, and were then moved, renamed or deleted in Holdfast. To import them again, add --overwrite.",
 } as const;
@@ -27,6 +31,8 @@ const problemExplanations = {
     "These files have different content in Holdfast, or were removed there, so Holdfast was left as it is. To store the source's content as the newest version, add --overwrite.",
   kindConflict:
     "Each of these names is a file on one side and a folder on the other. Rename the item in Holdfast, and run the import again.",
+  reservedName:
+    "Holdfast uses these names for other people's folders, so nothing was imported into them. Import each of them into another folder with --from.",
   unreadableVersion: "These older versions could not be read from the source. A later run will not try them again.",
   outsideFolder: "The listings of these folders contain items that are not inside them. Those items were ignored.",
   loop: "These folders contain themselves, probably through a symbolic link, or are nested more deeply than Holdfast allows.",

@@ -3,12 +3,12 @@ import type { CommandContext } from "../../../command.ts";
 import { findEntry, isFolder } from "../../../remote-path.ts";
 import { openSession, type Session } from "../../../session.ts";
 import { createLimit } from "../../../transfer/concurrency.ts";
-import { withRetries } from "../../../transfer/retry.ts";
 import { SmallFiles } from "../../../transfer/small-files.ts";
 import { filesInFlightMax } from "../../../transfer/upload-tree.ts";
 import { makeFolder } from "../../change.ts";
+import { journalFileOf } from "../journal-file.ts";
 import { runImport } from "../report.ts";
-import { reportAccountData } from "./attributes.ts";
+import { reportAccountData, reportDeletions } from "./attributes.ts";
 import { copyFiles } from "./copy-files.ts";
 import { copyFolders } from "./copy-folders.ts";
 import { Inventory } from "./inventory.ts";
@@ -36,7 +36,6 @@ export async function importFromWebdav(request: WebdavImport, context: CommandCo
   const { url, credentials, settings, targetPath } = request;
   const { signal } = context;
   const session = await openSession();
-  const { account, clusterId } = await withRetries(() => session.account.whoAmI({}), signal);
   if (url.protocol === "http:" && credentials !== undefined && !isLoopbackUrl(url.href))
     context.output.note("warning: The URL does not use HTTPS, so the password and the files are sent unencrypted.");
   const client = new SourceClient(url.origin, credentials);
@@ -44,8 +43,8 @@ export async function importFromWebdav(request: WebdavImport, context: CommandCo
   try {
     const source = await findSource(client, request, signal);
     const target = await targetFolder(session, targetPath, settings);
-    const identity = [url.origin + source.rootPath, credentials?.user, clusterId, account?.userId, target].map(String);
-    const journal = new Journal(identity, { isReadOnly: settings.isDryRun });
+    const identity = [url.origin + source.rootPath, credentials?.user, target];
+    const journal = new Journal(await journalFileOf(session, identity, signal), { isReadOnly: settings.isDryRun });
     const inventory = new Inventory();
     opened.push(journal, inventory);
     const limits = { limitSource: createLimit(settings.transfersMax), limitTarget: createLimit(filesInFlightMax) };
@@ -58,6 +57,7 @@ export async function importFromWebdav(request: WebdavImport, context: CommandCo
       await scanSource(job);
       await copyFolders(job, target);
       await copyFiles(job);
+      reportDeletions(job);
       await reportAccountData(job);
       // A step that had only local work left does not notice the signal.
       signal.throwIfAborted();

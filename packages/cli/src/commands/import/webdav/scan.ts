@@ -55,6 +55,7 @@ async function scanFolder(job: Job, folder: Item, tally: { itemCount: number }):
       );
   } catch (thrown) {
     // The items that were listed before the failure are still imported.
+    inventory.markIncomplete(folder);
     await reportFailure(job, folder, thrown);
   }
 }

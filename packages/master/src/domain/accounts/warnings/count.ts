@@ -31,12 +31,13 @@ export function countChange(tables: Tables, event: DomainEvent, context: EvolveC
   if (!isCounted(event) || userIdOfActor(context.actor) === undefined) return;
   const entry = tables.get(entryTable, [event.entryId]);
   if (entry === undefined || !isHarmful(event, entry) || !isRecordingPast(tables)) return;
-  const { userId, deviceId } = changerOf(context);
+  const changer = changerOf(context);
+  const { userId, deviceId } = changer;
   if (isRewindDevice(deviceId)) return;
   const dateMs = dateOf(context);
   const isImport = "originalAtMs" in event && event.originalAtMs !== undefined;
-  if (isImport && isRecentImport(tables, entry, { userId, deviceId, dateMs })) return;
-  const { fileCount, storedDateMs } = oldFilesIn(tables, event.entryId, entry, { userId, deviceId, dateMs });
+  if (isImport && isRecentImport(tables, entry, { ...changer, dateMs })) return;
+  const { fileCount, storedDateMs } = oldFilesIn(tables, event.entryId, entry, { ...changer, dateMs });
   const found = fileCount === 0 ? undefined : locate(tables, event.entryId);
   if (found === undefined || found.isInTrash) return;
   const source = { ownerId: found.ownerId, userId, deviceId };

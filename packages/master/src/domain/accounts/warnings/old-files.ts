@@ -39,6 +39,7 @@ export function oldFilesIn(tables: TableReader, entryId: number, entry: EntryRec
  * A file is old if its content was stored more than a day ago, which no client can influence. It is also old if it
  * arrived with an old modification time, so that a new installation is protected from its first day. That time is
  * ignored if the changer has replaced the file since, because a device that keeps times would count one file many times.
+ * It is also ignored if the same action has stored the file, as an import does before it adds the newer versions.
  */
 function oldFile(tables: TableReader, entry: EntryRecord, change: Change): OldFiles {
   const isOld = (dateMs: number) => change.dateMs - dateMs >= oldAfterMs;
@@ -48,20 +49,21 @@ function oldFile(tables: TableReader, entry: EntryRecord, change: Change): OldFi
   const isOwn = isSameChanger(changerOfVersion(version, entry.ownerId), change);
   // An S3 write may have deleted the version that it replaced.
   const isReplaced = entry.versionCount > 1 || (version.isFromS3 === true && version.createdAtMs > entry.createdAtMs);
-  const isReplacedByChanger = isOwn && isReplaced;
-  if (!isOld(version.createdAtMs) && (!hasOldTime || isReplacedByChanger)) return none;
+  const isSameAction = change.actionTag !== undefined && version.actionTag === change.actionTag;
+  if (!isOld(version.createdAtMs) && (!hasOldTime || (isOwn && (isReplaced || isSameAction)))) return none;
   return wasJustCounted(tables, entry, change) ? none : { fileCount: 1, storedDateMs: isOwn ? version.createdAtMs : 0 };
 }
 
 /**
  * Returns whether the changer has recently imported a file's current version, which then has an earlier time in S3 than
  * in Holdfast. Any client can claim to be an import, so an import is counted like any other change if it replaces
- * anything else.
+ * anything else. That includes a file that was uploaded in another way, and then imported again with the same content.
  */
 export function isRecentImport(tables: TableReader, entry: EntryRecord, change: Change): boolean {
   const version = currentVersionOf(tables, entry);
   const { createdAtMs, storedAtMs = createdAtMs } = version;
   return (
+    version.isFromS3 === true &&
     storedAtMs < createdAtMs &&
     change.dateMs - createdAtMs < importCatchUpMs &&
     isSameChanger(changerOfVersion(version, entry.ownerId), change)

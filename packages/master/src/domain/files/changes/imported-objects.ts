@@ -7,9 +7,10 @@ import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Versioning } from "../tree/bucket-versioning.ts";
 import type { ObjectLock } from "../tree/entry-record.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
 import { bucketNamed } from "./object-access.ts";
 import { findItem, keyIn, type Item, type KeyInBucket } from "./object-history.ts";
-import { clockSkewMs } from "./object-lock.ts";
+import { clockSkewMs, isOwnerOf } from "./object-lock.ts";
 import { decodeMetadata } from "./object-metadata.ts";
 
 type Terms = PlainOf<ImportTerms>;
@@ -23,10 +24,23 @@ export function checkImportedWrite(
 ): Refused | undefined {
   if (imported === undefined) return undefined;
   const bucket = bucketNamed("read", name)(tables, writer);
-  return bucket.ok ? checkTerms(tables, keyIn(tables, bucket.value, key), imported, atMs) : bucket;
+  if (!bucket.ok) return bucket;
+  return checkImporter(bucket.value, writer) ?? checkTerms(tables, keyIn(tables, bucket.value, key), imported, atMs);
+}
+
+/**
+ * Nobody verifies the ETag, checksum and time of an import. With them, a writer could change an object so that no S3
+ * client notices, so only those who could also destroy the whole bucket may import.
+ */
+function checkImporter(bucket: LocatedEntry, writer: AccountPrincipal): Refused | undefined {
+  return isOwnerOf(bucket, writer) && writer.appPasswordId === undefined
+    ? undefined
+    : refuse("denied", "Only the owner of a bucket, or a manager of a team folder, can import objects.");
 }
 
 interface MarkerRequest {
+  readonly bucket: LocatedEntry;
+  readonly writer: AccountPrincipal;
   readonly place: KeyInBucket;
   readonly versioning: Versioning | undefined;
   readonly versionId: string | undefined;
@@ -36,12 +50,12 @@ interface MarkerRequest {
 /** Returns a refusal unless a deletion would only add a delete marker, and the terms of the import are met. */
 export function checkImportedMarker(
   tables: TableReader,
-  { place, versioning, versionId, atMs }: MarkerRequest,
+  { bucket, writer, place, versioning, versionId, atMs }: MarkerRequest,
   terms: Terms,
 ): Refused | undefined {
   if (versioning === undefined || versioning.isSuspended === true || versionId !== undefined)
     return invalid("A delete marker can be imported only while versioning is enabled");
-  return checkTerms(tables, place, terms, atMs);
+  return checkImporter(bucket, writer) ?? checkTerms(tables, place, terms, atMs);
 }
 
 function checkTerms(

@@ -1,7 +1,7 @@
 import { asAccount, dayMs } from "@holdfast/base";
 import { beforeEach, expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
-import { WarningScene } from "../../../testing/warning-scene.ts";
+import { Client, WarningScene } from "../../../testing/warning-scene.ts";
 import { encodeMetadata } from "../changes/object-metadata.ts";
 import type { ObjectLock } from "../tree/entry-record.ts";
 import { hiddenAfter } from "../tree/hidden-set.ts";
@@ -35,6 +35,8 @@ const marking = (key: string, ifNewestId: number, more: { versionId?: string } =
     bucket: name,
     objects: [{ key, imported: { originalAtMs, ifNewestId }, ...more }],
   }) as const;
+const unrestricted = (scene: WarningScene) =>
+  new Client(scene, { ...scene.laptop.principal, appPasswordId: undefined });
 const listed = () =>
   world.ask(asAccount(userId), "listObjectVersions", { bucket, limit: 9, withOrigins: true }).versions;
 
@@ -80,13 +82,14 @@ test("neither an old time nor an expired retention escapes the default retention
     versioning: { hasObjectLock: true, defaultMode: "COMPLIANCE", defaultDays: 1 },
   });
   expect(lockOf("after")).toMatchObject({ retentionMode: "COMPLIANCE", retainUntilMs: world.atMs + dayMs });
-  const tooLong = { ...lock, retainUntilMs: world.atMs + 40_000 * dayMs };
+  const tooLong = { retentionMode: "COMPLIANCE", retainUntilMs: world.atMs + 40_000 * dayMs };
   expect(() => world.must(importing("long", 0, { lock: tooLong }))).toThrow("can be at most");
 });
 
 test("an import raises the mass change warning only if it replaces files that it has not imported", () => {
   const scene = new WarningScene();
-  const { ann, laptop, documentsId } = scene;
+  const { ann, documentsId } = scene;
+  const laptop = unrestricted(scene);
   const name = { bucket: "Documents" };
   const fileIds = laptop.fill(documentsId, 40);
   ann.must({ kind: "setVersioning", userId, ...name, versioning: { isSuspended: false } });
@@ -99,5 +102,30 @@ test("an import raises the mass change warning only if it replaces files that it
     else laptop.must(marking(`imported-${number}`, id, {}, name.bucket));
   expect(ann.warnings()).toEqual([]);
   for (const [number, id] of fileIds.entries()) add(String(number), id);
+  expect(ann.warnings()).toMatchObject([{ fileCount: 40 }]);
+});
+
+test("importing a file's own content does not hide its later replacement from the warning", () => {
+  const scene = new WarningScene();
+  const { ann, documentsId, world: site } = scene;
+  const laptop = unrestricted(scene);
+  for (let number = 0; number < 40; number++) {
+    const [key, content] = [String(number), site.token()];
+    const id = laptop.put(documentsId, key, originalAtMs, content);
+    const command = importing(key, id, { bucket: "Documents" });
+    laptop.must({ ...command, inlineContent: content, sha256: content, sizeBytes: content.length });
+    laptop.must(command);
+  }
+  expect(ann.warnings()).toMatchObject([{ fileCount: 40 }]);
+});
+
+test("one action can store the old versions of many files without a warning, but the next action is counted", () => {
+  const scene = new WarningScene();
+  const { ann, documentsId } = scene;
+  const action = (actionId: number) => new Client(scene, { ...ann.principal, actionId });
+  const otherId = ann.folder(scene.rootId, "Other");
+  for (const modifiedAtMs of [1000, 2000]) action(1).fill(documentsId, 40, modifiedAtMs);
+  expect(ann.warnings()).toEqual([]);
+  for (const actionId of [2, 3]) action(actionId).fill(otherId, 40, 1000);
   expect(ann.warnings()).toMatchObject([{ fileCount: 40 }]);
 });

@@ -4,9 +4,10 @@ import {
   type ListObjectVersionsRequest,
   type ListObjectVersionsResponse,
 } from "@holdfast/proto/master/v1/s3";
+import { Unreadable } from "@holdfast/proto/model/v1/model";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import type { Slices } from "../../kernel/feature.ts";
+import type { FileMessage, Slices } from "../../kernel/feature.ts";
 import { takeFirst } from "../../kernel/sequences.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { originOf } from "../changes/imported-objects.ts";
@@ -38,6 +39,21 @@ interface Source {
   readonly past?: PastView;
 }
 
+/** Returns the imported versions of a page as file messages, so that an import learns which of them are lost. */
+export function importedVersionsIn({ versions }: ListObjectVersionsResponse): readonly FileMessage[] {
+  return versions
+    .filter(({ origin, isDeleteMarker }) => origin !== undefined && !isDeleteMarker)
+    .map((version) => ({
+      versionId: version.itemId ?? 0n,
+      get unreadable() {
+        return version.unreadable;
+      },
+      set unreadable(value) {
+        version.unreadable = value;
+      },
+    }));
+}
+
 /** Returns a page of a bucket's versions and delete markers. */
 export function* listObjectVersions(
   tables: TableReader,
@@ -61,6 +77,7 @@ export function* listObjectVersions(
             key,
             versionId: idText(item),
             isLatest,
+            unreadable: Unreadable.UNSPECIFIED,
             isDeleteMarker: item.entry === undefined,
             ...summaryOfItem(tables, item),
             ...(hasOrigins && { itemId: item.id, origin: originOf(item) }),

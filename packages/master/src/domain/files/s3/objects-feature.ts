@@ -36,7 +36,7 @@ import { bucketOf, decideCreateBucket, decideSetBucketSettings, listBuckets } fr
 import { decideDeleteBucket, decideDeleteObjects } from "./decide-delete.ts";
 import { decideIndexKeys, evolveKeysIndexed, folderToIndex } from "./key-order.ts";
 import { listObjects } from "./list-objects.ts";
-import { listObjectVersions } from "./list-versions.ts";
+import { importedVersionsIn, listObjectVersions } from "./list-versions.ts";
 import { objectResponse } from "./object-response.ts";
 import { bucketToList, hasPublicAcl, publicAccessOf } from "./public-access.ts";
 import { withBucketAcl } from "./public-feature.ts";
@@ -243,7 +243,7 @@ export const objectsFeature = [
     access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket), view: ownView }),
     answer: (tables, request, { bucket, view }) =>
       listObjectVersions(tables, request, { bucket, hasHistory: mayReadHistory(view.principal, bucket) }),
-    files: "none",
+    files: importedVersionsIn,
   }),
   defineQuery("listObjects", {
     access: ({ bucket, prefix }) => ({ bucket: bucketToList(bucket, prefix) }),
