@@ -48,8 +48,8 @@ export async function checkArchives(attempt: Attempt): Promise<readonly CheckedA
     const visit = async (item: ArchiveItem): Promise<boolean> => {
       const { path, sizeBytes, modifiedAtMs: storedMs } = item;
       pathsLength += path.length;
-      if (++itemCount > extractionLimits.itemsMax || pathsLength > extractionLimits.pathsLengthMax)
-        throw tooManyItems();
+      if (++itemCount > attempt.limits.itemsMax || pathsLength > attempt.limits.pathsLengthMax)
+        throw tooManyItems(attempt.limits.itemsMax);
       if (path.length > extractionLimits.pathLengthMax) throw pathTooLong(file.entry.name);
       if (leavesFolder(path)) throw pathOutsideFolder(file.entry.name, path);
       const kind = isInMacFolder(path) ? "macMetadata" : item.kind;

@@ -10,10 +10,11 @@ import type { FileSystem } from "../fs/file-system.ts";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import type { Requester } from "../fs/requester.ts";
 import type { GatewayConfig } from "../gateway-config.ts";
+import type { MemoryLimits } from "./core/memory-limits.ts";
 
 /** What a gateway needs to run extractions. */
 export interface ExtractionDeps {
-  readonly config: Pick<GatewayConfig, "name" | "extractionsMax">;
+  readonly config: Pick<GatewayConfig, "name" | "extractionsMax" | "memoryLimitBytes">;
   readonly masters: Masters;
   readonly sessions: Pick<Sessions, "findCaller">;
   readonly files: (caller: Caller, scope: RequestScope) => FileSystem;
@@ -41,6 +42,7 @@ export interface Attempt {
   readonly order: ExtractionOrder;
   readonly startedAtMs: number;
   readonly status: Status;
+  readonly limits: MemoryLimits;
   readonly startHash: StartHash;
   /** Each of these three returns an object with a new request id. */
   scope(): RequestScope;

@@ -1,6 +1,5 @@
 /** The folder tree that an extraction adds to, as it will be afterwards. Nothing in this file changes stored files. */
 import {
-  extractionLimits,
   HoldfastError,
   isVirtualFolder,
   labelledName,
@@ -94,7 +93,8 @@ export class Destination {
       if (child !== undefined) continue;
       const place = { name, parent, depth: parent.depth + 1 };
       const folder: Folder = { kind: "folder", ...place, entryId: undefined, modifiedAtMs: 0, children: new Map() };
-      if (this.newFolders.push(folder) > extractionLimits.itemsMax) throw tooManyItems();
+      const { itemsMax } = this.#attempt.limits;
+      if (this.newFolders.push(folder) > itemsMax) throw tooManyItems(itemsMax);
       children.set(name, folder);
       return folder;
     }
@@ -126,7 +126,7 @@ export class Destination {
     const children = new Map<string, Child>();
     for await (const page of this.#attempt.files().list({ id: folder.entryId ?? 0n }, { omitsAncestors: true })) {
       this.#existingCount += page.entries.length;
-      if (this.#existingCount > extractionLimits.existingItemsMax)
+      if (this.#existingCount > this.#attempt.limits.existingItemsMax)
         throw new HoldfastError(
           "tooLarge",
           phrase("The destination already contains too many items. Extract the archive into a new folder."),

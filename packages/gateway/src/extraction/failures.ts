@@ -34,12 +34,12 @@ export function pathTooLong(archive: string): HoldfastError {
 }
 
 /** Returns the failure for archives that exceed the limits on the number of items or the length of their paths. */
-export function tooManyItems(): HoldfastError {
+export function tooManyItems(limit: number): HoldfastError {
   return new HoldfastError(
     "tooLarge",
     phrase(
       "One extraction can contain at most {limit} files and folders, and fewer if their paths are very long. Extract the archives one at a time, or split them.",
-      { limit: extractionLimits.itemsMax },
+      { limit },
     ),
   );
 }
@@ -47,10 +47,15 @@ export function tooManyItems(): HoldfastError {
 /** Explains an error from reading an archive. `path` is the item that was being read, if any. */
 export function explainUnreadable(
   thrown: unknown,
-  { archive, path, expandedBytesMax }: { archive: string; path: string | undefined; expandedBytesMax: number },
+  {
+    archive,
+    path,
+    itemsMax,
+    expandedBytesMax,
+  }: { archive: string; path: string | undefined; itemsMax: number; expandedBytesMax: number },
 ): unknown {
   if (!(thrown instanceof DecodeFailure)) return thrown;
-  if (thrown.reason === "tooMuchMemory") return tooManyItems();
+  if (thrown.reason === "tooMuchMemory") return tooManyItems(itemsMax);
   if (thrown.reason === "tooLarge")
     return new HoldfastError(
       "tooLarge",

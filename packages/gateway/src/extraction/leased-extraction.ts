@@ -20,6 +20,7 @@ import type { Caller } from "../fs/caller.ts";
 import { withLongRetries, type RequestScope } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
+import { memoryLimitsFor } from "./core/memory-limits.ts";
 import type { Attempt, ExtractionDeps, Status } from "./deps.ts";
 import { extractArchives } from "./extract-archives.ts";
 import { explainFailure, signedOut } from "./failures.ts";
@@ -96,6 +97,7 @@ export class LeasedExtraction {
       order: this.#order,
       startedAtMs: Number(this.#claim.startedAtMs),
       status: this.#status,
+      limits: memoryLimitsFor(this.#deps.config.memoryLimitBytes),
       startHash,
       scope: () => this.#scope(),
       files: () => files(caller, this.#scope()),

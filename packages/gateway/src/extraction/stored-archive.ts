@@ -17,7 +17,8 @@ export async function visitItems(
   visit: Visit,
   onRead?: (lengthBytes: number) => void,
 ): Promise<void> {
-  const { itemsMax, expansionMax, expandedBytesMin } = extractionLimits;
+  const { expansionMax, expandedBytesMin } = extractionLimits;
+  const { itemsMax } = attempt.limits;
   const expandedBytesMax = Math.max(expandedBytesMin, expansionMax * file.sizeBytes);
   const archive: ArchiveFile = {
     name: file.entry.name,
@@ -39,6 +40,6 @@ export async function visitItems(
       path = undefined;
     }
   } catch (thrown) {
-    throw explainUnreadable(thrown, { archive: archive.name, path, expandedBytesMax });
+    throw explainUnreadable(thrown, { archive: archive.name, path, itemsMax, expandedBytesMax });
   }
 }

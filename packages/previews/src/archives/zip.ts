@@ -15,7 +15,8 @@ import {
 } from "./archive.ts";
 import { SequentialReader } from "./sequential-reader.ts";
 
-const directoryBytesMax = 64 * 1024 * 1024;
+/** The directory is held in memory, so its size is limited to this many bytes for each item that is allowed. */
+const directoryBytesPerItem = 270;
 /** A file up to this size is decompressed with one synchronous call, which is several times faster than a stream. */
 const smallBytesMax = 256 * 1024;
 /** The first entry follows a marker of this length if a zip was written to be split, but fitted into one part. */
@@ -62,7 +63,7 @@ async function readDirectory(file: ArchiveFile, { itemsMax }: ArchiveLimits): Pr
   const { name, sizeBytes } = file;
   const { entries, isTruncated, isDamaged } = await readZipEntries(
     { name, sizeBytes, head: new Uint8Array(), read: (range) => readAll(file.read(clampRange(range, sizeBytes))) },
-    { recordsMax: itemsMax, directoryBytesMax },
+    { recordsMax: itemsMax, directoryBytesMax: itemsMax * directoryBytesPerItem },
   );
   if (isDamaged) throw new DecodeFailure("damaged", "the directory of the zip is damaged");
   if (isTruncated) throw new DecodeFailure("tooMuchMemory", "the zip has too many entries");

@@ -131,9 +131,11 @@ const codePage850 =
  */
 async function decoderOfNames(names: readonly Uint8Array[]): Promise<(name: Uint8Array) => string> {
   const dos = (name: Uint8Array): string =>
-    Array.from(name, (byte) => codePage850[byte - 0x80] ?? String.fromCharCode(byte)).join("");
+    Buffer.from(
+      new Uint16Array(name).map((byte) => (byte < 0x80 ? byte : codePage850.charCodeAt(byte - 0x80))).buffer,
+    ).toString("utf16le");
   if (names.length === 0) return dos;
-  const sample = Buffer.concat(names.slice(0, 1000).flatMap((name) => [name, Buffer.from("\n")]));
+  const sample = Buffer.concat(names.slice(0, 1000).flatMap((name) => [name.subarray(0, 256), Buffer.from("\n")]));
   const words = sample.toString("latin1").match(/[a-z\x80-\xff]+/gi) ?? [];
   const foreign = words.filter((word) => /[\x80-\xff]/.test(word)).join("");
   // In Latin script, most letters of a word are ASCII.
