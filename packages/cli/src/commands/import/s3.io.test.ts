@@ -1,9 +1,11 @@
 /** Imports from another account's buckets. `import-s3.soak.process.test.ts` imports from MinIO and Garage. */
 import { hash, randomBytes } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { newPerson } from "../../../../gateway/src/testing/access-table/scene.ts";
 import { startHttpGateway, type HttpGateway } from "../../../../gateway/src/testing/http-gateway.ts";
 import { connectS3, type S3Client } from "../../../../gateway/src/testing/s3-client.ts";
@@ -209,6 +211,34 @@ test("two imports that run at the same time store each version once", async () =
   await put(target, "/twice");
   expect(await Promise.all([run("twice"), run("twice")])).toMatchObject([{ code: 0 }, { code: 0 }]);
   expect(await stateOf(target, "twice")).toEqual(await stateOf(source, "twice"));
+});
+
+test("a bucket is not imported into itself when the variables name Holdfast's own key", async () => {
+  await put(target, "/own");
+  await put(target, "/own?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+  await put(target, "/own/a", "1");
+  const useKeyOf = ({ key }: S3Client) => {
+    vi.stubEnv("AWS_ACCESS_KEY_ID", key.accessKeyId);
+    vi.stubEnv("AWS_SECRET_ACCESS_KEY", key.secretAccessKey);
+  };
+  useKeyOf(target);
+  const results = [await run("own"), await run("own", "--to", "own-copy")];
+  useKeyOf(source);
+  expect(results).toMatchObject([
+    { code: 2, copied: [] },
+    { code: 0, copied: ["own/a"] },
+  ]);
+});
+
+test("the error says so if the endpoint is MinIO's web console", async () => {
+  const server = createServer((_request, response) => {
+    response.writeHead(400, { Location: "http://127.0.0.1:9000" }).end("<Error><Code>InvalidArgument</Code></Error>");
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => void server.close());
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  for (const buckets of [[], ["photos"]])
+    await expect(importS3.run([...buckets, "--endpoint", endpoint], recordedContext())).rejects.toThrow("web console");
 });
 
 test("the exit code says why a bucket can't be imported", async () => {

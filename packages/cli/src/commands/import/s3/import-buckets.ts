@@ -8,6 +8,7 @@ import { UsageError } from "../../../exit-code.ts";
 import { openSession } from "../../../session.ts";
 import { runImport } from "../report.ts";
 import { importBucket, type Selection } from "./import-bucket.ts";
+import { isOwnAccount } from "./own-account.ts";
 import { listBuckets } from "./source.ts";
 
 /** The arguments and options of the command. */
@@ -34,6 +35,11 @@ export async function importBuckets(given: ImportRequest, context: CommandContex
   const access = await accessOf(given);
   const session = await openSession();
   const selections = named.length > 0 ? named : selectionsOf(await listBuckets(access, signal), undefined);
+  const keepsNames = selections.some(({ bucket, targetBucket }) => bucket === targetBucket);
+  if (keepsNames && (await isOwnAccount(session, access, signal)))
+    throw new UsageError(
+      "The source is your own Holdfast account, so each bucket would be imported into itself. Set AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the values of the server that you want to import from.",
+    );
   const choices = {
     isDryRun: given.dryRun,
     overwrites: given.overwrite,

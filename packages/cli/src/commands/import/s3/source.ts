@@ -40,6 +40,8 @@ export class Source {
     const code = response.refusal?.code ?? "";
     if (code === "RequestTimeTooSkewed")
       throw new HoldfastError("unavailable", "The clocks of this computer and of the source differ too much.");
+    // This is how the port of MinIO's web console answers S3 requests.
+    if (code === "InvalidArgument" && response.headers["location"] !== undefined) throw notS3Error();
     if (!credentialCodes.includes(code)) return response;
     throw new HoldfastError(
       "unauthenticated",

@@ -106,7 +106,7 @@ export class SourceClient {
         },
       });
       outgoing.on("timeout", () => outgoing.destroy(new Error("it sent nothing for five minutes")));
-      outgoing.on("error", (cause) => reject(connectionError(cause)));
+      outgoing.on("error", (cause) => reject(connectionError(cause, url.origin)));
       outgoing.once("response", resolve);
       outgoing.end(body);
     });
@@ -122,16 +122,16 @@ export async function* bodyOf(response: IncomingMessage): AsyncGenerator<Buffer>
   }
 }
 
-function connectionError(cause: unknown): HoldfastError {
+function connectionError(cause: unknown, server = "the source"): HoldfastError {
   const code = errorCodeOf(cause);
   if (code === "ABORT_ERR") return new HoldfastError("cancelled", "Interrupted.", { cause });
   if (!permanentCodePattern.test(code ?? ""))
-    return new TemporaryError(`The connection to the source failed (${code ?? errorMessageOf(cause)}).`);
+    return new TemporaryError(`The connection to ${server} failed (${code ?? errorMessageOf(cause)}).`);
   const advice =
     code === "ENOTFOUND"
       ? "Check the URL."
       : "Check the URL. If the source has a private certificate, set NODE_EXTRA_CA_CERTS to the file of its authority.";
-  return new HoldfastError("unavailable", `The connection to the source failed (${code}). ${advice}`, { cause });
+  return new HoldfastError("unavailable", `The connection to ${server} failed (${code}). ${advice}`, { cause });
 }
 
 function errorOf({ statusCode = 0, headers }: IncomingMessage, isFromSource: boolean): HoldfastError {
