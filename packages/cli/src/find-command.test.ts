@@ -76,6 +76,7 @@ describe("a command line", () => {
     ["team set a --max-entries 5", { maxItems: 5 }],
     ["admin fsck --give-up --include-away", { includeOffline: true }],
     ["user codes a --lost-app", { command: "user two-factor", removeAuthenticator: true }],
+    ["extract Dropbox.zip", { command: "extract" }],
     ["admin node join-token create --ttl 1m", { command: "admin node join-token", ttl: 60_000 }],
   ])("%s is understood", (line, expected) => {
     expect(read(line)).toMatchObject(expected);
@@ -84,6 +85,7 @@ describe("a command line", () => {
   it.each([
     ["lss", 'There is no command "lss". Did you mean "ls"?'],
     ["upload a", 'Did you mean "put"?'],
+    ["extract photos", 'If it is a path, write "/photos".'],
     ["status", 'Did you mean "admin status"?'],
     ["admin node darin a", 'Did you mean "admin node drain"?'],
     ["admin node join-token lss", 'Did you mean "admin node join-token ls"?'],

@@ -52,8 +52,9 @@ export function requireCommand(words: readonly string[]): {
   const word = rest[0]?.startsWith("-") === false ? rest[0] : undefined;
   const subcommands = [...subcommandsOf(name).keys()];
   // A command such as `rewind` has both subcommands and a remote path as its argument.
-  const isPath = command?.arguments !== undefined && word?.startsWith("/") === true;
-  if (word !== undefined && subcommands.length > 0 && !isPath) throw unknownCommand(name, word);
+  const takesPath = command?.arguments !== undefined;
+  if (word !== undefined && subcommands.length > 0 && !(takesPath && /[/.]/.test(word)))
+    throw unknownCommand(name, word, takesPath ? ` If it is a path, write "/${word}".` : "");
   if (command !== undefined) return { command, rest };
   if (name === "") throw new UsageError("Put the command before its options. To list the commands, run: holdfast help");
   throw new UsageError(
@@ -92,7 +93,7 @@ const synonyms = new Map([
  * Returns the error for an unknown command. The error suggests an alternative, which is, in order of preference, a
  * synonym of `word`, a command that ends with `word`, or a command with a similar spelling.
  */
-function unknownCommand(family: string, word: string): UsageError {
+function unknownCommand(family: string, word: string, advice = ""): UsageError {
   const inFamily = (each: string): string => `${family} ${each}`.trimStart();
   const subcommands = [...subcommandsOf(family).keys(), ...(family === "" ? ["help"] : [])];
   const meant = [
@@ -102,6 +103,6 @@ function unknownCommand(family: string, word: string): UsageError {
   ].find((names) => names.length > 0);
   const question = meant === undefined ? "" : ` Did you mean "${meant.join('" or "')}"?`;
   return new UsageError(
-    `There is no command "${inFamily(word)}".${question}\nFor details, run: holdfast help ${family}`.trimEnd(),
+    `There is no command "${inFamily(word)}".${question}${advice}\nFor details, run: holdfast help ${family}`.trimEnd(),
   );
 }
