@@ -2,10 +2,10 @@
 import { formatBytes, phrase, type Phrase } from "@holdfast/base";
 import type { LifecycleRule } from "@holdfast/proto/model/v1/lifecycle";
 
-/** Returns the sentences of one rule: first what it does, and then what it is limited to. */
+/** Returns the sentences of one rule: whether it is turned off, what it does, and what it is limited to. */
 export function sentencesOf(rule: LifecycleRule): readonly Phrase[] {
   const state = rule.isEnabled ? undefined : phrase("This rule is turned off.");
-  return [...actionsOf(rule), ...conditionsOf(rule), state].filter((sentence) => sentence !== undefined);
+  return [state, ...actionsOf(rule), ...conditionsOf(rule)].filter((sentence) => sentence !== undefined);
 }
 
 function actionsOf(rule: LifecycleRule): readonly (Phrase | undefined)[] {

@@ -46,7 +46,7 @@ export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: (
   return (
     <Setting
       title="Policy"
-      text="The policy also applies to existing links. A link that doesn’t comply is paused until it does. No links are deleted."
+      text="The policy also applies to existing links. A link that doesn’t comply is paused until it does. No links are deleted. Each of these rules also pauses all public S3 buckets."
     >
       <form className={pages["stack"]} onSubmit={submit}>
         <div>

@@ -55,13 +55,14 @@ export function DestinationDialog({ destination, onClose }: DestinationDialogPro
   });
   const save = async () => {
     await webhooks.setDestination(requestOf(draft, destination, removesSecrets));
-    return `${draft.name} was saved`;
+    return `The destination “${draft.name}” was saved`;
   };
   const isNew = destination === undefined;
   const words = isNew
     ? { title: "Add a webhook destination", verb: "Add destination" }
     : { title: `Edit ${draft.name}`, verb: "Save" };
-  const hintFor = (isStored = false) => (isStored ? "Leave blank to keep the current one." : "It is optional.");
+  const hintFor = (purpose: string, isStored = false) =>
+    isStored ? "Leave blank to keep the current one." : `Optional. ${purpose}`;
   return (
     <FormDialog {...words} save={save} onClose={onClose}>
       {isNew && (
@@ -69,7 +70,7 @@ export function DestinationDialog({ destination, onClose }: DestinationDialogPro
           label="Name"
           required
           maxLength={63}
-          hint="The name becomes part of the ARN."
+          hint="Buckets subscribe to the destination by this name, such as primary."
           {...verbatim}
           {...bind("name")}
         />
@@ -82,10 +83,15 @@ export function DestinationDialog({ destination, onClose }: DestinationDialogPro
         {...verbatim}
         {...bind("url")}
       />
-      <Field label="Bearer token" hint={hintFor(destination?.hasToken)} {...secret} {...bind("token")} />
+      <Field
+        label="Bearer token"
+        hint={hintFor("Holdfast sends it in the Authorization header.", destination?.hasToken)}
+        {...secret}
+        {...bind("token")}
+      />
       <Field
         label="Signing secret"
-        hint={hintFor(destination?.hasSigningSecret)}
+        hint={hintFor("Holdfast signs each event with it.", destination?.hasSigningSecret)}
         {...secret}
         {...bind("signingSecret")}
       />

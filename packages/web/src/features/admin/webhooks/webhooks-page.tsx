@@ -70,6 +70,11 @@ function DestinationCard({ destination }: { readonly destination: Destination })
       <p className={pages["small"]}>
         {audience} may subscribe to <code>{arn}</code>
       </p>
+      {status.deliveredAtMs === 0n && status.backlogCount === 0 && (
+        <p className={pages["small"]}>
+          To subscribe a bucket, run <code>mc event add ALIAS/BUCKET {arn} --event put,delete</code>
+        </p>
+      )}
       <Status status={status} />
       <div className={styles["buttons"]}>
         <Button disabled={isPending} onClick={() => run(test)}>
