@@ -50,7 +50,7 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
 
   test("the owner sees what is public and its URL, and makes a file and a prefix private", async () => {
     const { page } = await shown.enter();
-    await markOf(page, "website").waitFor();
+    await rowOf(page, "website").getByRole("img", { name: "Partly public" }).waitFor();
     await goWithin(page, `/f/${(await shown.find("/website"))?.entryId}`);
     for (const name of ["pages", "logo.svg"]) await markOf(page, name).waitFor();
     await expect.poll(() => markOf(page, "notes.txt").count()).toBe(0);
@@ -58,6 +58,10 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
     await page.getByRole("button", { name: "Show details" }).click();
     const details = page.getByRole("complementary", { name: "Details" });
     await expect.poll(() => details.getByLabel("Link URL").inputValue()).toBe(`${s3.origin}/website/logo.svg`);
+
+    await rowOf(page, "notes.txt").dragTo(rowOf(page, "pages"));
+    await page.getByText("This move makes files public.").waitFor();
+    await page.getByRole("button", { name: "Cancel" }).click();
 
     for (const [name, key] of [
       ["logo.svg", "logo.svg"],

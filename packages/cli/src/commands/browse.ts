@@ -41,6 +41,7 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
     ...(entry.isShared === true ? { isShared: true } : {}),
     ...(entry.hasLink === true ? { hasLink: true } : {}),
     ...(entry.isPublic === true ? { isPublic: true } : {}),
+    ...(entry.isPartlyPublic === true ? { isPartlyPublic: true } : {}),
     ...(isLocked(entry) ? { isLocked: true } : {}),
     ...pastField(entry),
   };
@@ -98,9 +99,8 @@ function rowDocument({ entry, path, recent }: Row): Record<string, unknown> {
 
 /** Returns a name for the long format, followed by anything that is unusual about the entry. */
 function longName(name: string, entry: Entry): string {
-  const labels = [isLocked(entry) && "locked", entry.isPublic === true && "public", contentLabel(entry)].filter(
-    Boolean,
-  );
+  const exposure = entry.isPartlyPublic === true ? "partly public" : entry.isPublic === true && "public";
+  const labels = [isLocked(entry) && "locked", exposure, contentLabel(entry)].filter(Boolean);
   return withUnreadableLabel(markFolder(entry, name), entry) + labels.map((label) => ` (${label})`).join("");
 }
 

@@ -235,7 +235,9 @@ test("public S3 objects are shown with their URL, and can be made private", asyn
     publicUrl: `${s3.origin}/site/logo`,
   });
   expect((await lines("ada", "ls", "-l", "/site")).join()).toMatch(/pub\/ \(public\).*logo \(public\)/s);
-  expect((await lines("ada", "share", "ls")).join()).toMatch(/\/site\/ +2 links +public S3 bucket/);
+  expect((await lines("ada", "share", "ls")).join()).toMatch(/\/site\/ +2 links +partly public S3 bucket/);
+  expect((await lines("ada", "ls", "-l", "/")).join()).toContain("site/ (partly public)");
+  expect((await lines("ada", "activity", "/site")).join()).toContain("turned on public S3 access for");
   expect((await lines("ada", "share", "ls", "/site")).join()).toContain("bucket policy, download pub/*, list pub/*");
   const statusOf = async (key: string) => (await fetch(`${s3.origin}/site/${key}`)).status;
   await run("ada", "share", "private", "/site/logo");

@@ -155,7 +155,13 @@ async function listAll(session: Session, output: Output): Promise<void> {
   const givenRows = given.flatMap(({ entry, path, shares, linkCount }) => [
     ...shares.map((share) => [markFolder(entry, path), profileLabel(share.grantee), roleLabel(share, isSuspended)]),
     ...(linkCount > 0
-      ? [[markFolder(entry, path), counted(linkCount, "link"), entry.isPublic ? "public S3 bucket" : ""]]
+      ? [
+          [
+            markFolder(entry, path),
+            counted(linkCount, "link"),
+            entry.isPublic ? `${entry.isPartlyPublic ? "partly " : ""}public S3 bucket` : "",
+          ],
+        ]
       : []),
   ]);
   const receivedRows = received.map(({ entry, path, owner, isHidden }) => [

@@ -27,6 +27,7 @@ const actionWords = new Map([
   ["shared", "share"],
   ["unshared", "removal of a share"],
   ["linkCreated", "new public link"],
+  ["bucketPublished", "change that made a bucket public"],
   ["linkChanged", "change to a public link"],
   ["linkEnded", "removal of a public link"],
   ["commented", "comment"],

@@ -39,12 +39,15 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
 }
 
 async function warningsOf(moving: readonly DriveEntry[], targetId: number): Promise<readonly string[]> {
+  const [target] = entriesOf([targetId]);
   // Check only one entry from each group. A move has the same effect on all entries in a folder, except for entries
-  // with their own shares or links.
-  const groupOf = ({ id, parentId, isShared, hasLink }: DriveEntry) =>
-    isShared === true || hasLink === true ? `entry ${id}` : `folder ${parentId}`;
+  // with their own shares or links, and for public entries. In a partly public folder, the name decides what is public.
+  const groupOf = ({ id, parentId, isShared, hasLink, isPublic, isPartlyPublic }: DriveEntry) =>
+    isShared || hasLink || isPartlyPublic || target?.isPartlyPublic ? `entry ${id}` : `folder ${parentId} ${isPublic}`;
   const samples = new Map(moving.map((entry) => [groupOf(entry), entry]));
-  const asked = [...samples.values()].filter(({ parentId }) => !isPrivate(parentId) || !isPrivate(targetId));
+  const asked = [...samples.values()].filter(
+    ({ parentId, isPublic }) => isPublic || !isPrivate(parentId) || !isPrivate(targetId),
+  );
   if (asked.length === 0) return [];
   try {
     const { shares } = await import("../../lib/share-client.ts");

@@ -38,14 +38,14 @@ export function useMay(action: Action, entryId: number | undefined): boolean {
 }
 
 /**
- * Whether the user owns an entry, and neither the entry nor any ancestor has shares or public links. Returns false if
- * an ancestor is not loaded.
+ * Whether the user owns an entry, and neither the entry nor any ancestor is shared, public or has a link. Returns
+ * false if an ancestor is not loaded.
  */
 export function isPrivate(entryId: number): boolean {
   const { entries } = useDrive.getState();
   // The depth is limited, because folders that were loaded at different times can form a cycle.
   for (let entry = entries.get(entryId), depth = 0; entry !== undefined && depth < entries.size; depth++) {
-    if (entry.role !== undefined || entry.isShared === true || entry.hasLink === true) return false;
+    if (entry.role !== undefined || entry.isShared || entry.hasLink || entry.isPublic) return false;
     if (entry.parentId === noParentId) return true;
     entry = entries.get(entry.parentId);
   }

@@ -10,6 +10,7 @@ import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { useDrive } from "../files/drive-store.ts";
+import { PublicMark } from "../files/grid/public-mark.tsx";
 import type { DriveEntry } from "../files/model/entry.ts";
 import { isPrivate, useMay } from "../files/permissions.ts";
 import styles from "./access-summary.module.css";
@@ -40,7 +41,7 @@ function usePeople(entryId: number): readonly Person[] | "private" | "loading" |
   return data.owner === undefined ? others : [{ profile: data.owner, roleText: t("owner") }, ...others];
 }
 
-/** The Share button above an open folder, with the avatars of the other people who have access. */
+/** The Share button above an open folder, with the avatars of the other people who have access, and whether it is public. */
 export function ShareButton({ folderId }: { readonly folderId: number }): ReactNode {
   const exists = useDrive(
     ({ entries, failures }) => entries.has(folderId) && failures.get(folderId)?.kind !== "notFound",
@@ -51,6 +52,7 @@ export function ShareButton({ folderId }: { readonly folderId: number }): ReactN
 function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
   const people = usePeople(folderId);
   const mayShare = useMay("link", folderId);
+  const folder = useDrive(({ entries }) => entries.get(folderId));
   const email = useChrome((chrome) => chrome.email);
   const others = typeof people === "string" ? [] : people.filter(({ profile }) => profile.email !== email);
   const shown = others.slice(0, avatarsMax).map(({ profile }) => profile);
@@ -59,6 +61,11 @@ function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
   const names = formatNames(shown.map(nameOf), others.length);
   return (
     <>
+      {(folder?.isPublic || folder?.isPartlyPublic) && (
+        <span className={styles["public"]}>
+          <PublicMark entry={folder} />
+        </span>
+      )}
       {shown.length > 0 && (
         <span
           className={styles["avatars"]}
@@ -97,7 +104,7 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
         {mayShare ? t("Share") : t("Show all")}
       </button>
       {typeof people === "string" ? (
-        !(people === "private" && entry.isPublic) && <p>{placeholders[people]}</p>
+        <p>{placeholders[people]}</p>
       ) : (
         <ul>
           {people.slice(0, rowsMax).map(({ profile, roleText }) => (
@@ -112,7 +119,7 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
       {typeof people !== "string" && people.length > rowsMax && (
         <p>{t("and {count, number} more", { count: people.length - rowsMax })}</p>
       )}
-      {entry.isPublic && <PublicSummary entryId={entry.id} mayShare={mayShare} />}
+      {(entry.isPublic || entry.isPartlyPublic) && <PublicSummary entry={entry} mayShare={mayShare} />}
       {hasLink && <p>{t("This item can also be accessed through a public link.")}</p>}
     </section>
   );

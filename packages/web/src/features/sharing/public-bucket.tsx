@@ -8,6 +8,7 @@ import { nameOf } from "../../lib/profile-words.ts";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import { noteChange, useDrive } from "../files/drive-store.ts";
+import type { DriveEntry } from "../files/model/entry.ts";
 import { withAllStale } from "../files/model/folder-pages.ts";
 import { LinkAddress } from "./link-address.tsx";
 import { links, useLinkChange, useLinks } from "./link-client.ts";
@@ -121,27 +122,36 @@ function questionOf({ source, name }: PublicBucket, isOneFile: boolean): string 
     return t("Make this file private? Its URL will stop working immediately, also on websites that use it.");
   if (source === PublicSource.BUCKET_ACL) return t("Make the list of file names private? Public files stay public.");
   return source === PublicSource.POLICY
-    ? t("Delete the public policy of “{name}”? All URLs that depend on it will stop working immediately.", { name })
+    ? t(
+        "Delete the public policy of the whole bucket “{name}”? The URLs of all files that it makes public will stop working immediately.",
+        { name },
+      )
     : t("Make all these files private? Their URLs will stop working immediately, also on websites that use them.");
 }
 
 /** The lines in the details panel for a public item. Only users who manage its links are shown the URL. */
-export function PublicSummary({ entryId, mayShare }: { entryId: number; mayShare: boolean }): ReactNode {
+export function PublicSummary({ entry, mayShare }: { entry: DriveEntry; mayShare: boolean }): ReactNode {
+  const { id, isPartlyPublic, kind } = entry;
   return (
     <div className={styles["card"]}>
       <p>
-        <HelpLink page="how-to/make-a-bucket-public">{t("Public through S3")}</HelpLink>
+        {isPartlyPublic
+          ? t("Anyone can download some of the files in this folder through S3.")
+          : kind === "folder"
+            ? t("Anyone can download the files in this folder through S3, including files that are added later.")
+            : t("Anyone can download this file through S3.")}{" "}
+        <HelpLink page="how-to/make-a-bucket-public">{t("Learn more")}</HelpLink>
       </p>
-      {mayShare && <PublicAddress entryId={entryId} />}
+      {mayShare && <PublicAddress entryId={id} hasUrl={!isPartlyPublic} />}
     </div>
   );
 }
 
-function PublicAddress({ entryId }: { readonly entryId: number }): ReactNode {
+function PublicAddress({ entryId, hasUrl }: { readonly entryId: number; readonly hasUrl: boolean }): ReactNode {
   const { data } = useLinks(entryId);
   const all = [...(data?.links ?? []), ...(data?.inheritedLinks ?? [])].filter(({ bucket }) => bucket !== undefined);
   const link = all.find((one) => obstacleOf(one) === "") ?? all[0];
   if (link === undefined) return null;
   if (obstacleOf(link) !== "") return <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>;
-  return link.address !== "" && <LinkAddress address={link.address} />;
+  return hasUrl && link.address !== "" && <LinkAddress address={link.address} />;
 }

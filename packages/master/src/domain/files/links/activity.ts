@@ -22,6 +22,18 @@ export function linkActivity(name: string, sentence: ActivityKind["sentence"]): 
   };
 }
 
+/** The activity for a new link. A bucket's policy or ACL is not called a link, because nobody knows it by that name. */
+export const createActivities: readonly ActivityRule<EventOf<"linkCreated">>[] = [
+  {
+    ...linkActivity("linkCreated", ({ items }) => phrase("created a link to {items}", { items })),
+    action: ({ entryId, bucket }, tables) => (bucket === undefined ? actionOn(tables, entryId) : undefined),
+  },
+  {
+    ...linkActivity("bucketPublished", ({ items }) => phrase("turned on public S3 access for {items}", { items })),
+    action: ({ entryId, bucket }, tables) => (bucket === undefined ? undefined : actionOn(tables, entryId)),
+  },
+];
+
 /** The activity for a link that a user revoked. The automatic cleanup of deleted entries has no activity. */
 export const revokeActivity: ActivityRule<EventOf<"linkRemoved">> = {
   ...linkActivity("linkEnded", ({ items }) => phrase("revoked a link to {items}", { items })),

@@ -20,6 +20,7 @@ import { aliveEntry, idOrPath, ownView } from "../tree/access.ts";
 import { entryName } from "../tree/entry-names.ts";
 import { linkPolicyTable, type LinkPolicy } from "../tree/links.ts";
 import {
+  createActivities,
   linkActivity,
   revokeActivity,
   stopActivity,
@@ -145,7 +146,7 @@ export const linksFeature = [
     ...aboutLink,
     evolve: evolveLinkCreated,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} created`,
-    activity: [linkActivity("linkCreated", ({ items }) => phrase("created a link to {items}", { items }))],
+    activity: createActivities,
     addsMetadata: true,
   }),
   defineEvent("linkUpdated", {

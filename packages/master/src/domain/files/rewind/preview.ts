@@ -96,8 +96,8 @@ function createAccessCounter(step: Step, { account }: Reader) {
     return [
       ...effect.gaining.map(({ id, name, email }) => changeFor(id, name || email, true)),
       ...effect.losing.map(({ id, name, email }) => changeFor(id, name || email, false)),
-      ...(effect.isGainingLink ? [changeFor(0n, "", true)] : []),
-      ...(effect.isLosingLink ? [changeFor(0n, "", false)] : []),
+      ...(effect.isGainingLink || effect.isBecomingPublic ? [changeFor(0n, "", true)] : []),
+      ...(effect.isLosingLink || effect.isBecomingPrivate ? [changeFor(0n, "", false)] : []),
     ];
   };
   // The shares and links of an entry in the trash have no effect, and work again when it returns.

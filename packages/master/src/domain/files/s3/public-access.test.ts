@@ -258,3 +258,43 @@ test("a folder with an invalid bucket name cannot be public, and nothing can be 
   start(featureLevels.isolation - 1);
   expect([setPolicy(), put("a", { isPublic: true }), put("a")]).toEqual(["precondition", "precondition", "ok"]);
 });
+
+/** Makes the folder "site/a/pub" public, and returns the ids of "a", "pub" and a private sibling. */
+function publishNested(): readonly [number, number, number] {
+  const outerId = world.folder(ann, bucketId, "a");
+  send({ kind: "setBucketPolicy", bucket: "site", policy: "{}", readPatterns: ["a/pub/*"], listPrefixes: [] });
+  return [outerId, world.folder(ann, outerId, "pub"), world.folder(ann, outerId, "secret")];
+}
+
+test("a folder is marked as partly public unless all of it is public, also when it is shown as an ancestor", () => {
+  const [, publicId, secretId] = publishNested();
+  const marksOf = (entryId: number) => {
+    const { entry, ancestors } = world.ask(asAccount(ann), "getEntry", { entryId });
+    return [...ancestors.slice(1), entry].map((one) =>
+      (["isPublic", "isPartlyPublic", "hasLink"] as const).filter((mark) => one?.[mark]).join(),
+    );
+  };
+  expect(marksOf(publicId)).toEqual(["isPublic,isPartlyPublic", "isPartlyPublic", "isPublic"]);
+  expect(marksOf(secretId)).toEqual(["isPublic,isPartlyPublic", "isPartlyPublic", ""]);
+  send({ kind: "setBucketPolicy", bucket: "site", policy: "{ }", readPatterns: ["*"], listPrefixes: [] });
+  expect(marksOf(secretId)).toEqual(["isPublic", "isPublic", "isPublic"]);
+});
+
+test("the preview of a move says whether files become public or private, also within one bucket", () => {
+  const [outerId, publicId, secretId] = publishNested();
+  const effectOf = (entryIds: number[], targetParentId: number) => {
+    const { effect } = world.ask(asAccount(ann), "previewMove", { entryIds, targetParentId });
+    const flags = ["isBecomingPublic", "isBecomingPrivate", "isGainingLink", "isLosingLink"] as const;
+    return flags.filter((flag) => effect?.[flag]).join();
+  };
+  const [namesakeId, otherId] = [world.folder(ann, rootId, "pub"), world.folder(ann, rootId, "other")];
+  expect([
+    effectOf([otherId], publicId),
+    effectOf([secretId], publicId),
+    effectOf([namesakeId, otherId], outerId),
+  ]).toEqual(Array(3).fill("isBecomingPublic"));
+  expect([effectOf([publicId], secretId), effectOf([outerId], rootId), effectOf([bucketId], otherId)]).toEqual(
+    Array(3).fill("isBecomingPrivate"),
+  );
+  expect([effectOf([otherId], secretId), effectOf([secretId], rootId)]).toEqual(["", ""]);
+});

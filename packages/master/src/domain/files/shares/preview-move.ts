@@ -12,6 +12,7 @@ import { isTransfer, managesTarget } from "../changes/transferring-move.ts";
 import { entryTable, hasSharesOrLinks } from "../tree/entries.ts";
 import { memoised } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
+import { bucketLinksOf, exposureAt, placeInPublicBucket, placeOfChild } from "../tree/public-buckets.ts";
 import { granteesSet } from "../tree/shares.ts";
 
 /** The maximum number of people and groups that each list names. Any others are only counted. */
@@ -55,6 +56,7 @@ export function previewMove(
     losingCount: losing.length,
     isGainingLink: changes.some(({ isGainingLink }) => isGainingLink),
     isLosingLink: changes.some(({ isLosingLink }) => isLosingLink),
+    ...publicAccessChange(tables, allSources, target),
     ...(copied.length < leaving.length && {
       isTransfer: true,
       isPartlyCopied: copied.length > 0,
@@ -66,6 +68,19 @@ export function previewMove(
     }),
   };
   return messageOf(PreviewMoveResponseSchema, { effect });
+}
+
+/** Compares what anyone can download through S3 before and after the move. This depends on the name of each entry. */
+function publicAccessChange(tables: TableReader, sources: readonly LocatedEntry[], target: LocatedEntry) {
+  const place = placeInPublicBucket(tables, target);
+  const changes = sources.map((source) => ({
+    before: exposureAt(placeInPublicBucket(tables, source), source.entry),
+    after: exposureAt(placeOfChild(place, source.entry), source.entry),
+  }));
+  return {
+    ...(changes.some(({ before, after }) => before !== "all" && after !== "none") && { isBecomingPublic: true }),
+    ...(changes.some(({ before, after }) => before !== "none" && after !== "all") && { isBecomingPrivate: true }),
+  };
 }
 
 /**
@@ -82,7 +97,10 @@ function withoutEquivalents(sources: readonly LocatedEntry[]): readonly LocatedE
 function createAccessComparison(tables: TableReader, target: LocatedEntry) {
   const granteesOf = memoised((entryId) => idsIn(tables, granteesSet(entryId)));
   const linkedAmong = (ids: readonly number[]) =>
-    ids.filter((id) => tables.get(entryTable, [id])?.linkCount !== undefined);
+    ids.filter((id) => {
+      const linkCount = tables.get(entryTable, [id])?.linkCount;
+      return linkCount !== undefined && linkCount > bucketLinksOf(tables, id).length;
+    });
   const linkedAfter = linkedAmong([target.entryId, ...target.ancestorIds]);
   return (source: LocatedEntry, { isCopied }: { readonly isCopied: boolean }): AccessChange => {
     // A copy does not keep the shares and links of the original.

@@ -112,20 +112,55 @@ export function placeInPublicBucket(tables: TableReader, found: LocatedEntry): P
   return links.length === 0 ? undefined : { key: keyInBucket(tables, found, bucketId), links };
 }
 
-/** Sets `is_public` in the message of an entry. The links of a bucket then no longer count for `has_link`. */
+/** How much of an entry anyone can download through S3. */
+type Exposure = "none" | "part" | "all";
+
+/** Returns how much of the entry at `place` is public. Files with a public ACL count only for the bucket itself. */
+export function exposureAt(place: PlaceInBucket | undefined, entry: EntryRecord): Exposure {
+  if (place === undefined) return "none";
+  const { key, links } = place;
+  const patterns = links.flatMap(({ bucket }) => bucket.readPatterns);
+  if (key !== "" && !key.endsWith("/")) return isReadableAt(place, entry) ? "all" : "none";
+  if (patterns.some((one) => one.endsWith("*") && key.startsWith(one.slice(0, -1)))) return "all";
+  return key === "" || patterns.some((one) => one.startsWith(key)) ? "part" : "none";
+}
+
+/** Returns the place that an entry has, or would have, in the folder at `place`. */
+export function placeOfChild(place: PlaceInBucket | undefined, child: EntryRecord): PlaceInBucket | undefined {
+  return place && { ...place, key: place.key + keyPartOf(child) };
+}
+
+/** Sets `is_public` and `is_partly_public` in the message of an entry. */
 export function markPublic(tables: TableReader, found: LocatedEntry, message: Entry): void {
+  markAt(placeInPublicBucket(tables, found), found.entry, message);
+}
+
+/** Like `markPublic`, but for the messages of an entry's ancestors, which are ordered from its parent upwards. */
+export function markPublicAncestors(tables: TableReader, found: LocatedEntry, ancestors: readonly Entry[]): void {
   const place = placeInPublicBucket(tables, found);
   if (place === undefined) return;
-  if (place.key === "" || isReadableAt(place, found.entry)) message.isPublic = true;
-  if (place.key === "" && place.links.length === found.entry.linkCount) message.hasLink = undefined;
+  const parts = place.key.match(/[^/]+\/?/g) ?? [];
+  for (const [position, message] of ancestors.slice(0, parts.length).entries()) {
+    const folder = must(tables.get(entryTable, [Number(message.entryId)]), "a located entry has its folders");
+    markAt({ ...place, key: parts.slice(0, -1 - position).join("") }, folder, message);
+  }
+}
+
+/** The links of a bucket do not count for `has_link`. */
+function markAt(place: PlaceInBucket | undefined, entry: EntryRecord, message: Entry): void {
+  if (place === undefined) return;
+  const exposure = exposureAt(place, entry);
+  if (place.key === "" || exposure === "all") message.isPublic = true;
+  if (exposure === "part") message.isPartlyPublic = true;
+  if (place.key === "" && place.links.length === entry.linkCount) message.hasLink = undefined;
 }
 
 /** Returns whether a child of the folder at `place` is public. */
 export function isPublicChild(place: PlaceInBucket | undefined, child: EntryRecord): boolean {
-  return place !== undefined && isReadableAt({ ...place, key: place.key + keyPartOf(child) }, child);
+  return exposureAt(placeOfChild(place, child), child) === "all";
 }
 
-/** Sets `is_public` in the messages of a folder's children. `place` is the place of the folder, if it has one. */
+/** Like `markPublic`, but for a folder's children. `place` is the place of the folder, if it has one. */
 export function markPublicChildren(
   tables: TableReader,
   place: PlaceInBucket | undefined,
@@ -134,7 +169,7 @@ export function markPublicChildren(
   for (const child of children) {
     const entryId = Number(child.entryId);
     const entry = place && tables.get(entryTable, [entryId]);
-    if (entry !== undefined && isPublicChild(place, entry)) child.isPublic = true;
+    if (entry !== undefined) markAt(placeOfChild(place, entry), entry, child);
     // Outside a public bucket, a child with links can be such a bucket itself.
     const linked = place === undefined && child.hasLink === true ? locate(tables, entryId) : undefined;
     if (linked !== undefined) markPublic(tables, linked, child);

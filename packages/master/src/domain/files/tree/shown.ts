@@ -18,7 +18,7 @@ import { hiddenFor, holderOf, shareOf, topOf, type Holder } from "./held-shares.
 import type { LocatedEntry } from "./locate.ts";
 import { inheritedLockMessages } from "./locks.ts";
 import { formerPath, originalLocation } from "./lookup.ts";
-import { markPublic, markPublicChildren, type PlaceInBucket } from "./public-buckets.ts";
+import { markPublic, markPublicAncestors, markPublicChildren, type PlaceInBucket } from "./public-buckets.ts";
 import {
   bareVirtualEntry,
   groupsEtag,
@@ -180,6 +180,7 @@ export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entr
     presented.belowIds.add(entryId);
     return message;
   });
+  if (seen.view.principal.kind !== "link") markPublicAncestors(tables, seen.found, above);
   const { parent } = top;
   if (parent !== undefined) above.push(bareVirtualEntry(tables, parent), rootOf(tables, parent.account.userId));
   return { entry: must(entry, "the entry itself comes first"), ancestors: above.reverse() };

@@ -36,7 +36,8 @@ function Choice({ entryId }: { readonly entryId: bigint }): ReactNode {
     onError: showFailure,
   });
   if (data === undefined) return <p>{isError ? t("This setting could not be loaded.") : "…"}</p>;
-  if (data.hasVersioning) return <p>{t("This folder has S3 versioning, which decides what is kept.")}</p>;
+  if (data.hasVersioning)
+    return <p>{t("This folder does not need the setting, because S3 versioning controls which versions it keeps.")}</p>;
   const isKept = change.isPending ? change.variables : data.isOn || data.isInherited;
   return (
     <>
@@ -56,9 +57,9 @@ function Choice({ entryId }: { readonly entryId: bigint }): ReactNode {
               "They become older versions or go to the trash, so a rewind can bring them back. They count towards the storage quota.",
             )
           : t(
-              "Files that were stored through S3 are deleted permanently, so a rewind cannot bring them back after a mistake or a ransomware attack.",
+              "While this is off, a file that was uploaded through S3 is lost for good when an S3 client overwrites or deletes it. A rewind cannot bring it back.",
             )}{" "}
-        <HelpLink page="how-to/use-s3">{t("Learn more")}</HelpLink>
+        <HelpLink page="how-to/use-s3#keep-files-that-clients-overwrite-or-delete">{t("Learn more")}</HelpLink>
       </p>
     </>
   );

@@ -11,7 +11,7 @@ import { closeDialog } from "../../../ui/overlay-store.ts";
 import { useThrottled } from "../../../ui/use-throttled.ts";
 import { isComposing } from "../../../ui/use-window-event.ts";
 import styles from "./drive-overlays.module.css";
-import { folderName, storeEntries } from "../drive-store.ts";
+import { folderName, storeEntries, useDrive } from "../drive-store.ts";
 import { FolderTree } from "../folder-tree.tsx";
 import { loadPage } from "../load-folder.ts";
 import { nameProblem, normalizeName } from "../model/entry-name.ts";
@@ -106,9 +106,19 @@ export function FolderDialog(props: FolderDialogProps): ReactNode {
           settleOn(id);
         }}
       />
+      <PublicNote folderId={targetId} />
       {props.children}
     </Modal>
   );
+}
+
+function PublicNote({ folderId = 0 }: { readonly folderId: number | undefined }): ReactNode {
+  const folder = useDrive(({ entries }) => entries.get(folderId));
+  const note = folder?.isPartlyPublic
+    ? t("Anyone can download some of the files in this folder through S3.")
+    : folder?.isPublic &&
+      t("Anyone can download the files in this folder through S3, including files that are added later.");
+  return <p aria-live="polite">{note}</p>;
 }
 
 interface FoundFoldersProps {

@@ -6,6 +6,7 @@ import styles from "./entry-marks.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 
 const PastMarks = lazy(() => import("../history/past-marks.tsx").then((module) => ({ default: module.PastMarks })));
+const PublicMark = lazy(() => import("./public-mark.tsx").then((module) => ({ default: module.PublicMark })));
 
 /** The icons next to an entry's name that show whether it is starred, shared, public or locked, or has a link or comments. */
 export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode {
@@ -19,7 +20,7 @@ export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode
   const locked = entry.locks?.[0] && t("Locked by {name}", { name: entry.locks[0].holderName });
   const count = entry.openThreadCount ?? 0;
   const comments = count > 0 && t("Unresolved comments: {count, number}", { count });
-  const linked = entry.isPublic ? t("Public") : entry.hasLink === true && t("Has a public link");
+  const linked = entry.hasLink === true && t("Has a public link");
   return (
     <>
       {comments !== false && (
@@ -39,11 +40,11 @@ export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode
         </span>
       )}
       {linked !== false && (
-        <span className={styles["comments"]} role="img" aria-label={linked} data-tip={linked}>
+        <span className={styles["shared"]} role="img" aria-label={linked} data-tip={linked}>
           <Link2 size={14} aria-hidden />
-          {entry.isPublic && linked}
         </span>
       )}
+      <Suspense>{(entry.isPublic || entry.isPartlyPublic) && <PublicMark entry={entry} />}</Suspense>
       {locked !== undefined && (
         <span className={styles["locked"]} role="img" aria-label={locked} data-tip={locked}>
           <Lock size={14} aria-hidden />

@@ -49,6 +49,8 @@ export interface DriveEntry {
   readonly hasLink?: boolean | undefined;
   /** Whether the entry is a public S3 bucket, or an item that anyone can read through S3. */
   readonly isPublic?: boolean | undefined;
+  /** Whether only some of the files in this folder can be public. */
+  readonly isPartlyPublic?: boolean | undefined;
   /** The number of unresolved comment threads. It is undefined for users who cannot see them. */
   readonly openThreadCount?: number | undefined;
   /** See `holdfast.model.v1.Entry`. If it is undefined, the value of the folders above applies. */
@@ -108,6 +110,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
     isShared: wire.isShared,
     hasLink: wire.hasLink,
     isPublic: wire.isPublic,
+    isPartlyPublic: wire.isPartlyPublic,
     openThreadCount: wire.openThreadCount,
     editorsMayLink: wire.editorsMayLink,
     locks: wire.locks.filter(({ isLapsed }) => !isLapsed),

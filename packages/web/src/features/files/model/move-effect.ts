@@ -24,8 +24,12 @@ export function describeMove(effect: MoveEffect, ownEmail: string): string[] {
     isCopy && copyText(effect, ownEmail),
     gaining !== "" && t("This move gives access to {people}.", { people: gaining }),
     effect.isGainingLink && t("Anyone with a public link to the destination folder will get access."),
+    effect.isBecomingPublic === true &&
+      t("This move makes files public. Anyone will be able to download them through S3."),
     losing !== "" && t("This move removes access for {people}.", { people: losing }),
     effect.isLosingLink && t("Existing public links will no longer give access to the moved items."),
+    effect.isBecomingPrivate === true &&
+      t("The public S3 URLs of the moved files will stop working, also on websites that use them."),
   ].filter((paragraph) => paragraph !== false);
 }
 
