@@ -59,7 +59,7 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
     const details = page.getByRole("complementary", { name: "Details" });
     await expect.poll(() => details.getByLabel("Link URL").inputValue()).toBe(`${s3.origin}/website/logo.svg`);
 
-    await rowOf(page, "notes.txt").dragTo(rowOf(page, "pages"));
+    await rowOf(page, "notes.txt").getByRole("link").dragTo(rowOf(page, "pages"));
     await page.getByText("This move makes files public.").waitFor();
     await page.getByRole("button", { name: "Cancel" }).click();
 

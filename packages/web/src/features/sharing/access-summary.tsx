@@ -10,7 +10,7 @@ import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { useDrive } from "../files/drive-store.ts";
-import { PublicMark } from "../files/grid/public-mark.tsx";
+import { PublicMark } from "../files/grid/entry-marks.tsx";
 import type { DriveEntry } from "../files/model/entry.ts";
 import { isPrivate, useMay } from "../files/permissions.ts";
 import styles from "./access-summary.module.css";

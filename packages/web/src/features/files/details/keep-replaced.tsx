@@ -57,7 +57,7 @@ function Choice({ entryId }: { readonly entryId: bigint }): ReactNode {
               "They become older versions or go to the trash, so a rewind can bring them back. They count towards the storage quota.",
             )
           : t(
-              "While this is off, a file that was uploaded through S3 is lost for good when an S3 client overwrites or deletes it. A rewind cannot bring it back.",
+              "While this is off, a file that was uploaded through S3 is lost permanently when an S3 client overwrites or deletes it. A rewind cannot bring it back.",
             )}{" "}
         <HelpLink page="how-to/use-s3#keep-files-that-clients-overwrite-or-delete">{t("Learn more")}</HelpLink>
       </p>

@@ -92,12 +92,15 @@ export function FolderDialog(props: FolderDialogProps): ReactNode {
         onChange={(event) => setTyped(event.target.value)}
         onKeyDown={onFieldKey}
       />
-      <div ref={folders} className={styles["folders"]} tabIndex={-1}>
-        {typed.trim() === "" ? (
-          <FolderTree rootId={rootId} currentId={targetId} onChoose={setTargetId} disabledIds={ids} />
-        ) : (
-          <FoundFolders typed={typed.trim()} targetId={targetId} disabledIds={ids} onChoose={settleOn} />
-        )}
+      <div className={styles["choices"]}>
+        <div ref={folders} className={styles["folders"]} tabIndex={-1}>
+          {typed.trim() === "" ? (
+            <FolderTree rootId={rootId} currentId={targetId} onChoose={setTargetId} disabledIds={ids} />
+          ) : (
+            <FoundFolders typed={typed.trim()} targetId={targetId} disabledIds={ids} onChoose={settleOn} />
+          )}
+        </div>
+        <PublicNote folderId={targetId} />
       </div>
       <AddFolder
         parentId={targetId ?? rootId}
@@ -106,7 +109,6 @@ export function FolderDialog(props: FolderDialogProps): ReactNode {
           settleOn(id);
         }}
       />
-      <PublicNote folderId={targetId} />
       {props.children}
     </Modal>
   );

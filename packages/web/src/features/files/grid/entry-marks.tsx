@@ -6,7 +6,6 @@ import styles from "./entry-marks.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 
 const PastMarks = lazy(() => import("../history/past-marks.tsx").then((module) => ({ default: module.PastMarks })));
-const PublicMark = lazy(() => import("./public-mark.tsx").then((module) => ({ default: module.PublicMark })));
 
 /** The icons next to an entry's name that show whether it is starred, shared, public or locked, or has a link or comments. */
 export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode {
@@ -44,12 +43,23 @@ export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode
           <Link2 size={14} aria-hidden />
         </span>
       )}
-      <Suspense>{(entry.isPublic || entry.isPartlyPublic) && <PublicMark entry={entry} />}</Suspense>
+      {(entry.isPublic || entry.isPartlyPublic) && <PublicMark entry={entry} />}
       {locked !== undefined && (
         <span className={styles["locked"]} role="img" aria-label={locked} data-tip={locked}>
           <Lock size={14} aria-hidden />
         </span>
       )}
     </>
+  );
+}
+
+/** The label of an entry that is public through S3, either completely or in part. */
+export function PublicMark({ entry }: { readonly entry: DriveEntry }): ReactNode {
+  const label = entry.isPartlyPublic ? t("Partly public") : t("Public");
+  return (
+    <span className={styles["comments"]} role="img" aria-label={label} data-tip={label}>
+      <Link2 size={14} aria-hidden />
+      <span>{label}</span>
+    </span>
   );
 }
