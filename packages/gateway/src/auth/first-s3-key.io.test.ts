@@ -44,7 +44,7 @@ test("a changed secret applies at every gateway, and neither an old nor a revoke
   const s3Key: FirstS3Key = {
     ...first,
     isForNewCluster: true,
-    buckets: ["minio"],
+    buckets: [{ name: "minio", isPublic: false }],
     report: async ({ isWorking }) => void outcomes.push(isWorking),
   };
   const served = await startHttpGateway({ gateway: { firstAccounts: { defaultUser: ada, imported: [], s3Key } } });
@@ -72,6 +72,25 @@ test("a changed secret applies at every gateway, and neither an old nor a revoke
   expect(outcomes).toEqual([true, true, true, false, false]);
 });
 
+test("a bucket with the policy download is public from its creation, but a restart does not publish it again", async () => {
+  const warnings: string[] = [];
+  const s3Key: FirstS3Key = {
+    ...must(await readKey({ ...minio, MINIO_DEFAULT_BUCKETS: "uploads,assets:download" }), "the key is set"),
+    report: async (outcome) => void warnings.push(...outcome.warnings),
+  };
+  const served = await startHttpGateway({ gateway: { firstAccounts: { defaultUser: ada, imported: [], s3Key } } });
+  onTestFinished(() => served.stop());
+  const origin = await served.serveS3();
+  const restart = () => applyFirstS3Key({ ...served.gateway, gatewayName: "gateway-1" }, s3Key, served.scope().signal);
+  const statuses = () =>
+    Promise.all(["uploads", "assets", "assets/missing"].map(async (path) => (await fetch(`${origin}/${path}`)).status));
+  await restart();
+  expect([await statuses(), warnings]).toEqual([[403, 200, 404], []]);
+  await new S3Client(origin, s3Key).send("DELETE", "/assets?policy");
+  await restart();
+  expect([await statuses(), warnings]).toEqual([[403, 403, 403], [expect.stringContaining("stays private")]]);
+});
+
 test("with too few nodes for uploads, the cluster is live and readable but not ready", async () => {
   const { gateway, cluster, world, settle, untilReady } = createSimulatedGateway();
   await untilReady();
@@ -90,14 +109,16 @@ test("Holdfast's settings take precedence over MinIO's, and warnings do not cont
     ...minio,
     HOLDFAST_FIRST_S3_KEY_ID: "app",
     HOLDFAST_FIRST_S3_SECRET_FILE: join(folder, "secret"),
-    MINIO_DEFAULT_BUCKETS: "one,two:download; three",
+    MINIO_DEFAULT_BUCKETS: "one,two:public; three:upload",
     HOLDFAST_RUN_DIRECTORY: folder,
   });
-  const buckets = ["one", "two", "three"];
+  const buckets = ["one", "two", "three"].map((name) => ({ name, isPublic: name === "two" }));
   expect(key).toMatchObject({ accessKeyId: "app", secretAccessKey: "password123", isForNewCluster: false, buckets });
   await key?.report({ isWorking: true, warnings: [] });
   const warnings = await readFile(join(folder, "start-warnings"), "utf8");
-  expect(warnings).toMatch(/"download" of the bucket two was not applied.*\nHOLDFAST_FIRST_S3_SECRET is easy to guess/);
+  expect(warnings).toMatch(
+    /two does not accept uploads.*\n.*three does not.*\nHOLDFAST_FIRST_S3_SECRET is easy to guess/,
+  );
   expect(warnings).not.toContain("password123");
 });
 
@@ -106,6 +127,7 @@ test.each([
   [{ ...minio, MINIO_ROOT_USER: "a,b" }, "MINIO_ROOT_USER must have"],
   [{ ...minio, MINIO_ROOT_PASSWORD: "short" }, "MINIO_ROOT_PASSWORD must have"],
   [{ ...minio, MINIO_DEFAULT_BUCKETS: "Uploads" }, "not a bucket name"],
+  [{ ...minio, MINIO_DEFAULT_BUCKETS: "uploads:read" }, "not a policy"],
   [{ HOLDFAST_FIRST_BUCKETS: "uploads" }, "requires --first-s3-key-id"],
 ])("the settings %j are refused", async (env, message) => {
   await expect(readKey(env)).rejects.toThrow(message);

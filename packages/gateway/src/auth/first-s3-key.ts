@@ -10,13 +10,20 @@ import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
 import type { S3Keys } from "./s3-keys.ts";
 
+/** A bucket to create if it is missing. */
+export interface FirstBucket {
+  readonly name: string;
+  /** Whether anyone may read and list the bucket. This applies only when the bucket is created. */
+  readonly isPublic: boolean;
+}
+
 export interface FirstS3Key {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   /** Whether the key comes from MinIO's variables. See `holdfast.master.v1.SetFirstS3Key`. */
   readonly isForNewCluster: boolean;
-  /** Valid names of buckets to create if they are missing. */
-  readonly buckets: readonly string[];
+  /** Their names are valid. */
+  readonly buckets: readonly FirstBucket[];
   /** Receives the outcome: a sentence for each thing that could not be done, which contains no secret. */
   report(outcome: { readonly isWorking: boolean; readonly warnings: readonly string[] }): Promise<void>;
 }
@@ -55,15 +62,48 @@ export async function applyFirstS3Key(deps: FirstS3KeyDeps, key: FirstS3Key, sig
     return fail(thrown.message);
   }
   const warnings: string[] = [];
-  for (const bucket of key.buckets)
-    try {
-      await new Requester(masters, caller, scope()).execute("createBucket", { bucket });
-    } catch (thrown) {
-      if (!isHoldfastError(thrown, ...lastingKinds)) throw thrown;
-      if (thrown.reason !== "BucketAlreadyOwnedByYou")
-        warnings.push(`The bucket ${bucket} could not be created. ${thrown.message}`);
-    }
+  for (const bucket of key.buckets) {
+    const warning = await createBucket(() => new Requester(masters, caller, scope()), bucket);
+    if (warning !== undefined) warnings.push(warning);
+  }
   await key.report({ isWorking: true, warnings });
+}
+
+/** Creates a bucket unless it exists. Returns a warning if the bucket does not end up as the settings describe it. */
+async function createBucket(requester: () => Requester, wanted: FirstBucket): Promise<string | undefined> {
+  const bucket = wanted.name;
+  const refusalOf = (request: Promise<unknown>) =>
+    request.then(
+      () => undefined,
+      (thrown: unknown) => {
+        if (isHoldfastError(thrown, ...lastingKinds, "tooLarge")) return thrown;
+        throw thrown;
+      },
+    );
+  const refusal = await refusalOf(requester().execute("createBucket", { bucket }));
+  if (refusal !== undefined && refusal.reason !== "BucketAlreadyOwnedByYou")
+    return `The bucket ${bucket} could not be created. ${refusal.message}`;
+  if (!wanted.isPublic) return undefined;
+  if (refusal === undefined) {
+    const rules = { policy: downloadPolicyOf(bucket), readPatterns: ["*"], listPrefixes: [""] };
+    const failure = await refusalOf(requester().execute("setBucketPolicy", { bucket, ...rules }));
+    return failure && `The bucket ${bucket} could not be made public. ${failure.message}`;
+  }
+  // A restart must not publish a folder that its owner has made private, or has filled with other files.
+  if ((await requester().query("getBucket", { bucket })).isPublic) return undefined;
+  return `The bucket ${bucket} already exists, so it stays private. To let everyone read it, use "mc anonymous set download".`;
+}
+
+/** Returns the policy that `mc anonymous set download` writes, so that `mc` recognises it. */
+function downloadPolicyOf(bucket: string): string {
+  const allow = (Action: readonly string[], resource: string) => ({
+    Effect: "Allow",
+    Principal: { AWS: ["*"] },
+    Action,
+    Resource: [`arn:aws:s3:::${resource}`],
+  });
+  const Statement = [allow(["s3:GetBucketLocation", "s3:ListBucket"], bucket), allow(["s3:GetObject"], `${bucket}/*`)];
+  return JSON.stringify({ Version: "2012-10-17", Statement });
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Logger } from "@holdfast/observability";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 import { readSettingsFile, wrongSetting } from "../../node/settings-files.ts";
-import type { FirstS3Key } from "../first-s3-key.ts";
+import type { FirstBucket, FirstS3Key } from "../first-s3-key.ts";
 
 /** The gateway's settings that concern the first S3 key. An empty string means that a setting is not set. */
 type FirstS3KeySettings = Readonly<
@@ -68,7 +68,7 @@ async function valueOf(value: string, file: string): Promise<string> {
 }
 
 /** Parses a list such as "uploads,assets:download". The suffix is a policy in the syntax of Bitnami's MinIO image. */
-function parseBuckets(list: string): { readonly buckets: readonly string[]; readonly cautions: string[] } {
+function parseBuckets(list: string): { readonly buckets: readonly FirstBucket[]; readonly cautions: string[] } {
   const items = list.match(/[^\s,;]+/g) ?? [];
   if (items.length > bucketsMax) throw wrongSetting(`At most ${bucketsMax} buckets can be created at the start.`);
   const cautions: string[] = [];
@@ -76,11 +76,13 @@ function parseBuckets(list: string): { readonly buckets: readonly string[]; read
     const [name = "", policy = "none"] = item.split(":");
     if (!isBucketName(name))
       throw wrongSetting(`"${name}" is not a bucket name. Use 3 to 63 lower-case letters, digits, dots and hyphens.`);
-    if (policy !== "none" && policy !== "private")
+    if (policy === "public" || policy === "upload")
       cautions.push(
-        `The policy "${policy}" of the bucket ${name} was not applied. To let everyone read a bucket, use "mc anonymous set download".`,
+        `The bucket ${name} does not accept uploads without a key, although its policy is "${policy}". Use presigned URLs for such uploads.`,
       );
-    return name;
+    else if (!["none", "private", "download"].includes(policy))
+      throw wrongSetting(`"${policy}" is not a policy. Write "${name}:download" or "${name}".`);
+    return { name, isPublic: policy === "download" || policy === "public" };
   });
   return { buckets, cautions };
 }
