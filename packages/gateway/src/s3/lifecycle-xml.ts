@@ -36,6 +36,9 @@ function ruleOf(rule: XmlElement): Rule {
   const expiration = onlyChild(rule, "Expiration", ["Days", "Date", "ExpiredObjectDeleteMarker"]);
   const noncurrent = onlyChild(rule, "NoncurrentVersionExpiration", ["NoncurrentDays", "NewerNoncurrentVersions"]);
   const abort = onlyChild(rule, "AbortIncompleteMultipartUpload", ["DaysAfterInitiation"]);
+  const keptVersionCount = numberOf(noncurrent, "NewerNoncurrentVersions", countMax);
+  // MinIO allows a number of versions without a period. The shortest period deletes the same versions, a little later.
+  const defaultNoncurrentDays = keptVersionCount === undefined ? undefined : 1;
   return {
     id: textOf(rule, "ID") ?? "",
     isEnabled: status === "Enabled",
@@ -43,8 +46,8 @@ function ruleOf(rule: XmlElement): Rule {
     expirationDays: numberOf(expiration, "Days", countMax),
     expirationDateMs: dateOf(expiration),
     removesDeleteMarkers: booleanOf(expiration, "ExpiredObjectDeleteMarker"),
-    noncurrentDays: numberOf(noncurrent, "NoncurrentDays", countMax),
-    keptVersionCount: numberOf(noncurrent, "NewerNoncurrentVersions", countMax),
+    noncurrentDays: numberOf(noncurrent, "NoncurrentDays", countMax) ?? defaultNoncurrentDays,
+    keptVersionCount,
     abortUploadDays: numberOf(abort, "DaysAfterInitiation", countMax),
   };
 }

@@ -52,6 +52,14 @@ test("every form of rule is read back exactly as it was sent", async () => {
   expect((await s3.send("GET", "/bucket?lifecycle")).outcome).toBe("404 NoSuchLifecycleConfiguration");
 });
 
+test("MinIO's rule that only keeps a number of versions gets the shortest period, and says so", async () => {
+  const kept = "<NewerNoncurrentVersions>3</NewerNoncurrentVersions>";
+  expect((await putRules([noncurrent(kept)])).outcome).toBe("200");
+  const read = await s3.send("GET", "/bucket?lifecycle");
+  expect(read.all("NoncurrentVersionExpiration")).toEqual([`<NoncurrentDays>1</NoncurrentDays>${kept}`]);
+  await s3.send("DELETE", "/bucket?lifecycle");
+});
+
 test.each<[string, ...string[]]>([
   ["400 MalformedXML"],
   ["400 MalformedXML", `<Status>enabled</Status>${month}`],
@@ -67,7 +75,7 @@ test.each<[string, ...string[]]>([
   ["400 InvalidRequest", enabled],
   ["400 InvalidRequest", expiration("<Days>1</Days><Date>2030-01-01T00:00:00Z</Date>")],
   ["400 InvalidRequest", `<Filter>${tag}</Filter>${enabled}${abort}`],
-  ["400 InvalidRequest", noncurrent("<NewerNoncurrentVersions>5</NewerNoncurrentVersions>") + month],
+  ["400 InvalidArgument", noncurrent("<NewerNoncurrentVersions>0</NewerNoncurrentVersions>")],
   [
     "501 NotImplemented",
     `${enabled}${month}<Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition>`,

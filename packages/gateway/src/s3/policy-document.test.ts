@@ -26,6 +26,8 @@ test.each([
   [{ ...read, Principal: { AWS: "*" }, Action: ["s3:GetObject", "s3:GetObjectVersion"] }, ["*"], []],
   [{ ...read, Action: "S3:getobject", Resource: `${arn}/logo.png` }, ["logo.png"], []],
   [{ ...read, Action: ["s3:GetObject", "s3:ListBucket"], Resource: [arn, `${arn}/pub/*`] }, ["pub/*"], [""]],
+  // `mc anonymous set download data/pub/*` appends a second wildcard.
+  [{ ...read, Resource: [`${arn}/pub/**`, `${arn}/**`] }, ["pub/*", "*"], []],
   [{ ...list, Resource: `${arn}/*` }, [], []],
   [{ ...list, Condition: { StringLike: { "s3:prefix": "pub/*" } } }, [], ["pub/"]],
 ])("the hand-written statement %j is accepted", (statement, readPatterns, listPrefixes) => {
@@ -39,6 +41,7 @@ test.each([
   [{ ...read, Principal: undefined }, '"Principal" must be "*"'],
   [{ ...read, NotResource: `${arn}/secret/*` }, '"NotResource" is not supported'],
   [{ ...read, Action: ["s3:GetObject", "s3:PutObject"] }, "upload-only link"],
+  [{ ...list, Action: "s3:ListBucketMultipartUploads" }, "does not let strangers upload"],
   [{ ...read, Action: "s3:*" }, '"s3:*" cannot be public'],
   [{ ...read, Action: [] }, '"Action" must be'],
   [{ ...read, Resource: "arn:aws:s3:::database/*" }, `begin with "${arn}/"`],

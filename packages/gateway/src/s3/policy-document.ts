@@ -64,7 +64,7 @@ function supportedActionOf(written: string): string {
   const action = written.toLowerCase();
   if (supportedActions.has(action)) return action;
   const advice = writingAction.test(action)
-    ? " To receive uploads without a key, use a presigned URL or an upload-only link."
+    ? " Holdfast does not let strangers upload or delete objects. To receive uploads without a key, use a presigned URL or an upload-only link."
     : "";
   throw unsupported(`The action "${written}" cannot be public.${advice}`);
 }
@@ -77,9 +77,11 @@ function keyPatternOf(resource: string, bucket: string): string | undefined {
   throw unsupported(`The resource "${resource}" must be "${arn}" or begin with "${arn}/".`);
 }
 
-function requireSimplePattern(pattern: string): string {
+function requireSimplePattern(written: string): string {
+  // `mc` appends a wildcard even if the user has typed one.
+  const pattern = written.endsWith("**") ? written.slice(0, -1) : written;
   if (!/[*?]|\$\{/.test(pattern.replace(/\*$/, ""))) return pattern;
-  throw unsupported(`"${pattern}" can have only one wildcard, which is a "*" at its end, and no variables.`);
+  throw unsupported(`"${written}" can have only one wildcard, which is a "*" at its end, and no variables.`);
 }
 
 /**

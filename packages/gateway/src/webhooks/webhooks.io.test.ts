@@ -90,6 +90,11 @@ test("an event has MinIO's format, the token and a signature, and a stuck destin
   await expect(moved).rejects.toThrow("Enter the token again");
 });
 
+test("a rule that a start-up script adds again is stored once", async () => {
+  await subscribe("again", {}, ruleFor("again").repeat(2) + ruleFor("again", "<Event>s3:ObjectRemoved:*</Event>"));
+  expect((await s3.send("GET", "/again?notification")).all("QueueConfiguration")).toHaveLength(2);
+});
+
 test("a versioned bucket reports markers, deleted versions and the version that becomes current", async () => {
   await subscribe("kept");
   const body = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";

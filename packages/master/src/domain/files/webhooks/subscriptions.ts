@@ -82,6 +82,8 @@ export function decideSetSubscriptions(
   const present = activeSubscriptions(tables, bucket.entryId);
   const subscriptions: Subscription[] = [];
   for (const wanted of command.subscriptions) {
+    // `mc event add --ignore-existing` appends its rule at every run, which would eventually exceed the limit.
+    if (subscriptions.some((one) => isSameRule(one, wanted))) continue;
     // Clients send all rules to change one, and another manager's rule may use a destination that the writer may not.
     const kept = present.find((one) => isSameRule(one, wanted));
     const subscription = kept === undefined ? subscribe(tables, wanted, writer.userId) : ok(kept);
