@@ -4,7 +4,7 @@ import { groupDigits, packedFileBytesMax } from "@holdfast/base";
 import { FinalError } from "../../../transfer/retry.ts";
 import { bareEtag, type Properties } from "./multistatus.ts";
 import { fingerprintOf } from "./plan.ts";
-import { bodyOf, waitToRetry, type SourceClient } from "./source-client.ts";
+import { bodyOf, TemporaryError, waitToRetry, type SourceClient } from "./source-client.ts";
 import { statOf } from "./source.ts";
 
 /** The checksums that can be verified, strongest first. */
@@ -82,28 +82,34 @@ function checksumOf({ checksums }: Properties): { readonly algorithm: string; re
   return undefined;
 }
 
+const emptyAnswersMax = 3;
+
 /** Yields a file's bytes, and continues where it stopped if the connection breaks. Adds each response's ETag to `etags`. */
 async function* resumedContent(download: Download, etags: Set<string>): AsyncGenerator<Buffer> {
   const { client, path, listed, signal } = download;
   let doneBytes = 0;
   let failureCount = 0;
+  let emptyAnswerCount = 0;
   for (;;) {
+    let skippedBytes: number | undefined;
     try {
       const headers = doneBytes === 0 ? {} : { Range: `bytes=${doneBytes}-` };
       const response = await client.send({ method: "GET", path, headers, mayLeaveOrigin: true, signal });
       etags.add(bareEtag(String(response.headers["oc-etag"] ?? response.headers.etag ?? "")));
       // A server may ignore the range and start from the beginning.
-      let skippedBytes = doneBytes - startOf(response, doneBytes);
+      skippedBytes = doneBytes - startOf(response, doneBytes);
       for await (const piece of bodyOf(response)) {
         const fresh = piece.subarray(Math.min(skippedBytes, piece.length));
         skippedBytes -= piece.length - fresh.length;
         doneBytes += fresh.length;
-        if (fresh.length > 0) failureCount = 0;
+        if (fresh.length > 0) failureCount = emptyAnswerCount = 0;
         yield fresh;
       }
       return;
     } catch (thrown) {
       if (doneBytes > 0 && doneBytes === listed.sizeBytes) return;
+      // A source that keeps answering, but always stops at the same byte, has less content than it lists.
+      if (thrown instanceof TemporaryError && skippedBytes === 0 && ++emptyAnswerCount === emptyAnswersMax) return;
       await waitToRetry(thrown, ++failureCount, signal);
     }
   }

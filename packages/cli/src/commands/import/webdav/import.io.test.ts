@@ -188,6 +188,17 @@ describe("an unreliable source", () => {
     expect(await target.run(source, ["--ignore-checksums"])).toMatchObject({ code: 9, copied: ["/wrong"] });
   });
 
+  test("a file that always ends before its listed size is reported as such, without minutes of retries", async () => {
+    const source = await startSource({ "/a": { content: "listed" } });
+    // Nextcloud does this if the file has shrunk since its last scan.
+    source.intercept = (request, response) => {
+      if (!isGet(request, "/a")) return false;
+      response.writeHead(200, { "Content-Length": 6 }).write("lis", () => request.socket.end());
+      return true;
+    };
+    expect(await target.run(source)).toMatchObject({ code: 9, left: ["checksumMismatch /a"] });
+  });
+
   test.each([false, true])("a cut download is resumed, or repeated if the file has changed (%s)", async (isChanged) => {
     const source = await startSource({ "/a": { content: large } });
     const content = isChanged ? large.replaceAll("1", "x") : large;
