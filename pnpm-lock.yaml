@@ -135,6 +135,9 @@ catalogs:
     '@vitejs/plugin-react':
       specifier: 6.3.0
       version: 6.3.0
+    '@zip.js/zip.js':
+      specifier: 2.24.0
+      version: 2.24.0
     '@zxcvbn-ts/language-common':
       specifier: 4.1.3
       version: 4.1.3
@@ -727,6 +730,9 @@ importers:
       '@silurus/ooxml':
         specifier: 'catalog:'
         version: 0.90.2
+      '@zip.js/zip.js':
+        specifier: 'catalog:'
+        version: 2.24.0
       htmlparser2:
         specifier: 'catalog:'
         version: 12.0.0
@@ -2858,6 +2864,10 @@ packages:
 
   '@vitest/spy@5.1.1':
     resolution: {integrity: sha512-6K8C6alQG1/Yc8/ZI22iJS7JEsxPdVzqtqDq+/xM4Z0mGVykemMVjLhqMy/q6/IHYG3kKD8hKSwRen/ZdyI9vQ==}
+
+  '@zip.js/zip.js@2.24.0':
+    resolution: {integrity: sha512-WlaVKzdqBK+RF3bdiXZWbdCnvGB6PdO4IHC1mn/2Yfl3bASgqUNegnU3+PNg61iecwoPfUi5BgLUPqBukXpyWw==}
+    engines: {bun: '>=0.7.0', deno: '>=1.0.0', node: '>=18.0.0'}
 
   '@zxcvbn-ts/dictionary-compression@3.0.1':
     resolution: {integrity: sha512-p3KyPzxGc3vWSap5hHA6SllbUCmh7s+NtpGyC3qEWrxYJT9t9TUAzjPm48Okipo+UUyPQfDlIvTcs9JRShBFiQ==}
@@ -6027,6 +6037,8 @@ snapshots:
       vite: 8.3.8(@types/node@26.6.6)(jiti@2.7.0)(yaml@2.9.1)
 
   '@vitest/spy@5.1.1': {}
+
+  '@zip.js/zip.js@2.24.0': {}
 
   '@zxcvbn-ts/dictionary-compression@3.0.1': {}
 

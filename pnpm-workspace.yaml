@@ -61,6 +61,7 @@ catalog:
   "@types/snappyjs": 0.7.1
   "@types/react-dom": ^19.0.0
   "@vitejs/plugin-react": 6.3.0
+  "@zip.js/zip.js": 2.24.0
   "@zxcvbn-ts/language-common": 4.1.3
   acme-client: 5.4.0
   age-encryption: 0.3.1

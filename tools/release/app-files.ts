@@ -30,6 +30,8 @@ function unusedFilesOf(name: string, architecture: Architecture): RegExp | undef
     // The folder x64 has a build with 64-bit memory addresses. It has nothing to do with the processor.
     "@imagemagick/magick-wasm": /^dist\/(x64\/|index\.umd)/,
     "@jsquash/jxl": /^codec\/enc\/|^(encode|index)\.js$/,
+    // Holdfast loads only its WebAssembly module.
+    "@zip.js/zip.js": /^(?!dist\/zip-module\.wasm$|package\.json$|LICENSE$)/,
     "classic-level": new RegExp(`^(deps|build)/|^prebuilds/(?!linux-${architecture}/)|musl`),
     level: /^browser\.js$/,
     "libheif-js": /^libheif\/|^libheif-wasm\/libheif(\.js|\.wasm|-bundle\.mjs)$/,

@@ -2,8 +2,9 @@ import { gzipSync, zstdCompressSync } from "node:zlib";
 import { HoldfastError } from "@holdfast/base";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { Requester } from "../../../gateway/src/fs/requester.ts";
+import { deflate64Files, deflate64Zip } from "../../../previews/src/testing/deflate64-zip.ts";
 import { zipOf } from "../../../previews/src/testing/documents.ts";
-import { tarOf } from "../../../previews/src/testing/tar-archives.ts";
+import { sparseItem, tarOf } from "../../../previews/src/testing/tar-archives.ts";
 import { holdfast, holdfastOk, randomContent } from "../testing/backed-up-cluster.ts";
 import { startExtractingCluster } from "../testing/extracting-cluster.ts";
 import { describeContent } from "../testing/local-tree.ts";
@@ -84,6 +85,36 @@ test("existing items stay as they are, and whatever cannot be stored as it is ge
   expect(await tree("")).toEqual(extracted);
 });
 
+test("a zip with Deflate64, as Windows Explorer writes it for large folders, is extracted", async () => {
+  const { put, tree } = await newUser();
+  await put("/a.zip", deflate64Zip);
+  await holdfastOk("extract /a.zip /out");
+  const { big, far } = deflate64Files;
+  expect(await tree("/out")).toEqual({ big: describeContent(big), far: describeContent(far) });
+});
+
+test("hard links become copies, and sparse files get their holes back", async () => {
+  const { put, tree, files } = await newUser();
+  const map = Array.from({ length: 100 }, (_, number) => [3000 * number + 1, 1]).flat();
+  const disk = Buffer.alloc(310_000, "\0x".padEnd(3000, "\0")).fill(0, 300_000);
+  const tar = await tarOf({
+    "./März": "one",
+    "GNUSparseFile.0/disk": sparseItem("disk", disk.length, map, "x".repeat(100)),
+    "d/second": { type: "link", linkname: "März" },
+    third: { type: "link", linkname: "./d/second" },
+    disk2: { type: "link", linkname: "disk" },
+    outside: { type: "link", linkname: "../a.tar" },
+  });
+  await put("/a.tar", tar);
+  const disks = { disk: describeContent(disk), disk2: describeContent(disk) };
+  const expected = { März: "one", d: "folder", "d/second": "one", third: "one", ...disks };
+  expect(await holdfastOk("extract /a.tar /out")).toMatch(/^outside: skipped, because it is a link\nExtracted 5 files/);
+  expect(await tree("/out")).toEqual(expected);
+  await files().move({ path: "/out/third" }, { parent: { path: "/" } });
+  await holdfastOk("extract /a.tar /out");
+  expect(await tree("/out")).toEqual(expected);
+});
+
 describe("an archive that is refused changes nothing", async () => {
   const files = { "good.txt": "good", "last.txt": "the last file" };
   const tar = await tarOf({ ...files, large });
@@ -96,6 +127,14 @@ describe("an archive that is refused changes nothing", async () => {
   const withField = (offset: number, value: number) =>
     changed(zipOf(files), (zip) => zip.writeUInt32LE(value, zip.lastIndexOf("PK\x01\x02") + offset));
   const nested = zipOf({ ...files, "inner.zip": zipOf({ inner: "inner" }) }, { isStored: true });
+  // The type "S" is followed by a block with more regions, which its size does not include.
+  const header = changed(tar.subarray(0, 512), (block) => {
+    block.write("S", 156);
+    block.write((parseInt(block.toString("latin1", 148, 154), 8) + 35).toString(8).padStart(6, "0"), 148);
+  });
+  const gnuSparse = Buffer.concat([header, Buffer.alloc(512, "0"), tar.subarray(512)]);
+  const link = { type: "link", linkname: "a" } as const;
+  const links = Object.fromEntries(Array.from({ length: 1024 }, (_, number) => [`link${number}`, link]));
 
   test.each<[string, Buffer, number, string]>([
     ["a wrong CRC", withField(16, 1), 9, 'damaged or incomplete at "last.txt"'],
@@ -104,17 +143,29 @@ describe("an archive that is refused changes nothing", async () => {
     ["entries that share their data", withField(42, 0), 9, "damaged"],
     ["an invalid record", withField(0, 0), 9, "damaged"],
     ["a stated size beyond the limit", withField(24, 2 ** 31), 2, "expands to more than"],
+    [
+      "Deflate64 that ends early",
+      changed(deflate64Zip, (zip) => zip.writeUInt32LE(30, zip.lastIndexOf("PK\x01\x02") + 20)),
+      9,
+      'damaged or incomplete at "far"',
+    ],
     ["a truncated zip", zipOf(files).subarray(0, -30), 9, "damaged"],
     ["a zip that ends after an inner zip", nested.subarray(0, nested.indexOf("PK\x05\x06") + 22), 9, "damaged"],
     ["a tar that ends inside a file", tar.subarray(0, 100_000), 9, 'damaged or incomplete at "large"'],
     ["a tar that ends between two files", tar.subarray(0, 1024), 9, "damaged"],
     ["a truncated tgz", gzipSync(tar).subarray(0, -4), 9, "damaged"],
     ["a tgz with a wrong CRC", changed(gzipSync(tar), (tgz) => tgz.writeUInt32LE(1, tgz.length - 8)), 9, "damaged"],
+    ["holes beyond the limit", await tarOf({ a: sparseItem("a", 2 ** 31, [0, 1], "x") }), 2, "expands to more than"],
+    ["too many hard links", await tarOf({ a: sparseItem("a", 2 ** 20, [], ""), ...links }), 2, "expands to more than"],
+    ["regions that overlap", await tarOf({ a: sparseItem("a", 9, [0, 2, 1, 1], "xyz") }), 9, "damaged"],
+    ["a region after the end", await tarOf({ a: sparseItem("a", 9, [8, 2], "xy") }), 9, "damaged"],
+    ["data outside the regions", await tarOf({ a: sparseItem("a", 9, [0, 1], "xy") }), 9, "damaged"],
     ["a parent folder", zipOf({ ...files, "a\\..\\..\\b": "b" }), 2, '"a/../../b", which points outside'],
     ["an absolute path", await tarOf({ ...files, "/b": "b" }), 2, '"/b", which points outside'],
     ["a very long path", await tarOf({ ["a/".repeat(2049)]: "" }), 2, "a path of more than 4096 characters"],
     ["a very large header", await tarOf({ a: { pax: { comment: "a".repeat(2 ** 20) } } }), 9, "damaged"],
     ["a password", zipOf(files, { flags: 1 }), 2, "protected with a password"],
+    ["a sparse file in GNU tar's own format", gnuSparse, 2, "not in a format"],
     ["another format", Buffer.from("7z"), 2, "not in a format"],
     ["a compressed file that is no tar", gzipSync(large), 2, "not in a format"],
   ])("%s", async (_name, archive, code, message) => {

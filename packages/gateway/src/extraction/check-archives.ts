@@ -1,13 +1,13 @@
 /** The first pass of an extraction, which reads all archives completely and writes nothing. */
 import { extractionLimits, HoldfastError, keptModifiedAtMs, must, phrase, sumOf, toHex } from "@holdfast/base";
-import type { ArchiveItem } from "@holdfast/previews/archives";
+import { DecodeFailure, type ArchiveItem } from "@holdfast/previews/archives";
 import { StreamHash } from "@holdfast/runtime/hashes";
-import { isAppleDouble, isInMacFolder, leavesFolder } from "./core/item-path.ts";
+import { isAppleDouble, isInMacFolder, leavesFolder, namesOf } from "./core/item-path.ts";
 import { isJsonName, sidecarBytesMax, takenAtMsIn } from "./core/takeout.ts";
 import type { Attempt } from "./deps.ts";
 import { pathOutsideFolder, pathTooLong, tooManyItems } from "./failures.ts";
 import { localTimeConverter } from "./local-time.ts";
-import { visitItems } from "./stored-archive.ts";
+import { expandedBytesMaxOf, visitItems } from "./stored-archive.ts";
 
 /** An item of an archive that has been verified. */
 export interface CheckedItem {
@@ -18,6 +18,8 @@ export interface CheckedItem {
   readonly modifiedAtMs: number;
   /** The SHA-256 of a file in hex. */
   sha256?: string;
+  /** Set for a hard link, which is extracted as a copy of this earlier file. */
+  readonly original?: CheckedItem;
   /** Set for a sidecar of Google Takeout. */
   readonly takenAtMs?: number | undefined;
 }
@@ -45,6 +47,8 @@ export async function checkArchives(attempt: Attempt): Promise<readonly CheckedA
     const file = await attempt.files().open({ id: entryId });
     const items: CheckedItem[] = [];
     const checker = new ContentChecker(attempt);
+    const links = new HardLinks(items);
+    let expandedBytes = 0;
     const visit = async (item: ArchiveItem): Promise<boolean> => {
       const { path, sizeBytes, modifiedAtMs: storedMs } = item;
       pathsLength += path.length;
@@ -55,7 +59,12 @@ export async function checkArchives(attempt: Attempt): Promise<readonly CheckedA
       const kind = isInMacFolder(path) ? "macMetadata" : item.kind;
       const modifiedAtMs =
         storedMs === undefined ? 0 : keptModifiedAtMs(item.isLocalTime ? toUtcMs(storedMs) : storedMs);
-      const checked = { path, kind, sizeBytes, modifiedAtMs } as const;
+      const original = kind === "link" ? links.originalOf(item) : undefined;
+      const checked: CheckedItem =
+        original === undefined ? { path, kind, sizeBytes, modifiedAtMs } : { ...original, path, original };
+      // Hard links and the holes of sparse files take no space in the archive, so its reader does not count them.
+      if (checked.kind === "file") expandedBytes += checked.sizeBytes;
+      if (expandedBytes > expandedBytesMaxOf(file)) throw new DecodeFailure("tooLarge", "the files are too large");
       items.push(kind === "file" ? await checker.check(item, checked) : checked);
       return true;
     };
@@ -65,10 +74,32 @@ export async function checkArchives(attempt: Attempt): Promise<readonly CheckedA
     } finally {
       checker.close();
     }
+    for (const item of items) if (item.original !== undefined) item.sha256 = item.original.sha256 ?? "";
     requireReadableFile(file.entry.name, items);
     archives.push({ entryId, versionId: file.versionId, items });
   }
   return archives;
+}
+
+/** Finds the files that the hard links of an archive refer to. Most archives have none, so it indexes files on demand. */
+class HardLinks {
+  readonly #items: readonly CheckedItem[];
+  readonly #byPath = new Map<string, CheckedItem>();
+  #indexedCount = 0;
+
+  /** `items` grows while the archive is read. */
+  constructor(items: readonly CheckedItem[]) {
+    this.#items = items;
+  }
+
+  /** Returns undefined unless the item is a hard link to an earlier file of the same archive. */
+  originalOf({ linkedPath }: ArchiveItem): CheckedItem | undefined {
+    if (linkedPath === undefined) return undefined;
+    for (const item of this.#items.slice(this.#indexedCount)) this.#byPath.set(namesOf(item.path).join("/"), item);
+    this.#indexedCount = this.#items.length;
+    const original = this.#byPath.get(namesOf(linkedPath).join("/"));
+    return original?.kind === "file" ? original : undefined;
+  }
 }
 
 /** Reads the files of an archive. Their hashes are computed in batches on another thread, while reading continues. */

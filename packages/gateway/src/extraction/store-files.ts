@@ -1,13 +1,15 @@
 /** The second pass of an extraction, which creates the folders and stores the files of a layout. */
-import { fromHex, HoldfastError, mebibyte, must, phrase, plainBytes, sumOf } from "@holdfast/base";
+import { fromHex, HoldfastError, joinBytes, mebibyte, must, phrase, plainBytes, sumOf } from "@holdfast/base";
 import type { ArchiveItem } from "@holdfast/previews/archives";
-import { once } from "../fs/incoming-bytes.ts";
+import { collect, once } from "../fs/incoming-bytes.ts";
 import { TaskPool } from "../fs/task-pool.ts";
 import type { CheckedArchive } from "./check-archives.ts";
 import type { Attempt } from "./deps.ts";
 import type { Folder, NewFile } from "./destination.ts";
 import type { Layout } from "./layout.ts";
 import { visitItems } from "./stored-archive.ts";
+
+type Content = Pick<ArchiveItem, "content" | "wholeContent">;
 
 /** Files that are written at the same time share packs and log entries. This many fill four log entries. */
 const writeLimits = { tasksMax: 512, heldBytesMax: 24 * mebibyte };
@@ -39,30 +41,33 @@ export async function storeFiles(attempt: Attempt, archives: readonly CheckedArc
   const totalCost = sumOf([...layout.newFiles.keys()], ({ sizeBytes }) => sizeBytes + fileCostBytes);
   const advance = (cost: number): void => void (progress.fraction = Math.min(1, progress.fraction + cost / totalCost));
   const pool = new TaskPool(writeLimits);
+  const copies = [...layout.newFiles.values()].filter(({ item }) => item.original !== undefined);
+  const idsBySha256 = copies.length === 0 ? undefined : existingIdsBySha256(layout);
   const store = async (file: NewFile, source: AsyncIterable<Uint8Array>): Promise<void> => {
     const { sizeBytes: lengthBytes, sha256 = "" } = file.item;
     const target = { parent: { id: must(file.folder.entryId, "the folder has been created") }, name: file.name };
     const body = { source, lengthBytes, sha256: fromHex(sha256), modifiedAtMs: BigInt(file.modifiedAtMs) };
-    await attempt.files().write(target, body);
+    const { entryId } = await attempt.files().write(target, body);
+    idsBySha256?.set(sha256, entryId);
     progress.extractedFileCount++;
     progress.extractedBytes += lengthBytes;
     advance(fileCostBytes);
   };
-  async function* contentOf(item: ArchiveItem): AsyncGenerator<Uint8Array> {
+  async function* contentOf(item: Content): AsyncGenerator<Uint8Array> {
     for await (const piece of item.content()) {
       advance(piece.length);
       yield plainBytes(piece);
     }
   }
-  const start = async (file: NewFile, item: ArchiveItem): Promise<void> => {
-    if (item.sizeBytes > bufferedBytesMax) return store(file, contentOf(item));
+  const start = async (file: NewFile, item: Content): Promise<void> => {
+    if (file.item.sizeBytes > bufferedBytesMax) return store(file, contentOf(item));
     const content = await item.wholeContent();
     advance(content.length);
     await pool.start(content.length, () => store(file, once(content)));
   };
   await pool.within(async () => {
     for (const archive of archives) {
-      const files = archive.items.map((item) => layout.newFiles.get(item));
+      const files = archive.items.map((item) => (item.original === undefined ? layout.newFiles.get(item) : undefined));
       const lastPosition = files.findLastIndex((file) => file !== undefined);
       if (lastPosition < 0) continue;
       await visitItems(attempt, await openUnchanged(attempt, archive), async (item, position) => {
@@ -72,6 +77,27 @@ export async function storeFiles(attempt: Attempt, archives: readonly CheckedArc
       });
     }
   });
+  // A hard link has no content in the archive, so it is read from the file that now has that content.
+  await pool.within(async () => {
+    for (const file of copies) {
+      const entryId = must(idsBySha256?.get(file.item.sha256 ?? ""), "the original has been stored");
+      await start(file, await contentOfFile(attempt, entryId, file.item.sizeBytes));
+    }
+  });
+}
+
+function existingIdsBySha256({ filesByFolder }: Layout): Map<string, bigint> {
+  const ids = new Map<string, bigint>();
+  for (const placed of filesByFolder.values())
+    for (const { file } of placed) if (file.kind === "existing") ids.set(file.sha256, file.entryId);
+  return ids;
+}
+
+async function contentOfFile(attempt: Attempt, entryId: bigint, sizeBytes: number): Promise<Content> {
+  const file = await attempt.files().open({ id: entryId });
+  const lengthBytes = Math.min(sizeBytes, file.sizeBytes);
+  const content = () => file.read({ offsetBytes: 0, lengthBytes }, attempt.scope());
+  return { content, wholeContent: async () => joinBytes(await collect(content())) };
 }
 
 async function openUnchanged(attempt: Attempt, { entryId, versionId }: CheckedArchive) {

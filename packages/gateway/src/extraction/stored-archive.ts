@@ -7,6 +7,11 @@ import { explainUnreadable } from "./failures.ts";
 /** Handles one item. It returns false if the rest of the archive is not needed. */
 type Visit = (item: ArchiveItem, position: number) => Promise<boolean>;
 
+/** Returns the size to which the content of an archive may expand. */
+export function expandedBytesMaxOf({ sizeBytes }: OpenFile): number {
+  return Math.max(extractionLimits.expandedBytesMin, extractionLimits.expansionMax * sizeBytes);
+}
+
 /**
  * Reads an archive with the rights of the extraction's user, and visits its items in order. `onRead` receives the number
  * of the archive's bytes that were read. Throws the errors of `visit`, and a failure if the archive is unreadable.
@@ -17,9 +22,8 @@ export async function visitItems(
   visit: Visit,
   onRead?: (lengthBytes: number) => void,
 ): Promise<void> {
-  const { expansionMax, expandedBytesMin } = extractionLimits;
   const { itemsMax } = attempt.limits;
-  const expandedBytesMax = Math.max(expandedBytesMin, expansionMax * file.sizeBytes);
+  const expandedBytesMax = expandedBytesMaxOf(file);
   const archive: ArchiveFile = {
     name: file.entry.name,
     sizeBytes: file.sizeBytes,

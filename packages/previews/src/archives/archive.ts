@@ -15,7 +15,7 @@ export interface ArchiveFile {
 /** A reader throws `DecodeFailure` with the reason `tooMuchMemory` above `itemsMax`, and `tooLarge` above the size. */
 export interface ArchiveLimits {
   readonly itemsMax: number;
-  /** The largest size of the uncompressed content. */
+  /** The largest size of the uncompressed content. It does not cover hard links and the holes of sparse files. */
   readonly expandedBytesMax: number;
 }
 
@@ -26,6 +26,8 @@ export interface ArchiveItem {
   /** The content of an `encrypted` or `unsupported` file cannot be read. */
   readonly kind: "file" | "folder" | "link" | "special" | "encrypted" | "unsupported";
   readonly sizeBytes: number;
+  /** Set for a hard link. It is the path of the earlier item whose content the link shares. */
+  readonly linkedPath?: string | undefined;
   /** In ms since 1970, or undefined if the archive has no valid time. */
   readonly modifiedAtMs: number | undefined;
   /** Set if the archive does not record a time zone. `modifiedAtMs` is then the local time, treated as UTC. */

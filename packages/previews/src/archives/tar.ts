@@ -13,6 +13,7 @@ import {
   type ArchiveItem,
   type ArchiveLimits,
 } from "./archive.ts";
+import { expandSparseFile, sparseSizeOf } from "./sparse-file.ts";
 
 export type Compression = "none" | "gzip" | "zstd";
 
@@ -64,6 +65,8 @@ export async function* readTar(
       ? stored
       : through<Uint8Array>(stored, decompressors[compression]({ chunkSize: decompressedPieceBytes }));
   let [expandedBytes, itemCount, contentEndBytes] = [0, 0, 0];
+  // GNU tar's own format for sparse files adds blocks that the parser mistakes for content, so it loses its place.
+  let isAfterUnknownType = false;
   async function* limited(): AsyncGenerator<Uint8Array> {
     for await (const piece of expanded) {
       expandedBytes += piece.length;
@@ -78,12 +81,14 @@ export async function* readTar(
     for await (const entry of through<TarEntry>(limited(), parser)) {
       if (++itemCount > limits.itemsMax) throw new DecodeFailure("tooMuchMemory", "the archive has too many entries");
       const item = itemOf(entry);
-      contentEndBytes = entry.header.byteOffset + item.sizeBytes;
+      isAfterUnknownType = entry.header.type === null;
+      contentEndBytes = entry.header.byteOffset + (item.kind === "folder" ? 0 : entry.header.size);
       yield item;
       entry.resume();
     }
   } catch (thrown) {
-    const isOtherFormat = itemCount === 0 && thrown instanceof DecodeFailure && /tar header/.test(thrown.message);
+    const isOtherFormat =
+      (itemCount === 0 || isAfterUnknownType) && thrown instanceof DecodeFailure && /tar header/.test(thrown.message);
     throw isOtherFormat ? new DecodeFailure("unknown", "the file is not a tar archive") : thrown;
   }
   // The parser does not notice if an archive was cut off between two entries. gzip has its own check for that.
@@ -106,20 +111,25 @@ function createParser(): Writable & AsyncIterable<TarEntry> {
 }
 
 function itemOf(entry: TarEntry): ArchiveItem {
-  const { name, type, size, mtime } = entry.header;
+  const { name, linkname, type, size, mtime } = entry.header;
   const pax = entry.header.pax ?? {};
-  // The content of a sparse file is a map of its holes, followed by the data between them.
-  const isSparse = Object.keys(pax).some((key) => key.startsWith("GNU.sparse."));
-  const kind = isSparse ? "unsupported" : (kindByType[type] ?? "unsupported");
+  const sparseBytes = sparseSizeOf(pax);
+  const isOldSparse = sparseBytes === undefined && Object.keys(pax).some((key) => key.startsWith("GNU.sparse."));
+  const kind = isOldSparse ? "unsupported" : (kindByType[type] ?? "unsupported");
+  const content = () =>
+    sparseBytes === undefined
+      ? contentOf(entry)
+      : expandSparseFile(contentOf(entry), { storedBytes: size, sizeBytes: sparseBytes });
   const modifiedAtMs = pax["mtime"] === undefined ? mtime.getTime() : Number(pax["mtime"]) * 1000;
   return {
-    path: pax["GNU.sparse.name"] || pax["path"] || decodeName(Buffer.from(name, "latin1")),
+    path: pax["GNU.sparse.name"] || pax["path"] || decodeName(name),
     kind,
-    sizeBytes: kind === "folder" ? 0 : size,
+    sizeBytes: kind === "folder" ? 0 : (sparseBytes ?? size),
+    linkedPath: type === "link" ? pax["linkpath"] || decodeName(linkname ?? "") : undefined,
     modifiedAtMs: Number.isFinite(modifiedAtMs) ? modifiedAtMs : undefined,
     isLocalTime: false,
-    content: () => contentOf(entry),
-    wholeContent: () => readAll(contentOf(entry)),
+    content,
+    wholeContent: () => readAll(content()),
   };
 }
 
@@ -131,6 +141,7 @@ async function* contentOf(entry: TarEntry): AsyncGenerator<Uint8Array> {
   }
 }
 
-function decodeName(name: Buffer): string {
+function decodeName(latin1: string): string {
+  const name = Buffer.from(latin1, "latin1");
   return isUtf8(name) ? name.toString() : createDecoder("windows-1252").decode(name);
 }

@@ -13,6 +13,7 @@ import {
   type ArchiveItem,
   type ArchiveLimits,
 } from "./archive.ts";
+import { inflate64 } from "./deflate64.ts";
 import { SequentialReader } from "./sequential-reader.ts";
 
 /** The directory is held in memory, so its size is limited to this many bytes for each item that is allowed. */
@@ -77,18 +78,15 @@ function kindOf({ path, sizeBytes, unixMode, isEncrypted, method }: ZipEntry): A
   // `zip` marks the data from its standard input as a pipe, so an entry with content is a file whatever its type.
   if (sizeBytes === 0 && type !== unixTypes.none && type !== unixTypes.file) return "special";
   if (isEncrypted) return "encrypted";
-  return method === zipMethods.stored || method === zipMethods.deflated ? "file" : "unsupported";
+  return Object.values<number>(zipMethods).includes(method) ? "file" : "unsupported";
 }
 
 /** Yields the verified content of an entry whose data must end at or before `endBytes`. */
 async function* streamEntry(reader: SequentialReader, entry: ZipEntry, endBytes: number): AsyncGenerator<Uint8Array> {
   const header = await reader.read(entry.headerOffsetBytes, localHeaderBytes);
   const packed = reader.stream(dataOffsetOf(entry, header, endBytes), entry.packedBytes);
-  const content = isDeflated(entry)
-    ? through<Uint8Array>(packed, createInflateRaw({ chunkSize: decompressedPieceBytes }))
-    : packed;
   let [sizeBytes, checksum] = [0, 0];
-  for await (const piece of content) {
+  for await (const piece of decompress(entry, packed)) {
     sizeBytes += piece.length;
     if (sizeBytes > entry.sizeBytes) break;
     checksum = crc32(piece, checksum);
@@ -100,17 +98,24 @@ async function* streamEntry(reader: SequentialReader, entry: ZipEntry, endBytes:
 /** Like `streamEntry`, but returns the content in one piece. */
 async function readEntry(reader: SequentialReader, entry: ZipEntry, endBytes: number): Promise<Uint8Array> {
   const { headerOffsetBytes, packedBytes, sizeBytes } = entry;
-  if (Math.max(packedBytes, sizeBytes) > smallBytesMax) return readAll(streamEntry(reader, entry, endBytes));
+  if (Math.max(packedBytes, sizeBytes) > smallBytesMax || entry.method === zipMethods.deflated64)
+    return readAll(streamEntry(reader, entry, endBytes));
   const header = await reader.read(headerOffsetBytes, localHeaderBytes);
   const packed = await reader.read(dataOffsetOf(entry, header, endBytes), packedBytes);
-  const content = isDeflated(entry) ? inflateSmall(packed, sizeBytes) : new Uint8Array(packed);
+  const content = isCompressed(entry) ? inflateSmall(packed, sizeBytes) : new Uint8Array(packed);
   verify(entry, content.length, crc32(content));
   return content;
 }
 
+function decompress(entry: ZipEntry, packed: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  if (!isCompressed(entry)) return packed;
+  if (entry.method === zipMethods.deflated64) return inflate64(packed);
+  return through<Uint8Array>(packed, createInflateRaw({ chunkSize: decompressedPieceBytes }));
+}
+
 /** Some programs mark an empty file as deflated, without writing any data for it. */
-function isDeflated({ method, packedBytes }: ZipEntry): boolean {
-  return method === zipMethods.deflated && packedBytes > 0;
+function isCompressed({ method, packedBytes }: ZipEntry): boolean {
+  return method !== zipMethods.stored && packedBytes > 0;
 }
 
 function dataOffsetOf(entry: ZipEntry, localHeader: Uint8Array, endBytes: number): number {

@@ -7,7 +7,7 @@ export interface ZipRecord {
   readonly name: Uint8Array;
   readonly isUtf8: boolean;
   readonly isEncrypted: boolean;
-  /** The compression method: 0 for none, 8 for deflate. */
+  /** The compression method: one of `zipMethods`, or any other number. */
   readonly method: number;
   readonly packedBytes: number;
   readonly sizeBytes: number;
@@ -35,8 +35,8 @@ export interface ZipDirectoryLimits {
   readonly directoryBytesMax: number;
 }
 
-/** The compression methods that can be read. */
-export const zipMethods = { stored: 0, deflated: 8 } as const;
+/** The compression methods that an extraction can read. */
+export const zipMethods = { stored: 0, deflated: 8, deflated64: 9 } as const;
 /** The length of a local header, without its name and extra fields. */
 export const localHeaderBytes = 30;
 

@@ -124,24 +124,30 @@ export class ZipArchive {
  */
 const codePage850 =
   "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0";
+/** The upper half of code page 852, which Windows uses for Polish, Czech and other Central European languages. */
+const codePage852 =
+  "ÇüéâäůćçłëŐőîŹÄĆÉĹĺôöĽľŚśÖÜŤťŁ×čáíóúĄąŽžĘę¬źČş«»░▒▓│┤ÁÂĚŞ╣║╗╝Żż┐└┴┬├─┼Ăă╚╔╩╦╠═╬¤đĐĎËďŇÍÎě┘┌█▄ŢŮ▀ÓßÔŃńňŠšŔÚŕŰýÝţ´\u00ad˝˛ˇ˘§÷¸°¨˙űŘř■\u00a0";
+/** Matches a letter such as "ę" or "ř" inside a word. Code page 850 would have a symbol or a capital letter there. */
+const centralEuropeanWord = /[A-Za-z][\x9f\xa5\xa7\xa9\xab\xbe\xd8\xfd][a-z\x82\xa0-\xa3]/;
 
 /**
  * Guesses the encoding of a zip's file names. Older applications use the local system's encoding without declaring it,
  * but all names in one zip share the same encoding.
  */
 async function decoderOfNames(names: readonly Uint8Array[]): Promise<(name: Uint8Array) => string> {
+  const sample = Buffer.concat(names.slice(0, 1000).flatMap((name) => [name.subarray(0, 256), Buffer.from("\n")]));
+  const codePage = centralEuropeanWord.test(sample.toString("latin1")) ? codePage852 : codePage850;
   const dos = (name: Uint8Array): string =>
     Buffer.from(
-      new Uint16Array(name).map((byte) => (byte < 0x80 ? byte : codePage850.charCodeAt(byte - 0x80))).buffer,
+      new Uint16Array(name).map((byte) => (byte < 0x80 ? byte : codePage.charCodeAt(byte - 0x80))).buffer,
     ).toString("utf16le");
   if (names.length === 0) return dos;
-  const sample = Buffer.concat(names.slice(0, 1000).flatMap((name) => [name.subarray(0, 256), Buffer.from("\n")]));
   const words = sample.toString("latin1").match(/[a-z\x80-\xff]+/gi) ?? [];
   const foreign = words.filter((word) => /[\x80-\xff]/.test(word)).join("");
   // In Latin script, most letters of a word are ASCII.
   const isLatin = foreign.replaceAll(/[a-z]/gi, "").length < foreign.length * 0.45;
   const decoder = createDecoder(isLatin ? "windows-1252" : ((await detectEncoding(sample)) ?? "windows-1252"));
-  const smallLetterCount = (text: string): number => text.match(/[ß-öø-ÿ]/g)?.length ?? 0;
+  const smallLetterCount = (text: string): number => text.match(/[ß-öø-ÿąćčęěłńřśůźż]/g)?.length ?? 0;
   if (isLatin && smallLetterCount(dos(sample)) >= smallLetterCount(decoder.decode(sample))) return dos;
   return (name) => decoder.decode(name);
 }

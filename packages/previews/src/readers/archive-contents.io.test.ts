@@ -36,6 +36,9 @@ test("a zip may follow other bytes, and another format under its name is not dam
 test("names are read in the encoding of the machine that wrote them", async () => {
   const pathOf = async (name: string) => (await list(zipOf({ [name]: "" })))?.entries[0]?.path;
   expect(await pathOf("Gr\x94\xe1e f\x81r M\x84rz.txt")).toBe("Größe für März.txt");
+  expect(await pathOf("Zdj\xa9cia z wakacji/\xbe\xa2\x88ty.jpg")).toBe("Zdjęcia z wakacji/żółty.jpg");
+  expect(await pathOf("P\xfd\xa1loha ke smlouv\xd8.pdf")).toBe("Příloha ke smlouvě.pdf");
+  expect(await pathOf("S\xc7O PAULO n\xa7 1 A\xa5O 20m\xfd a\x87o.pdf")).toBe("SÃO PAULO nº 1 AÑO 20m² aço.pdf");
   const names: [Encoding, string][] = [
     ["utf-8", "Größe 東京.txt"],
     ["windows-1252", "Größe für März.txt"],

@@ -16,6 +16,9 @@ const folder: Readonly<Record<string, readonly string[]>> = {
   "scan(1).png.supplemental-metadata.json": ["scan(1).png", "scan(1)-edited.png"],
   "old.json": ["old.jpg"],
   "PXL_20230101_101010123.MP.jpg.supplemental-met.json": ["PXL_20230101_101010123.MP.jpg", "PXL_20230101_101010123.MP"],
+  "PXL_20210102_221126856.MP~2.jpg.json": ["PXL_20210102_221126856.MP~2.jpg", "PXL_20210102_221126856.MP~2"],
+  "MVIMG_20180722_120942.jpg.json": ["MVIMG_20180722_120942.jpg", "MVIMG_20180722_120942"],
+  "IMG_4.jpg.json": ["IMG_4.jpg", "IMG_4.MV"],
   "a name that leaves room for only one dot.jpeg..json": ["a name that leaves room for only one dot.jpeg"],
   "a name whose own extension is cut in half 1.jp.json": [
     "a name whose own extension is cut in half 1.jpg",

@@ -12,6 +12,8 @@ const sidecarStemLengthMax = 46;
 /** Takeout cuts the name of a photo to about this length, which can leave only the start of "-edited". */
 const cutNameLengthMin = 50;
 const sidecarSuffix = ".supplemental-metadata";
+/** The video of an Android motion photo ends with ".MP", ".MV" or ".MP~2", or has no extension at all. */
+const motionVideoName = /\.m[pv](~\d+)?$|^MVIMG_[^.]*$/i;
 /** The words, in the language of the Google account, that mark an edited copy. It has no sidecar of its own. */
 const editedWords = [
   ...["edited", "effects", "smile", "mix", "bearbeitet", "bewerkt", "edytowane", "modificato", "modifié"],
@@ -55,7 +57,7 @@ export class SidecarIndex<Sidecar> {
   find(fileName: string): Sidecar | undefined {
     const own = readingsOf(fileName);
     const originals = own.flatMap(([name, number]) => originalsOf(name, number));
-    const isVideo = kindOf({ kind: "file", name: fileName }) === "video" || /\.mp$/i.test(fileName);
+    const isVideo = kindOf({ kind: "file", name: fileName }) === "video" || motionVideoName.test(fileName);
     // The video of a live photo has the name of the photo with another extension, and so can an edited copy.
     const related = isVideo ? [...own, ...originals] : originals;
     // Duplicates whose names were cut can share one sidecar.
