@@ -326,7 +326,9 @@ async function runFirstAccounts(
   try {
     // The key comes first, because MinIO's variables apply only to a cluster without accounts.
     const { s3Key } = run.accounts;
-    if (s3Key !== undefined) await withRetries(deps, run.signal, (signal) => applyFirstS3Key(deps, s3Key, signal));
+    const newBuckets = new Set<string>();
+    if (s3Key !== undefined)
+      await withRetries(deps, run.signal, (signal) => applyFirstS3Key(deps, s3Key, signal, newBuckets));
     const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
     if (isSetUpNeeded) return await followSetUp(deps, run.signal);

@@ -1,9 +1,9 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { must } from "@holdfast/base";
+import { HoldfastError, must } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { gatewaySettings } from "../config.ts";
 import { Requester } from "../fs/requester.ts";
 import { startHttpGateway } from "../testing/http-gateway.ts";
@@ -81,7 +81,8 @@ test("a bucket with the policy download is public from its creation, but a resta
   const served = await startHttpGateway({ gateway: { firstAccounts: { defaultUser: ada, imported: [], s3Key } } });
   onTestFinished(() => served.stop());
   const origin = await served.serveS3();
-  const restart = () => applyFirstS3Key({ ...served.gateway, gatewayName: "gateway-1" }, s3Key, served.scope().signal);
+  const restart = (newBuckets?: Set<string>) =>
+    applyFirstS3Key({ ...served.gateway, gatewayName: "gateway-1" }, s3Key, served.scope().signal, newBuckets);
   const statuses = () =>
     Promise.all(["uploads", "assets", "assets/missing"].map(async (path) => (await fetch(`${origin}/${path}`)).status));
   await restart();
@@ -89,6 +90,22 @@ test("a bucket with the policy download is public from its creation, but a resta
   await new S3Client(origin, s3Key).send("DELETE", "/assets?policy");
   await restart();
   expect([await statuses(), warnings]).toEqual([[403, 403, 403], [expect.stringContaining("stays private")]]);
+
+  // The first attempt of a start times out after it has created the bucket, and the second attempt publishes it.
+  await new S3Client(origin, s3Key).send("DELETE", "/assets");
+  const execute = served.masters.execute.bind(served.masters);
+  const interrupted = vi
+    .spyOn(served.masters, "execute")
+    .mockImplementation((command, options) =>
+      command.case === "setBucketPolicy"
+        ? Promise.reject(new HoldfastError("deadline", "Too slow."))
+        : execute(command, options),
+    );
+  const newBuckets = new Set<string>();
+  await expect(restart(newBuckets)).rejects.toThrow("Too slow.");
+  interrupted.mockRestore();
+  await restart(newBuckets);
+  expect(await statuses()).toEqual([403, 200, 404]);
 });
 
 test("with too few nodes for uploads, the cluster is live and readable but not ready", async () => {

@@ -38,8 +38,16 @@ export interface FirstS3KeyDeps {
 /** Repeating the request would not help. These errors are reported, and do not keep the gateway from serving others. */
 const lastingKinds = ["precondition", "denied", "notFound", "nameTaken", "quotaExceeded", "noSpace", "locked"] as const;
 
-/** Stores the key unless it has been stored before, and creates its buckets. Errors: unavailable, cancelled. */
-export async function applyFirstS3Key(deps: FirstS3KeyDeps, key: FirstS3Key, signal: AbortSignal): Promise<void> {
+/**
+ * Stores the key unless it has been stored before, and creates its buckets. All attempts of one start must share
+ * `newBuckets`, which collects the public buckets that were missing. Errors: unavailable, cancelled.
+ */
+export async function applyFirstS3Key(
+  deps: FirstS3KeyDeps,
+  key: FirstS3Key,
+  signal: AbortSignal,
+  newBuckets = new Set<string>(),
+): Promise<void> {
   const { masters, s3Keys, random } = deps;
   const scope = () => ({ requestId: newRequestId(random), signal });
   const fail = (reason: string) =>
@@ -63,14 +71,18 @@ export async function applyFirstS3Key(deps: FirstS3KeyDeps, key: FirstS3Key, sig
   }
   const warnings: string[] = [];
   for (const bucket of key.buckets) {
-    const warning = await createBucket(() => new Requester(masters, caller, scope()), bucket);
+    const warning = await createBucket(() => new Requester(masters, caller, scope()), bucket, newBuckets);
     if (warning !== undefined) warnings.push(warning);
   }
   await key.report({ isWorking: true, warnings });
 }
 
 /** Creates a bucket unless it exists. Returns a warning if the bucket does not end up as the settings describe it. */
-async function createBucket(requester: () => Requester, wanted: FirstBucket): Promise<string | undefined> {
+async function createBucket(
+  requester: () => Requester,
+  wanted: FirstBucket,
+  newBuckets: Set<string>,
+): Promise<string | undefined> {
   const bucket = wanted.name;
   const refusalOf = (request: Promise<unknown>) =>
     request.then(
@@ -80,11 +92,14 @@ async function createBucket(requester: () => Requester, wanted: FirstBucket): Pr
         throw thrown;
       },
     );
+  // This is noted first, because an attempt can time out after the masters have created the bucket.
+  if (wanted.isPublic && (await refusalOf(requester().query("getBucket", { bucket })))?.kind === "notFound")
+    newBuckets.add(bucket);
   const refusal = await refusalOf(requester().execute("createBucket", { bucket }));
   if (refusal !== undefined && refusal.reason !== "BucketAlreadyOwnedByYou")
     return `The bucket ${bucket} could not be created. ${refusal.message}`;
   if (!wanted.isPublic) return undefined;
-  if (refusal === undefined) {
+  if (newBuckets.has(bucket)) {
     const rules = { policy: downloadPolicyOf(bucket), readPatterns: ["*"], listPrefixes: [""] };
     const failure = await refusalOf(requester().execute("setBucketPolicy", { bucket, ...rules }));
     return failure && `The bucket ${bucket} could not be made public. ${failure.message}`;
