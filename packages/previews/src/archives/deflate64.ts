@@ -2,9 +2,8 @@
  * Decompresses Deflate64, which Windows Explorer uses for zips of more than 2 GB and which Node's zlib cannot read. The
  * decoder is the WebAssembly module of zip.js. We call it directly, because its streams do not bound their output.
  */
-import { readFile } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { DecodeFailure } from "../decoders/source-file.ts";
+import { readDeflate64Module } from "../node/deflate64-module.ts";
 import { asDamage, decompressedPieceBytes } from "./archive.ts";
 
 /** The module's exports. Streams and buffers are addresses in `memory`. */
@@ -68,10 +67,7 @@ export async function* inflate64(packed: AsyncIterable<Uint8Array>): AsyncGenera
 }
 
 async function createDecoder(): Promise<Decoder> {
-  // Unlike `import.meta.resolve`, this also works in the gateway's bundle.
-  const require = createRequire(import.meta.url);
-  const code = await readFile(require.resolve("@zip.js/zip.js/dist/zip-module.wasm"));
-  const { exports } = (await WebAssembly.instantiate(code)).instance;
+  const { exports } = (await WebAssembly.instantiate(await readDeflate64Module())).instance;
   return { exports, inputAt: exports.malloc(inputBytesMax), outputAt: exports.malloc(decompressedPieceBytes) };
 }
 
