@@ -1,4 +1,13 @@
-const suspendedKinds = ["appPassword", "s3Key", "link", "otherLink", "share", "otherShare", "account"] as const;
+const suspendedKinds = [
+  "appPassword",
+  "s3Key",
+  "link",
+  "otherLink",
+  "share",
+  "otherShare",
+  "lifecycle",
+  "account",
+] as const;
 
 /**
  * The kinds of credential that a restore can suspend. An `otherLink` was created by another user. Only administrators

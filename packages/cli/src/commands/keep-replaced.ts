@@ -27,7 +27,9 @@ export const keepReplaced = defineCommand({
 });
 
 function describeSetting(path: string, { isOn, isInherited, hasVersioning }: GetKeepReplacedResponse): string {
-  if (hasVersioning) return `${path} has S3 versioning, which decides what is kept. This setting has no effect there.`;
+  if (hasVersioning && (isOn || isInherited))
+    return `${path} has S3 versioning. The setting protects only the versions that were stored while versioning was off.`;
+  if (hasVersioning) return `${path} has S3 versioning, which decides what is kept.`;
   if (isOn) return `${path} keeps the files that S3 clients overwrite or delete.`;
   if (isInherited)
     return `${path} keeps the files that S3 clients overwrite or delete, because a folder above it does.`;

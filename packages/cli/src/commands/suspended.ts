@@ -16,6 +16,7 @@ const kindNames: Readonly<Record<SuspendedKind, string>> = {
   otherLink: "someone else's link",
   share: "share",
   otherShare: "someone else's share",
+  lifecycle: "lifecycle rules",
   account: "account",
 };
 

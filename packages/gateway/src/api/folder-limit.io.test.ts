@@ -1,4 +1,5 @@
 import { Code } from "@connectrpc/connect";
+import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { ErrorKind } from "@holdfast/proto/errors/v1/errors";
@@ -137,6 +138,13 @@ describe("an app password that is limited to one folder", () => {
       await call(app, "setLifecycle", { entryId: places.insideId, configuration }),
       await call(app, "setLifecycle", { entryId: places.insideId }),
     ]).toEqual(["notFound", "notFound", "denied", "done", "done"]);
+  });
+
+  test("can neither read nor change whether a folder keeps replaced objects", async () => {
+    const client = clientOf(edge, DeviceService, app);
+    for (const method of ["getKeepReplaced", "setKeepReplaced"])
+      for (const entryId of [places.insideId, places.outsideFolderId])
+        expect(await outcomeOf(client, method, { entryId })).toBe("denied");
   });
 
   test("cannot access anything outside the folder with any method", async () => {

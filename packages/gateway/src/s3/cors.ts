@@ -9,6 +9,7 @@ import type { FileSystem } from "../fs/file-system.ts";
 import type { XmlElement } from "../http/xml-parser.ts";
 import { claimedKeyIdOf } from "./authenticate.ts";
 import { S3Error } from "./errors.ts";
+import { bucketSelectingHeaders } from "./headers.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import {
   childrenNamed,
@@ -106,10 +107,9 @@ export async function allowOrigin(request: S3Request): Promise<void> {
  * preflight request can name the method to check.
  */
 export function allowOriginByRules(exchange: S3Exchange, rules: readonly Rule[]): void {
-  const { headers, request, response } = exchange;
-  // Without this header, a cache could give a page's `fetch` the response to an image request, which has no origin.
-  if (headers["origin"] === undefined) response.setHeader("Vary", "Origin");
-  else applyRules(exchange, rules, headers["access-control-request-method"] ?? request.method ?? "", []);
+  const { headers, request } = exchange;
+  if (headers["origin"] !== undefined)
+    applyRules(exchange, rules, headers["access-control-request-method"] ?? request.method ?? "", []);
 }
 
 /**
@@ -180,7 +180,10 @@ function applyRules(
   names: string[],
 ): boolean {
   const { origin = "" } = headers;
-  response.setHeader("Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
+  response.setHeader(
+    "Vary",
+    `Origin, Access-Control-Request-Headers, Access-Control-Request-Method, ${bucketSelectingHeaders}`,
+  );
   const rule = rules.find(
     ({ allowedOrigins, allowedMethods, allowedHeaders }) =>
       allowedMethods.includes(method) &&

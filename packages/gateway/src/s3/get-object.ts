@@ -77,9 +77,6 @@ function setObjectHeaders({ address: { key, query }, caller, response }: S3Reque
     setExpirationHeader(response, object.expiry);
   }
   if (query.size > 0) {
-    // A web page may first display a presigned URL and later fetch it with CORS. `Vary` makes the browser cache the two
-    // responses separately.
-    if (!response.hasHeader("vary")) response.setHeader("Vary", "Origin");
     for (const name of contentHeaders) {
       const value = query.get(`response-${name}`);
       if (value !== undefined) response.setHeader(name, headerValueOf(name, value));

@@ -136,3 +136,9 @@ export function requireNoEncryptionKey(headers: S3Headers): void {
   if (headers[encryptionHeader]?.startsWith("aws:kms") === true)
     throw new S3Error("InvalidArgument", `A read can't ask for a KMS key. Remove the header ${encryptionHeader}.`);
 }
+
+/**
+ * The request headers that decide whose bucket a URL refers to. Bucket names are unique only within an account, so a
+ * cache that ignored them would let anyone with a key put their own content behind a public URL.
+ */
+export const bucketSelectingHeaders = "Authorization, X-Forwarded-Host";

@@ -8,7 +8,13 @@ import { allowOrigin, allowOriginOfRefusal } from "./cors.ts";
 import { EncryptionStatus } from "./encryption-status.ts";
 import { acceptEncryption } from "./encryption.ts";
 import { notImplemented } from "./errors.ts";
-import { encryptionHeader, headersOf, requireNoEncryptionKey, requireSupportedHeaders } from "./headers.ts";
+import {
+  bucketSelectingHeaders,
+  encryptionHeader,
+  headersOf,
+  requireNoEncryptionKey,
+  requireSupportedHeaders,
+} from "./headers.ts";
 import { findHealthCheck, sendHealth } from "./health.ts";
 import { operations } from "./operations.ts";
 import { expectedOwnerHeader, requireExpectedOwner } from "./ownership.ts";
@@ -66,14 +72,16 @@ export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): P
 }
 
 /**
- * Returns the host that the client used. The request's signature covers the host, so a forwarded host can be accepted
- * even from an untrusted proxy.
+ * Returns the host that the client used. A forwarded host can be accepted even from an untrusted proxy, because a
+ * signature covers the host, and an unsigned request can choose only among public buckets.
  */
 function hostOf(request: IncomingMessage): string {
   return header(request, "x-forwarded-host")?.split(",", 1)[0] ?? header(request, "host") ?? "";
 }
 
-function setCommonHeaders({ response, scope }: BareExchange): void {
+function setCommonHeaders({ request, response, scope }: BareExchange): void {
+  // A page may first display a URL and later fetch it with CORS, so the response also depends on the origin.
+  if (isReading(request.method ?? "")) response.setHeader("Vary", `Origin, ${bucketSelectingHeaders}`);
   response.setHeader("x-amz-request-id", scope.requestId);
   response.setHeader("X-Content-Type-Options", "nosniff");
   response.setHeader("Content-Security-Policy", sandboxPolicy);

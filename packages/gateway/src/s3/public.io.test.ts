@@ -140,7 +140,12 @@ test("public content cannot run scripts, but other sites can embed it", async ()
   const cached = await anonymous("/web/a", { "if-none-match": part.headers.etag, origin: "https://other.example" });
   expect([cached.status, cached.headers["access-control-allow-origin"]]).toEqual([304, undefined]);
   await s3.send("PUT", "/web/a", { headers: { "cache-control": "max-age=60" } });
-  expect((await anonymous("/web/a")).headers).toMatchObject({ "cache-control": "max-age=60", vary: "Origin" });
+  expect((await anonymous("/web/a")).headers).toMatchObject({ "cache-control": "max-age=60" });
+  // Another account's key, or a forwarded host, selects another bucket at the same URL.
+  const origin = { origin: "https://example.org" };
+  const reads = [anonymous("/web/a"), anonymous("/web/a", origin), s3.send("GET", "/web/a"), s3.send("GET", "/web/0")];
+  for (const { headers } of await Promise.all(reads))
+    expect(headers.vary).toMatch(/^Origin, .*Authorization, X-Forwarded-Host$/);
 });
 
 test("a running download stops when its bucket becomes private", async () => {

@@ -142,3 +142,21 @@ test("a configuration that Holdfast would not follow is refused", async () => {
   ])
     expect((await configure("strict", rule)).outcome).toBe("400 InvalidArgument");
 });
+
+test("a lifecycle rule waits for a slow destination instead of overflowing its backlog", async () => {
+  await s3.send("PUT", "/expiring");
+  const { entry } = await api().getEntry({ path: "/expiring" });
+  const files = Array.from({ length: 200 }, (_, number) => ({ parentId: entry?.entryId, name: `${number}` }));
+  await api().putFiles({ files });
+  await subscribe("expiring", { url: urlOf("moved"), backlogMax: 150 });
+  const rule = "<Status>Enabled</Status><Expiration><Date>1970-01-02T00:00:00Z</Date></Expiration>";
+  const body = `<LifecycleConfiguration><Rule>${rule}</Rule></LifecycleConfiguration>`;
+  await s3.send("PUT", "/expiring?lifecycle", { body });
+  await expect
+    .poll(async () => Number((await statusOf("expiring"))?.backlogCount), { timeout: 20_000 })
+    .toBeGreaterThan(75);
+  await api().setDestination({ name: "expiring", url: urlOf("expiring") });
+  const droppedCount = async () => Number((await statusOf("expiring"))?.droppedCount);
+  await expect.poll(async () => linesAt("expiring").length + (await droppedCount()), { timeout: 20_000 }).toBe(200);
+  expect(await droppedCount()).toBe(0);
+});

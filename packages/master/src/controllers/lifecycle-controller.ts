@@ -5,6 +5,7 @@ import { firstCursor, type Cursor } from "../domain/files/lifecycle/find-expired
 import { bucketStep, uploadsStep, type Step } from "../domain/files/lifecycle/step.ts";
 import { noteDueAtMs, readLifecycleClock } from "../domain/files/tree/lifecycle-clock.ts";
 import { lifecyclesSet } from "../domain/files/tree/lifecycles.ts";
+import { hasCrowdedBacklog } from "../domain/files/webhooks/subscriptions.ts";
 import { foldersInUse } from "../domain/folders-in-use.ts";
 import { lifecycleControllerName } from "../domain/kernel/changer.ts";
 import { orderedPageAfter } from "../domain/store/ordered-index.ts";
@@ -51,7 +52,7 @@ export class LifecycleController implements Controller {
       while (isLeading()) {
         await this.#noteDate();
         this.#startPasses();
-        if (this.#cursors.size === 0 && this.#uploadKey === undefined) break;
+        if (this.#readyPasses().length === 0 && this.#uploadKey === undefined) break;
         await this.#advancePasses(isLeading);
       }
     } catch (error) {
@@ -70,7 +71,7 @@ export class LifecycleController implements Controller {
     if (clock === undefined) return;
     const day = Math.floor(clock.dateMs / dayMs);
     if (day !== this.#day) [this.#day, this.#startedKey] = [day, noBytes];
-    const page = { key: this.#startedKey, limit: runningMax - this.#cursors.size };
+    const page = { key: this.#startedKey, limit: Math.max(0, runningMax - this.#readyPasses().length) };
     for (const key of orderedPageAfter(this.#applied, lifecyclesSet, page)) {
       this.#cursors.set(idAtEnd(key), firstCursor);
       this.#startedKey = key;
@@ -78,9 +79,14 @@ export class LifecycleController implements Controller {
     }
   }
 
-  /** Runs one step of each running pass. */
+  /** Returns the passes that are not waiting for webhook events to be sent. Each report of a sender wakes the controller. */
+  #readyPasses(): readonly (readonly [number, Cursor])[] {
+    return [...this.#cursors].filter(([folderId]) => !hasCrowdedBacklog(this.#applied, folderId));
+  }
+
+  /** Runs one step of each pass that is ready. */
   async #advancePasses(isLeading: () => boolean): Promise<void> {
-    for (const [folderId, cursor] of this.#cursors) {
+    for (const [folderId, cursor] of this.#readyPasses()) {
       if (!isLeading()) return;
       const next = await this.#run((tables) => bucketStep(tables, folderId, cursor)).catch((error: unknown) => {
         // A bug that one bucket causes must not keep the rules of all other buckets from running.

@@ -58,6 +58,8 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "setFirstS3Key",
   "setGuestPolicy",
   "setEditorLinks",
+  "setKeepReplaced",
+  "setLifecycle",
   "setLinkPolicy",
   "setMailServer",
   "setPasswordByLink",
@@ -68,7 +70,8 @@ const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
 
 /**
  * Returns whether a command may have revoked access. Lowering a role and moving an item out of a shared folder also
- * count as revocations, and so does making an S3 object or a bucket private.
+ * count as revocations, and so does making an S3 object or a bucket private. Changes to the settings that let S3 delete
+ * files are treated in the same way.
  */
 export function mayRevoke(tables: TableReader, command: DomainCommand, events: readonly DomainEvent[]): boolean {
   if (revokingCommands.has(command.kind) || (command.kind === "setObjectAcl" && !command.isPublic)) return true;

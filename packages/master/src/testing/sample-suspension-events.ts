@@ -12,5 +12,13 @@ export const suspensionSampleEvents: readonly DomainEvent[] = [
   { kind: "recoveryNoted", idFloor: 3_000_000_000_000, changeNumber: 17, witnesses: [secretSha256] },
   { kind: "recordsCompared", secretSha256, areNewer: false },
   { kind: "accessResumed" },
-  { kind: "credentialsConfirmed", userId: 1, tokenHashes: [], linkIds: [], accountIds: [], shares: [] },
+  {
+    kind: "credentialsConfirmed",
+    userId: 1,
+    tokenHashes: [],
+    linkIds: [],
+    accountIds: [],
+    shares: [],
+    lifecycleFolderIds: [],
+  },
 ];

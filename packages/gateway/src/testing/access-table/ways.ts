@@ -16,6 +16,7 @@ const services = {
   extraction: "holdfast.extraction.v1.ExtractionService",
   lock: "holdfast.sharing.v1.LockService",
   lifecycle: "holdfast.drive.v1.LifecycleService",
+  device: "holdfast.devices.v1.DeviceService",
   comment: "holdfast.sharing.v1.CommentService",
   teamAdmin: "holdfast.sharing.v1.TeamAdminService",
 };
@@ -156,6 +157,7 @@ export const ways: readonly Way[] = [
   way("v", "search", alive, search),
   way("v", "locks", alive, about("ListLocks", undefined, "lock")),
   way("v", "lifecycle rules", alive, about("GetLifecycle", undefined, "lifecycle")),
+  { ...way("v", "keep replaced: read", folders, about("GetKeepReplaced", undefined, "device")), needsSession: true },
 
   way("w", "who has access", alive, about("ListShares", undefined, "share")),
 
@@ -209,6 +211,8 @@ export const ways: readonly Way[] = [
 
   way("b", "break a lock", alive, breakOwnersLock),
 
+  { ...way("p", "keep replaced: set", folders, about("SetKeepReplaced", undefined, "device")), needsSession: true },
+  way("p", "remove lifecycle rules", folders, about("SetLifecycle", undefined, "lifecycle")),
   way("p", "unpin a version", files, about("KeepVersion", olderVersion)),
   way("p", "delete a version", files, about("PurgeVersion", olderVersion)),
   way("p", "delete permanently", all, about("PurgeEntry")),

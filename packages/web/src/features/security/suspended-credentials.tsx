@@ -1,6 +1,6 @@
 import { isConfirmedWithAll, suspendedKindOf, type SuspendedKind } from "@holdfast/base";
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
-import { KeyRound, Link2, User, Users, type LucideIcon } from "lucide-react";
+import { CalendarClock, KeyRound, Link2, User, Users, type LucideIcon } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
 import { useId } from "react";
 import { formatExactDate } from "../../lib/format.ts";
@@ -10,6 +10,7 @@ import { randomHex } from "../../lib/random.ts";
 import { security } from "../../lib/security-client.ts";
 import { shares } from "../../lib/share-client.ts";
 import { Button } from "../../ui/button.tsx";
+import { lifecycleClient } from "../files/details/lifecycle-client.ts";
 import { links } from "../sharing/link-client.ts";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
@@ -47,6 +48,15 @@ const kinds: Readonly<Record<SuspendedKind, Kind>> = {
     refusal: revocation(({ entryId, granteeId }) => shares.removeShare({ requestId: randomHex(), entryId, granteeId })),
   },
   otherShare: { name: t("Shared item"), icon: Users },
+  lifecycle: {
+    name: t("Lifecycle rules"),
+    icon: CalendarClock,
+    refusal: {
+      label: t("Remove rules"),
+      doneMessage: (name) => t("{name} no longer has lifecycle rules", { name }),
+      run: ({ entryId }) => lifecycleClient.setLifecycle({ requestId: randomHex(), entryId }),
+    },
+  },
   account: {
     name: t("Account"),
     icon: User,

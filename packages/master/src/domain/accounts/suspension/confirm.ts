@@ -1,7 +1,9 @@
 /** Confirms credentials that were suspended by a restore, and checks who may do so (ADR 80). */
 import { must, ok, type AccountPrincipal } from "@holdfast/base";
 import { managedLink } from "../../files/changes/link-access.ts";
-import { aliveEntry } from "../../files/tree/access.ts";
+import { isOwnerOf } from "../../files/changes/object-lock.ts";
+import { aliveEntry, findFor } from "../../files/tree/access.ts";
+import { lifecycleTable } from "../../files/tree/lifecycles.ts";
 import { linkTable } from "../../files/tree/links.ts";
 import { shareTable } from "../../files/tree/shares.ts";
 import { appPasswordTable } from "../../kernel/app-passwords.ts";
@@ -19,8 +21,8 @@ type Confirmation = Omit<EventOf<"credentialsConfirmed">, "kind">;
 
 /**
  * Looks up the given credentials and checks that the principal may confirm every one of them. Users may confirm their
- * own app passwords, and the links and shares that they manage. Administrators may also confirm accounts and all
- * shares. Errors: `notFound`, `denied`, `invalidArgument`.
+ * own app passwords and lifecycle rules, and the links and shares that they manage. Administrators may also confirm
+ * accounts and all shares. Errors: `notFound`, `denied`, `invalidArgument`.
  */
 export function confirmation(credentialIds: readonly string[]): Resource<Confirmation> {
   return (tables, principal) => {
@@ -37,6 +39,7 @@ export function confirmation(credentialIds: readonly string[]): Resource<Confirm
       userId,
       tokenHashes: items.flatMap((item) => (item.kind === "appPassword" && ownHashes.get(item.hashPrefixHex)) || []),
       linkIds: items.flatMap((item) => (item.kind === "link" ? item.linkId : [])),
+      lifecycleFolderIds: items.flatMap((item) => (item.kind === "lifecycle" ? item.entryId : [])),
       accountIds: items.flatMap((item) => (item.kind === "account" ? item.userId : [])),
       shares: items.flatMap((item) =>
         item.kind === "share" ? { entryId: item.entryId, granteeId: item.granteeId } : [],
@@ -57,9 +60,17 @@ function mayConfirm(
     case "share":
       if (tables.get(shareTable, [item.entryId, item.granteeId]) === undefined) return false;
       return isAdmin || aliveEntry("share", item.entryId)(tables, account).ok;
+    case "lifecycle":
+      return ownsLifecycle(tables, account, item.entryId);
     case "account":
       return isAdmin && personOf(tables, item.userId) !== undefined;
   }
+}
+
+/** Returns whether a folder outside the trash has lifecycle rules that the account may change. */
+export function ownsLifecycle(tables: TableReader, account: AccountPrincipal, folderId: number): boolean {
+  const found = findFor(tables, account, "read", folderId);
+  return found?.entry.hasLifecycle === true && !found.isInTrash && isOwnerOf(found, account);
 }
 
 /** Sets the epoch of the confirmed credentials to the current epoch, which ends their suspension. */
@@ -69,6 +80,7 @@ export function evolveCredentialsConfirmed(tables: Tables, event: EventOf<"crede
     tables.set(table, key, { ...must(tables.get(table, key), "a confirmed row exists"), accessEpoch });
   for (const hash of event.tokenHashes) confirm(appPasswordTable, [hash]);
   for (const linkId of event.linkIds) confirm(linkTable, [linkId]);
+  for (const folderId of event.lifecycleFolderIds) confirm(lifecycleTable, [folderId]);
   for (const userId of event.accountIds) confirm(usersTable, [userId]);
   for (const { entryId, granteeId } of event.shares) confirm(shareTable, [entryId, granteeId]);
 }

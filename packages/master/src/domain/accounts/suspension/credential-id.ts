@@ -6,6 +6,7 @@ export type Confirmable =
   | { readonly kind: "appPassword"; readonly hashPrefixHex: string }
   | { readonly kind: "link"; readonly linkId: number }
   | { readonly kind: "share"; readonly entryId: number; readonly granteeId: number }
+  | { readonly kind: "lifecycle"; readonly entryId: number }
   | { readonly kind: "account"; readonly userId: number };
 
 const appPasswordIdBytes = 8;
@@ -15,19 +16,20 @@ export function appPasswordIdOf(tokenSha256: Uint8Array): string {
   return toHex(tokenSha256.subarray(0, appPasswordIdBytes));
 }
 
-/** Returns the id of a link, a share or an account, such as "share-12-3". */
-export function formatCredentialId(kind: "link" | "share" | "account", ...ids: readonly number[]): string {
+/** Returns the id of a link, a share, a folder's lifecycle rules or an account, such as "share-12-3". */
+export function formatCredentialId(
+  kind: Exclude<Confirmable["kind"], "appPassword">,
+  ...ids: readonly number[]
+): string {
   return [kind, ...ids].join("-");
 }
 
-/**
- * Parses a credential id. Any text that is not the id of a link, share or account is treated as the id of an app
- * password.
- */
+/** Parses a credential id. Any text that `formatCredentialId` cannot return is treated as the id of an app password. */
 export function parseCredentialId(text: string): Confirmable {
-  const [, kind, first, second] = /^(link|share|account)-(\d{1,15})(?:-(\d{1,15}))?$/.exec(text) ?? [];
+  const [, kind, first, second] = /^(link|share|lifecycle|account)-(\d{1,15})(?:-(\d{1,15}))?$/.exec(text) ?? [];
   if (kind === "link") return { kind, linkId: Number(first) };
   if (kind === "share") return { kind, entryId: Number(first), granteeId: Number(second ?? 0) };
+  if (kind === "lifecycle") return { kind, entryId: Number(first) };
   if (kind === "account") return { kind, userId: Number(first) };
   return { kind: "appPassword", hashPrefixHex: text };
 }

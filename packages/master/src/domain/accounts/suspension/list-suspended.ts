@@ -22,6 +22,7 @@ import { managedLink, stateOf } from "../../files/changes/link-access.ts";
 import { roleWord } from "../../files/shares/activity.ts";
 import { aliveEntry, viewOf } from "../../files/tree/access.ts";
 import { holderOf, isShareSuspended, shareOf } from "../../files/tree/held-shares.ts";
+import { lifecyclesSet, lifecycleTable } from "../../files/tree/lifecycles.ts";
 import { linkIdsOf, linkTable, type LinkRecord } from "../../files/tree/links.ts";
 import { locate } from "../../files/tree/locate.ts";
 import { receivedSet, shareTable } from "../../files/tree/shares.ts";
@@ -35,6 +36,7 @@ import { isAccountSuspended, personOf, teamOf, teamsSet, userName, usersSet } fr
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { appPasswordsOf, isS3Key } from "../app-passwords/decide.ts";
+import { ownsLifecycle } from "./confirm.ts";
 import { appPasswordIdOf, formatCredentialId } from "./credential-id.ts";
 
 /** The query yields to other work after checking this many rows. */
@@ -60,6 +62,7 @@ export function* listSuspended(
     checkAppPasswords(tables, account, nowMs),
     checkLinks(tables, account, nowMs),
     checkShares(tables, account, { isAdmin }),
+    checkLifecycles(tables, account),
     isAdmin ? checkAccounts(tables) : [],
   ];
   const credentials: Item[] = [];
@@ -151,6 +154,22 @@ function* checkShares(tables: TableReader, account: AccountPrincipal, { isAdmin 
   for (const granteeId of [...idsIn(tables, usersSet), ...idsIn(tables, groupsSet)]) {
     yield undefined;
     for (const entryId of idsIn(tables, receivedSet(granteeId))) yield describe(entryId, granteeId);
+  }
+}
+
+function* checkLifecycles(tables: TableReader, account: AccountPrincipal): Checked {
+  for (const entryId of idsIn(tables, lifecyclesSet)) {
+    const row = must(tables.get(lifecycleTable, [entryId]), "a listed folder has rules");
+    yield isSuspended(tables, row) && ownsLifecycle(tables, account, entryId)
+      ? {
+          credentialId: formatCredentialId("lifecycle", entryId),
+          kind: "lifecycle",
+          name: pathOf(tables, account, entryId),
+          createdAtMs: row.setAtMs,
+          entryId,
+          ...detailFields(phrase("These rules delete files in this folder automatically.")),
+        }
+      : undefined;
   }
 }
 

@@ -138,7 +138,7 @@ export function decideSetPasswordByLink(
 
 /** Returns the events that remove what else could keep the user of a recovery link from signing in. */
 function recoverAccount(tables: TableReader, userId: number): readonly DomainEvent[] {
-  const confirmed = { userId, accountIds: [userId], tokenHashes: [], linkIds: [], shares: [] };
+  const confirmed = { userId, accountIds: [userId], tokenHashes: [], linkIds: [], shares: [], lifecycleFolderIds: [] };
   return [
     ...endTwoFactor(tables, userId),
     ...(isAccountSuspended(tables, userId) ? [{ kind: "credentialsConfirmed", ...confirmed } as const] : []),

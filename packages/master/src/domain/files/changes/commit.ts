@@ -50,6 +50,8 @@ export interface Content extends IncomingContent, MayBeSaving, Omit<WriteTarget,
   readonly isMoved?: boolean;
   /** Set if the content is stored through S3. */
   readonly isFromS3?: boolean;
+  /** Set if the content must become a new version even if the file already has it. */
+  readonly needsOwnVersion?: boolean;
   /** Set if the content comes from an off-site snapshot. */
   readonly restored?: RestoredAttributes | undefined;
 }
@@ -135,7 +137,7 @@ function decideStoring(tables: TableReader, content: Content, context: ContentCo
     const decideSpace = () => decideSpaceForFile(tables, content.parent.ownerId, content.sizeBytes, context);
     return decideNewFile(tables, content, context.writer, decideSpace);
   }
-  const resaved = decideResave(tables, existing.entry, content, context);
+  const resaved = content.needsOwnVersion === true ? undefined : decideResave(tables, existing.entry, content, context);
   if (resaved !== undefined) return ok(resaved);
   if (!mayReplace(content)) return nameTaken(content.name);
   return checkVersionLimit(tables, existing.entry) ?? decideNewVersion(tables, existing, content, context);

@@ -10,9 +10,10 @@ import type { TableReader } from "../../store/tables.ts";
 import type { Destination } from "../tree/access.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
 import { entryTable, hasSharesOrLinks } from "../tree/entries.ts";
-import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { entryKind, isTrashedItself, type EntryRecord } from "../tree/entry-record.ts";
 import { endAfterGaps, readLifecycleClock } from "../tree/lifecycle-clock.ts";
 import type { Rule } from "../tree/lifecycles.ts";
+import { foldersBeforeHiding } from "../tree/lookup.ts";
 import { readPlace } from "../tree/places.ts";
 import { protectionEndOf } from "../tree/version-protection.ts";
 import { activeLifecycle, rulesFor, type ActiveLifecycle } from "./lifecycle-rules.ts";
@@ -21,6 +22,9 @@ import type { Item, MarkerItem, StoredItem } from "./object-history.ts";
 import { summaryOf } from "./object-metadata.ts";
 
 export type Expiry = PlainOf<WireExpiry>;
+
+/** A rule keeps the versions that were moved under it for at least this long, like the trash does by default. */
+const movedVersionDaysMin = 30;
 
 /** How an entry came to its key. */
 interface Arrival {
@@ -108,14 +112,16 @@ export function expiryOfNoncurrent(
 ): Expiry | undefined {
   const version = item.entry && item.version;
   const rules = rulesFor(lifecycle.rules, key, version);
-  const arrivedAtMs = item.entry === undefined ? 0 : arrivalOf(tables, lifecycle, item.entry)?.atMs;
-  if (arrivedAtMs === undefined) return undefined;
+  const arrival = item.entry === undefined ? { atMs: 0, isMoved: false } : arrivalOf(tables, lifecycle, item.entry);
+  if (arrival === undefined) return undefined;
+  const wasMoved = arrival.isMoved && (version?.createdAtMs ?? 0) <= arrival.atMs;
+  const keptUntilMs = wasMoved ? daysAfter(lifecycle, arrival.atMs, movedVersionDaysMin) : 0;
   // Object Lock trusts the clock, so a lock must also have ended without the gaps.
   const unlockedAtMs = version ? endAfterGaps(lifecycle.clock, version.createdAtMs, protectionEndOf(version) ?? 0) : 0;
   return earliest(lifecycle, rules, ({ noncurrentDays, keptVersionCount = 0 }) =>
     noncurrentDays === undefined || newerCount < keptVersionCount
       ? undefined
-      : Math.max(unlockedAtMs, daysAfter(lifecycle, Math.max(replacedAtMs, arrivedAtMs), noncurrentDays)),
+      : Math.max(unlockedAtMs, keptUntilMs, daysAfter(lifecycle, Math.max(replacedAtMs, arrival.atMs), noncurrentDays)),
   );
 }
 
@@ -164,12 +170,21 @@ function daysAfter({ clock }: ActiveLifecycle, startMs: number, days: number): n
 /** Returns undefined if the entry is in a nested bucket with its own versioning, which the rules leave alone. */
 function arrivalOf(tables: TableReader, lifecycle: ActiveLifecycle, entry: EntryRecord): Arrival | undefined {
   if (entry.hiddenKey !== undefined) {
-    // The path of a hidden file is no longer known. If an editor hid the file, they may have just moved it there.
+    const movedAtMs = Math.max(...[entry, ...foldersBeforeHiding(tables, entry)].map((one) => lastMoveOf(tables, one)));
+    // If an editor hid the file, they may have moved it through a folder that no longer exists.
     const { userId = 0, dateMs = 0 } = readPlace(tables, entry.placeId ?? 0) ?? {};
-    return { atMs: userId === 0 || userId === lifecycle.userId ? 0 : dateMs, isMoved: false };
+    const hiddenAtMs = userId === 0 || userId === lifecycle.userId ? 0 : dateMs;
+    return { atMs: Math.max(movedAtMs, hiddenAtMs), isMoved: movedAtMs > 0 };
   }
   const above = arrivalOfFolder(tables, lifecycle.bucket.entryId, entry.parentId);
   return above && including(tables, above, entry);
+}
+
+/** Returns when an entry was last moved or restored, or 0 if the history has no such change. A deletion is no move. */
+function lastMoveOf(tables: TableReader, entry: EntryRecord): number {
+  const last = readPlace(tables, entry.placeId ?? 0);
+  const isDeleted = entry.hiddenKey !== undefined || isTrashedItself(entry);
+  return (isDeleted ? readPlace(tables, last?.previousId ?? 0) : last)?.dateMs ?? 0;
 }
 
 /** Returns whether the rules of a bucket reach a folder inside it. They stop at a folder with its own versioning. */

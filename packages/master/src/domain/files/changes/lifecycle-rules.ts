@@ -2,6 +2,7 @@
 import { asAccount, dayMs, must, type AccountPrincipal } from "@holdfast/base";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { isSuspended } from "../../kernel/suspension.ts";
 import { isAccountSuspended, isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../tree/access.ts";
@@ -31,12 +32,12 @@ export interface ActiveLifecycle extends Pick<LifecycleRecord, "userId" | "setAt
 
 /**
  * Returns the rules that are in force for a folder. Returns undefined if it has none, if it is in the trash, or if the
- * rules are paused because the person who set them is no longer an active owner of the folder.
+ * rules are paused because a restore has suspended them or the person who set them is no longer an active owner.
  */
 export function activeLifecycle(tables: TableReader, folderId: number): ActiveLifecycle | undefined {
   const row = tables.get(lifecycleTable, [folderId]);
-  if (row === undefined || !isEnabledPerson(tables, row.userId) || isAccountSuspended(tables, row.userId))
-    return undefined;
+  if (row === undefined || isSuspended(tables, row)) return undefined;
+  if (!isEnabledPerson(tables, row.userId) || isAccountSuspended(tables, row.userId)) return undefined;
   const author = asAccount(row.userId);
   const bucket = findFor(tables, author, "read", folderId);
   if (bucket === undefined || bucket.isInTrash || !isOwnerOf(bucket, author)) return undefined;

@@ -10,6 +10,7 @@ import type { TableReader, Tables } from "../../store/tables.ts";
 import { locate, type LocatedEntry } from "../tree/locate.ts";
 import { resolveOwnerId } from "../tree/new-owners.ts";
 import {
+  hasBucketName,
   linksOfPublicName,
   publicNamesOfOwnerTable,
   publicNameTable,
@@ -35,7 +36,10 @@ export function claimPublicName(tables: TableReader, name: string, { entryId, ow
     );
   const row = tables.get(publicNameTable, [name]);
   if (row?.entryId === entryId && row.ownerId === ownerId) return ok([]);
-  const holderId = row && (locate(tables, row.entryId)?.ownerId ?? resolveOwnerId(tables, row.ownerId).ownerId);
+  // The name passes to a new owner with the bucket, but not with a folder that only used to be that bucket.
+  const former = row && locate(tables, row.entryId);
+  const isStillBucket = former !== undefined && hasBucketName(tables, former, name);
+  const holderId = isStillBucket ? former.ownerId : row && resolveOwnerId(tables, row.ownerId).ownerId;
   if ((holderId ?? ownerId) !== ownerId || (teamFolderOfBucket(tables, name) ?? entryId) !== entryId)
     return refuse(
       "nameTaken",

@@ -10,8 +10,10 @@ import { findFor } from "../tree/access.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
 import { entryTable } from "../tree/entries.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
+import { foldersBeforeHiding, lineageOf } from "../tree/lookup.ts";
 import { isDispensable } from "../tree/version-retention.ts";
 import type { Version } from "../tree/versions.ts";
+import type { StoredItem } from "./object-history.ts";
 
 /**
  * Returns whether an S3 request may delete a version permanently. The version must have been stored through S3, and
@@ -24,6 +26,16 @@ export function isDeletableByS3({ isFromS3, isKept }: Version): boolean {
 /** Returns whether a folder above an entry is set to keep the objects that S3 clients replace or delete. */
 export function isBelowKeepingFolder(tables: TableReader, { ancestorIds }: LocatedEntry): boolean {
   return ancestorIds.some((folderId) => tables.get(entryTable, [folderId])?.keepsReplacedObjects === true);
+}
+
+/**
+ * Returns whether an item of a versioned bucket was stored without versioning, in a folder that keeps replaced objects.
+ * A key could otherwise get around that setting by turning on versioning and deleting the "null" version.
+ */
+export function isKeptNullVersion(tables: TableReader, { entry, isNull }: StoredItem): boolean {
+  if (!isNull) return false;
+  const folders = [...foldersBeforeHiding(tables, entry), ...lineageOf(tables, entry.parentId)];
+  return folders.some((folder) => folder.keepsReplacedObjects === true);
 }
 
 /** Returns whether a writer's S3 requests may permanently delete the objects that they replace or delete in a file. */

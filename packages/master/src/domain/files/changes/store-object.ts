@@ -19,6 +19,7 @@ import { readVersion, versionsOf, type Version } from "../tree/versions.ts";
 import { decideContent, type ContentContext } from "./commit.ts";
 import { expiryOfWrite } from "./expiry-dates.ts";
 import { checkImportedWrite, locksOf } from "./imported-objects.ts";
+import { foldersWithRules } from "./lifecycle-rules.ts";
 import { checkNotLost } from "./lost-content.ts";
 import { decideCreateFolder, decideIn, type PathFolder } from "./new-entries.ts";
 import { bucketNamed } from "./object-access.ts";
@@ -43,7 +44,7 @@ import {
 } from "./object-metadata.ts";
 import { withObjectAcl } from "./publish.ts";
 import { purgeEvents, versionPurged } from "./purge.ts";
-import { isDeletableByS3 } from "./replaced-objects.ts";
+import { isDeletableByS3, isKeptNullVersion } from "./replaced-objects.ts";
 import type { SaveContext } from "./save-space.ts";
 import { contentOf, type VersionContent } from "./version-content.ts";
 
@@ -53,6 +54,7 @@ interface ObjectPlace {
   readonly name: string;
   readonly conflict: number;
   readonly isFromS3: true;
+  readonly needsOwnVersion?: boolean;
 }
 
 type Write = PlainOf<ObjectWrite> & { readonly sizeBytes: number };
@@ -121,6 +123,7 @@ function formerNullRemoval(
     return [{ kind: "deleteMarkerRemoved", bucketId: bucket.value.entryId, key, markerId: former.id }];
   const { entryId, version } = former;
   if (version === undefined || !isDeletableByS3(version) || !isOwnerOf(bucket.value, writer)) return [];
+  if (isKeptNullVersion(before, former)) return [];
   const entry = must(after.get(entryTable, [entryId]), "a save deletes no file");
   if (entry.hiddenKey !== undefined) return hiddenVersionRemoval(after, former, version);
   // There is nothing to delete if the save kept the version because the content is identical, or if the save has
@@ -141,10 +144,16 @@ function hiddenVersionRemoval(tables: TableReader, item: StoredItem, version: Ve
 }
 
 function decideAtKey(tables: TableReader, write: Write, context: StoreContext, decideFile: DecideFile): DecideResult {
+  const { folder } = context.target;
+  // Saving the same content again would give the stored version this write's tags and time. An editor could use them to
+  // make a lifecycle rule delete somebody else's version.
+  const needsOwnVersion =
+    !isOwnerOf(folder, context.writer) && (write.imported !== undefined || foldersWithRules(tables, folder).length > 0);
+  const decideVersion: DecideFile = (now, place) => decideFile(now, { ...place, needsOwnVersion });
   const stored =
     checkMetadata(write.metadata) ??
     checkConditionsAt(tables, context.target, write.conditions) ??
-    decideIn(tables, context, (now, parent) => decideLastName(now, write, parent, decideFile), impliedFolder);
+    decideIn(tables, context, (now, parent) => decideLastName(now, write, parent, decideVersion), impliedFolder);
   const expiry = expiryOfWrite(tables, write, context);
   return stored.ok && expiry !== undefined
     ? ok({ ...stored.value, outcome: { ...stored.value.outcome, expiry } })

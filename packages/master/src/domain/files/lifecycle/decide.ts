@@ -6,6 +6,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
 import { idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { currentEpoch } from "../../kernel/suspension.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { activeLifecycle } from "../changes/lifecycle-rules.ts";
 import { isOwnerOf } from "../changes/object-lock.ts";
@@ -46,15 +47,18 @@ export function decideSetLifecycle(
   if (configuration.length > configurationBytesMax)
     return refuse("tooLarge", "The lifecycle rules are too large. Use fewer rules, or shorter IDs and prefixes.");
   const isSame = present !== undefined && equalBytes(present.configuration, configuration);
-  return isSame && activeLifecycle(tables, entryId) !== undefined ? unchanged : decided({ ...event, configuration });
+  if (isSame && activeLifecycle(tables, entryId) !== undefined) return unchanged;
+  // Resuming the same rules does not end the week after a restore in which they delete nothing.
+  const resumed = isSame && { idFloor: present.idFloor };
+  return decided({ ...event, ...resumed, configuration, accessEpoch: currentEpoch(tables) });
 }
 
 /** Stores or removes the rules of a folder. New rules also record the date, so that they can be applied immediately. */
 export function evolveLifecycleSet(tables: Tables, event: EventOf<"lifecycleSet">, context: EvolveContext): void {
-  const { entryId, configuration, userId, idFloor } = event;
+  const { entryId, configuration, userId, idFloor, accessEpoch } = event;
   const hasLifecycle = configuration.length > 0 || undefined;
   const formerBytes = lifecycleBytes(tables, entryId);
-  const row = { configuration, userId, setAtMs: dateOf(context), revision: context.index, idFloor };
+  const row = { configuration, userId, setAtMs: dateOf(context), revision: context.index, idFloor, accessEpoch };
   writeLifecycle(tables, entryId, hasLifecycle && row);
   if (hasLifecycle) noteDate(tables, context);
   addMetadata(tables, entryId, lifecycleBytes(tables, entryId) - formerBytes);

@@ -41,8 +41,8 @@ export interface Expired {
   readonly key: string;
   /** Absent for the current object. */
   readonly versionId?: string;
-  /** Set for a current object that was moved to its key. */
-  readonly isMoved?: boolean;
+  /** Set for a current object whose file must not be deleted permanently. */
+  readonly staysRecoverable?: boolean;
 }
 
 export interface Slice {
@@ -128,7 +128,10 @@ function expiredNewest(tables: TableReader, lifecycle: ActiveLifecycle, key: str
     return isAlone ? { key, versionId: String(item.id) } : undefined;
   }
   const expiry = item.entry.hiddenKey === undefined ? expiryOfObject(tables, lifecycle, key, item) : undefined;
-  return isDue(lifecycle, expiry) ? { key, isMoved: expiry?.isMoved === true } : undefined;
+  if (!isDue(lifecycle, expiry)) return undefined;
+  // Without versioning, older versions leave with the file, although the rule has selected only the current one.
+  const hasUnselected = item.entry.versionCount > 1 && versioningIn(tables, lifecycle.bucket.entryId) === undefined;
+  return { key, staysRecoverable: expiry?.isMoved === true || hasUnselected };
 }
 
 function expiredOlder(tables: TableReader, lifecycle: ActiveLifecycle, older: Noncurrent): Expired | undefined {

@@ -3,6 +3,7 @@ import { must, type AccountPrincipal } from "@holdfast/base";
 import type { GetLifecycleResponse } from "@holdfast/proto/master/v1/lifecycle";
 import type { AppliedLifecycle } from "@holdfast/proto/model/v1/lifecycle";
 import type { PlainOf } from "@holdfast/proto/plain";
+import { isSuspended } from "../../kernel/suspension.ts";
 import { userName } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { expiryOfObject, reaches } from "../changes/expiry-dates.ts";
@@ -63,6 +64,7 @@ export function describeLifecycles(
       rules,
       descriptions: [],
       isPaused: active === undefined,
+      isSuspended: isSuspended(tables, tables.get(lifecycleTable, [folderId]) ?? {}),
       heldUntilMs: active !== undefined && active.heldUntilMs > active.clock.dateMs ? active.heldUntilMs : undefined,
       mayChange: folder !== undefined && isOwnerOf(folder, account),
     });

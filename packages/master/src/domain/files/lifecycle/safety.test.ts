@@ -11,7 +11,9 @@ import {
   LifecycleWorld,
   setLifecycle,
 } from "../../../testing/lifecycle-world.ts";
+import { suspendAccess } from "../../accounts/suspension/suspend.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
+import { encodeMetadata } from "../changes/object-metadata.ts";
 import { trashCount } from "../changes/purge.ts";
 import { entryTable } from "../tree/entries.ts";
 
@@ -123,6 +125,46 @@ describe("restores and moves", () => {
     },
   );
 
+  test.each(["file", "folder", "file that is then deleted", "folder whose file is then deleted"])(
+    "the versions of a %s stay for 30 days after it was moved under a rule",
+    (kind) => {
+      setVersioning();
+      const [, { entryId }] = [world.put("old/a"), world.put("old/a")];
+      const targetParentId = world.folder(userId, world.bucketId, "tmp");
+      world.must(setLifecycle([{ prefix: "tmp/", expirationDays: 1, noncurrentDays: 1 }]));
+      const isFile = kind.startsWith("file");
+      const movedId = isFile ? entryId : (world.tables.get(entryTable, [entryId])?.parentId ?? 0);
+      world.must(moveEntry({ userId, entryId: movedId, targetParentId, targetName: "a" }));
+      if (kind.endsWith("deleted")) world.remove(isFile ? "tmp/a" : "tmp/a/a");
+      const versionCount = () => world.tables.get(entryTable, [entryId])?.versionCount;
+      world.passDays(30);
+      expect(versionCount()).toBe(2);
+      world.passDays(1);
+      expect(versionCount()).toBeUndefined();
+    },
+  );
+
+  test("if a restore may have lost the removal of rules, they wait until their owner confirms them", () => {
+    world.put("tmp/a");
+    share(world.bucketId, roles.manager);
+    world.fold(suspendAccess(world.tables, "recordsMissing"));
+    const credentialId = `lifecycle-${world.bucketId}`;
+    const confirm = (by: number, id: string) =>
+      world.run({ kind: "confirmSuspended", userId: by, credentialIds: [id] });
+    const others = { accountIds: [annId, bobId], shares: [{ entryId: world.bucketId, granteeId: bobId }] };
+    world.fold([
+      { kind: "credentialsConfirmed", userId, tokenHashes: [], linkIds: [], lifecycleFolderIds: [], ...others },
+    ]);
+    world.passDays(9);
+    expect(world.keys()).toEqual(["tmp/a"]);
+    expect(world.ask(ann, "listSuspended", {}).credentials).toContainEqual(
+      expect.objectContaining({ credentialId, kind: "lifecycle", name: "/data" }),
+    );
+    expect(confirm(bobId, credentialId)).toBe("notFound");
+    confirm(annId, credentialId);
+    expectDaysLeft(1);
+  });
+
   test("a file that is restored from the trash gets the whole period again", () => {
     const { entryId } = world.put("tmp/a");
     trash(entryId);
@@ -205,6 +247,29 @@ describe("access", () => {
     expect(tag(bobId)).toBe("denied");
     expect(tag(bobId, [{ name: "expire", value: "no" }])).not.toBe("denied");
     expect(tag(annId)).not.toBe("denied");
+  });
+
+  test.each([
+    ["other content with a tag", 9, true],
+    ["the same content with a tag", 1, true],
+    ["the same content with an old date", 1, false],
+  ])("the owner's object stays recoverable if an editor uploads %s", (_what, byte, isTagged) => {
+    const tags = isTagged ? [{ name: "expire", value: "yes" }] : [];
+    world.must(setLifecycle([{ tags, expirationDays: isTagged ? 1 : 365 }]));
+    const { entryId, versionId } = world.put("a");
+    share(world.bucketId, roles.editor);
+    world.writer = { folderId: world.bucketId };
+    const imported = isTagged ? undefined : { originalAtMs: 1, ifNewestId: versionId };
+    const object = {
+      bucket,
+      key: "a",
+      etag: "e",
+      metadata: encodeMetadata({ headers: [], tags, parts: [] }),
+      imported,
+    };
+    world.must(commitFile({ userId: bobId, object, sizeBytes: 1, inlineContent: Uint8Array.of(byte) }));
+    world.passDays(3);
+    expect(world.tables.get(entryTable, [entryId])?.versionCount).toBe(2);
   });
 
   test("rules are paused by a transfer, until the new owner sets them", () => {

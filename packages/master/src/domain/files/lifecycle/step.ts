@@ -74,7 +74,7 @@ function tryDeleting(
 ): { readonly events: readonly DomainEvent[]; readonly isRefused: readonly boolean[] } | undefined {
   // Rules act like an S3 key without permission to delete permanently, which is the least that their author can have.
   const writer = { ...asAccount(userId), appPasswordId: 0 };
-  const keptKeys = new Set(expired.filter(({ isMoved }) => isMoved === true).map(({ key }) => key));
+  const keptKeys = new Set(expired.filter((one) => one.staysRecoverable === true).map(({ key }) => key));
   const decided = decideDeleteObjects(tables, { objects: expired }, { ...context, writer, bucket, keptKeys });
   const judged = decided.ok ? context.judgeDecision(tables, decided.value, writer, context.atMs) : decided;
   if (!judged.ok) return undefined;

@@ -27,7 +27,7 @@ import {
 } from "../changes/object-history.ts";
 import { isOwnerOf } from "../changes/object-lock.ts";
 import { purgeEvents, versionPurged } from "../changes/purge.ts";
-import { isDeletableByS3 } from "../changes/replaced-objects.ts";
+import { isDeletableByS3, isKeptNullVersion } from "../changes/replaced-objects.ts";
 import { impliedFolder } from "../changes/store-object.ts";
 import { trashing } from "../changes/trashing.ts";
 import { findFor } from "../tree/access.ts";
@@ -197,16 +197,17 @@ function deleteVersion(
   if (!mayDelete(deletion, item))
     return refuse(
       "denied",
-      "Only the owner can delete a version. If the version is pinned or was not stored through S3, the key also needs permission to delete permanently.",
+      'Only the owner can delete a version. If the version is pinned, was not stored through S3, or is the "null" version in a folder that keeps replaced files, the key also needs permission to delete permanently.',
     );
   removeItem(deletion, place.key, item);
   const refusal = revealNewest(deletion, place.key);
   return refusal ?? ok(item.entry === undefined ? idText(item) : undefined);
 }
 
-function mayDelete({ writer, bucket }: Pick<Deletion, "writer" | "bucket">, item: Item): boolean {
+function mayDelete({ draft, writer, bucket }: Deletion, item: Item): boolean {
   if (item.entry === undefined) return true;
-  const isPlainObject = item.version !== undefined && isDeletableByS3(item.version);
+  const isPlainObject =
+    item.version !== undefined && isDeletableByS3(item.version) && !isKeptNullVersion(draft.tables, item);
   return isOwnerOf(bucket, writer) && (isPlainObject || writer.appPasswordId === undefined);
 }
 

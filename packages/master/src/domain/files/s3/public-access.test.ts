@@ -243,6 +243,16 @@ test("a public name stays with its owner until an administrator releases it", ()
   expect([setPolicy("site", asBob), isPublic("pub")]).toEqual(["ok", true]);
 });
 
+test("a public name does not follow a former bucket into somebody else's folder", () => {
+  setPolicy();
+  const archiveId = world.folder(bob, rootId + 1, "archive");
+  const places = { sourceParentId: rootId, targetParentId: archiveId, targetName: "site" };
+  world.fold([{ kind: "entryTransferred", entryId: bucketId, formerOwnerId: ann, ownerId: bob, ...places }]);
+  const create = (userId: number) =>
+    send({ kind: "createBucket", userId, bucket: "site", isPublic: true }, asAccount(userId));
+  expect([create(bob), create(ann)]).toEqual(["nameTaken", "ok"]);
+});
+
 test("an owner has a limited number of names, and gives up the oldest unused one for a new one", () => {
   const create = (bucket: string) => send({ kind: "createBucket", userId: ann, bucket, isPublic: true });
   for (let number = 0; number < publicNamesMax; number++) create(`name-${number}`);

@@ -9,6 +9,7 @@ import { usersTable } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
 import { usedBytes } from "../changes/quota.ts";
+import { childNamed } from "../tree/children.ts";
 import { entryTable } from "../tree/entries.ts";
 import { versionsOf } from "../tree/versions.ts";
 
@@ -99,6 +100,24 @@ test("a folder can keep the objects that are replaced or deleted anywhere below 
   expect(world.tables.get(entryTable, [deleted.entryId])?.trashedAtMs).toBeGreaterThan(0);
   keep(false);
   expect(sizesOf(put(3, "deep/key").entryId)).toEqual([3]);
+});
+
+test.each(["the bucket", "a subfolder"])("a key cannot use versioning to destroy what %s keeps", (place) => {
+  const keys = ["deleted by id", "hidden first", "overwritten", "deleted"].map((name) => `deep/er/${name}`);
+  const stored = keys.map((key) => put(1, key));
+  keep(true, { entryId: place === "the bucket" ? bucketId : childNamed(world.tables, bucketId, "deep")?.entryId });
+  const remove = (key = "", versionId?: string) =>
+    world.must({ kind: "deleteObjects", userId, bucket, objects: [{ key, versionId }] });
+  world.must({ kind: "setVersioning", userId, bucket, versioning: {} });
+  remove(keys[0], "null");
+  remove(keys[1]);
+  world.must({ kind: "setVersioning", userId, bucket, versioning: { isSuspended: true } });
+  put(2, keys[2]);
+  for (const key of keys) remove(key);
+  for (const key of keys) for (const _attempt of [1, 2]) remove(key, "null");
+  expect(stored.map(({ entryId }) => world.tables.get(entryTable, [entryId]) && sizesOf(entryId)[0])).toEqual([
+    1, 1, 1, 1,
+  ]);
 });
 
 test("an editor's writes delete nothing, and only the owner can change the setting", () => {

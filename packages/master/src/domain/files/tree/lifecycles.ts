@@ -2,6 +2,7 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { LifecycleConfigurationSchema, type LifecycleConfiguration } from "@holdfast/proto/model/v1/lifecycle";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
+import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart } from "../../store/key-codec.ts";
 import {
   orderedCount,
@@ -18,7 +19,7 @@ import { lifecycleClockTable } from "./lifecycle-clock.ts";
 export type Configuration = PlainOf<LifecycleConfiguration>;
 export type Rule = Configuration["rules"][number];
 
-export interface LifecycleRecord {
+export interface LifecycleRecord extends Credential {
   /** The rules, encoded by `configurationCodec`. There is at least one. */
   readonly configuration: Uint8Array;
   /** The person who set the rules. They delete only what this person may delete. */
@@ -36,7 +37,14 @@ export const lifecycleTable = defineTable({
   tag: 0x8b,
   keyParts: [idPart],
   value: remembered(
-    record<LifecycleRecord>({ configuration: blob, userId: uint, setAtMs: uint, revision: uint, idFloor: uint }),
+    record<LifecycleRecord>({
+      configuration: blob,
+      userId: uint,
+      setAtMs: uint,
+      revision: uint,
+      idFloor: uint,
+      accessEpoch: accessEpochField,
+    }),
   ),
 });
 

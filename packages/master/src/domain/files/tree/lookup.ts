@@ -3,6 +3,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { emptiedTable, entryTable } from "./entries.ts";
 import { isTrashedItself, type EntryRecord } from "./entry-record.ts";
 import { ownerOf } from "./new-owners.ts";
+import { readPlace } from "./places.ts";
 
 /**
  * The maximum number of folders that `originalLocation` and `formerPath` follow. Without a limit, a single restore
@@ -54,6 +55,22 @@ export function formerPath(tables: TableReader, folderId: number): string {
     id = aboveId;
   }
   return "";
+}
+
+/**
+ * Returns the folders between a file and its bucket if a delete marker hides the file, innermost first. They may be in
+ * the trash by now. The list is empty once the hiding has left the history, and for any other entry.
+ */
+export function foldersBeforeHiding(tables: TableReader, file: EntryRecord): readonly EntryRecord[] {
+  const folders: EntryRecord[] = [];
+  let id = file.hiddenKey === undefined ? 0 : (readPlace(tables, file.placeId ?? 0)?.folderId ?? 0);
+  while (id !== 0 && id !== file.parentId && folders.length < trashedAncestorsMax) {
+    const folder = tables.get(entryTable, [id]);
+    if (folder === undefined) break;
+    folders.push(folder);
+    id = isTrashedItself(folder) ? folder.originParentId : folder.parentId;
+  }
+  return folders;
 }
 
 /**

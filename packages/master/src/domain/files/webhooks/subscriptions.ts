@@ -12,7 +12,15 @@ import { decideSettings } from "../s3/bucket-operations.ts";
 import { findFor } from "../tree/access.ts";
 import { settingsOf, bucketSettingsTable, decodeSubscriptions, type Subscription } from "../tree/buckets.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { destinationNamed, findDestination, type Destination, type KeyFilter } from "./state.ts";
+import { lineageOf } from "../tree/lookup.ts";
+import {
+  destinationNamed,
+  findDestination,
+  listDestinations,
+  queueOf,
+  type Destination,
+  type KeyFilter,
+} from "./state.ts";
 
 /** The types of the events that Holdfast sends. */
 export const eventTypes = {
@@ -123,4 +131,19 @@ function checkEventTypes({ eventTypes: types }: Subscription): Refused | undefin
   return invalid(
     'Holdfast reports only created and removed objects. Choose events from s3:ObjectCreated:* and s3:ObjectRemoved:*, for example with "mc event add --event put,delete".',
   );
+}
+
+/**
+ * Returns whether changes in a folder are reported to a destination whose backlog is at least half full. Work that can
+ * wait should then do so, because it would otherwise fill the backlog faster than any receiver can empty it.
+ */
+export function hasCrowdedBacklog(tables: TableReader, folderId: number): boolean {
+  const crowded = listDestinations(tables).filter(({ destinationId, backlogMax }) => {
+    const { sequence, endSequence } = queueOf(tables, destinationId);
+    return 2 * (endSequence - sequence) >= backlogMax;
+  });
+  if (crowded.length === 0) return false;
+  return lineageOf(tables, folderId)
+    .flatMap(({ entryId, hasSubscriptions }) => (hasSubscriptions === true ? activeSubscriptions(tables, entryId) : []))
+    .some((subscription) => crowded.some(({ destinationId }) => destinationId === subscription.destinationId));
 }

@@ -36,7 +36,7 @@ function Choice({ entryId }: { readonly entryId: bigint }): ReactNode {
     onError: showFailure,
   });
   if (data === undefined) return <p>{isError ? t("This setting could not be loaded.") : "…"}</p>;
-  if (data.hasVersioning)
+  if (data.hasVersioning && !data.isOn)
     return <p>{t("This folder does not need the setting, because S3 versioning controls which versions it keeps.")}</p>;
   const isKept = change.isPending ? change.variables : data.isOn || data.isInherited;
   return (

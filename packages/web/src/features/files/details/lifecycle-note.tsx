@@ -56,7 +56,7 @@ interface FolderRulesProps {
 }
 
 function FolderRules({ lifecycle, isOwn, onRemoved }: FolderRulesProps): ReactNode {
-  const { folderName: name, descriptions, isPaused, heldUntilMs, mayChange } = lifecycle;
+  const { folderName: name, descriptions, isPaused, isSuspended, heldUntilMs, mayChange } = lifecycle;
   const source = name === "" ? t("From a parent folder:") : t("From the folder {name}:", { name });
   return (
     <>
@@ -64,7 +64,12 @@ function FolderRules({ lifecycle, isOwn, onRemoved }: FolderRulesProps): ReactNo
       {descriptions.map((description, position) => (
         <div key={position}>{description}</div>
       ))}
-      {isPaused && <p>{t("These rules are paused, because the person who set them is no longer an active owner.")}</p>}
+      {isSuspended && (
+        <p>{t("A restore has suspended these rules. An owner can confirm them on the Security page.")}</p>
+      )}
+      {isPaused && !isSuspended && (
+        <p>{t("These rules are paused, because the person who set them is no longer an active owner.")}</p>
+      )}
       {heldUntilMs !== undefined && (
         <p>{t("After a restore, nothing is deleted before {date}.", { date: formatDate(Number(heldUntilMs)) })}</p>
       )}

@@ -390,14 +390,14 @@ export const ListSuspendedResponseSchema: GenMessage<ListSuspendedResponse> = /*
  */
 export type SuspendedCredential = Message<"holdfast.master.v1.SuspendedCredential"> & {
   /**
-   * The id of the app password or S3 key, "link-ID", "share-ENTRY-GRANTEE" or "account-ID".
+   * The id of the app password or S3 key, "link-ID", "share-ENTRY-GRANTEE", "lifecycle-ENTRY" or "account-ID".
    *
    * @generated from field: string credential_id = 1;
    */
   credentialId: string;
 
   /**
-   * "appPassword", "s3Key", "link", "otherLink" (a link that another user created) or "share".
+   * "appPassword", "s3Key", "link", "otherLink" (a link that another user created), "share" or "lifecycle".
    * Administrators also get "account", and "otherShare" for a share that they do not manage.
    *
    * @generated from field: string kind = 2;
@@ -405,7 +405,7 @@ export type SuspendedCredential = Message<"holdfast.master.v1.SuspendedCredentia
   kind: string;
 
   /**
-   * For a link or a share, the path of its file or folder. For "otherShare" only the owner is named.
+   * For a link, a share or lifecycle rules, the path of its file or folder. For "otherShare" only the owner is named.
    *
    * @generated from field: string name = 3;
    */
@@ -424,7 +424,7 @@ export type SuspendedCredential = Message<"holdfast.master.v1.SuspendedCredentia
   linkId: bigint;
 
   /**
-   * For a share, the file or folder. It is 0 for "otherShare".
+   * For a share or lifecycle rules, the file or folder. It is 0 for "otherShare".
    *
    * @generated from field: uint64 entry_id = 6;
    */
