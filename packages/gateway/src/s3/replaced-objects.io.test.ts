@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { pathOf } from "../../../../tests/simulation/src/checkers/chunk-files.ts";
 import { collect } from "../fs/incoming-bytes.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
-import { connectS3, type S3Client } from "../testing/s3-client.ts";
+import { connectS3, publicPolicy, type S3Client } from "../testing/s3-client.ts";
 
 const chunkBytes = 200_000;
 let http: HttpGateway;
@@ -47,7 +47,13 @@ test("every kind of S3 write frees the object that it replaces", async () => {
 test("a download continues with the object that it began with, even if that has been replaced and freed", async () => {
   const body = randomBytes(3 * chunkBytes);
   await s3.send("PUT", "/data/read", { body });
-  const { file } = await files().bucket("data").open("read");
+  await s3.send("PUT", "/data?policy", { body: publicPolicy("data") });
+  const visit = await http.gateway.linkVisits.openBucket(
+    { bucket: "data", key: "read", ip: "", client: "" },
+    http.scope(),
+  );
+  const readers = [files(), http.gateway.files(must(visit.caller, "the bucket is public"), http.scope())];
+  const opened = await Promise.all(readers.map((reader) => reader.bucket("data").open("read")));
   const principal = { kind: { case: "account", value: { userId: http.caller.userId } } } as const;
   const request = create(GetFileLayoutRequestSchema, { path: "/data/read", principal });
   const { chunks } = await http.masters.queries.getFileLayout(request, http.scope());
@@ -57,8 +63,10 @@ test("a download continues with the object that it began with, even if that has 
   await s3.send("PUT", "/data/read", { body: "next" });
   await expect.poll(isStored, { timeout: 20_000 }).toBe(false);
   const range = { offsetBytes: 10, lengthBytes: body.length - 20 };
-  const pieces = await collect(must(file, "an object has content").read(range, http.scope()));
-  expect(Buffer.concat(pieces).equals(body.subarray(10, -10))).toBe(true);
+  for (const { file } of opened) {
+    const pieces = await collect(must(file, "an object has content").read(range, http.scope()));
+    expect(Buffer.concat(pieces).equals(body.subarray(10, -10))).toBe(true);
+  }
 });
 
 test("ListObjectVersions gives each version of a key its own time", async () => {

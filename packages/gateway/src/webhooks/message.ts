@@ -41,7 +41,8 @@ export function messageOf(event: ObjectEvent): Message {
   return { id, body: { EventName: eventType, Key: `${bucket}/${key}`, Records: [record] } };
 }
 
-function detailsOf({ eventType, key, sizeBytes, etag, headers }: ObjectEvent): object {
+function detailsOf({ eventType, key, sizeBytes, etag, headers, isPrefix }: ObjectEvent): object {
+  if (isPrefix) return { isPrefix };
   if (!eventType.startsWith("s3:ObjectCreated:")) return {};
   const contentType = headers.find(({ name }) => name === "content-type")?.value ?? contentTypeOf(key);
   const stored = headers.map(({ name, value }) => [name.startsWith("x-amz-meta-") ? capitalised(name) : name, value]);

@@ -111,6 +111,28 @@ test("a versioned bucket reports markers, deleted versions and the version that 
     ]);
 });
 
+test("only a folder that is an object is reported, and only an event for a whole prefix says so", async () => {
+  await subscribe("folders");
+  for (const key of ["implied/a", "object/", "object/a"]) await s3.send("PUT", `/folders/${key}`);
+  for (const key of ["implied/a", "object/"]) await s3.send("DELETE", `/folders/${key}`);
+  await expect.poll(() => linesAt("folders").slice(3)).toEqual(["Delete folders/implied/a", "Delete folders/object/"]);
+  await api().setDestination({ name: "folders", url: urlOf("moved") });
+  const { entryId } = (await api().getEntry({ path: "/folders/object" })).entry ?? expect.unreachable();
+  await s3.send("PUT", "/folders/waiting");
+  await api().purgeEntry({ entryId });
+  await expect
+    .poll(() =>
+      served.gateway
+        .files(served.caller, served.scope())
+        .stat({ id: entryId })
+        .then(Boolean, () => false),
+    )
+    .toBe(false);
+  await api().setDestination({ name: "folders", url: urlOf("folders") });
+  await expect.poll(() => linesAt("folders").at(-1), { timeout: 10_000 }).toBe("Delete folders/object/");
+  await expect.poll(() => received.get("/folders")?.findIndex(({ body }) => body.includes('"isPrefix":true'))).toBe(6);
+});
+
 test("a redirect is not followed, a full backlog is reported, and the waiting events survive", async () => {
   await subscribe("moved", { backlogMax: 2 });
   for (const key of ["a", "b", "c"]) await s3.send("PUT", `/moved/${key}`, { body: key });
@@ -143,20 +165,16 @@ test("a configuration that Holdfast would not follow is refused", async () => {
     expect((await configure("strict", rule)).outcome).toBe("400 InvalidArgument");
 });
 
-test("a lifecycle rule waits for a slow destination instead of overflowing its backlog", async () => {
-  await s3.send("PUT", "/expiring");
-  const { entry } = await api().getEntry({ path: "/expiring" });
-  const files = Array.from({ length: 200 }, (_, number) => ({ parentId: entry?.entryId, name: `${number}` }));
-  await api().putFiles({ files });
-  await subscribe("expiring", { url: urlOf("moved"), backlogMax: 150 });
+test("a lifecycle rule waits while the backlog is half full, and other buckets do not", async () => {
+  await subscribe("expiring", { url: urlOf("moved"), backlogMax: 3 });
+  await s3.send("PUT", "/unreported");
+  for (const target of ["/expiring/a", "/expiring/b", "/unreported/a"]) await s3.send("PUT", target);
   const rule = "<Status>Enabled</Status><Expiration><Date>1970-01-02T00:00:00Z</Date></Expiration>";
   const body = `<LifecycleConfiguration><Rule>${rule}</Rule></LifecycleConfiguration>`;
-  await s3.send("PUT", "/expiring?lifecycle", { body });
-  await expect
-    .poll(async () => Number((await statusOf("expiring"))?.backlogCount), { timeout: 20_000 })
-    .toBeGreaterThan(75);
+  for (const bucket of ["expiring", "unreported"]) await s3.send("PUT", `/${bucket}?lifecycle`, { body });
+  const keysIn = async (bucket: string) => (await s3.send("GET", `/${bucket}`)).all("Key");
+  await expect.poll(() => keysIn("unreported"), { timeout: 10_000 }).toEqual([]);
+  expect(await keysIn("expiring")).toEqual(["a", "b"]);
   await api().setDestination({ name: "expiring", url: urlOf("expiring") });
-  const droppedCount = async () => Number((await statusOf("expiring"))?.droppedCount);
-  await expect.poll(async () => linesAt("expiring").length + (await droppedCount()), { timeout: 20_000 }).toBe(200);
-  expect(await droppedCount()).toBe(0);
+  await expect.poll(() => linesAt("expiring"), { timeout: 20_000 }).toHaveLength(4);
 });

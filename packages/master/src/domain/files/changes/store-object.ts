@@ -145,10 +145,9 @@ function hiddenVersionRemoval(tables: TableReader, item: StoredItem, version: Ve
 
 function decideAtKey(tables: TableReader, write: Write, context: StoreContext, decideFile: DecideFile): DecideResult {
   const { folder } = context.target;
-  // Saving the same content again would give the stored version this write's tags and time. An editor could use them to
-  // make a lifecycle rule delete somebody else's version.
-  const needsOwnVersion =
-    !isOwnerOf(folder, context.writer) && (write.imported !== undefined || foldersWithRules(tables, folder).length > 0);
+  // Saving the same content again would give the stored version this write's tags. An editor could use them to make a
+  // lifecycle rule delete somebody else's version.
+  const needsOwnVersion = !isOwnerOf(folder, context.writer) && foldersWithRules(tables, folder).length > 0;
   const decideVersion: DecideFile = (now, place) => decideFile(now, { ...place, needsOwnVersion });
   const stored =
     checkMetadata(write.metadata) ??

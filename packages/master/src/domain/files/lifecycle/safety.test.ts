@@ -150,7 +150,7 @@ describe("restores and moves", () => {
     world.fold(suspendAccess(world.tables, "recordsMissing"));
     const credentialId = `lifecycle-${world.bucketId}`;
     const confirm = (by: number, id: string) =>
-      world.run({ kind: "confirmSuspended", userId: by, credentialIds: [id] });
+      world.run({ kind: "confirmSuspended", userId: by, credentialIds: [id] } as DomainCommand);
     const others = { accountIds: [annId, bobId], shares: [{ entryId: world.bucketId, granteeId: bobId }] };
     world.fold([
       { kind: "credentialsConfirmed", userId, tokenHashes: [], linkIds: [], lifecycleFolderIds: [], ...others },
@@ -250,23 +250,15 @@ describe("access", () => {
   });
 
   test.each([
-    ["other content with a tag", 9, true],
-    ["the same content with a tag", 1, true],
-    ["the same content with an old date", 1, false],
-  ])("the owner's object stays recoverable if an editor uploads %s", (_what, byte, isTagged) => {
-    const tags = isTagged ? [{ name: "expire", value: "yes" }] : [];
-    world.must(setLifecycle([{ tags, expirationDays: isTagged ? 1 : 365 }]));
-    const { entryId, versionId } = world.put("a");
+    ["other content", 9],
+    ["the same content", 1],
+  ])("the owner's object stays recoverable if an editor uploads %s with the tag of a rule", (_what, byte) => {
+    const tags = [{ name: "expire", value: "yes" }];
+    world.must(setLifecycle([{ tags, expirationDays: 1 }]));
+    const { entryId } = world.put("a");
     share(world.bucketId, roles.editor);
     world.writer = { folderId: world.bucketId };
-    const imported = isTagged ? undefined : { originalAtMs: 1, ifNewestId: versionId };
-    const object = {
-      bucket,
-      key: "a",
-      etag: "e",
-      metadata: encodeMetadata({ headers: [], tags, parts: [] }),
-      imported,
-    };
+    const object = { bucket, key: "a", etag: "e", metadata: encodeMetadata({ headers: [], tags, parts: [] }) };
     world.must(commitFile({ userId: bobId, object, sizeBytes: 1, inlineContent: Uint8Array.of(byte) }));
     world.passDays(3);
     expect(world.tables.get(entryTable, [entryId])?.versionCount).toBe(2);

@@ -46,7 +46,7 @@ const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string
     "commitUpload",
     "abortUpload",
   ]),
-  anonymous: new Set(["recordLinkVisit", "getObject", "getFileLayout", "listObjects", "indexKeys"]),
+  anonymous: new Set(["recordLinkVisit", "getObject", "getEntry", "getFileLayout", "listObjects", "indexKeys"]),
 };
 const notAllowed = refuse("denied", phrase("This link does not allow that action."));
 const linkIsFull = refuseVerbatim(

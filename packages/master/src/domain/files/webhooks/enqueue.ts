@@ -31,12 +31,12 @@ const sequencersPerMs = 1000;
 
 /** Queues the objects that an event removes. Call it before the event is applied. */
 export function queueRemovals(tables: Tables, event: DomainEvent, context: EvolveContext): void {
-  if (listDestinations(tables).length > 0) queueChange(tables, removalBy(tables, event), context);
+  if (listDestinations(tables).length > 0) queueChange(tables, removalBy(tables, event, context.index), context);
 }
 
 /** Queues the objects that an event has created. Call it after the event has been applied. */
 export function queueCreations(tables: Tables, event: DomainEvent, context: EvolveContext): void {
-  if (listDestinations(tables).length > 0) queueChange(tables, creationBy(tables, event), context);
+  if (listDestinations(tables).length > 0) queueChange(tables, creationBy(tables, event, context.index), context);
 }
 
 function queueChange(tables: Tables, placed: PlacedChange | undefined, context: EvolveContext): void {

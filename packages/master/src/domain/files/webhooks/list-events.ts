@@ -42,6 +42,8 @@ interface Step {
   /** The object to report, with the subscription that asks for it. Both are needed for an event to be sent. */
   readonly change?: ObjectChange | undefined;
   readonly filter?: KeyFilter | undefined;
+  /** Set if the change stands for every key that begins with its key. */
+  readonly isPrefix?: boolean;
   /** The cursor after this step. It is undefined after the event's last step. */
   readonly cursor?: Uint8Array;
 }
@@ -66,12 +68,15 @@ export function* listWebhookEvents(
       tables.get(queuedEventTable, [destination.destinationId, sequence]),
       "a waiting event has a row",
     );
-    const { change, filter, cursor } = mayReceive(tables, destination, queued)
-      ? stepOf(tables, queued, end.cursor)
-      : {};
+    const {
+      change,
+      filter,
+      isPrefix = false,
+      cursor,
+    } = mayReceive(tables, destination, queued) ? stepOf(tables, queued, end.cursor) : {};
     end = cursor === undefined ? { sequence: sequence + 1, cursor: noCursor } : { sequence, cursor };
     if (change !== undefined && filter !== undefined)
-      events.push({ ...eventOf(tables, { ...queued, ...change }), configurationId: filter.id, end });
+      events.push({ ...eventOf(tables, { ...queued, ...change }), configurationId: filter.id, isPrefix, end });
     if (count % sliceSteps === 0) yield;
   }
   const isLast = end.sequence === queue.endSequence;
@@ -129,7 +134,7 @@ function stepInFolder(tables: TableReader, queued: QueuedEvent, folder: MovedFol
  */
 function lastStep(queued: QueuedEvent, { isImplied, fileCount }: MovedFolder, foundCount: number): Step {
   if (queued.eventType === eventTypes.delete && foundCount < fileCount)
-    return { change: queued, filter: queued.filters[0] };
+    return { change: queued, filter: queued.filters[0], isPrefix: true };
   if (isImplied || queued.key === "") return {};
   return { change: queued, filter: queued.filters.find((filter) => matchesKey(filter, queued.key)) };
 }

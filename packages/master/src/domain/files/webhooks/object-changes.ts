@@ -26,13 +26,16 @@ export interface PlacedChange {
 
 const noDetails = { shownVersionId: "", versionId: 0, sizeBytes: 0, etag: "" } as const;
 
-/** Returns what an event removes. Call it before the event is applied. */
-export function removalBy(tables: TableReader, event: DomainEvent): PlacedChange | undefined {
+/** Returns what an event removes. Call it before the event is applied. `index` is that of its log entry. */
+export function removalBy(tables: TableReader, event: DomainEvent, index: number): PlacedChange | undefined {
   switch (event.kind) {
     case "entryMoved":
     case "entryTransferred":
+      return wholeEntry(tables, event.entryId, eventTypes.delete, false);
     case "entryTrashed":
-      return wholeEntry(tables, event.entryId, eventTypes.delete, event.kind === "entryTrashed");
+      return wasOnlyPrefix(tables, event.entryId, index)
+        ? undefined
+        : wholeEntry(tables, event.entryId, eventTypes.delete, true);
     case "folderMarked":
       return event.isImplied ? oneObject(tables, event.entryId, eventTypes.delete) : undefined;
     case "versionPurged":
@@ -46,16 +49,27 @@ export function removalBy(tables: TableReader, event: DomainEvent): PlacedChange
   }
 }
 
-/** Returns what an event has created. Call it after the event has been applied. */
-export function creationBy(tables: TableReader, event: DomainEvent): PlacedChange | undefined {
+/** Returns whether an entry was an implied folder until this log entry removed the last item in it. */
+function wasOnlyPrefix(tables: TableReader, entryId: number, index: number): boolean {
+  const { kind, childCount, isFromS3, storedAtMs, treeRevision } = tables.get(entryTable, [entryId]) ?? {};
+  const isJustEmptied = kind === entryKind.folder && childCount === 0 && treeRevision === index;
+  return isJustEmptied && isFromS3 === true && storedAtMs === undefined;
+}
+
+/** Returns what an event has created. Call it after the event has been applied. `index` is that of its log entry. */
+export function creationBy(tables: TableReader, event: DomainEvent, index: number): PlacedChange | undefined {
   switch (event.kind) {
     case "versionCommitted":
     case "versionResaved":
       // Only the ETag of a multipart object contains a dash.
       return oneObject(tables, event.entryId, event.objectEtag?.includes("-") ? eventTypes.multipart : eventTypes.put);
     case "folderCreated":
-    case "folderMarked":
       return event.isImplied === true ? undefined : oneObject(tables, event.entryId, eventTypes.put);
+    case "folderMarked": {
+      // A folder that this log entry has created was reported then.
+      const isNew = tables.get(entryTable, [event.entryId])?.revision === index;
+      return event.isImplied || isNew ? undefined : oneObject(tables, event.entryId, eventTypes.put);
+    }
     case "fileRevealed":
       return oneObject(tables, event.entryId, eventTypes.put);
     case "versionPurged":
