@@ -279,7 +279,7 @@ function publishNested(): readonly [number, number, number] {
 test("a folder is marked as partly public unless all of it is public, also when it is shown as an ancestor", () => {
   const [, publicId, secretId] = publishNested();
   const marksOf = (entryId: number) => {
-    const { entry, ancestors } = world.ask(asAccount(ann), "getEntry", { entryId });
+    const { entry, ancestors } = world.ask(asAccount(ann), "getEntry", { entryId: BigInt(entryId) });
     return [...ancestors.slice(1), entry].map((one) =>
       (["isPublic", "isPartlyPublic", "hasLink"] as const).filter((mark) => one?.[mark]).join(),
     );
@@ -293,7 +293,8 @@ test("a folder is marked as partly public unless all of it is public, also when 
 test("the preview of a move says whether files become public or private, also within one bucket", () => {
   const [outerId, publicId, secretId] = publishNested();
   const effectOf = (entryIds: number[], targetParentId: number) => {
-    const { effect } = world.ask(asAccount(ann), "previewMove", { entryIds, targetParentId });
+    const request = { entryIds: entryIds.map(BigInt), targetParentId: BigInt(targetParentId) };
+    const { effect } = world.ask(asAccount(ann), "previewMove", request);
     const flags = ["isBecomingPublic", "isBecomingPrivate", "isGainingLink", "isLosingLink"] as const;
     return flags.filter((flag) => effect?.[flag]).join();
   };
