@@ -57,7 +57,9 @@ describe.skipIf(mustSkipPrograms("rclone"))("holdfast import webdav", { timeout:
       response.writeHead(207).end(listingXml(responses));
       return true;
     };
-    const line = `NODE_OPTIONS=--max-old-space-size=64 holdfast import webdav ${source.url} /Huge --user ada --dry-run`;
+    // The young generation must shrink too. If it might not fit into the old one, V8 makes every collection a full one.
+    const heap = "--max-old-space-size=64 --max-semi-space-size=2";
+    const line = `NODE_OPTIONS='${heap}' holdfast import webdav ${source.url} /Huge --user ada --dry-run`;
     expect(JSON.parse(await station.run(`${line} --json | tail -n 1`))).toMatchObject({ filesImported: fileCount });
   });
 
