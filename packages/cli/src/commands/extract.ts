@@ -1,4 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
 import type { Client } from "@connectrpc/connect";
 import { counted, errorKinds, formatBytes, HoldfastError, isExtractable, must } from "@holdfast/base";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
@@ -6,6 +5,7 @@ import { ExtractionState, NoticeReason, type Extraction } from "@holdfast/proto/
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
+import { awaitServerJob } from "../server-job.ts";
 import { formatTable, formatTime, isoTime, isoTimeIfSet, printable } from "../output.ts";
 import { childrenOf, entryAt, findEntry, folderAt, isFolder, remoteEntry, splitPath } from "../remote-path.ts";
 import { edgeClient, openSession, type Session } from "../session.ts";
@@ -14,10 +14,6 @@ import { anyText, wholeNumber } from "../values.ts";
 
 type Extractions = Client<typeof ExtractionService>;
 type Reason = readonly [name: string, explanation: string];
-
-/** A small archive is extracted almost immediately, so the pauses between polls start short and then grow. */
-const pollMsMin = 20;
-const pollMsMax = 200;
 
 const stateNames: Readonly<Partial<Record<ExtractionState, string>>> = {
   [ExtractionState.WAITING]: "waiting",
@@ -136,23 +132,19 @@ async function archiveIdsAt(session: Session, path: string, entry: Entry): Promi
 }
 
 /** Waits until an extraction has ended. Throws `cancelled` if the user presses Ctrl+C, but the extraction continues. */
-async function awaitEnd(extractions: Extractions, extractionId: bigint, context: CommandContext): Promise<Extraction> {
-  const { terminal, signal } = context;
-  try {
-    for (let pauseMs = pollMsMin; ; pauseMs = Math.min(2 * pauseMs, pollMsMax)) {
-      const answer = await withRetries(() => extractions.getExtraction({ extractionId }, { signal }), signal);
-      const extraction = must(answer.extraction, "the answer describes the extraction");
-      if (extraction.endedAtMs !== 0n) return extraction;
-      terminal.progress(`${archivesOf(extraction)}: ${progressOf(extraction)}`);
-      await delay(pauseMs, undefined, { signal });
-    }
-  } catch (cause) {
-    if (!signal.aborted) throw cause;
-    const message = `The extraction is still running on the server. To stop it, run: holdfast extract cancel ${extractionId}`;
-    throw new HoldfastError("cancelled", message, { cause });
-  } finally {
-    terminal.progress("");
-  }
+function awaitEnd(extractions: Extractions, extractionId: bigint, context: CommandContext): Promise<Extraction> {
+  return awaitServerJob(
+    {
+      async read() {
+        const { extraction } = await extractions.getExtraction({ extractionId }, { signal: context.signal });
+        return must(extraction, "the answer describes the extraction");
+      },
+      progressOf: (state) => (state.endedAtMs === 0n ? `${archivesOf(state)}: ${progressOf(state)}` : undefined),
+      pollMsMax: 200,
+      interruptionMessage: `The extraction is still running on the server. To stop it, run: holdfast extract cancel ${extractionId}`,
+    },
+    context,
+  );
 }
 
 /** Prints the result of an extraction, and throws unless every file was extracted. */

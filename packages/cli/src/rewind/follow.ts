@@ -1,16 +1,12 @@
 /** Waits for a rewind to end, and reports its result. */
-import { setTimeout as delay } from "node:timers/promises";
-import { HoldfastError, must } from "@holdfast/base";
+import { must } from "@holdfast/base";
 import { RewindState, SkipReason, type Rewind, type RewindChange } from "@holdfast/proto/rewind/v1/model";
 import type { CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal } from "../exit-code.ts";
+import { awaitServerJob } from "../server-job.ts";
 import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { changeDocument, changeLine, countsText, inexactWarning, rewindDocument } from "./report.ts";
-
-/** Small rewinds end almost immediately, so the pauses between polls start short and then grow. */
-const pollMsMin = 20;
-const pollMsMax = 500;
 
 /** A rewind that has ended, with the entries that it could not put back. */
 export interface RewindResult {
@@ -19,33 +15,26 @@ export interface RewindResult {
 }
 
 /** Waits until a rewind has ended. Throws `cancelled` if the user presses Ctrl+C, but the rewind keeps running. */
-export async function awaitRewind(
-  session: Session,
-  rewindId: bigint,
-  { terminal, signal }: CommandContext,
-): Promise<RewindResult> {
-  const get = (skippedOffset: number) =>
-    withRetries(() => session.rewinds.getRewind({ rewindId, skippedOffset }, { signal }), signal);
-  try {
-    let page = await get(0);
-    for (let pauseMs = pollMsMin; page.rewind?.state === RewindState.RUNNING; page = await get(0)) {
-      terminal.progress(`Rewinding, ${Math.floor(page.rewind.progress * 100)}% done`);
-      await delay(pauseMs, undefined, { signal });
-      pauseMs = Math.min(2 * pauseMs, pollMsMax);
-    }
-    const skipped = [...page.skipped];
-    while (page.nextSkippedOffset !== 0) {
-      page = await get(page.nextSkippedOffset);
-      skipped.push(...page.skipped);
-    }
-    return { rewind: must(page.rewind, "the answer describes the rewind"), skipped };
-  } catch (cause) {
-    if (!signal.aborted) throw cause;
-    const message = `The rewind is still running on the server. To stop it, run: holdfast rewind cancel ${rewindId}`;
-    throw new HoldfastError("cancelled", message, { cause });
-  } finally {
-    terminal.progress("");
+export async function awaitRewind(session: Session, rewindId: bigint, context: CommandContext): Promise<RewindResult> {
+  const { signal } = context;
+  const get = (skippedOffset: number) => session.rewinds.getRewind({ rewindId, skippedOffset }, { signal });
+  let page = await awaitServerJob(
+    {
+      read: () => get(0),
+      progressOf: ({ rewind }) =>
+        rewind?.state === RewindState.RUNNING ? `Rewinding, ${Math.floor(rewind.progress * 100)}% done` : undefined,
+      pollMsMax: 500,
+      interruptionMessage: `The rewind is still running on the server. To stop it, run: holdfast rewind cancel ${rewindId}`,
+    },
+    context,
+  );
+  const skipped = [...page.skipped];
+  while (page.nextSkippedOffset !== 0) {
+    const { nextSkippedOffset } = page;
+    page = await withRetries(() => get(nextSkippedOffset), signal);
+    skipped.push(...page.skipped);
   }
+  return { rewind: must(page.rewind, "the answer describes the rewind"), skipped };
 }
 
 const earlyEndings: Readonly<Partial<Record<RewindState, string>>> = {

@@ -73,11 +73,16 @@ export async function withRetries<T>(
       const elapsedMs = performance.now() - startedAtMs;
       if (!isTemporary(error) || signal?.aborted === true || elapsedMs > retryForMs) throw error;
       if (elapsedMs > silenceMsMax && error.kind !== "tooBusy") reportWaiting(error);
-      await delay(backOffMs(backOffLimits, tries, Math.random()), undefined, { signal }).catch((cause: unknown) => {
-        throw new HoldfastError("cancelled", "Interrupted.", { cause });
-      });
+      await pause(backOffMs(backOffLimits, tries, Math.random()), signal);
     }
   }
+}
+
+/** Waits before a request is repeated. Throws `cancelled` as soon as the signal is aborted. */
+export function pause(durationMs: number, signal: AbortSignal | undefined): Promise<void> {
+  return delay(durationMs, undefined, { signal }).catch((cause: unknown) => {
+    throw new HoldfastError("cancelled", "Interrupted.", { cause });
+  });
 }
 
 function isTemporary(error: unknown): error is HoldfastError {

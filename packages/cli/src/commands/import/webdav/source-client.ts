@@ -1,9 +1,8 @@
 import { Agent, request as httpRequest, type IncomingMessage } from "node:http";
 import { Agent as TlsAgent, request as httpsRequest } from "node:https";
-import { setTimeout as delay } from "node:timers/promises";
 import { backOffMs, errorCodeOf, errorMessageOf, HoldfastError, minuteMs, secondMs } from "@holdfast/base";
 import { trustSystemAuthorities } from "../../../system-authorities.ts";
-import { FinalError } from "../../../transfer/retry.ts";
+import { FinalError, pause } from "../../../transfer/retry.ts";
 
 /** Nextcloud sends nothing until it has read a whole folder, which can take minutes. */
 const idleTimeoutMs = 5 * minuteMs;
@@ -157,10 +156,7 @@ function retryAfterMsOf(header = ""): number | undefined {
  */
 export async function waitToRetry(thrown: unknown, failureCount: number, signal: AbortSignal): Promise<void> {
   if (!(thrown instanceof TemporaryError) || failureCount >= attemptsMax) throw thrown;
-  const waitMs = thrown.retryAfterMs ?? backOffMs(backOffLimits, failureCount - 1, Math.random());
-  await delay(waitMs, undefined, { signal }).catch((cause: unknown) => {
-    throw new HoldfastError("cancelled", "Interrupted.", { cause });
-  });
+  await pause(thrown.retryAfterMs ?? backOffMs(backOffLimits, failureCount - 1, Math.random()), signal);
 }
 
 /** Repeats `attempt` while it throws `TemporaryError`, for about two minutes. */
