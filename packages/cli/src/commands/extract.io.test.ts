@@ -224,7 +224,8 @@ describe("the parts of a Takeout export", async () => {
     for (const name of ["a.jpg", "d.jpg"]) await put(`/${album}/${name}`, "mine");
 
     // An edit is recognised by its later date.
-    await edge.process.timers.sleep(5);
+    const createdAtMs = edge.process.clock.wallMs();
+    await expect.poll(() => edge.process.clock.wallMs(), { interval: 1 }).toBeGreaterThan(createdAtMs);
     await put(`/${album}/a.jpg`, "edited");
     const dates = () => Promise.all(["a.jpg", "d.jpg"].map((name) => dateOf(`/${album}/${name}`)));
     const before = await dates();

@@ -1,11 +1,12 @@
 /** The import service names buckets instead of entries, so it has its own access table. */
 import { errorKinds } from "@holdfast/base";
+import type { ErrorDetail } from "@holdfast/proto/errors/v1/errors";
 import { ObjectImportService } from "@holdfast/proto/imports/v1/objects";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { newName, newPerson, type Person } from "../testing/access-table/scene.ts";
 import { apiOf } from "../testing/calls.ts";
-import { clientOf, outcomeOf } from "../testing/connect-clients.ts";
+import { clientOf, errorKindOf } from "../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
 const bucket = "vault";
@@ -58,39 +59,44 @@ async function collaborator(role: Role): Promise<string> {
   return credential;
 }
 
+/** Fails the test unless a request was refused for lack of access, so that a fault never counts as a refusal. */
+function expectRefusal(kind: string | undefined): false {
+  expect(kind).toBeOneOf(["denied", "notFound"]);
+  return false;
+}
+
+const refused = (thrown: unknown) => expectRefusal(errorKindOf(thrown));
+const isDone = (request: Promise<unknown>) => request.then(() => true, refused);
+const isFirstDone = (batch: Promise<{ readonly results: readonly { readonly error?: ErrorDetail | undefined }[] }>) =>
+  batch.then(
+    ({ results: [first] }) => first?.error === undefined || expectRefusal(errorKinds[first.error.kind - 1]),
+    refused,
+  );
+
 /** Returns the letters of the requests that take effect. */
 async function allowedWith(credential: string): Promise<string> {
   const client = importsOf(credential);
-  const isDone = async (method: string, request: object) =>
-    (await outcomeOf(client, method, { bucket, ...request })) === "done";
-  const isStored = (item: object) =>
-    client.importObjects({ bucket, items: [item] }).then(
-      ({ results }) => results[0]?.error === undefined,
-      () => false,
-    );
+  const isStored = (item: object) => isFirstDone(client.importObjects({ bucket, items: [item] }));
   const existing = versionOf();
   const itemId = (await owner.importObjects({ bucket, items: [{ version: existing }] })).results[0]?.itemId;
   const large = versionOf();
-  const { uploadId } = await client
-    .startObjectUpload({ bucket, version: large })
-    .catch(() => ({ uploadId: "0".repeat(32) }));
+  // A caller who cannot start an upload still tries the remaining steps, with an id that does not exist.
+  const started = await client.startObjectUpload({ bucket, version: large }).catch(refused);
+  const uploadId = started === false ? "0".repeat(32) : started.uploadId;
   const query = new URLSearchParams({ bucket, key: large.key, upload: uploadId, part: "1" });
   const headers = { Authorization: `Bearer ${credential}` };
   await fetch(`${edge.origin}/api/v1/imported-parts?${query}`, { method: "PUT", headers, body: "part" });
   const partSha256s = [new Uint8Array(await crypto.subtle.digest("SHA-256", Buffer.from("part")))];
   const taggingXml = Buffer.from(`<Tagging><TagSet><Tag><Key>${newName()}</Key></Tag></TagSet></Tagging>`);
   const outcomes = {
-    r: await isDone("listOrigins", {}),
+    r: await isDone(client.listOrigins({ bucket,})),
     a: await isStored({ version: versionOf() }),
     m: await isStored({ version: versionOf(), isDeleteMarker: true }),
-    u: await isDone("completeObjectUpload", { uploadId, version: large, partSha256s }),
-    t: await isDone("updateObject", { key: existing.key, itemId, tags: [{ name: "a" }] }),
-    s: await client.finishBucket({ bucket, taggingXml, overwrites: true }).then(
-      ({ results }) => results[0]?.error === undefined,
-      () => false,
-    ),
+    u: await isDone(client.completeObjectUpload({ bucket, uploadId, version: large, partSha256s })),
+    t: await isDone(client.updateObject({ bucket, key: existing.key, itemId, tags: [{ name: "a" }] })),
+    s: await isFirstDone(client.finishBucket({ bucket, taggingXml, overwrites: true })),
     l: await isStored({ version: versionOf({ lock: { hasLegalHold: true } }) }),
-    h: await isDone("updateObject", { key: existing.key, itemId, lock: { hasLegalHold: true } }),
+    h: await isDone(client.updateObject({ bucket, key: existing.key, itemId, lock: { hasLegalHold: true } })),
   };
   return Object.entries(outcomes)
     .flatMap(([letter, isAllowed]) => (isAllowed ? letter : []))

@@ -35,9 +35,14 @@ export async function outcomeOf(client: object, method: string, request: object 
     else await answer;
     return "done";
   } catch (thrown) {
-    const detail = ConnectError.from(thrown).findDetails(ErrorDetailSchema)[0];
-    return errorKinds[(detail?.kind ?? 0) - 1] ?? String(thrown);
+    return errorKindOf(thrown);
   }
+}
+
+/** Returns the kind of error that a method has thrown, or the whole error if it has no kind. */
+export function errorKindOf(thrown: unknown): string {
+  const detail = ConnectError.from(thrown).findDetails(ErrorDetailSchema)[0];
+  return errorKinds[(detail?.kind ?? 0) - 1] ?? String(thrown);
 }
 
 /** Creates an app password for the gateway's test account. */

@@ -24,7 +24,8 @@ export function clientOf({ endpoint, accessKeyId, secretAccessKey }: S3Account, 
   });
 }
 
-function unlessMissing(error: unknown): undefined {
+/** Ignores the errors for something that does not exist, or that the server does not implement. */
+export function unlessMissing(error: unknown): undefined {
   if (error instanceof S3ServiceException && [404, 501].includes(error.$metadata.httpStatusCode ?? 0)) return undefined;
   throw error;
 }

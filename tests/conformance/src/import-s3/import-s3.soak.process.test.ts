@@ -11,7 +11,7 @@ import { hasServers, startGarage, startMinio, type S3Server } from "../../../../
 import { CommandLine, type RunOptions } from "../command-line.ts";
 import { smallestCluster, startLocalCluster, testUser, type LocalCluster } from "../local-cluster.ts";
 import { waitFor } from "../wait-for.ts";
-import { clientOf, historiesOf, settingsOf, type S3Account } from "./bucket-state.ts";
+import { clientOf, historiesOf, settingsOf, unlessMissing, type S3Account } from "./bucket-state.ts";
 import { startFaultyProxy, type FaultyProxy } from "./faulty-proxy.ts";
 
 const mebibyte = 2 ** 20;
@@ -172,7 +172,7 @@ describe.skipIf(!hasServers)("import s3", { timeout: 400_000 }, () => {
   test("an import from MinIO that is killed twice ends with every version, tag and lock", async () => {
     await fillBackups(minio);
     const versionCount = async () =>
-      (await holdfast.listObjectVersions({ Bucket: "backups" }).catch(() => undefined))?.Versions?.length ?? 0;
+      (await holdfast.listObjectVersions({ Bucket: "backups" }).catch(unlessMissing))?.Versions?.length ?? 0;
     proxy.faultFor = (request) => (request.startsWith("GET /backups/very-large?versionId") ? "stall" : undefined);
     const midway = waitFor("some versions", async () => (await versionCount()) >= 200, 200_000);
     expect(await runImport([], { ...options, kill: midway })).toMatchObject({ code: -1, errors: "" });
