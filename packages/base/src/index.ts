@@ -149,6 +149,7 @@ export {
 } from "./request-limits.ts";
 export { codeLifetimeMs } from "./code-lifetime.ts";
 export { repeatedSignalMs } from "./repeated-signal.ts";
+export { isStoredS3Header, s3ContentHeaders } from "./s3-headers.ts";
 export { s3Region } from "./s3-region.ts";
 export { retentionDaysMax } from "./retention-days.ts";
 export { isRetentionMode, retentionModes } from "./retention-mode.ts";

@@ -5,7 +5,7 @@
  */
 import type { XmlElement } from "../http/xml-parser.ts";
 import { notImplemented, S3Error, type S3ErrorCode } from "./errors.ts";
-import type { Operation, S3Request } from "./request.ts";
+import { onVersion, type Operation, type S3Request } from "./request.ts";
 import { headVersion } from "./versions.ts";
 import { element, field, malformedXml, readDocument, requireOnly, sendDocument, sendEmpty, textOf } from "./xml.ts";
 
@@ -160,7 +160,6 @@ async function restoreObject(request: S3Request): Promise<void> {
 }
 
 const onAcceleration = { on: "bucket", selector: "accelerate" } as const;
-const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onAnnotations = { ...onVersion, selector: "annotation" } as const;
 const onAnnotation = { ...onAnnotations, idParameter: "annotationName" } as const;
 

@@ -2,13 +2,12 @@
  * Serves requests that have no signature. The masters find the link that allows a request, and the request then runs
  * as a visitor of that link, so that they check every step of it (ADR 113). The gateway caches nothing about links.
  */
-import { isHoldfastError } from "@holdfast/base";
+import { isHoldfastError, s3ContentHeaders } from "@holdfast/base";
 import { clientOf } from "../fs/caller.ts";
 import type { PublicBucketRequest } from "../auth/link-visits.ts";
 import { allowOriginByRules } from "./cors.ts";
 import { S3Error } from "./errors.ts";
 import { listingQueryOf } from "./listing.ts";
-import { contentHeaders } from "./metadata.ts";
 import type { Operation, S3Exchange, S3Request } from "./request.ts";
 import { unsignedPayload } from "./signature.ts";
 
@@ -40,7 +39,7 @@ export async function serveAnonymously(exchange: S3Exchange, operation: Operatio
     throw notPublic();
   exchange.usage.chargeTo(clientOf(caller));
   // Otherwise anyone could give a public file a misleading name or type on this server's domain.
-  if (contentHeaders.some((name) => address.query.has(`response-${name}`)))
+  if (s3ContentHeaders.some((name) => address.query.has(`response-${name}`)))
     throw new S3Error("InvalidRequest", "Only a signed request can override response headers. Use a presigned URL.");
   // Caches must ask again, so that revoking access takes effect. An object's own Cache-Control replaces this header.
   response.setHeader("Cache-Control", "no-cache");

@@ -1,5 +1,5 @@
 /** GetObject, HeadObject and GetObjectAttributes. */
-import { secondMs, sumOf } from "@holdfast/base";
+import { s3ContentHeaders, secondMs, sumOf } from "@holdfast/base";
 import type { ObjectInfo, OpenObject } from "../fs/bucket-types.ts";
 import type { ByteRange } from "../fs/ports.ts";
 import { sendRange } from "../http/answer-content.ts";
@@ -12,7 +12,7 @@ import { S3Error } from "./errors.ts";
 import { headerValueOf } from "./headers.ts";
 import { setExpirationHeader } from "./lifecycle.ts";
 import { countOf } from "./listing.ts";
-import { contentHeaders, mtimeHeader, setChecksumHeaders } from "./metadata.ts";
+import { mtimeHeader, setChecksumHeaders } from "./metadata.ts";
 import { setLockHeaders } from "./object-lock.ts";
 import type { S3Request } from "./request.ts";
 import { acceptVersion, headVersion, versionIdOf } from "./versions.ts";
@@ -77,7 +77,7 @@ function setObjectHeaders({ address: { key, query }, caller, response }: S3Reque
     setExpirationHeader(response, object.expiry);
   }
   if (query.size > 0) {
-    for (const name of contentHeaders) {
+    for (const name of s3ContentHeaders) {
       const value = query.get(`response-${name}`);
       if (value !== undefined) response.setHeader(name, headerValueOf(name, value));
     }

@@ -1,4 +1,5 @@
 /** The headers that are stored with an object. */
+import { isStoredS3Header } from "@holdfast/base";
 import type { ServerResponse } from "../http/exchange.ts";
 import { checksumHeaderOf } from "./checksums.ts";
 import { S3Error } from "./errors.ts";
@@ -9,22 +10,6 @@ export interface NamedText {
   readonly name: string;
   readonly value: string;
 }
-
-/**
- * The standard headers that are stored with an object, in addition to `x-amz-meta-*`. A read request can override a
- * stored value with the query parameter `response-NAME`.
- */
-export const contentHeaders = [
-  "cache-control",
-  "content-disposition",
-  "content-encoding",
-  "content-language",
-  "content-type",
-  "expires",
-];
-
-/** As in an Amazon bucket that is not a website, this header is stored and returned, but redirects nothing. */
-const redirectHeader = "x-amz-website-redirect-location";
 
 /** The header in which rclone and s3fs store a file's modification time, in fractional seconds since 1970. */
 export const mtimeHeader = "x-amz-meta-mtime";
@@ -40,11 +25,10 @@ export function keptHeadersOf(headers: S3Headers): NamedText[] {
   const kept: NamedText[] = [];
   let sizeBytes = 0;
   for (const name in headers) {
-    const isUserDefined = name.startsWith("x-amz-meta-");
-    if (!isUserDefined && !contentHeaders.includes(name) && name !== redirectHeader) continue;
+    if (!isStoredS3Header(name)) continue;
     const sent = headers[name] ?? "";
     const value = name === "content-encoding" ? withoutFraming(sent) : sent;
-    if (isUserDefined || value !== "") kept.push({ name, value });
+    if (name.startsWith("x-amz-meta-") || value !== "") kept.push({ name, value });
     sizeBytes += name.length + value.length;
   }
   if (sizeBytes <= keptBytesMax) return kept;

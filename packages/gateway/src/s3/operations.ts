@@ -31,7 +31,7 @@ import { deleteBucketPolicy, getBucketPolicy, getBucketPolicyStatus, putBucketPo
 import { postObject } from "./post-object.ts";
 import { deletePublicAccessBlock, getPublicAccessBlock, putPublicAccessBlock } from "./public-access-block.ts";
 import { copyObject, copySourceHeaders, putObject } from "./put-object.ts";
-import type { Operation } from "./request.ts";
+import { onVersion, type Operation } from "./request.ts";
 import {
   deleteBucketTagging,
   deleteObjectTagging,
@@ -54,7 +54,6 @@ const onNotification = { on: "bucket", selector: "notification" } as const;
 const onPolicy = { on: "bucket", selector: "policy" } as const;
 const toAcl = { method: "PUT", selector: "acl", extraHeaders: aclHeaders } as const;
 const onObject = { on: "object" } as const;
-const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
 const onUpload = { on: "object", selector: "uploadId" } as const;
 const toPart = { method: "PUT", ...onUpload, parameters: ["partNumber"] } as const;

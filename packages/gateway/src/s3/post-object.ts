@@ -1,4 +1,5 @@
 /** Serves uploads from HTML forms. Source: Amazon S3 API Reference, "POST Object". */
+import { s3ContentHeaders } from "@holdfast/base";
 import { openForm, type Form } from "../http/form.ts";
 import { aclHeaders } from "./acl.ts";
 import { keyOf, percentEncoded } from "./address.ts";
@@ -8,7 +9,6 @@ import { allowOrigin, allowOriginOfRefusal } from "./cors.ts";
 import { acceptEncryption } from "./encryption.ts";
 import { S3Error } from "./errors.ts";
 import { encryptionHeader, headerValueOf, requireSupportedHeaders, type S3Headers } from "./headers.ts";
-import { contentHeaders } from "./metadata.ts";
 import { expectedOwnerHeader, requireExpectedOwner } from "./ownership.ts";
 import { judgePolicy, type SizeLimits } from "./post-policy.ts";
 import { locationOf, storeObject } from "./put-object.ts";
@@ -92,7 +92,7 @@ function headersOfFields(fields: Fields): S3Headers {
   const headers: Record<string, string> = {};
   for (const [fieldName, value] of fields) {
     const name = fieldName === "acl" ? "x-amz-acl" : fieldName;
-    if (/^(x-amz-|if-|content-md5$)/.test(name) || contentHeaders.includes(name))
+    if (/^(x-amz-|if-|content-md5$)/.test(name) || s3ContentHeaders.includes(name))
       headers[name] = headerValueOf(name, value);
   }
   return headers;

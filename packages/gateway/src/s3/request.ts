@@ -50,3 +50,6 @@ export type Operation = Route & {
     /** The handler for an operation that is unsigned, or that carries its signature in the body. */
     | { readonly serveUnsigned: (exchange: S3Exchange) => Promise<void> }
   );
+
+/** The fields of an operation that applies to an object or to one of its versions. */
+export const onVersion = { on: "object", parameters: ["versionId"] } as const;

@@ -73,7 +73,7 @@ async function stateOf(client: S3Client, bucket: string): Promise<unknown[]> {
       headers: { "x-amz-checksum-mode": "ENABLED" },
     });
     const shown = Object.entries(headers).filter(([header]) =>
-      /^(etag|content-type|x-amz-(meta|object|checksum))/.test(header),
+      /^(etag|content-type|x-amz-(meta|object|checksum|website))/.test(header),
     );
     const tags = (await client.send("GET", `${name}&tagging`)).all("Tag");
     state.push([
@@ -92,6 +92,7 @@ test("a locked bucket arrives whole, and a second run catches up", async () => {
   await put(source, "/vault/a/b%20c", "first", {
     "x-amz-tagging": "k=1",
     "x-amz-meta-colour": "red",
+    "x-amz-website-redirect-location": "/elsewhere",
     "content-type": "a/b",
   });
   await source.send("DELETE", "/vault/a/b%20c");

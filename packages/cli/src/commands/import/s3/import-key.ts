@@ -130,8 +130,7 @@ function reportDifferences(work: BucketImport, item: SourceItem, { content, head
   if (content.verdict !== "verified") skipped(work, item, "noChecksum");
   if (content.etag !== item.etag) skipped(work, item, "etagChanged");
   if (work.hasDefaultRetention && !isRetained) skipped(work, item, "defaultRetentionApplied");
-  for (const name of ["x-amz-website-redirect-location", "x-amz-missing-meta"])
-    if (headers[name] !== undefined) skipped(work, item, "otherSetting", name);
+  if (headers["x-amz-missing-meta"] !== undefined) skipped(work, item, "otherSetting", "x-amz-missing-meta");
 }
 
 /** Applies the changes that were made to a version's tags and lock on the source since it was imported. */

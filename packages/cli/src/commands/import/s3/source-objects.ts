@@ -1,6 +1,6 @@
 /** Reads the content and the attributes of versions on the source. */
 import type { IncomingHttpHeaders } from "node:http";
-import { errorCodeOf, must } from "@holdfast/base";
+import { errorCodeOf, isStoredS3Header, must } from "@holdfast/base";
 import { parseXmlTexts, type S3Response } from "@holdfast/offsite/node";
 import { forEachConcurrently } from "../../../transfer/concurrency.ts";
 import { FinalError } from "../../../transfer/retry.ts";
@@ -21,7 +21,6 @@ export class SourceChangedError extends FinalError {
   }
 }
 
-const contentHeaders = /^(x-amz-meta-.+|content-(type|encoding|disposition|language)|cache-control|expires)$/;
 const withChecksum = { "x-amz-checksum-mode": "ENABLED" };
 /** A download fails when its connection has broken this many times in a row without delivering anything. */
 const stallsMax = 5;
@@ -74,7 +73,7 @@ export async function* streamVersion(source: Source, item: SourceItem): AsyncGen
 /** Returns the headers that are stored with an object. */
 export function storedHeadersOf(headers: IncomingHttpHeaders): NamedValue[] {
   const stored: NamedValue[] = [];
-  for (const name in headers) if (contentHeaders.test(name)) stored.push({ name, value: String(headers[name]) });
+  for (const name in headers) if (isStoredS3Header(name)) stored.push({ name, value: String(headers[name]) });
   return stored;
 }
 

@@ -6,7 +6,7 @@ import { useState, type ChangeEvent, type ReactNode } from "react";
 import { formatTimeOfDay } from "../../../lib/format.ts";
 import { queryClient } from "../../../lib/query.ts";
 import { nowMs } from "../../../lib/time.ts";
-import { Field, FormDialog, SelectField, TextAreaField } from "../parts/form-dialog.tsx";
+import { Field, FormDialog, SelectField, TextAreaField, verbatim } from "../parts/form-dialog.tsx";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./offsite.module.css";
 import { credentialsOf, draftOf, settingsOf, type Draft } from "./target-draft.ts";
@@ -16,7 +16,6 @@ import { offsite, offsiteProblemOf } from "./use-offsite.ts";
 /** The server responds only after a machine has connected to the target. */
 const connectionTest = { timeoutMs: 5 * minuteMs };
 const usualIntervalMinutes = [60, 6 * 60, 12 * 60, minutesPerDay, 7 * minutesPerDay];
-const verbatim = { autoCapitalize: "none", autoCorrect: "off", spellCheck: false } as const;
 
 /**
  * Holds the text of the fields. It is kept outside the dialog, whose contents are unmounted while the web app asks for

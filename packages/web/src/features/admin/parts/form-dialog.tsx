@@ -190,3 +190,6 @@ function Hint({ id, text }: { readonly id: string; readonly text: string | undef
     </span>
   );
 }
+
+/** The attributes of a field whose text a browser must neither correct nor capitalise. */
+export const verbatim = { autoCapitalize: "none", autoCorrect: "off", spellCheck: false } as const;

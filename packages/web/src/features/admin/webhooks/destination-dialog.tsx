@@ -1,10 +1,9 @@
 import type { Destination } from "@holdfast/proto/webhooks/v1/webhooks";
 import { useState, type ChangeEvent, type ReactNode } from "react";
 import form from "../actions/form.module.css";
-import { Field, FormDialog, SelectField } from "../parts/form-dialog.tsx";
+import { Field, FormDialog, SelectField, verbatim } from "../parts/form-dialog.tsx";
 import { webhooks } from "./use-webhooks.ts";
 
-const verbatim = { autoCapitalize: "none", autoCorrect: "off", spellCheck: false } as const;
 const secret = { type: "password", autoComplete: "new-password" } as const;
 
 function draftOf(destination: Destination | undefined) {
