@@ -18,7 +18,10 @@ export interface ServerJob<State> {
 }
 
 /** Shows a job's progress until it has ended, and returns its last state. Throws `cancelled` after Ctrl+C. */
-export async function awaitServerJob<State>(job: ServerJob<State>, { terminal, signal }: CommandContext): Promise<State> {
+export async function awaitServerJob<State>(
+  job: ServerJob<State>,
+  { terminal, signal }: CommandContext,
+): Promise<State> {
   try {
     for (let pauseMs = pollMsMin; ; pauseMs = Math.min(2 * pauseMs, job.pollMsMax)) {
       const state = await withRetries(() => job.read(), signal);

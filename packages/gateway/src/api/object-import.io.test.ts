@@ -89,7 +89,7 @@ async function allowedWith(credential: string): Promise<string> {
   const partSha256s = [new Uint8Array(await crypto.subtle.digest("SHA-256", Buffer.from("part")))];
   const taggingXml = Buffer.from(`<Tagging><TagSet><Tag><Key>${newName()}</Key></Tag></TagSet></Tagging>`);
   const outcomes = {
-    r: await isDone(client.listOrigins({ bucket,})),
+    r: await isDone(client.listOrigins({ bucket })),
     a: await isStored({ version: versionOf() }),
     m: await isStored({ version: versionOf(), isDeleteMarker: true }),
     u: await isDone(client.completeObjectUpload({ bucket, uploadId, version: large, partSha256s })),

@@ -3,6 +3,9 @@ import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, inject, test } from "vitest";
 import { allChecksOf, Workplace, type Client, type Drive } from "./client.ts";
 
+/** A preparation may run programs too, so it gets as much time as a check. */
+const prepareMsMax = 300_000;
+
 /** Declares a test for each of a client's checks. `onPassed` receives the name of each check that passes. */
 export function tryClient(client: Client, drive: () => Drive, onPassed?: (check: string) => void): void {
   describe.skipIf(mustSkip(client))(client.name, () => {
@@ -10,7 +13,7 @@ export function tryClient(client: Client, drive: () => Drive, onPassed?: (check:
     beforeAll(async () => {
       workplace = await Workplace.open(drive());
       await client.prepare?.(workplace);
-    });
+    }, prepareMsMax);
     afterAll(() => workplace?.close());
     for (const [name, check] of Object.entries(inject("isSoak") ? allChecksOf(client) : client.checks))
       test(name, async () => {
