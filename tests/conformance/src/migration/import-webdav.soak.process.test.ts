@@ -7,6 +7,7 @@ import {
   ScriptedNextcloud,
   type ScriptedItem,
 } from "../../../../packages/cli/src/testing/scripted-nextcloud.ts";
+import { signIn } from "../edge-client.ts";
 import { mustSkipPrograms, Workstation, type DatedFiles } from "./workstation.ts";
 
 describe.skipIf(mustSkipPrograms("rclone"))("holdfast import webdav", { timeout: 300_000 }, () => {
@@ -37,11 +38,11 @@ describe.skipIf(mustSkipPrograms("rclone"))("holdfast import webdav", { timeout:
     const files = Object.entries(items).filter(([, { content }]) => content !== undefined);
     const expected = Object.fromEntries(files.map(([path, { content, second }]) => [path.slice(1), [content, second]]));
     expect(await station.stored("/Killed")).toEqual(expected);
+    const { drive } = await signIn(station.cluster.origin);
     for (let number = 0; number < 150; number += 10) {
-      const { versions } = JSON.parse(await station.run(`holdfast versions ls /Killed/Small/${number} --json`)) as {
-        readonly versions: readonly { readonly modifiedAt: string }[];
-      };
-      expect(versions.map(({ modifiedAt }) => Date.parse(modifiedAt) / 1000)).toEqual([1000 + number, 2, 1]);
+      const { entry } = await drive.getEntry({ path: `/Killed/Small/${number}` });
+      const { versions } = await drive.listVersions({ entryId: entry?.entryId ?? 0n });
+      expect(versions.map(({ modifiedAtMs }) => Number(modifiedAtMs) / 1000)).toEqual([1000 + number, 2, 1]);
     }
     expect(await station.run(line)).toContain("151 files were already up to date");
   });
