@@ -6,7 +6,7 @@ import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { newName, newPerson, type Person } from "../testing/access-table/scene.ts";
 import { apiOf } from "../testing/calls.ts";
-import { clientOf, errorKindOf } from "../testing/connect-clients.ts";
+import { clientOf, errorKindOf, outcomeOf } from "../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
 const bucket = "vault";
@@ -78,7 +78,7 @@ async function allowedWith(credential: string): Promise<string> {
   const client = importsOf(credential);
   const isStored = (item: object) => isFirstDone(client.importObjects({ bucket, items: [item] }));
   const existing = versionOf();
-  const itemId = (await owner.importObjects({ bucket, items: [{ version: existing }] })).results[0]?.itemId;
+  const itemId = (await owner.importObjects({ bucket, items: [{ version: existing }] })).results[0]?.itemId ?? 0n;
   const large = versionOf();
   // A caller who cannot start an upload still tries the remaining steps, with an id that does not exist.
   const started = await client.startObjectUpload({ bucket, version: large }).catch(refused);
@@ -145,7 +145,7 @@ test("attributes that S3 would refuse are refused, and the rest of the batch is 
 test("only a user who has just entered their password can weaken a lock or a default retention", async () => {
   const lock = { retentionMode: "GOVERNANCE", retainUntilMs: BigInt(Date.now() + 3_600_000), hasLegalHold: true };
   const version = versionOf({ lock });
-  const itemId = (await owner.importObjects({ bucket, items: [{ version }] })).results[0]?.itemId;
+  const itemId = (await owner.importObjects({ bucket, items: [{ version }] })).results[0]?.itemId ?? 0n;
   const versioning = { defaultMode: "GOVERNANCE", defaultDays: 2 };
   const outcomesOf = async (client: typeof owner) => [
     await outcomeOf(client, "updateObject", {
