@@ -311,6 +311,9 @@ overrides:
   tar-stream>bare-fs: '-'
   pdfjs-dist>@napi-rs/canvas: '-'
 
+patchedDependencies:
+  tar-stream@3.2.2: e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce
+
 importers:
 
   .:
@@ -753,7 +756,7 @@ importers:
         version: 0.35.6(@types/node@26.6.6)
       tar-stream:
         specifier: 'catalog:'
-        version: 3.2.2
+        version: 3.2.2(patch_hash=e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce)
       word-extractor:
         specifier: 'catalog:'
         version: 1.0.4
@@ -6115,7 +6118,7 @@ snapshots:
       buffer-crc32: 1.0.0
       readable-stream: 4.8.0
       readdir-glob: 1.1.3
-      tar-stream: 3.2.2
+      tar-stream: 3.2.2(patch_hash=e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce)
       zip-stream: 6.0.1
     transitivePeerDependencies:
       - bare-abort-controller
@@ -7422,7 +7425,7 @@ snapshots:
   tar-fs@3.1.3(bare-buffer@3.7.1):
     dependencies:
       pump: 3.0.4
-      tar-stream: 3.2.2
+      tar-stream: 3.2.2(patch_hash=e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce)
     optionalDependencies:
       bare-fs: 4.8.4(bare-buffer@3.7.1)
       bare-path: 3.1.3
@@ -7439,7 +7442,7 @@ snapshots:
       inherits: 2.0.4
       readable-stream: 3.6.2
 
-  tar-stream@3.2.2:
+  tar-stream@3.2.2(patch_hash=e0352f6772fce7a79b3208259d7fe52545d72717256f71796c09fc3fefe048ce):
     dependencies:
       b4a: 1.9.0
       fast-fifo: 1.3.2

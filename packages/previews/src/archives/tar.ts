@@ -27,15 +27,7 @@ interface TarEntry extends AsyncIterable<Uint8Array> {
   resume(): void;
 }
 
-/** The part of tar-stream's parser that decodes extended headers. It has no public options for them. */
-interface HeaderDecoder {
-  readonly _header: { readonly type: string };
-  _decodeLongHeader(bytes: Uint8Array): void;
-}
-
 const blockBytes = 512;
-/** Go's archive/tar has the same limit. */
-const headerBytesMax = 1024 * 1024;
 const decompressors = { gzip: createGunzip, zstd: createZstdDecompress };
 /** With Latin-1, the bytes of a name arrive unchanged. The unknown format is that of Unix V7, which has no signature. */
 const parserOptions: object = { filenameEncoding: "latin1", allowUnknownFormat: true };
@@ -76,7 +68,8 @@ export async function* readTar(
         yield piece.subarray(at, at + decompressedPieceBytes);
     }
   }
-  const parser = createParser();
+  // The parser runs on the event loop, so patches/tar-stream@3.2.2.patch bounds its work for each header.
+  const parser = extract(parserOptions) as unknown as Writable & AsyncIterable<TarEntry>;
   try {
     for await (const entry of through<TarEntry>(limited(), parser)) {
       if (++itemCount > limits.itemsMax) throw new DecodeFailure("tooMuchMemory", "the archive has too many entries");
@@ -94,20 +87,6 @@ export async function* readTar(
   // The parser does not notice if an archive was cut off between two entries. gzip has its own check for that.
   if (compression !== "gzip" && expandedBytes < contentEndBytes + blockBytes)
     throw new DecodeFailure("damaged", "the archive has no end marker");
-}
-
-/**
- * Creates a parser whose work for each header is bounded, because it runs on the event loop. Global headers are ignored.
- * They hold only comments in practice, and the parser would copy all their fields for every later entry.
- */
-function createParser(): Writable & AsyncIterable<TarEntry> {
-  const parser = extract(parserOptions) as unknown as Writable & AsyncIterable<TarEntry> & HeaderDecoder;
-  const decode = parser["_decodeLongHeader"].bind(parser);
-  parser["_decodeLongHeader"] = (bytes) => {
-    if (bytes.length > headerBytesMax) throw new DecodeFailure("damaged", "an extended header is too large");
-    if (parser["_header"].type !== "pax-global-header") decode(bytes);
-  };
-  return parser;
 }
 
 function itemOf(entry: TarEntry): ArchiveItem {
