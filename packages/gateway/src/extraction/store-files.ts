@@ -13,6 +13,8 @@ type Content = Pick<ArchiveItem, "content" | "wholeContent">;
 
 /** Files that are written at the same time share packs and log entries. This many fill four log entries. */
 const writeLimits = { tasksMax: 512, heldBytesMax: 24 * mebibyte };
+/** Small files are collected and then written together. Otherwise, each pack would hold only the few that were ready. */
+const batchLimits = { filesMax: 256, bytesMax: 2 * mebibyte };
 /** A file up to this size is read into memory, so that the next files can be read while it is being stored. */
 const bufferedBytesMax = 8 * mebibyte;
 /** For the progress, storing a file costs as much as this many bytes in addition to its content. */
@@ -59,11 +61,18 @@ export async function storeFiles(attempt: Attempt, archives: readonly CheckedArc
       yield plainBytes(piece);
     }
   }
+  const batch: { readonly file: NewFile; readonly content: Uint8Array }[] = [];
+  let batchBytes = 0;
+  const startBatch = async (): Promise<void> => {
+    batchBytes = 0;
+    for (const { file, content } of batch.splice(0)) await pool.start(content.length, () => store(file, once(content)));
+  };
   const start = async (file: NewFile, item: Content): Promise<void> => {
     if (file.item.sizeBytes > bufferedBytesMax) return store(file, contentOf(item));
     const content = await item.wholeContent();
     advance(content.length);
-    await pool.start(content.length, () => store(file, once(content)));
+    batchBytes += content.length;
+    if (batch.push({ file, content }) >= batchLimits.filesMax || batchBytes >= batchLimits.bytesMax) await startBatch();
   };
   await pool.within(async () => {
     for (const archive of archives) {
@@ -76,6 +85,7 @@ export async function storeFiles(attempt: Attempt, archives: readonly CheckedArc
         return position < lastPosition;
       });
     }
+    await startBatch();
   });
   // A hard link has no content in the archive, so it is read from the file that now has that content.
   await pool.within(async () => {
@@ -83,6 +93,7 @@ export async function storeFiles(attempt: Attempt, archives: readonly CheckedArc
       const entryId = must(idsBySha256?.get(file.item.sha256 ?? ""), "the original has been stored");
       await start(file, await contentOfFile(attempt, entryId, file.item.sizeBytes));
     }
+    await startBatch();
   });
 }
 
