@@ -5,6 +5,7 @@ import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
 import { ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { ExtractionService } from "@holdfast/proto/extraction/v1/extraction";
+import { ObjectImportService } from "@holdfast/proto/imports/v1/objects";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Requester } from "../fs/requester.ts";
 import { apiOf } from "../testing/calls.ts";
@@ -177,6 +178,24 @@ describe("an app password that is limited to one folder", () => {
     const upwards = { entryIds: [insideFileId], folderId: limitId, subfolderPath: "../secret" };
     expect(await outcomeOf(client, "startExtraction", upwards)).toBe("invalidArgument");
     expect((await client.listExtractions({})).extractions).toEqual([]);
+  });
+
+  test("cannot import into a bucket outside the folder with any method", async () => {
+    const before = await everything();
+    const client = clientOf(edge, ObjectImportService, app);
+    const version = { key: "plan.txt", originId: "a", etag: "e", terms: {} };
+    const request = { bucket: "secret", key: version.key, version, uploadId: places.outsideUploadId };
+    for (const method of ["listOrigins", "startObjectUpload", "completeObjectUpload", "updateObject", "finishBucket"])
+      expect(`${method}: ${await outcomeOf(client, method, request)}`).toMatch(/: (notFound|denied)$/);
+    expect(await client.prepareBucket({ bucket: "secret", isDryRun: true })).toMatchObject({ isNew: true });
+    for (const [bucket, key] of [
+      ["secret", "new"],
+      ["limit", "../secret/new"],
+    ] as const) {
+      const { results } = await client.importObjects({ bucket, items: [{ version: { ...version, key } }] });
+      expect(results[0]?.error).toBeDefined();
+    }
+    expect(await everything()).toEqual(before);
   });
 
   test("cannot store files outside the folder with PutFiles", async () => {

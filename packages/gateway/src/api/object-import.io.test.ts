@@ -3,6 +3,7 @@ import { errorKinds } from "@holdfast/base";
 import type { ErrorDetail } from "@holdfast/proto/errors/v1/errors";
 import { ObjectImportService } from "@holdfast/proto/imports/v1/objects";
 import { Role } from "@holdfast/proto/model/v1/model";
+import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { newName, newPerson, type Person } from "../testing/access-table/scene.ts";
 import { apiOf } from "../testing/calls.ts";
@@ -159,4 +160,19 @@ test("only a user who has just entered their password can weaken a lock or a def
   ];
   expect(await outcomesOf(importsOf(await appPassword(edge, 0n)))).toEqual(["passwordNeeded", "passwordNeeded", false]);
   expect(await outcomesOf(owner)).toEqual(["done", "done", true]);
+});
+
+test("only a manager can import into a team folder", async () => {
+  const [manager, editor] = [await newPerson(edge), await newPerson(edge)];
+  const teams = clientOf(edge, TeamAdminService, edge.bearer.Authorization.slice("Bearer ".length));
+  const { entryId } = await teams.createTeamFolder({ name: "crew", managerName: manager.caller.email });
+  const share = { entryId, granteeIds: [editor.caller.userId], role: Role.EDITOR };
+  await apiOf(edge.gateway, manager.caller, edge.scope()).setShares(share);
+  const name = { bucket: `crew-team-${entryId}` };
+  const outcomesOf = async ({ token }: Person) => [
+    await outcomeOf(importsOf(token), "prepareBucket", name),
+    (await importsOf(token).importObjects({ ...name, items: [{ version: versionOf() }] })).results[0]?.error?.kind,
+  ];
+  expect(await outcomesOf(manager)).toEqual(["done", undefined]);
+  expect(await outcomesOf(editor)).toEqual(["denied", errorKinds.indexOf("denied") + 1]);
 });

@@ -147,7 +147,7 @@ export async function updateObject(
 export function passwordNeededTo(change: string): HoldfastError {
   return new HoldfastError(
     "passwordNeeded",
-    `You must have entered your password in the last ten minutes to ${change}. Run \`holdfast login\`, and then import this item again.`,
+    `You must have entered your password recently to ${change}.`,
   );
 }
 

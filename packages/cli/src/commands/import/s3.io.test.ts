@@ -1,11 +1,13 @@
 /** Imports from another account's buckets. `import-s3.soak.process.test.ts` imports from MinIO and Garage. */
 import { hash, randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { MultipartUpload } from "../../../../gateway/src/fs/uploads/multipart-upload.ts";
 import { newPerson } from "../../../../gateway/src/testing/access-table/scene.ts";
 import { startHttpGateway, type HttpGateway } from "../../../../gateway/src/testing/http-gateway.ts";
 import { connectS3, type S3Client } from "../../../../gateway/src/testing/s3-client.ts";
@@ -253,4 +255,34 @@ test("the exit code says why a bucket can't be imported", async () => {
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", "wrong");
   expect(await codeOf("locked")).toBe(5);
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", source.key.secretAccessKey);
+});
+
+test("a source that withholds a version, sends too much or repeats its listing is reported", async () => {
+  const etag = hash("md5", "x");
+  const listed = (key: string, id: string, sizeBytes = 1) =>
+    `<Version><Key>${key}</Key><VersionId>${id}</VersionId><ETag>${etag}</ETag><Size>${sizeBytes}</Size><LastModified>2020-01-01T00:00:00Z</LastModified></Version>`;
+  const server = createServer(({ url = "" }, response) => {
+    const { pathname, searchParams: query } = new URL(url, "http://source");
+    const isOdd = query.get("key-marker") === "1";
+    const page = pathname.startsWith("/circle")
+      ? `<IsTruncated>true</IsTruncated><NextKeyMarker>${isOdd ? 2 : 1}</NextKeyMarker>`
+      : listed("a", "new") + listed("a", "withheld") + listed("long", "1", 800_000);
+    if (query.has("versions")) return void response.end(`<ListVersionsResult>${page}</ListVersionsResult>`);
+    if (query.has("versioning"))
+      return void response.end("<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+    response.writeHead(query.get("versionId") === "withheld" ? 404 : 200, { etag });
+    response.end(pathname.endsWith("/long") ? Buffer.alloc(2_000_000) : "x");
+  }).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const endpoint = ["--endpoint", `http://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  const parts = vi.spyOn(MultipartUpload.prototype, "storePart");
+  onTestFinished(() => parts.mockRestore());
+  expect(await run("odd", ...endpoint)).toEqual({
+    code: 9,
+    copied: [],
+    skipped: ["checksumMismatch odd/long", "failed odd/a", "laterVersionsWait odd/a", "versionIds odd"],
+  });
+  expect(parts.mock.calls.length).toBeLessThan(2);
+  expect((await run("circle", ...endpoint)).code).toBe(7);
 });

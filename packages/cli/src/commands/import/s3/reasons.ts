@@ -23,7 +23,7 @@ const explanations = {
     "The newest version or delete marker of these keys was deleted on the source after it had been imported, so Holdfast shows a different object. Delete that version in Holdfast too.",
   ),
   sizeDiffers: problem(
-    "These objects have a different size in Holdfast than on the source. Delete them in Holdfast, and import again.",
+    "These objects have a different size in Holdfast than on the source. Delete them in Holdfast, and import them again with --overwrite.",
   ),
   laterVersionsWait: problem(
     "The versions after these ones were not imported, because versions can only be added in order. Fix the failure and import again, or add --skip-failed-versions.",
