@@ -145,10 +145,7 @@ export async function updateObject(
 
 /** Returns the error for a change that weakens Object Lock. `change` is a verb phrase. */
 export function passwordNeededTo(change: string): HoldfastError {
-  return new HoldfastError(
-    "passwordNeeded",
-    `You must have entered your password recently to ${change}.`,
-  );
+  return new HoldfastError("passwordNeeded", `You must have entered your password recently to ${change}.`);
 }
 
 /** Returns whether a retention ends before the present one, or has another mode. Both need a bypass in S3. */

@@ -189,7 +189,7 @@ test("a later run brings back nothing that was deleted, restored or turned off i
   expect(await run("flat", "--overwrite")).toEqual({ code: 0, copied: ["flat/deleted"], skipped: [] });
 });
 
-test("objects from another source are replaced only with --overwrite, and the report says so", async () => {
+test("objects from another source, or with new tags, are replaced only with --overwrite, and the report says so", async () => {
   for (const name of ["/one", "/other"]) await put(source, name);
   for (const name of ["/one/a", "/other/a"]) await put(source, name, name);
   await run("one");
@@ -200,6 +200,9 @@ test("objects from another source are replaced only with --overwrite, and the re
     copied: ["other/a"],
     skipped: ["overwritten other/a"],
   });
+  await put(target, "/one/a?tagging", tagging("mine"));
+  await put(source, "/other/a", "newer");
+  expect(await run(...words)).toEqual({ code: 8, copied: [], skipped: ["changedInHoldfast other/a"] });
 });
 
 test("two imports that run at the same time store each version once", async () => {

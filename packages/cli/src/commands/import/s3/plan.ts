@@ -33,6 +33,8 @@ export interface TargetItem extends Item {
   readonly lock: Lock | undefined;
   /** Set if the version was imported from another server or bucket, or through another URL. */
   readonly isFromOtherSource?: boolean;
+  /** Set if the tags have been changed in Holdfast. */
+  readonly isRetagged?: boolean;
   /** Set if Holdfast has lost the content. */
   readonly isLost?: boolean;
 }
@@ -102,14 +104,15 @@ function planFolder(histories: KeyHistories, options: PlanOptions): KeyPlan {
 }
 
 /**
- * Returns the items in Holdfast that a plan compares with the source. A version from another source counts as a change in
- * Holdfast. An imported version whose content is lost is left out, so that it is imported again.
+ * Returns the items in Holdfast that a plan compares with the source. A version that the source lacks counts as a change in
+ * Holdfast if it came from another source, or has been given other tags.
+ * An imported version whose content is lost is left out, so that it is imported again.
  */
 function comparableItems({ source, target }: KeyHistories): readonly TargetItem[] {
   const sourceIds = new Set<string | undefined>(source.map(({ originId }) => originId));
   return target.flatMap((item) => {
     if (sourceIds.has(item.originId)) return item.isLost === true ? [] : item;
-    return item.isFromOtherSource === true ? { ...item, originId: undefined } : item;
+    return item.isFromOtherSource === true || item.isRetagged === true ? { ...item, originId: undefined } : item;
   });
 }
 

@@ -132,7 +132,7 @@ export function errorOf({ kind, message, requestId }: ErrorDetail): HoldfastErro
 }
 
 function itemOf(version: ListOriginsResponse["versions"][number], originSuffix: string) {
-  const { key, itemId = 0n, isDeleteMarker, sizeBytes, origin, unreadable } = version;
+  const { key, itemId = 0n, isDeleteMarker, sizeBytes, origin, unreadable, isRetagged = false } = version;
   // A file that was moved here from another key counts as a change in Holdfast.
   const versionOriginId = origin?.id.startsWith(originPrefixOf(key)) === true ? origin.id.split(" ")[0] : undefined;
   return {
@@ -142,6 +142,7 @@ function itemOf(version: ListOriginsResponse["versions"][number], originSuffix: 
     sizeBytes: Number(sizeBytes),
     originId: isDeleteMarker && origin !== undefined ? markerOriginId(Number(origin.storedAtMs)) : versionOriginId,
     isFromOtherSource: !isDeleteMarker && origin?.id.endsWith(originSuffix) === false,
+    isRetagged,
     isLost: unreadable === Unreadable.LOST,
     tagsCrc32: origin?.tagsCrc32 ?? 0,
     lock: origin?.lock && plainOf(ObjectLockSchema, origin.lock),

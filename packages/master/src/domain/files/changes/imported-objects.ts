@@ -1,6 +1,6 @@
 /** The rules for versions and delete markers that are imported from another S3 server (ADR 115). */
-import { isRetentionMode, type AccountPrincipal } from "@holdfast/base";
-import type { ImportTerms, ObjectOrigin, ObjectWrite } from "@holdfast/proto/model/v1/objects";
+import { isRetentionMode, tagsCrc32Of, type AccountPrincipal } from "@holdfast/base";
+import type { ImportTerms, ListedVersion, ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
@@ -89,12 +89,13 @@ export function locksOf(
   return { checkedLock: hold, lock: versioning?.defaultMode === undefined ? lock : hold };
 }
 
-/** Returns where a version, folder or delete marker was imported from, or undefined if it was not imported. */
-export function originOf(item: Item): PlainOf<ObjectOrigin> | undefined {
+/** Returns where a version, folder or delete marker was imported from. The result is empty if it was not imported. */
+export function originOf(item: Item): Pick<PlainOf<ListedVersion>, "origin" | "isRetagged"> {
   if (item.entry === undefined)
-    return item.originalAtMs === undefined ? undefined : { id: "", storedAtMs: item.originalAtMs, tagsCrc32: 0 };
+    return item.originalAtMs === undefined ? {} : { origin: { id: "", storedAtMs: item.originalAtMs, tagsCrc32: 0 } };
   const { objectMetadata, storedAtMs } = item.version ?? item.entry;
-  const origin = objectMetadata && decodeMetadata(objectMetadata).origin;
+  const { origin, tags = [] } = objectMetadata === undefined ? {} : decodeMetadata(objectMetadata);
   // A copy or a restored version shares the metadata of an imported version, but has its own time.
-  return item.version === undefined || origin?.storedAtMs === storedAtMs ? origin : undefined;
+  if (origin === undefined || (item.version !== undefined && origin.storedAtMs !== storedAtMs)) return {};
+  return { origin, isRetagged: tagsCrc32Of(tags) !== origin.tagsCrc32 };
 }

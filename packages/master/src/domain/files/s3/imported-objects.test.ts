@@ -113,7 +113,8 @@ test("importing a file's own content does not hide its later replacement from th
     const [key, content] = [String(number), site.token()];
     const id = laptop.put(documentsId, key, originalAtMs, content);
     const command = importing(key, id, { bucket: "Documents" });
-    laptop.must({ ...command, inlineContent: content, sha256: content, sizeBytes: content.length });
+    const sameContent = { inlineContent: content, sha256: content, sizeBytes: content.length };
+    laptop.must({ ...command, ...sameContent });
     laptop.must(command);
   }
   expect(ann.warnings()).toMatchObject([{ fileCount: 40 }]);

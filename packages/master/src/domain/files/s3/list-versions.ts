@@ -80,7 +80,7 @@ export function* listObjectVersions(
             unreadable: Unreadable.UNSPECIFIED,
             isDeleteMarker: item.entry === undefined,
             ...summaryOfItem(tables, item),
-            ...(hasOrigins && { itemId: item.id, origin: originOf(item) }),
+            ...(hasOrigins && { itemId: item.id, ...originOf(item) }),
           },
     ),
     commonPrefixes: lines.filter(({ item }) => item === undefined).map(({ key }) => key),
