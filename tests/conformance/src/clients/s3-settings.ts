@@ -51,7 +51,7 @@ export const flydrive: Client = {
 const providerVersion = "6.46.0";
 
 /** Runs OpenTofu. The provider starts slowly, and then waits about a minute for lifecycle rules to settle. */
-function tofu(workplace: Workplace, words: string): Promise<string> {
+export function tofu(workplace: Workplace, words: string): Promise<string> {
   return workplace.run("tofu", [...words.split(" "), "-no-color", "-input=false"], { timeoutMs: 280_000 });
 }
 
