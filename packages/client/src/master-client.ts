@@ -57,6 +57,8 @@ export interface MasterClient {
    * included this flag. Responses to `executeGroup` are ignored, because a file in a group is never staged.
    */
   takesStaged(): boolean;
+  /** Whether the presumed leader runs on this machine, while another master runs on a different one. */
+  isBesideLeader(): boolean;
   /**
    * Executes small commands as one log entry, and returns each command's response or refusal. Throws the same errors as
    * `execute`.
@@ -135,6 +137,8 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
       return done;
     },
     takesStaged: () => takesStaged,
+    isBesideLeader: () =>
+      own.isLeaderAmong(typeof options.addresses === "function" ? options.addresses() : options.addresses),
     async executeGroup(commands, pack, scope) {
       const requests = commands.map((one) => requestOf(one.command, one.options));
       const request = create(ExecuteGroupRequestSchema, { requests, pack });

@@ -16,7 +16,7 @@ import { describe, expect, it } from "vitest";
 import { createMasterClient } from "./master-client.ts";
 
 /** Master 1 leads, and master 2 is the client's own. Each answers with its number as the index. */
-async function begin() {
+async function begin(ownAddresses = ["m2:6000"]) {
   const world = createSimWorld(1);
   const hub = createSimNetwork(world);
   const own = { hasLease: true, isCurrent: true, checks: 0 };
@@ -46,7 +46,7 @@ async function begin() {
   }
   const process = world.machine("gateway").startProcess();
   const { clock, timers, random } = process;
-  const addresses = { addresses: ["m1:6000", "m2:6000"], ownAddresses: () => ["m2:6000"] };
+  const addresses = { addresses: ["m1:6000", "m2:6000"], ownAddresses: () => ownAddresses };
   const client = createMasterClient({ ...addresses, network: hub.forProcess(process), clock, timers, random });
   const answerer = async (atLeastIndex = 0n, limitMs = 10): Promise<bigint> =>
     (await world.settle(client.queries.getEntry(create(GetEntryRequestSchema, { atLeastIndex })), limitMs)).index;
@@ -64,6 +64,17 @@ describe("a client with a master on its own machine", () => {
     expect(await answerer(5n)).toBe(1n);
     own.hasLease = false;
     expect(await answerer()).toBe(1n);
+  });
+
+  it.each([
+    [["m1:6000"], true],
+    [["m2:6000"], false],
+    [["m1:6000", "m2:6000"], false],
+    [[], false],
+  ])("knows whether work could move away from the leader's machine, with %j", async (ownAddresses, isBeside) => {
+    const { client, answerer } = await begin(ownAddresses);
+    await answerer(5n);
+    expect(client.isBesideLeader()).toBe(isBeside);
   });
 
   it("waits less than a second for that master if it hangs, and only once", async () => {

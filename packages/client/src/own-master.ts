@@ -112,6 +112,12 @@ export class OwnMaster {
     }
   }
 
+  /** Returns whether this machine runs the presumed leader, but not all of the given masters. */
+  isLeaderAmong(addresses: readonly string[]): boolean {
+    const own = this.#options.ownAddresses();
+    return own.includes(this.#options.caller.leaderAddress()) && addresses.some((address) => !own.includes(address));
+  }
+
   /** Ends the checks. */
   stop(): void {
     this.#isStopped = true;

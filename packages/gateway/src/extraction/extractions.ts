@@ -7,6 +7,8 @@ import { newRequestId } from "../fs/request-id.ts";
 import type { ExtractionDeps } from "./deps.ts";
 
 const retryMs = 2 * secondMs;
+/** The gateway on the leader's machine lets the others claim first, because every write in the cluster waits for the leader. */
+const leaderDelayMs = secondMs / 2;
 
 /**
  * A gateway's part in extracting archives (ADR 117). It claims an extraction whenever the change feed says that one may
@@ -61,13 +63,14 @@ export class Extractions {
 
   /** Starts the next extraction, unless another gateway is faster. Returns whether one was waiting. */
   async #claimNext(): Promise<boolean> {
-    const { masters, random, config, signal } = this.#deps;
+    const { masters, random, timers, config, signal } = this.#deps;
     // Masters of version 0.1.0 do not know the query.
     const next = await masters.queries
       .getNextExtraction(create(GetNextExtractionRequestSchema), { signal })
       .catch(ignoringKinds("precondition"));
     if (next?.order === undefined) return false;
     const { LeasedExtraction } = await import("./leased-extraction.ts");
+    if (masters.isBesideLeader()) await timers.sleep(leaderDelayMs, signal);
     const leaseId = newRequestId(random);
     const value = create(ClaimExtractionSchema, { extractionId: next.extractionId, leaseId });
     const claimed = await masters
