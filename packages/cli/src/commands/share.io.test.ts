@@ -245,6 +245,7 @@ test("public S3 objects are shown with their URL, and can be made private", asyn
   expect([await statusOf("logo"), await statusOf("pub/page")]).toEqual([403, 200]);
   await run("ada", "share", "private", "/site");
   expect(await statusOf("pub/page")).toBe(403);
+  expect((await lines("ada", "activity", "/site")).join()).toContain("removed a rule for public S3 access from");
   const release = (who: "ada" | "bob") => exitCode(who, "admin", "links", "release", "site");
   expect([await release("bob"), await release("ada"), await release("ada")]).toEqual([5, 0, 3]);
 });

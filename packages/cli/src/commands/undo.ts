@@ -28,6 +28,7 @@ const actionWords = new Map([
   ["unshared", "removal of a share"],
   ["linkCreated", "new public link"],
   ["bucketPublished", "change that made a bucket public"],
+  ["bucketUnpublished", "change that ended public access to a bucket"],
   ["linkChanged", "change to a public link"],
   ["linkEnded", "removal of a public link"],
   ["commented", "comment"],

@@ -35,10 +35,24 @@ export const createActivities: readonly ActivityRule<EventOf<"linkCreated">>[] =
 ];
 
 /** The activity for a link that a user revoked. The automatic cleanup of deleted entries has no activity. */
-export const revokeActivity: ActivityRule<EventOf<"linkRemoved">> = {
-  ...linkActivity("linkEnded", ({ items }) => phrase("revoked a link to {items}", { items })),
-  action: ({ entryId, userId }, tables) => (userId === 0 ? undefined : actionOn(tables, entryId)),
-};
+export const revokeActivities: readonly ActivityRule<EventOf<"linkRemoved">>[] = [
+  {
+    ...linkActivity("linkEnded", ({ items }) => phrase("revoked a link to {items}", { items })),
+    action: ({ entryId, linkId, userId }, tables) =>
+      userId === 0 || isBucketLink(tables, linkId) ? undefined : actionOn(tables, entryId),
+  },
+  {
+    ...linkActivity("bucketUnpublished", ({ items }) =>
+      phrase("removed a rule for public S3 access from {items}", { items }),
+    ),
+    action: ({ entryId, linkId, userId }, tables) =>
+      userId !== 0 && isBucketLink(tables, linkId) ? actionOn(tables, entryId) : undefined,
+  },
+];
+
+function isBucketLink(tables: TableReader, linkId: number): boolean {
+  return tables.get(linkTable, [linkId])?.bucket !== undefined;
+}
 
 /**
  * The activity for a link that was stopped. A link can stop as a side effect of any user's command, so the activity is

@@ -22,7 +22,7 @@ import { linkPolicyTable, type LinkPolicy } from "../tree/links.ts";
 import {
   createActivities,
   linkActivity,
-  revokeActivity,
+  revokeActivities,
   stopActivity,
   stopNotification,
   uploadActivity,
@@ -159,7 +159,7 @@ export const linksFeature = [
     ...aboutLink,
     evolve: evolveLinkRemoved,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} revoked`,
-    activity: [revokeActivity],
+    activity: revokeActivities,
   }),
   defineEvent("linkStopped", {
     ...aboutLink,
