@@ -10,6 +10,8 @@ export const extractionLimits = {
   pathLengthMax: 4096,
   /** The length of all their paths together, in characters. */
   pathsLengthMax: 40_000_000,
+  /** The history that a zstd archive may require its decoder to keep. `zstd --long` uses this much. */
+  windowBytesMax: 128 * 1024 * 1024,
   /** The number of items that the existing folders which an extraction adds to may contain in total. */
   existingItemsMax: 500_000,
   /** An archive may expand to this many times its size, or to `expandedBytesMin` if that is more. */

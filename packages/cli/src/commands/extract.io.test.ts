@@ -1,4 +1,4 @@
-import { gzipSync, zstdCompressSync } from "node:zlib";
+import { constants, gzipSync, zstdCompressSync } from "node:zlib";
 import { HoldfastError } from "@holdfast/base";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { Requester } from "../../../gateway/src/fs/requester.ts";
@@ -133,6 +133,9 @@ describe("an archive that is refused changes nothing", async () => {
     block.write((parseInt(block.toString("latin1", 148, 154), 8) + 35).toString(8).padStart(6, "0"), 148);
   });
   const gnuSparse = Buffer.concat([header, Buffer.alloc(512, "0"), tar.subarray(512)]);
+  // Without a content size, the sixth byte of a zstd frame states its window. This value means 256 MiB.
+  const unsized = zstdCompressSync(tar, { params: { [constants.ZSTD_c_contentSizeFlag]: 0 } });
+  const largeWindow = changed(unsized, (frame) => frame.writeUInt8(18 << 3, 5));
   const link = { type: "link", linkname: "a" } as const;
   const links = Object.fromEntries(Array.from({ length: 1024 }, (_, number) => [`link${number}`, link]));
 
@@ -166,6 +169,7 @@ describe("an archive that is refused changes nothing", async () => {
     ["a very large header", await tarOf({ a: { pax: { comment: "a".repeat(2 ** 20) } } }), 9, "damaged"],
     ["a password", zipOf(files, { flags: 1 }), 2, "protected with a password"],
     ["a sparse file in GNU tar's own format", gnuSparse, 2, "not in a format"],
+    ["zstd with a very large window", largeWindow, 2, "a compression method that is not supported"],
     ["another format", Buffer.from("7z"), 2, "not in a format"],
     ["a compressed file that is no tar", gzipSync(large), 2, "not in a format"],
   ])("%s", async (_name, archive, code, message) => {

@@ -5,7 +5,7 @@ import { StreamHash } from "@holdfast/runtime/hashes";
 import { isAppleDouble, isInMacFolder, leavesFolder, namesOf } from "./core/item-path.ts";
 import { isJsonName, sidecarBytesMax, takenAtMsIn } from "./core/takeout.ts";
 import type { Attempt } from "./deps.ts";
-import { pathOutsideFolder, pathTooLong, tooManyItems } from "./failures.ts";
+import { pathOutsideFolder, pathTooLong, tooManyItems, unsupportedCompression } from "./failures.ts";
 import { localTimeConverter } from "./local-time.ts";
 import { expandedBytesMaxOf, visitItems } from "./stored-archive.ts";
 
@@ -156,12 +156,5 @@ function requireReadableFile(archive: string, items: readonly CheckedItem[]): vo
         archive,
       }),
     );
-  if (items.some(({ kind }) => kind === "unsupported"))
-    throw new HoldfastError(
-      "invalidArgument",
-      phrase(
-        '"{archive}" uses a compression method that is not supported. Extract it on your computer and upload the files.',
-        { archive },
-      ),
-    );
+  if (items.some(({ kind }) => kind === "unsupported")) throw unsupportedCompression(archive);
 }

@@ -1,6 +1,6 @@
 /** The reasons why an extraction fails. The API adds a sentence that says whether any files were extracted. */
 import { extractionLimits, formatBytes, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
-import { DecodeFailure } from "@holdfast/previews/archives";
+import { DecodeFailure, WindowTooLarge } from "@holdfast/previews/archives";
 import { shownPath } from "./core/item-path.ts";
 
 /** Returns the failure for a credential that no longer gives access. */
@@ -44,6 +44,17 @@ export function tooManyItems(limit: number): HoldfastError {
   );
 }
 
+/** Returns the failure for an intact archive that Holdfast cannot decompress. */
+export function unsupportedCompression(archive: string): HoldfastError {
+  return new HoldfastError(
+    "invalidArgument",
+    phrase(
+      '"{archive}" uses a compression method that is not supported. Extract it on your computer and upload the files.',
+      { archive },
+    ),
+  );
+}
+
 /** Explains an error from reading an archive. `path` is the item that was being read, if any. */
 export function explainUnreadable(
   thrown: unknown,
@@ -55,6 +66,7 @@ export function explainUnreadable(
   }: { archive: string; path: string | undefined; itemsMax: number; expandedBytesMax: number },
 ): unknown {
   if (!(thrown instanceof DecodeFailure)) return thrown;
+  if (thrown instanceof WindowTooLarge) return unsupportedCompression(archive);
   if (thrown.reason === "tooMuchMemory") return tooManyItems(itemsMax);
   if (thrown.reason === "tooLarge")
     return new HoldfastError(

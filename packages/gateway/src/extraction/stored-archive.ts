@@ -22,7 +22,7 @@ export async function visitItems(
   visit: Visit,
   onRead?: (lengthBytes: number) => void,
 ): Promise<void> {
-  const { itemsMax } = attempt.limits;
+  const { itemsMax, windowBytesMax } = attempt.limits;
   const expandedBytesMax = expandedBytesMaxOf(file);
   const archive: ArchiveFile = {
     name: file.entry.name,
@@ -37,7 +37,7 @@ export async function visitItems(
   let position = 0;
   let path: string | undefined;
   try {
-    for await (const item of readArchive(archive, { itemsMax, expandedBytesMax })) {
+    for await (const item of readArchive(archive, { itemsMax, expandedBytesMax, windowBytesMax })) {
       await attempt.yieldToOthers();
       path = item.path;
       if (!(await visit(item, position++))) return;

@@ -1,6 +1,6 @@
 /** The types and helpers that the readers of all archive formats share. */
 import type { Writable } from "node:stream";
-import { concatBytes, errorMessageOf, isHoldfastError } from "@holdfast/base";
+import { concatBytes, errorCodeOf, errorMessageOf, isHoldfastError } from "@holdfast/base";
 import type { ByteRange } from "../core/byte-plan.ts";
 import { DecodeFailure } from "../decoders/source-file.ts";
 
@@ -17,6 +17,15 @@ export interface ArchiveLimits {
   readonly itemsMax: number;
   /** The largest size of the uncompressed content. It does not cover hard links and the holes of sparse files. */
   readonly expandedBytesMax: number;
+  /** The memory that zstd may use for its window, rounded down to a power of two. The default is 128 MiB. */
+  readonly windowBytesMax?: number;
+}
+
+/** The failure for an intact archive whose compression needs more memory than `windowBytesMax`. */
+export class WindowTooLarge extends DecodeFailure {
+  constructor() {
+    super("unknown", "the window of the compression is too large");
+  }
 }
 
 /** An item of an archive. */
@@ -53,6 +62,7 @@ export async function readAll(source: AsyncIterable<Uint8Array>): Promise<Uint8A
 
 /** Treats an error of a decompressor or a parser as damage. An error from reading the file stays what it is. */
 export function asDamage(thrown: unknown): unknown {
+  if (errorCodeOf(thrown) === "ZSTD_error_frameParameter_windowTooLarge") return new WindowTooLarge();
   const isOwn = isHoldfastError(thrown) || thrown instanceof DecodeFailure;
   return isOwn ? thrown : new DecodeFailure("damaged", errorMessageOf(thrown));
 }

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import type { Writable } from "node:stream";
-import { createGunzip, createZstdDecompress } from "node:zlib";
+import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import { createDecoder } from "@holdfast/text";
 import { extract, type Header } from "tar-stream";
 import { DecodeFailure } from "../decoders/source-file.ts";
@@ -28,7 +28,6 @@ interface TarEntry extends AsyncIterable<Uint8Array> {
 }
 
 const blockBytes = 512;
-const decompressors = { gzip: createGunzip, zstd: createZstdDecompress };
 /** With Latin-1, the bytes of a name arrive unchanged. The unknown format is that of Unix V7, which has no signature. */
 const parserOptions: object = { filenameEncoding: "latin1", allowUnknownFormat: true };
 const kindByType: Readonly<Record<string, ArchiveItem["kind"]>> = {
@@ -53,9 +52,7 @@ export async function* readTar(
 ): AsyncGenerator<ArchiveItem> {
   const stored = file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes });
   const expanded =
-    compression === "none"
-      ? stored
-      : through<Uint8Array>(stored, decompressors[compression]({ chunkSize: decompressedPieceBytes }));
+    compression === "none" ? stored : through<Uint8Array>(stored, createDecompressor(compression, limits));
   let [expandedBytes, itemCount, contentEndBytes] = [0, 0, 0];
   // GNU tar's own format for sparse files adds blocks that the parser mistakes for content, so it loses its place.
   let isAfterUnknownType = false;
@@ -87,6 +84,13 @@ export async function* readTar(
   // The parser does not notice if an archive was cut off between two entries. gzip has its own check for that.
   if (compression !== "gzip" && expandedBytes < contentEndBytes + blockBytes)
     throw new DecodeFailure("damaged", "the archive has no end marker");
+}
+
+function createDecompressor(compression: "gzip" | "zstd", { windowBytesMax }: ArchiveLimits) {
+  if (compression === "gzip") return createGunzip({ chunkSize: decompressedPieceBytes });
+  const params =
+    windowBytesMax === undefined ? {} : { [constants.ZSTD_d_windowLogMax]: Math.floor(Math.log2(windowBytesMax)) };
+  return createZstdDecompress({ chunkSize: decompressedPieceBytes, params });
 }
 
 function itemOf(entry: TarEntry): ArchiveItem {
