@@ -117,20 +117,18 @@ test("only a folder that is an object is reported, and only an event for a whole
   for (const key of ["implied/a", "object/"]) await s3.send("DELETE", `/folders/${key}`);
   await expect.poll(() => linesAt("folders").slice(3)).toEqual(["Delete folders/implied/a", "Delete folders/object/"]);
   await api().setDestination({ name: "folders", url: urlOf("moved") });
-  const { entryId } = (await api().getEntry({ path: "/folders/object" })).entry ?? expect.unreachable();
+  const idAt = async (path: string) => (await api().getEntry({ path })).entry?.entryId ?? expect.unreachable();
+  const [entryId, fileId] = [await idAt("/folders/object"), await idAt("/folders/object/a")];
   await s3.send("PUT", "/folders/waiting");
   await api().purgeEntry({ entryId });
+  // The folder's content is deleted in the background. Until then, the file would get an event of its own.
   await expect
-    .poll(() =>
-      served.gateway
-        .files(served.caller, served.scope())
-        .stat({ id: entryId })
-        .then(Boolean, () => false),
-    )
-    .toBe(false);
+    .poll(async () => (await api().listEvents({})).events.map(({ summary }) => summary), { timeout: 10_000 })
+    .toContain(`Item ${fileId} deleted permanently`);
   await api().setDestination({ name: "folders", url: urlOf("folders") });
-  await expect.poll(() => linesAt("folders").at(-1), { timeout: 10_000 }).toBe("Delete folders/object/");
-  await expect.poll(() => received.get("/folders")?.findIndex(({ body }) => body.includes('"isPrefix":true'))).toBe(6);
+  const prefixPosition = () => received.get("/folders")?.findIndex(({ body }) => body.includes('"isPrefix":true'));
+  await expect.poll(prefixPosition, { timeout: 10_000 }).toBe(6);
+  expect(linesAt("folders").slice(5)).toEqual(["Put folders/waiting", "Delete folders/object/"]);
 });
 
 test("a redirect is not followed, a full backlog is reported, and the waiting events survive", async () => {
