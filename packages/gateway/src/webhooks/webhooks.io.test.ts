@@ -123,11 +123,11 @@ test("only a folder that is an object is reported, and only an event for a whole
   await api().purgeEntry({ entryId });
   // The folder's content is deleted in the background. Until then, the file would get an event of its own.
   await expect
-    .poll(async () => (await api().listEvents({})).events.map(({ summary }) => summary), { timeout: 10_000 })
+    .poll(async () => (await api().listEvents({})).events.map(({ summary }) => summary))
     .toContain(`Item ${fileId} deleted permanently`);
   await api().setDestination({ name: "folders", url: urlOf("folders") });
   const prefixPosition = () => received.get("/folders")?.findIndex(({ body }) => body.includes('"isPrefix":true'));
-  await expect.poll(prefixPosition, { timeout: 10_000 }).toBe(6);
+  await expect.poll(prefixPosition).toBe(6);
   expect(linesAt("folders").slice(5)).toEqual(["Put folders/waiting", "Delete folders/object/"]);
 });
 
