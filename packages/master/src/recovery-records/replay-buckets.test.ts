@@ -32,7 +32,8 @@ function shownBy({ tables }: TestMaster, rootId: number) {
       itemsOf(tables, rootId, name, key).map((item) => {
         if (item.entry === undefined) return { marker: idText(item), atMs: item.atMs };
         if (item.version === undefined) return { folder: metadataOf(tables, item.entry) };
-        const { olderVersionId: _older, newerVersionId: _newer, ...version } = item.version;
+        // Only the folder history reads `gapFromId`, and that history starts again after a recovery (ADR 108).
+        const { olderVersionId: _older, newerVersionId: _newer, gapFromId: _gap, ...version } = item.version;
         return { ...version, name: item.entry.name, spelling: item.entry.spelling };
       }),
     );

@@ -1,12 +1,14 @@
 /** The invariants of the setting that lets the editors of a team folder create links. */
-import { includesRole, roles } from "@holdfast/base";
+import { includesRole, must, roles } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import { carriedAccessTable } from "../../src/domain/files/changes/carried-shares.ts";
 import { readLink, stateOf } from "../../src/domain/files/changes/link-access.ts";
+import { entryTable } from "../../src/domain/files/tree/entries.ts";
+import { originalLocation } from "../../src/domain/files/tree/lookup.ts";
 import type { DomainEvent } from "../../src/domain/kernel/events.ts";
 import { readCounter } from "../../src/domain/kernel/state.ts";
 import { usersTable } from "../../src/domain/kernel/users.ts";
-import { roleOn } from "./census.ts";
+import { roleOn, type CountedEntry } from "./census.ts";
 import type { Step } from "./rules.ts";
 
 /**
@@ -21,7 +23,10 @@ export function* checkEditorLinks(step: Step, events: readonly DomainEvent[]): G
   const former = (entryId: number) =>
     before.byId.get(entryId) ?? before.byId.get(after.byId.get(entryId)?.parentId ?? 0);
   const isManagerOf = (entryId: number) =>
-    sender.isAdministrator === true || includesRole(roleOn(former(entryId), sender.userId), roles.manager);
+    sender.isAdministrator === true ||
+    [former(entryId), folderTrashedFrom(step, entryId)].some((entry) =>
+      includesRole(roleOn(entry, sender.userId), roles.manager),
+    );
   const isAboutLink = ["updateLink", "removeLink", "takeOverLink"].includes(command.kind);
   for (const event of events) {
     if (event.kind === "editorLinksSet" && !isManagerOf(event.entryId)) yield "an editor changed the link setting";
@@ -40,6 +45,18 @@ export function* checkEditorLinks(step: Step, events: readonly DomainEvent[]): G
     if (!includesRole(roleOn(after.byId.get(entryId), userId), roles.manager) && !isCarried && !isAllowedIn(entryId))
       yield `link ${linkId} of an editor works although editors may not create links`;
   }
+}
+
+/** Returns the former folder of an item that the sender has moved to the trash. The sender keeps that folder's role. */
+function folderTrashedFrom({ world, sender, before }: Step, entryId: number): CountedEntry | undefined {
+  const entry = before.byId.get(entryId);
+  if (entry?.isInTrash !== true) return undefined;
+  let top = entry;
+  while (top.parentId !== 0) top = must(before.byId.get(top.parentId), "a counted entry has its parent");
+  const row = world.tables.get(entryTable, [top.entryId]);
+  const folder =
+    row?.guestId === sender.userId ? before.byId.get(originalLocation(world.tables, row).folderId) : undefined;
+  return folder?.ownerId === entry.ownerId ? folder : undefined;
 }
 
 /** Returns the account that was responsible for a link before the event at `position`. */
