@@ -55,6 +55,9 @@ const steps = fc.array(
   { minLength: 10, maxLength: 30 },
 );
 
+/** Repeating this write after the backup changes only the modification time. */
+const sameWrite: [string, string, string, number] = ["put", "plain", "x", 41];
+
 /** Carries out one random step. A step that the masters refuse changes nothing, and is not an error. */
 async function act(history: History, [action, bucket, key, number]: readonly [string, string, string, number]) {
   const { world } = history;
@@ -112,6 +115,6 @@ it("after any history, S3 shows the same versions, locks, ACLs, delete markers a
       expect(shownBy(backup, rootId)).toEqual(shownBy(await history.leader(), rootId));
       for await (const [, { name }] of tableRange(backup.store, entryTable)) expect(name).not.toMatch(/^Re/);
     }),
-    { numRuns: inject("isSoak") ? 1500 : 25 },
+    { numRuns: inject("isSoak") ? 1500 : 25, examples: [[[sameWrite], [sameWrite], true]] },
   );
 });

@@ -131,7 +131,10 @@ function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecor
   if (publicLinkId !== present.publicLinkId && (tree.isComplete() || publicLinkId === undefined))
     yield [{ kind: "objectAclSet", ...ids, publicLinkId }];
   if (!tree.isComplete()) return;
-  const wasSavedAgain = storedAtMs !== present.storedAtMs || objectEtag !== present.objectEtag;
+  const wasSavedAgain =
+    storedAtMs !== present.storedAtMs ||
+    objectEtag !== present.objectEtag ||
+    wanted.modifiedAtMs !== present.modifiedAtMs;
   if (isCurrent && storedAtMs !== undefined && wasSavedAgain) {
     const { modifiedAtMs, clientChecksums } = wanted;
     const resaved = { entryId: ids.entryId, modifiedAtMs, clientChecksums, objectEtag, objectMetadata, isFromS3: true };
