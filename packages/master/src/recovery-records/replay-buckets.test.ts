@@ -1,3 +1,4 @@
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import fc from "fast-check";
 import { expect, inject, it } from "vitest";
 import { tableRange } from "../application/table-range.ts";
@@ -55,11 +56,17 @@ const steps = fc.array(
   { minLength: 10, maxLength: 30 },
 );
 
-/** Repeating this write after the backup changes only the modification time. */
-const sameWrite: [string, string, string, number] = ["put", "plain", "x", 41];
+type Step = [action: string, bucket: string, key: string, number: number];
+
+/** After the backup, an object's content is saved again, through S3 or through another protocol. */
+const sameContentExamples = ["put", "saveAsFile"].map((action): [Step[], Step[], boolean] => [
+  [["put", "plain", "x", 41]],
+  [[action, "plain", "x", 41]],
+  true,
+]);
 
 /** Carries out one random step. A step that the masters refuse changes nothing, and is not an error. */
-async function act(history: History, [action, bucket, key, number]: readonly [string, string, string, number]) {
+async function act(history: History, [action, bucket, key, number]: Step) {
   const { world } = history;
   const { userId, rootId } = history.account;
   if (childNamed(world.tables, rootId, bucket) === undefined)
@@ -80,6 +87,10 @@ async function act(history: History, [action, bucket, key, number]: readonly [st
   };
   if (action.startsWith("put"))
     world.run(commitFile({ userId, object: write, inlineContent, sizeBytes: inlineContent.length }));
+  if (action === "saveAsFile") {
+    const place = { parentPath: `/${bucket}`, name: key, conflict: ConflictPolicy.REPLACE };
+    world.must(commitFile({ userId, ...place, inlineContent, sizeBytes: inlineContent.length }));
+  }
   if (action === "delete") world.run({ kind: "deleteObjects", userId, bucket, objects: [{ key }] });
   if (action === "deleteVersion") world.run({ kind: "deleteObjects", userId, bucket, objects: [object] });
   if (action === "extend") world.run({ kind: "setObjectLock", ...object, lock });
@@ -115,6 +126,6 @@ it("after any history, S3 shows the same versions, locks, ACLs, delete markers a
       expect(shownBy(backup, rootId)).toEqual(shownBy(await history.leader(), rootId));
       for await (const [, { name }] of tableRange(backup.store, entryTable)) expect(name).not.toMatch(/^Re/);
     }),
-    { numRuns: inject("isSoak") ? 1500 : 25, examples: [[[sameWrite], [sameWrite], true]] },
+    { numRuns: inject("isSoak") ? 1500 : 25, examples: sameContentExamples },
   );
 });

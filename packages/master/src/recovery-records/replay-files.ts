@@ -140,6 +140,13 @@ function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecor
     const resaved = { entryId: ids.entryId, modifiedAtMs, clientChecksums, objectEtag, objectMetadata, isFromS3: true };
     yield { events: [{ kind: "versionResaved", ...resaved, publicLinkId }], datedAtMs: storedAtMs };
   }
+  // A save through another protocol also stops S3 from deleting the version permanently.
+  const hasOtherSave =
+    wanted.isFromS3 !== true && (present.isFromS3 === true || wanted.modifiedAtMs !== present.modifiedAtMs);
+  if (isCurrent && hasOtherSave) {
+    const { modifiedAtMs, clientChecksums } = wanted;
+    yield [{ kind: "versionResaved", entryId: ids.entryId, modifiedAtMs, clientChecksums }];
+  }
   if (!equalBytes(objectMetadata, present.objectMetadata ?? noBytes))
     yield [{ kind: "objectMetadataSet", ...ids, objectMetadata }];
 }
