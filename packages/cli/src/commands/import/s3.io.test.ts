@@ -260,6 +260,38 @@ test("the exit code says why a bucket can't be imported", async () => {
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", source.key.secretAccessKey);
 });
 
+test("the report lists objects that are public through their ACL, or that have another storage class", async () => {
+  const etag = hash("md5", "x");
+  const keys = ["cold", "plain", "public"];
+  const aclRequests: string[] = [];
+  const server = createServer(({ url = "" }, response) => {
+    const { pathname, searchParams: query } = new URL(url, "http://source");
+    const [, bucket, key = ""] = pathname.split("/");
+    const listed = (name: string) =>
+      `<Contents><Key>${name}</Key><ETag>${etag}</ETag><Size>1</Size><LastModified>2020-01-01T00:00:00Z</LastModified></Contents>`;
+    if (query.has("list-type"))
+      return void response.end(`<ListBucketResult>${keys.map(listed).join("")}</ListBucketResult>`);
+    if (query.has("ownershipControls"))
+      return void response.end(bucket === "enforced" ? "<ObjectOwnership>BucketOwnerEnforced</ObjectOwnership>" : "");
+    if (query.has("acl") && key !== "") {
+      aclRequests.push(pathname);
+      if (bucket === "denied") return void response.writeHead(403).end();
+      return void response.end(key === "public" ? "<Grant></Grant><Grant><URI></URI></Grant>" : "<Grant></Grant>");
+    }
+    response.writeHead(200, { etag, "x-amz-storage-class": key === "cold" ? "STANDARD_IA" : "STANDARD" }).end("x");
+  }).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const endpoint = ["--endpoint", `http://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  expect(await run("enforced", ...endpoint)).toMatchObject({ code: 0, skipped: ["storageClass enforced/cold"] });
+  expect(aclRequests).toEqual([]);
+  expect(await run("acls", "denied", ...endpoint)).toMatchObject({
+    code: 0,
+    copied: { length: 6 },
+    skipped: ["objectAcl acls/public", "settingUnchecked denied", "storageClass acls/cold", "storageClass denied/cold"],
+  });
+});
+
 test("a source that withholds a version, sends too much or repeats its listing is reported", async () => {
   const etag = hash("md5", "x");
   const listed = (key: string, id: string, sizeBytes = 1) =>

@@ -47,7 +47,6 @@ const failedKeysMax = 100_000;
 const suspendedVersioning = "suspended versioning";
 
 interface Pass extends BucketImport {
-  readonly settings: SourceSettings;
   readonly onSkipped: OnSkipped;
   /** False if a dry run has not created the bucket. */
   readonly hasTarget: boolean;
@@ -140,8 +139,7 @@ async function copyKeys(pass: Pass, prefix: string, cancel: () => void): Promise
       permissions === undefined && !key.endsWith("/") && checkKey(key) === undefined
         ? source.find((item) => !item.isDeleteMarker)
         : undefined;
-    const hasObjectLock = pass.settings.versioning?.hasObjectLock === true;
-    if (sample !== undefined) permissions = checkPermissions(pass.source, sample, { ...pass, hasObjectLock });
+    if (sample !== undefined) permissions = checkPermissions(pass.source, sample, pass);
     await Promise.all([permissions, ...earlier]);
     return importKey(pass, histories);
   };

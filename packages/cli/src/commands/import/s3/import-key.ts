@@ -10,7 +10,8 @@ import type { Journal } from "./journal.ts";
 import { planKey, type KeyHistories, type KeyPlan, type Lock, type PlanOptions, type SourceItem } from "./plan.ts";
 import { reasons, type ReasonCode } from "./reasons.ts";
 import { isStillListed } from "./source-listing.ts";
-import { hasTags, lockOf, readTags, readVersion, SourceChangedError } from "./source-objects.ts";
+import { hasSharedAcl, hasTags, lockOf, readTags, readVersion, SourceChangedError } from "./source-objects.ts";
+import type { SourceSettings } from "./source-settings.ts";
 
 /** The choices that the user has made. */
 export interface ImportChoices extends PlanOptions {
@@ -26,6 +27,7 @@ export interface BucketImport extends Copier {
   readonly choices: ImportChoices;
   readonly report: ImportReport;
   readonly journal: Journal;
+  readonly settings: SourceSettings;
   /** Whether the bucket in Holdfast had a default retention when the import began. */
   readonly hasDefaultRetention: boolean;
 }
@@ -108,6 +110,8 @@ async function copyItem(work: BucketImport, item: SourceItem, ifNewestId: bigint
     return markerId;
   }
   const path = pathOf(work, item.key);
+  const isShared =
+    work.settings.hasObjectAcls && (await work.limits.requests(() => hasSharedAcl(work.source, item), work.signal));
   let progress: FileProgress | undefined;
   const startProgress = () => (progress = report.file(path, item.sizeBytes));
   const copying = choices.isDryRun ? undefined : copyVersion(work, { item, ifNewestId, startProgress });
@@ -119,6 +123,7 @@ async function copyItem(work: BucketImport, item: SourceItem, ifNewestId: bigint
   const ids = item.versionId && { sourceVersionId: item.versionId, versionId: copied && String(copied.itemId) };
   if (item.key.endsWith("/")) report.count("folder");
   else report.imported(path, item.sizeBytes, ids || {});
+  if (isShared) skipped(work, item, "objectAcl");
   if (copied !== undefined) reportDifferences(work, item, copied);
   return copied?.itemId ?? 0n;
 }
@@ -130,6 +135,8 @@ function reportDifferences(work: BucketImport, item: SourceItem, { content, head
   if (content.verdict !== "verified") skipped(work, item, "noChecksum");
   if (content.etag !== item.etag) skipped(work, item, "etagChanged");
   if (work.hasDefaultRetention && !isRetained) skipped(work, item, "defaultRetentionApplied");
+  const { "x-amz-storage-class": storageClass = "STANDARD" } = headers;
+  if (storageClass !== "STANDARD") skipped(work, item, "storageClass", String(storageClass));
   if (headers["x-amz-missing-meta"] !== undefined) skipped(work, item, "otherSetting", "x-amz-missing-meta");
 }
 

@@ -63,6 +63,12 @@ const explanations = {
   bucketPolicy: notice(
     "Policies and ACLs are not imported, so that nothing becomes public by accident. These buckets are private until you share them or make them public.",
   ),
+  objectAcl: notice(
+    "These objects have an ACL that makes them public or gives other accounts access. They were imported as private objects. If an app links to them, make their bucket or prefix public.",
+  ),
+  storageClass: notice(
+    "These objects have a storage class other than STANDARD. They were imported, and are stored like the other files in their folder.",
+  ),
   lifecycleDisabled: notice(
     "The lifecycle rules of these buckets were imported as disabled, so that nothing is deleted by surprise. Review them, and enable them with an S3 client.",
   ),

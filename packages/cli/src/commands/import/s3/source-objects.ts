@@ -100,6 +100,19 @@ export async function readTags(source: Source, item: SourceItem): Promise<NamedV
   return (texts.get("Tagging/TagSet/Tag/Key") ?? []).map((name, at) => ({ name, value: values[at] ?? "" }));
 }
 
+/** Matches an ACL that gives access to a group, such as all users, or to a second account. */
+export const sharedAclPattern = /<URI>|<Grant>[^]*<Grant>/;
+
+/**
+ * Returns whether a version's ACL gives access to anyone besides its owner. Returns false if the source does not show
+ * the ACL, which `checkPermissions` reports. Errors: unavailable, and those of `Source.ask`.
+ */
+export async function hasSharedAcl(source: Source, item: SourceItem): Promise<boolean> {
+  const { body, refusal } = await source.ask(readOf(item, { acl: "" }));
+  if (refusal?.isTemporary === true) throw refusalError(refusal);
+  return refusal === undefined && sharedAclPattern.test(Buffer.from(body).toString());
+}
+
 /**
  * Returns the part sizes of a multipart object, which are needed to verify its ETag. Returns undefined for other
  * objects, and if the source does not reveal them.

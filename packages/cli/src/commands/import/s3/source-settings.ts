@@ -3,7 +3,7 @@ import { parseXmlTexts } from "@holdfast/offsite/node";
 import { FinalError } from "../../../transfer/retry.ts";
 import type { SourceItem } from "./plan.ts";
 import type { ReasonCode } from "./reasons.ts";
-import { readOf } from "./source-objects.ts";
+import { readOf, sharedAclPattern } from "./source-objects.ts";
 import { refusalError, type Source } from "./source.ts";
 
 /** See `holdfast.model.v1.Versioning`. */
@@ -22,6 +22,8 @@ export interface SourceSettings {
   readonly taggingXml: Uint8Array;
   readonly corsXml: Uint8Array;
   readonly lifecycleXml: Uint8Array;
+  /** Whether objects can have ACLs of their own. They are not imported, but each is read for the report. */
+  readonly hasObjectAcls: boolean;
 }
 
 /** Receives a setting that is not imported. */
@@ -30,7 +32,7 @@ export type OnSkipped = (reason: ReasonCode, detail?: string) => void;
 /** The settings that are only reported, with a pattern that matches the response if the setting is in use. */
 const skippedSettings: readonly (readonly [query: string, pattern: RegExp, reason: ReasonCode, name?: string])[] = [
   ["policy", /"Statement"/, "bucketPolicy"],
-  ["acl", /<URI>|<Grant>[^]*<Grant>/, "bucketPolicy", "an ACL"],
+  ["acl", sharedAclPattern, "bucketPolicy", "an ACL"],
   ["notification", /<Event>/, "notifications"],
   ["encryption", /<SSEAlgorithm>/, "encryption"],
   ["replication", /<ReplicationConfiguration[^]*<Rule>/, "otherSetting", "replication"],
@@ -64,8 +66,18 @@ export async function readSettings(source: Source, prefix: string, onSkipped: On
       if ((await documentOf(query, pattern, "settingUnchecked")).length > 0) onSkipped(reason, name);
     }),
   ]);
-  if (corsXml.length === 0 && headers.server === "MinIO") onSkipped("minioCors");
-  return { versioning: versioningOf(versioningXml, lockXml), taggingXml, corsXml, lifecycleXml };
+  const isMinio = headers.server === "MinIO";
+  if (corsXml.length === 0 && isMinio) onSkipped("minioCors");
+  // MinIO has no ACLs, and answers every request for one with the same document.
+  const hasObjectAcls = !isMinio && (await usesAcls(source));
+  return { versioning: versioningOf(versioningXml, lockXml), taggingXml, corsXml, lifecycleXml, hasObjectAcls };
+}
+
+/** Returns false if the server does not implement ACLs, or if the bucket's ownership controls turn them off. */
+async function usesAcls(source: Source): Promise<boolean> {
+  if ((await source.ask({ query: { acl: "" } })).status === 501) return false;
+  const { body } = await source.ask({ query: { ownershipControls: "" } });
+  return !Buffer.from(body).includes("BucketOwnerEnforced");
 }
 
 function versioningOf(versioningXml: Uint8Array, lockXml: Uint8Array): Versioning | undefined {
@@ -81,17 +93,18 @@ function versioningOf(versioningXml: Uint8Array, lockXml: Uint8Array): Versionin
 }
 
 /**
- * Checks with one version that the access key may read tags and locks. Without these permissions, servers omit the
+ * Checks with one version that the access key may read tags, locks and ACLs. Without these permissions, servers omit the
  * headers instead of refusing the request, and the import would lose them unnoticed. Throws `denied` for locks.
  */
 export async function checkPermissions(
   source: Source,
   item: SourceItem,
-  { hasObjectLock, onSkipped }: { readonly hasObjectLock: boolean; readonly onSkipped: OnSkipped },
+  { settings, onSkipped }: { readonly settings: SourceSettings; readonly onSkipped: OnSkipped },
 ): Promise<void> {
   const isDenied = async (name: string) => (await source.ask(readOf(item, { [name]: "" }))).status === 403;
   if (await isDenied("tagging")) onSkipped("settingDenied", "the tags of objects");
-  if (hasObjectLock && ((await isDenied("retention")) || (await isDenied("legal-hold"))))
+  if (settings.hasObjectAcls && (await isDenied("acl"))) onSkipped("settingUnchecked", "the ACLs of objects");
+  if (settings.versioning?.hasObjectLock === true && ((await isDenied("retention")) || (await isDenied("legal-hold"))))
     throw new FinalError(
       "denied",
       "The bucket has Object Lock, but the source's access key may not read retentions and legal holds. Give it s3:GetObjectRetention and s3:GetObjectLegalHold.",
