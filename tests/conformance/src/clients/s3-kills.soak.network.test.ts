@@ -19,6 +19,8 @@ import { mustSkip } from "./try-clients.ts";
 const killsPerClientMin = 2;
 /** These sizes produce an inline file, a file in a pack, and a file with its own chunk. */
 const sizesBytes = [100, 20_000, 300_000];
+/** Terraform needs more than seven minutes, because it waits for settings to settle and pauses after each failure. */
+const timeout = 900_000;
 
 let cluster: LocalCluster;
 let drive: Drive;
@@ -92,8 +94,9 @@ async function workThroughKills(client: Client, signal: AbortSignal): Promise<vo
   }
 }
 
-for (const client of s3Clients)
-  test.skipIf(mustSkip(client))(`${client.name} neither loses nor duplicates a write`, async ({ onTestFinished }) => {
+for (const client of s3Clients) {
+  const title = `${client.name} neither loses nor duplicates a write`;
+  test.skipIf(mustSkip(client))(title, { timeout }, async ({ onTestFinished }) => {
     const workplace = await Workplace.open(drive);
     onTestFinished(() => workplace.close());
     await prepareS3("/usr/bin")(workplace);
@@ -115,3 +118,4 @@ for (const client of s3Clients)
     await expectEachOnce(s3, acknowledged);
     process.stdout.write(`${client.name}: ${acknowledged.length} writes beside it; ${killCount} kills so far\n`);
   });
+}
