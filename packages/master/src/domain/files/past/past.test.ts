@@ -57,6 +57,15 @@ test("a member of a group can open only the moments since they last joined it", 
   expect(() => world.ask(at(memberMs, bob), "getEntry", { entryId: BigInt(tripsId) })).toThrow("does not exist");
 });
 
+test("an app password for a hidden shared folder sees the past of a file in it that is also shared separately", () => {
+  const entryId = world.file(ann, tripsId, "plan");
+  share(bob, roles.viewer);
+  world.must({ kind: "setShares", userId: ann, entryId, granteeIds: [bob], granteeNames: [], role: roles.editor });
+  world.must({ kind: "setShareHidden", userId: bob, entryId: tripsId, isHidden: true });
+  const { entry } = world.ask({ ...at(now(), bob), folderId: tripsId }, "getEntry", { entryId: BigInt(entryId) });
+  expect(entry?.name).toBe("plan");
+});
+
 test("a transferred folder takes its past along, without what stayed with the former owner", () => {
   const [kept = 0, renamed = 0] = ["kept by ann", "plan"].map((name) => world.file(ann, tripsId, name));
   const atMs = now();

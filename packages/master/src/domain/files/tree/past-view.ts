@@ -109,10 +109,12 @@ export class PastView {
     if (this.account.isPinned === true && !isWithin(lineage, this.account.folderId)) return notFound("item");
     if (lineage === undefined) return didNotExist;
     const readable = readablePart(lineage, this.#accountRoles);
-    const top = this.#topOf(readable);
-    if (top === undefined) return wasNotShared;
-    const reached = readable.slice(0, top.position + 1);
     const { folderId } = this.account;
+    // An app password that is limited to a folder reaches nothing through the shares inside that folder.
+    const limitPosition = folderId === 0 ? 0 : readable.findIndex((one) => one.entryId === folderId);
+    const top = limitPosition < 0 ? undefined : this.#topOf(readable.slice(limitPosition));
+    if (top === undefined) return wasNotShared;
+    const reached = readable.slice(0, limitPosition + top.position + 1);
     const path = folderId === 0 ? reached : readablePart(reached, this.#roles, folderId);
     const [found, ...ancestors] = path;
     if (found === undefined || (folderId !== 0 && path.at(-1)?.entryId !== folderId)) return wasNotShared;
