@@ -251,7 +251,7 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the Admin pages other than the 
       await page.getByLabel("URL").fill(new URL("/api/no-such-route", page.url()).href);
       expect(await axeFindings(page)).toEqual([]);
       await page.getByLabel("URL").press("Enter");
-      await section("primary").getByText("arn:minio:sqs::primary:webhook").waitFor();
+      await section("primary").getByText("arn:minio:sqs::primary:webhook", { exact: true }).waitFor();
       await press("Send a test event");
       await page.getByText("The destination answered with HTTP status").first().waitFor();
       expect(await axeFindings(page)).toEqual([]);

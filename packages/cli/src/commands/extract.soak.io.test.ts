@@ -42,6 +42,7 @@ test.for<[string, boolean]>([
   ["zip -qr -fz $OUT top", false],
   ["zip -qr - top | cat > $OUT", false],
   ["7zz a -tzip $OUT top", false],
+  ["7zz a -tzip -mm=Deflate64 $OUT top", false],
   ["7zz a -ttar $OUT top", false],
   ["bsdtar --format zip -cf $OUT top", false],
   ["bsdtar --format zip --options zip64 -cf $OUT top", false],
@@ -61,11 +62,19 @@ test.for<[string, boolean]>([
   for (const name of ["top", "top/empty", "top/large"]) expect(await dateOf(`/out/${name}`)).toBe(date);
 });
 
+test("a sparse file from GNU tar gets its holes back", async ({ expect, skip }) => {
+  const command = "tar --version && truncate -s 1M ../holes && tar --format=posix --sparse -cf $OUT -C .. holes";
+  const { put, tree } = await newUser();
+  await put("/archive", archiveBy(command, skip));
+  await holdfastOk("extract /archive /out");
+  expect(await tree("/out")).toEqual({ holes: localTree(folder)["holes"] });
+});
+
 test.for([
   "zip -q $OUT top/large && zip -q -P secret $OUT top/zeros",
   "7zz a -tzip $OUT top/large && 7zz a -tzip -mem=AES256 -psecret $OUT top/zeros",
-  "7zz a -tzip $OUT top/large && 7zz a -tzip -mm=Deflate64 $OUT top/zeros",
-  "tar --version && truncate -s 1M ../holes && tar --format=posix --sparse -cf $OUT top/large -C .. holes",
+  "7zz a -tzip $OUT top/large && 7zz a -tzip -mm=BZip2 $OUT top/zeros",
+  "tar --version && truncate -s 1M ../holes && tar --format=posix --sparse-version=0.1 -cf $OUT top/large -C .. holes",
 ])("an unreadable file is skipped: %s", async (command, { expect, skip }) => {
   const archive = archiveBy(command, skip);
   const { put, tree } = await newUser();
