@@ -12,6 +12,7 @@ import {
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { unpackEntries } from "@holdfast/proto/packed-entries";
 
+import { entryTable } from "../../src/domain/files/tree/entries.ts";
 import { hiddenFor } from "../../src/domain/files/tree/held-shares.ts";
 import { memoised } from "../../src/domain/files/tree/ids.ts";
 import { readVersion } from "../../src/domain/files/tree/versions.ts";
@@ -60,11 +61,16 @@ class Present {
     const rolesOf = (principal: AccountPrincipal) =>
       memoised((id) => {
         const [entryId, versionId] = [BigInt(id), BigInt(present.entries.get(id)?.versionId ?? 0)];
+        const { hiddenKey, parentId = 0 } = world.tables.get(entryTable, [id]) ?? {};
+        // The files behind the delete markers of a bucket in the trash belong to the history of that bucket.
+        const isInTrashedBucket = hiddenKey !== undefined && isDeletedIn(present, parentId);
+        const judgedId = isInTrashedBucket ? BigInt(parentId) : entryId;
         const entry =
-          orUndefined(() => world.ask(principal, "getEntry", { entryId }).entry) ??
+          orUndefined(() => world.ask(principal, "getEntry", { entryId: judgedId }).entry) ??
           // A file behind a delete marker can be read only by its version.
           orUndefined(() => world.ask(principal, "getFileLayout", { entryId, versionId, readsExtents: true }).entry);
-        return entry === undefined ? 0 : (entry.role ?? roles.owner);
+        const role = entry === undefined ? 0 : (entry.role ?? roles.owner);
+        return isInTrashedBucket && !includesRole(role, roles.editor) ? 0 : role;
       });
     this.reader = reader;
     this.accountRoleOn = rolesOf({ ...reader, folderId: 0 });
