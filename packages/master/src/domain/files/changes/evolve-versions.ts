@@ -253,8 +253,7 @@ export function evolveVersionPurged(
   if (next?.olderVersionId !== undefined)
     tables.set(versionTable, [next.versionId], { ...next, olderVersionId: previous?.versionId });
   if (previous !== undefined) {
-    const leavesGap = next !== undefined && isRecordingPast(tables);
-    const gapFromId = previous.gapFromId ?? (leavesGap ? versionId : undefined);
+    const gapFromId = previous.gapFromId ?? (isRecordingPast(tables) ? versionId : undefined);
     tables.set(versionTable, [previous.versionId], { ...previous, newerVersionId: version.newerVersionId, gapFromId });
     unindexVersion(tables, { ownerId, version: previous, next: version });
     if (next !== undefined) indexVersion(tables, { ownerId, version: previous, next });

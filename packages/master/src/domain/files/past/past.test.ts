@@ -1,4 +1,5 @@
 import { asAccount, dayMs, roles, type AccountPrincipal } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeEach, expect, test } from "vitest";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
@@ -64,6 +65,22 @@ test("an app password for a hidden shared folder sees the past of a file in it t
   world.must({ kind: "setShareHidden", userId: bob, entryId: tripsId, isHidden: true });
   const { entry } = world.ask({ ...at(now(), bob), folderId: tripsId }, "getEntry", { entryId: BigInt(entryId) });
   expect(entry?.name).toBe("plan");
+});
+
+test("if the current version is deleted, the content of its time is marked as an earlier version", () => {
+  const save = (sizeBytes: number) => {
+    world.atMs += dayMs;
+    const content = { sizeBytes, inlineContent: new Uint8Array(sizeBytes), conflict: ConflictPolicy.REPLACE };
+    return world.must(commitFile({ userId: ann, parentId: tripsId, name: "plan", ...content }));
+  };
+  const { entryId } = save(1);
+  const { versionId } = save(2);
+  const betweenMs = now();
+  world.atMs += dayMs;
+  world.fold([{ kind: "versionPurged", entryId, versionId }]);
+  const isMarkedAt = (atMs: number) =>
+    world.ask(at(atMs, ann), "getEntry", { entryId: BigInt(entryId) }).entry?.past?.isEarlierVersion;
+  expect([isMarkedAt(betweenMs), isMarkedAt(now())]).toEqual([true, false]);
 });
 
 test("a transferred folder takes its past along, without what stayed with the former owner", () => {

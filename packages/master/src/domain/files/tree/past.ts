@@ -123,7 +123,10 @@ export function contentAt(tables: TableReader, entry: EntryRecord, moment: Momen
   if (version === undefined)
     for (let next = readIfExisted(entry.oldestVersionId); next !== undefined; next = readIfExisted(next.newerVersionId))
       version = next;
-  return version && { version, isExact: (version.gapFromId ?? Infinity) > moment.end.version };
+  if (version === undefined) return undefined;
+  // A version becomes current again if the newer ones are deleted. From then on, it is exact despite its gap.
+  const isUnchanged = version.versionId === entry.versionId && entry.changedAtMs < moment.dateMs;
+  return { version, isExact: isUnchanged || (version.gapFromId ?? Infinity) > moment.end.version };
 }
 
 /** Returns who stored a version. Versions without an author come from a release in which only owners could write. */
