@@ -77,7 +77,7 @@ test("if the current version is deleted, the content of its time is marked as an
   const { versionId } = save(2);
   const betweenMs = now();
   world.atMs += dayMs;
-  world.fold([{ kind: "versionPurged", entryId, versionId }]);
+  world.fold([{ kind: "versionPurged", entryId, versionId, isFreedLater: false }]);
   const isMarkedAt = (atMs: number) =>
     world.ask(at(atMs, ann), "getEntry", { entryId: BigInt(entryId) }).entry?.past?.isEarlierVersion;
   expect([isMarkedAt(betweenMs), isMarkedAt(now())]).toEqual([true, false]);
