@@ -77,7 +77,9 @@ export async function playBadDay(shown: ClusterPage) {
     await Promise.all(added.map((path) => dav("PUT", path, path)));
     if (position % 3 === 0) await saveNotes(`Notes of day ${day}`);
   }
-  await goTo(3 * hourMs);
+  // The attack starts just after a full minute, so that its first changes always share one bar of the chart. Clicking a
+  // bar that has only one change does not zoom in.
+  await goTo(3 * hourMs + (Date.now() % minuteMs));
   const beforeMs = nowMs();
   await advance(2 * secondMs);
   await dav("DELETE", "Contracts");
