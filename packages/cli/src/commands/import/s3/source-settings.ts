@@ -93,8 +93,8 @@ function versioningOf(versioningXml: Uint8Array, lockXml: Uint8Array): Versionin
 }
 
 /**
- * Checks with one version that the access key may read tags, locks and ACLs. Without these permissions, servers omit the
- * headers instead of refusing the request, and the import would lose them unnoticed. Throws `denied` for locks.
+ * Checks with one version that the access key may read tags, locks and ACLs. If it may not read tags or locks, servers omit
+ * their headers instead of refusing the request, and the import would lose them unnoticed. Throws `denied` for locks.
  */
 export async function checkPermissions(
   source: Source,
