@@ -1,4 +1,4 @@
-import { randomBytes, randomFillSync } from "node:crypto";
+import { randomFillSync } from "node:crypto";
 import type { Random } from "../ports/random.ts";
 
 /**
@@ -13,7 +13,7 @@ export function createNodeRandom(): Random {
   const block = new Uint8Array(blockBytes);
   let usedBytes = blockBytes;
   const bytes = (count: number): Uint8Array => {
-    if (count > smallBytesMax) return new Uint8Array(randomBytes(count));
+    if (count > smallBytesMax) return randomFillSync(new Uint8Array(count));
     if (usedBytes + count > blockBytes) {
       randomFillSync(block);
       usedBytes = 0;
