@@ -66,8 +66,8 @@ export const disksFill: Scenario = (scene) =>
   });
 
 /** Starts a rewind of the laptop on slow disks, and returns once it has made its first changes. */
-async function startSlowRewind({ cluster, office }: Scene, { mark }: Damage): Promise<bigint> {
-  for (const { machine } of cluster.masters) machine.disk.syncStallMs = 100;
+async function startSlowRewind({ cluster, office }: Scene, { mark }: Damage, syncStallMs = 100): Promise<bigint> {
+  for (const { machine } of cluster.masters) machine.disk.syncStallMs = syncStallMs;
   const rewindId = await office.startRewind(mark, office.people.laptop.changer);
   const hasBegun = ({ counts }: Rewind) =>
     counts !== undefined && counts.moved + counts.restored + counts.reverted + counts.trashed > 0;
@@ -119,7 +119,8 @@ export const windowPasses: Scenario = async (scene) => {
   const { office } = scene;
   const damaged = await damage(scene);
   await scene.moveClocks(30 * dayMs - 60_000);
-  const rewindId = await startSlowRewind(scene, damaged);
+  // The leader needs up to 1.2 seconds to accept the new date, so this rewind has to last longer than the others.
+  const rewindId = await startSlowRewind(scene, damaged, 250);
   await scene.moveClocks(120_000);
   await office.checkEnd(rewindId, "EXPIRED");
   const left = await office.read();
