@@ -69,6 +69,8 @@ export interface Thumbnails {
    * five minutes.
    */
   capabilities(): Promise<Capabilities>;
+  /** Returns `ocr` of `capabilities`, without the cost of checking the other programs. */
+  hasOcr(): Promise<boolean>;
   /** Stops all work and the worker processes. */
   stop(): Promise<void>;
 }
@@ -77,5 +79,6 @@ export interface Thumbnails {
 export const noThumbnails: Thumbnails = {
   get: async () => ({ kind: "none" }),
   capabilities: async () => ({ text: false, ocr: false, contents: false, pages: false, postScript: false }),
+  hasOcr: async () => false,
   stop: async () => undefined,
 };

@@ -224,7 +224,7 @@ export class Indexer {
       // Wait for the change feed before walking. Once it is ready, it reports every later change, so no change can be
       // missed.
       await feed.whenReady(signal);
-      this.#hasOcr = (await thumbnails.capabilities()).ocr;
+      this.#hasOcr = await thumbnails.hasOcr();
       await this.#open((await list(0n)).clusterId);
     }
     await this.#checkRoom();

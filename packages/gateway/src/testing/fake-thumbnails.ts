@@ -4,5 +4,6 @@ import type { Thumbnails } from "@holdfast/previews";
 export const namesAsThumbnails: Thumbnails = {
   get: async ({ name }) => ({ kind: "made", bytes: Buffer.from(name) }),
   capabilities: async () => ({ text: true, ocr: false, contents: true, pages: true, postScript: true }),
+  hasOcr: async () => false,
   stop: async () => undefined,
 };

@@ -135,6 +135,7 @@ function bytesAsText({
       return { kind: "made", bytes: Buffer.from(JSON.stringify(document)) };
     },
     capabilities: async () => ({ text: true, ocr: true, contents: false, pages: false, postScript: false }),
+    hasOcr: async () => true,
     stop: async () => undefined,
   };
 }

@@ -4,12 +4,6 @@ import { converters, type Converter } from "../core/conversion.ts";
 import { findConversionObstacle } from "./converters.ts";
 import { findOcrLanguages } from "./tesseract.ts";
 
-/** The optional programs that this machine can run. */
-interface Programs {
-  readonly converters: readonly Converter[];
-  readonly hasOcr: boolean;
-}
-
 interface Deps {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -17,37 +11,54 @@ interface Deps {
   readonly isOcrOff?: boolean;
 }
 
+/** The result of a check, and the monotonic time until which it is reused. */
+interface Check<T> {
+  readonly result: Promise<T>;
+  readonly untilMs: number;
+}
+
 /** How long the result of a check is reused. */
 const reusedMs = 300_000;
 const logMessages = { libreoffice: "thumbnails.no_pages", ghostscript: "thumbnails.no_postscript" } as const;
 
-/** Checks which optional programs are installed, and notices programs that are installed while the gateway runs. */
+/**
+ * Checks which optional programs are installed, and notices programs that are installed while the gateway runs. Each
+ * check runs only when its result is needed, because it starts other processes.
+ */
 export class InstalledPrograms {
   readonly #deps: Deps;
-  #known: { readonly found: Promise<Programs>; readonly untilMs: number } | undefined;
+  #converters: Check<readonly Converter[]> | undefined;
+  #ocr: Check<boolean> | undefined;
 
   constructor(deps: Deps) {
     this.#deps = deps;
   }
 
-  find(): Promise<Programs> {
-    const nowMs = this.#deps.clock.monotonicMs();
-    if (this.#known === undefined || this.#known.untilMs <= nowMs)
-      this.#known = { found: this.#check(this.#known === undefined), untilMs: nowMs + reusedMs };
-    return this.#known.found;
+  /** Returns the converters that are installed and can run in their sandbox. */
+  converters(): Promise<readonly Converter[]> {
+    const isFirst = this.#converters === undefined;
+    this.#converters = this.#repeatIfDue(this.#converters, () => this.#findConverters(isFirst));
+    return this.#converters.result;
   }
 
-  async #check(isFirst: boolean): Promise<Programs> {
-    const { logger, isOcrOff } = this.#deps;
-    const [obstacles, languages] = await Promise.all([
-      Promise.all(converters.map(findConversionObstacle)),
-      isOcrOff === true ? [] : findOcrLanguages(),
-    ]);
-    const usable = converters.filter((converter, index) => {
+  /** Returns whether text recognition is turned on and tesseract has a language. */
+  async hasOcr(): Promise<boolean> {
+    if (this.#deps.isOcrOff === true) return false;
+    this.#ocr = this.#repeatIfDue(this.#ocr, async () => (await findOcrLanguages()).length > 0);
+    return this.#ocr.result;
+  }
+
+  #repeatIfDue<T>(last: Check<T> | undefined, check: () => Promise<T>): Check<T> {
+    const nowMs = this.#deps.clock.monotonicMs();
+    return last !== undefined && last.untilMs > nowMs ? last : { result: check(), untilMs: nowMs + reusedMs };
+  }
+
+  async #findConverters(isFirst: boolean): Promise<readonly Converter[]> {
+    const obstacles = await Promise.all(converters.map(findConversionObstacle));
+    return converters.filter((converter, index) => {
       const reason = obstacles[index];
-      if (isFirst && reason !== undefined) logger.info(logMessages[converter], { reason });
+      if (isFirst && reason !== undefined) this.#deps.logger.info(logMessages[converter], { reason });
       return reason === undefined;
     });
-    return { converters: usable, hasOcr: languages.length > 0 };
   }
 }

@@ -116,14 +116,15 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
-    if (wanted === "ocr" && !(await this.#programs.find()).hasOcr) return { kind: "none" };
-    if (wanted === "pages") return this.#run(source, { wanted, ...(await this.#programs.find()) }, signal, priority);
+    if (wanted === "ocr" && !(await this.hasOcr())) return { kind: "none" };
+    const conversion = async (): Promise<Task> => ({ wanted, converters: await this.#programs.converters() });
+    if (wanted === "pages") return this.#run(source, await conversion(), signal, priority);
     const own = await this.#run(source, { wanted }, signal, priority);
     if (own.kind === "made" || !isWorthConverting(source.name, wanted, own.kind === "none" ? "none" : own.reason))
       return own;
     // The caller is told only once that its job has started.
     const started = typeof priority === "object" ? { onStart: () => undefined } : priority;
-    const converted = await this.#run(source, { wanted, ...(await this.#programs.find()) }, signal, started);
+    const converted = await this.#run(source, await conversion(), signal, started);
     return converted.kind === "none" ? own : converted;
   }
 
@@ -152,9 +153,13 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   async capabilities(): Promise<Capabilities> {
-    const { converters, hasOcr } = await this.#programs.find();
+    const [converters, ocr] = await Promise.all([this.#programs.converters(), this.hasOcr()]);
     const [pages, postScript] = [converters.includes("libreoffice"), converters.includes("ghostscript")];
-    return { text: true, contents: true, pages, postScript, ocr: hasOcr };
+    return { text: true, contents: true, pages, postScript, ocr };
+  }
+
+  hasOcr(): Promise<boolean> {
+    return this.#programs.hasOcr();
   }
 
   async stop(): Promise<void> {

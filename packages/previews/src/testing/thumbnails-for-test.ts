@@ -39,6 +39,7 @@ export async function openThumbnailsForTest(options: Partial<ThumbnailsOptions> 
     },
     get: (source, wanted, signal, priority) => thumbnails.get(source, wanted, signal, priority),
     capabilities: () => thumbnails.capabilities(),
+    hasOcr: () => thumbnails.hasOcr(),
     ask: (source, wanted = "small") => thumbnails.get(source, wanted, new AbortController().signal),
     stop: async () => {
       await thumbnails.stop();
