@@ -180,8 +180,10 @@ function checkEntry(result: Result, entryId: number): void {
     check(after.content === content.wanted.content, fail("did not get its content back"));
   const isNewFile = before.content !== undefined && place.isUndone && place.wanted === undefined && !content.hasKept;
   if (isNewFile && !terms.keepsNew) check(!isInside(after), fail("is new, but is still there"));
-  const home = place.wanted?.isVisible === true ? place.wanted : undefined;
-  const folder = home && result.after.get(home.parentId);
+  const folder = place.wanted && result.after.get(place.wanted.parentId);
+  // An entry has no place to go back to if it was in a folder in the trash at the date, and that folder is there again.
+  const wasInTrash = !place.hasKept && history.snapshotAt(terms.fromMs).get(entryId)?.isVisible === false;
+  const home = place.wanted?.isVisible === true && !(wasInTrash && !folder?.isVisible) ? place.wanted : undefined;
   if (home !== undefined && (home.parentId === terms.entryId || isInside(folder) || isInside(after))) {
     check(after.parentId === home.parentId, fail(`did not go back to ${home.parentId}`));
     const isTaken = [...result.after].some(

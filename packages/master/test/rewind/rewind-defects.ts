@@ -6,7 +6,7 @@ function defect(name: string, file: string, find: string, replace: string): Defe
 
 /** Mistakes in the rewind engine. `rewind-model.defect.test.ts` must find each of them. */
 export const rewindDefects: readonly Defect[] = [
-  defect("rewindDisplacesLaterWork", "actions.ts", "fate?.isUnwanted === false", "false"),
+  defect("rewindDisplacesLaterWork", "actions.ts", "isAtHome && !fate.isUnwanted", "false"),
   defect(
     "rewindTrashesEditedNewFile",
     "fate.ts",

@@ -12,7 +12,7 @@ import { fileVersionsMax } from "../changes/version-limit.ts";
 import { isReserved } from "../changes/new-entries.ts";
 import { isVersioningEnabled, versioningIn } from "../tree/bucket-versioning.ts";
 import { entryKind } from "../tree/entries.ts";
-import { isTrashedItself } from "../tree/entry-record.ts";
+import { isTrashedItself, type EntryRecord } from "../tree/entry-record.ts";
 import { keepBothName } from "../tree/keep-both.ts";
 import { hiddenIn, type LocatedEntry } from "../tree/locate.ts";
 import type { IdentifiedEntry } from "../tree/past.ts";
@@ -31,7 +31,7 @@ import {
   type Outcome,
   type Step,
 } from "./step.ts";
-import { isSamePlace, readNumbered } from "./trails.ts";
+import { isSamePlace, readNumbered, type NumberedPlace } from "./trails.ts";
 
 /** Locates an entry even if a delete marker hides it. Returns undefined if it has been deleted permanently. */
 export function locateAnywhere(step: Step, found: IdentifiedEntry): LocatedEntry | undefined {
@@ -56,7 +56,7 @@ export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fa
   const judged = step.draft.judge(movingEvents(step, source, home));
   if (!judged.ok) return judged.error;
   const eventCount = step.draft.events.length;
-  const isFree = freeName(step, folder, home.name);
+  const isFree = freeName(step, folder, home.name, fate);
   const name = isFree ? home.name : numberedName(step, source, home);
   if (name === undefined) return SkipReason.LIMIT;
   if (!source.isInTrash && isSamePlace(presentPlace(entry), { ...home, name })) return undefined;
@@ -87,9 +87,10 @@ function movingEvents(step: Step, source: LocatedEntry, { folderId, name, spelli
 
 /**
  * Frees a name if the entry that has it must leave anyway, and returns whether the name is free. An entry that is
- * somebody's later work keeps its name, and so does an entry outside the rewind's folder.
+ * somebody's later work keeps its name, and so does an entry outside the rewind's folder. `claimant` is the fate of the
+ * entry that needs the name.
  */
-function freeName(step: Step, folder: LocatedEntry, name: string): boolean {
+function freeName(step: Step, folder: LocatedEntry, name: string, claimant: Fate): boolean {
   const { draft } = step;
   const child = draft.childNamed(folder.entryId, name);
   if (child === undefined) return !isReserved(draft.tables, folder.entryId, name);
@@ -98,7 +99,11 @@ function freeName(step: Step, folder: LocatedEntry, name: string): boolean {
   const present = presentPlace(child.entry);
   // An entry whose fate is not known yet has a long series of selected moves.
   const fate = fateOf(step, child);
-  if (fate?.isUnwanted === false && isSamePlace(fate.home ?? present, present)) return false;
+  const isAtHome = fate !== undefined && isSamePlace(fate.home ?? present, present);
+  if (isAtHome && !fate.isUnwanted) return false;
+  // Two entries can have the same home. The first one to get there stays, or they would displace each other forever.
+  if ((fate === undefined || (isAtHome && claimant.isUnwanted)) && placeBeforeOwnMove(step, child.entry) !== undefined)
+    return false;
   const isFile = child.entry.kind === entryKind.file;
   if (fate?.isUnwanted === true && isFile && fate.content?.isOutdated !== true && !step.rewind.keepsNew)
     return discard(step, occupant, fate) === undefined;
@@ -114,6 +119,12 @@ function freeName(step: Step, folder: LocatedEntry, name: string): boolean {
     )
       cursor.afterKey = new Uint8Array(0);
   return true;
+}
+
+/** Returns an entry's previous place if this rewind made its last move. */
+function placeBeforeOwnMove(step: Step, { placeId = 0 }: EntryRecord): NumberedPlace | undefined {
+  const former = placeId > step.selection.started.place ? readNumbered(step, placeId) : undefined;
+  return former?.deviceId === step.selection.deviceId ? former : undefined;
 }
 
 /** Returns a name with a number that is free in a folder, or that the entry already has there. */
@@ -155,9 +166,8 @@ function hidingEvents(step: Step, found: LocatedEntry, { origin }: Fate): readon
 /** Returns an entry's part of an S3 key. A name that `freeName` has given to an unwanted entry does not count. */
 function keyNameOf(step: Step, entryId: number): string {
   const entry = must(step.draft.entry(entryId), "the entries on a path exist");
-  const former =
-    (entry.placeId ?? 0) > step.selection.started.place ? readNumbered(step, entry.placeId ?? 0) : undefined;
-  const isRenamed = former?.deviceId === step.selection.deviceId && former.folderId === entry.parentId;
+  const former = placeBeforeOwnMove(step, entry);
+  const isRenamed = former?.folderId === entry.parentId;
   const { name, spelling = name } = isRenamed && fateOf(step, { entryId, entry })?.isUnwanted === true ? former : entry;
   return spelling;
 }

@@ -48,7 +48,7 @@ export function fateOf(step: Step, found: IdentifiedEntry, { mayResume = false }
   const hasNoVersion = content !== undefined && content.version === undefined;
   const creation = isNew && !isFile ? judgeCreation(step, found) : "earlier";
   const isAdded = isNew && !trail.hasKept && (hasNoVersion || creation === "undone");
-  const wasDeleted = !isAdded && wasAway(step, found, trail);
+  const wasDeleted = !isAdded && wasAway(step, found, trail, isNew);
   const editedAtMs = content?.hasKept === true ? content.version?.createdAtMs : undefined;
   const isUnwanted = isAdded || (wasDeleted && (editedAtMs ?? -1) < (trail.origin?.dateMs ?? 0));
   return {
@@ -70,15 +70,14 @@ function judgeCreation({ selection }: Step, { entryId, entry }: IdentifiedEntry)
 }
 
 /** Returns whether the selected changes took an entry out of the trash, or out of a folder in the trash. */
-function wasAway(step: Step, { entryId }: IdentifiedEntry, { origin }: PlaceTrail): boolean {
+function wasAway(step: Step, { entryId }: IdentifiedEntry, { origin, hasKept }: PlaceTrail, isNew: boolean): boolean {
   if (origin === undefined || isAway(origin)) return origin !== undefined;
   const folder = locateIn(step, origin.folderId);
   // An entry can go back into a folder that has left the trash since, unless that folder is now inside the entry.
   if (folder === undefined || !(folder.isInTrash || folder.ancestorIds.includes(entryId))) return false;
-  return (
-    formerRegion(step, origin.folderId, ({ placeId }) => placeId < origin.placeId) === "trash" ||
-    formerRegion(step, origin.folderId) === "trash"
-  );
+  if (formerRegion(step, origin.folderId, ({ placeId }) => placeId < origin.placeId) === "trash") return true;
+  // The folder's state at the date of the rewind matters only for an entry that was already in it.
+  return !isNew && !hasKept && formerRegion(step, origin.folderId) === "trash";
 }
 
 /**

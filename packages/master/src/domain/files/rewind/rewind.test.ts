@@ -58,6 +58,54 @@ test("later work keeps its name, its content and its folder, and what it blocks 
   expect(world.skipped(rewind)).toEqual(["/top/b CHANGED_LATER"]);
 });
 
+test("two new folders that had the same name both stay for later work, and the rewind ends", () => {
+  world.mark();
+  for (const name of ["first", "second"]) {
+    const folderId = world.as(annId, 7).folder(annId, topId, "new");
+    world.move(folderId, topId, name);
+    world.as(annId).save(folderId, name, 1);
+  }
+  world.finish(world.start({ changer: laptop }));
+  expect(world.tree()).toEqual(["new (2)/", "new (2)/second=1", "new/", "new/first=1"]);
+});
+
+test("two files that had the same name go back after many renames, and do not displace each other", () => {
+  world.mark();
+  for (const byte of [1, 2]) {
+    const entryId = world.as(annId).save(topId, "a", byte);
+    for (let count = 0; count < 70; count++) world.as(annId, 7).move(entryId, topId, `${byte}-${count}`);
+  }
+  expect(world.as(annId).finish(world.start({ changer: laptop })).counts).toMatchObject({ moved: 2 });
+  expect(world.tree()).toEqual(["a (2)=2", "a=1"]);
+});
+
+test("a rewind gets past a long series of other rewinds that were undone", () => {
+  const entryId = world.save(topId, "a", 1);
+  world.mark();
+  for (const name of ["b", "c"]) world.as(annId, 7).move(entryId, topId, name);
+  for (let count = 0; count < 66; count++) {
+    world.as(annId).start({ changer: laptop });
+    finishRewinds(world);
+    world.send({ kind: "undoRewind", rewindId: 0 });
+    finishRewinds(world);
+  }
+  world.start({ changer: laptop });
+  finishRewinds(world, { costMax: 1 });
+  expect(world.tree()).toEqual(["a=1"]);
+});
+
+test("later work stays although it was added to a folder that was in the trash at the date of the rewind", () => {
+  const folderId = world.folder(annId, topId, "old");
+  world.trash(folderId);
+  world.mark();
+  world.send({ kind: "restoreEntry", entryId: folderId, targetParentId: 0 });
+  const entryId = world.save(folderId, "work", 1);
+  world.as(annId, 7).move(entryId, topId);
+  world.as(annId).trash(folderId);
+  expect(world.skipped(world.rewind({ changer: laptop }))).toEqual(["/top/work FOLDER_GONE"]);
+  expect(world.tree()).toEqual(["work=1"]);
+});
+
 test("a device can be rewound again after its rewind was undone, and a repeated rewind changes nothing", () => {
   const entryId = world.save(topId, "a", 1);
   world.mark();

@@ -96,9 +96,11 @@ export function followPlaces(
     isMovedAlready: false,
   };
   let [next, placeId, newestId] = [presentPlace(entry), entry.placeId ?? 0, 0];
+  // A search may pause only after it has passed the previous bookmark, or it could pause at the same place forever.
+  let hasAdvanced = false;
   for (let count = 0; placeId > step.selection.from.start.place; count++) {
     if (count >= shortTrailMax && !mayResume) return undefined;
-    if (count >= shortTrailMax && step.cost >= step.costMax && trail.origin !== undefined) {
+    if (count >= shortTrailMax && step.cost >= step.costMax && hasAdvanced && trail.origin !== undefined) {
       step.bookmark = { newestId, oldestId: trail.origin.placeId, homeId: trail.home?.placeId ?? 0 };
       return undefined;
     }
@@ -112,6 +114,7 @@ export function followPlaces(
       place = before;
     } else {
       newestId ||= placeId;
+      hasAdvanced = placeId !== step.bookmark.newestId;
       if (placeId === step.bookmark.newestId) {
         trail.home = readNumbered(step, step.bookmark.homeId);
         place = readNumbered(step, step.bookmark.oldestId) ?? place;
