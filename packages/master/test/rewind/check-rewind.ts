@@ -53,7 +53,7 @@ function checkHistory(history: History, seed: number): void {
     [...before.keys()].every((id) => result.after.has(id)),
     () => "an entry was deleted permanently",
   );
-  if (terms.changer === undefined && terms.toMs === 0 && !terms.keepsNew) checkWhole(result, purges);
+  if (terms.changer === undefined && terms.toMs === 0 && !terms.keepsNew) checkWhole(result);
   for (const entryId of before.keys()) {
     checkEntry(result, entryId);
     checkLaterWorkReturns(result, entryId);
@@ -120,9 +120,11 @@ function checkSameTree(actual: Snapshot, expected: Snapshot, what: string): void
 }
 
 /** A complete rewind gives the folder the very tree that it had, unless it lists what it could not put back. */
-function checkWhole({ history, terms, before, after, skippedIds }: Result, purges: boolean): void {
+function checkWhole({ history, terms, before, after, skippedIds }: Result): void {
   const isRoot = terms.entryId === history.rootId;
-  check(!isRoot || purges || skippedIds.size === 0, () => "a rewind of everything skipped an entry");
+  // Restoring a folder can delete another one permanently too, if that one was created to stand in for it.
+  const hasPurged = history.changes.some((change) => [...change.before.keys()].some((id) => !change.after.has(id)));
+  check(!isRoot || hasPurged || skippedIds.size === 0, () => "a rewind of everything skipped an entry");
   if (skippedIds.size > 0) return;
   const below = (snapshot: Snapshot, isLeft: (id: number) => boolean): Snapshot =>
     new Map(
