@@ -135,7 +135,8 @@ export function finishFolder(step: Step, cursor: OpenCursor): Visited {
   const fate = fateOf(step, found, { mayResume: true });
   if (fate === undefined) return "later";
   const isDiscarded = fate.isUnwanted && (isWhole || found.entry.childCount === 0);
-  const failure = isDiscarded ? discard(step, found, fate) : fate.isUnwanted ? moveHome(step, found, fate) : undefined;
+  // The folder may be wanted after all, if its former parent was inside it and has moved out in the meantime.
+  const failure = isDiscarded ? discard(step, found, fate) : moveHome(step, found, fate);
   // The folder may be unable to go as a whole because of one locked file, and then the other files can still go.
   if (isWhole && (failure !== undefined || !isDiscarded))
     step.cursors.push(cursorAt(rewindTask.emptying, cursor.folderId));
