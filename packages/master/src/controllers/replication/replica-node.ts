@@ -92,5 +92,7 @@ export function findAwayNode(nodes: readonly ReplicaNode[]): ReplicaNode | undef
 
 /** Explains to an administrator that the conversion waits for a node that `findAwayNode` has returned. */
 export function explainAway({ name, liveness }: ReplicaNode): string {
-  return `The conversion waits until ${liveness === "live" ? `the maintenance of ${name} is over` : `${name} is online again`}.`;
+  return liveness === "live"
+    ? `The conversion waits until the maintenance of ${name} is over.`
+    : `The conversion waits until ${name} is online again, or has been removed from the cluster.`;
 }

@@ -30,6 +30,13 @@ test.each<[string, Partial<DissolvingView>, string | undefined]>([
     { clusterClass: "replicas-3", nodes: cluster(3, maintenance) },
     undefined,
   ],
+  ["the class was raised and a machine is dead", { clusterClass: "replicas-3", nodes: cluster(4, dead) }, "class"],
+  [
+    "the class was raised and a machine may still come back",
+    { clusterClass: "replicas-3", nodes: cluster(4, dead), nowMs: 4999 },
+    undefined,
+  ],
+  ["the class is as strong and a machine is dead", { clusterClass: "replicas-2", nodes: cluster(4, dead) }, undefined],
   ["a machine is dead and none is free", { nodes: cluster(3, dead), isPaused: true }, "stranded"],
   ["a machine has failed and none is free", { nodes: cluster(3, failed) }, "stranded"],
   ["a machine is dead and the free one is full", { nodes: cluster(4, dead, filled(950)) }, "stranded"],
@@ -83,6 +90,12 @@ describe("the room for dissolving", () => {
     const sets = [memberSet([1, 2, 3], { isDissolving: true, heldCount: 2 })];
     expect(countAdmitted(stripe, { nodes, sets })).toBe(0);
     expect(countAdmitted({ ...stripe, reason: "stranded" }, { nodes: cluster(3, dead, filled(840)) })).toBe(0);
+  });
+
+  test("is limited for a stronger parity class while a dead machine prevents new stripes", () => {
+    const raised = { ...stripe, storageClass: "parity-2" } as const;
+    expect(countAdmitted(raised, { nodes: cluster(5, dead) })).toBeGreaterThan(0);
+    expect(countAdmitted(raised, { nodes: cluster(5, dead), backlogBytes: 500 })).toBe(0);
   });
 
   test("includes the reserve of full disks only for a few stripes with deleted chunks", () => {

@@ -90,6 +90,8 @@ class Reasons {
   readonly #machineCount: number;
   readonly #roomyMachineCount: number;
   readonly #mayConvert: boolean;
+  /** Whether stripes may be converted to a stronger class. That does not wait for nodes that have been given up. */
+  readonly #mayStrengthen: boolean;
 
   constructor(view: DissolvingView) {
     const { nodes, chunkSizeBytes } = view;
@@ -100,12 +102,15 @@ class Reasons {
     this.#machineCount = countMachines(this.#staying);
     this.#roomyMachineCount = countRoomyMachines(nodes, chunkSizeBytes);
     this.#mayConvert = mayConvert(view);
+    this.#mayStrengthen = mayConvert({ ...view, nodes: nodes.filter((node) => !this.#isGivenUp(node)) });
   }
 
   of(set: CountedSet, stripe: Membership): DissolveReason | undefined {
     const storageClass = set.storageClass ?? this.#view.clusterClass;
     const homeless = this.#reasonIfHomeless(set, storageClass);
-    if (homeless !== undefined || !this.#mayConvert || !stripe.isFileData) return homeless;
+    if (homeless !== undefined || !stripe.isFileData) return homeless;
+    const isStronger = replicaCountOf(storageClass) > stripe.parityCount + 1;
+    if (!(isStronger ? this.#mayStrengthen : this.#mayConvert)) return undefined;
     if (parityCountOf(storageClass) !== stripe.parityCount) return "class";
     return isTooNarrow(stripe, storageClass, this.#roomyMachineCount) ? "narrow" : undefined;
   }
@@ -190,7 +195,8 @@ export class DissolvingRoom {
     const usedBytes = sumOf(usedLengthsBytes, (bytes) => bytes);
     const wanted = replicaCountOf(storageClass);
     const freesSpace = reason === "deleted" && usedBytes * (wanted - 1) <= unusedBytes;
-    const isRestriped = reason !== "stranded" && parityCountOf(storageClass) > 0 && this.#mayConvert;
+    const isConverted = reason === "class" || (reason !== "stranded" && this.#mayConvert);
+    const isRestriped = isConverted && parityCountOf(storageClass) > 0;
     // Striping must keep up. Otherwise all data would be turned into replicas before any of it gets a new stripe.
     const { backlogBytes } = this.#view;
     const isAhead = backlogBytes > 0 && backlogBytes + this.#waiting.bytes >= this.#workingBytes;

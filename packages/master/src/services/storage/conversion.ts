@@ -110,16 +110,18 @@ function rateOfWayBack({ converting, replication, repair }: ConversionState, lef
 function explainWayBack(state: ConversionState): string {
   const { converting, nodes, repair, replication, chunkSizeBytes } = state;
   if (repair.stoppedReason !== "") return `The conversion waits because repair has stopped. ${repair.stoppedReason}`;
-  const away = findAwayNode(nodes);
-  if (away !== undefined) return explainAway(away);
-  if (converting.every((set) => isBeyondRepair(set, nodes)))
-    return "The conversion cannot finish because some files cannot be read. To list them, run `holdfast admin fsck`. Then restore them from a backup, or delete them permanently.";
-  if (state.isShortOfRoomToDissolve === true && converting.every(({ stripe }) => stripe?.isDissolving !== true))
-    return "The conversion waits because more replicas would fill the disks beyond 85%, and leave too little room for uploads. Delete files, or add disk space or a machine.";
   const targets = nodes.filter((node) => placementObstacle(node, chunkSizeBytes) === undefined);
   const canProceed = (set: CountedSet): boolean =>
     set.nodeIds.length > failuresWanted(set, replication) ||
     targets.some(({ nodeId }) => !set.nodeIds.includes(nodeId));
+  const away = findAwayNode(nodes);
+  // Repair goes on with the stripes that are being dissolved, even while a node is away.
+  const isUnderWay = converting.some((set) => set.stripe?.isDissolving === true && canProceed(set));
+  if (away !== undefined && !isUnderWay) return explainAway(away);
+  if (converting.every((set) => isBeyondRepair(set, nodes)))
+    return "The conversion cannot finish because some files cannot be read. To list them, run `holdfast admin fsck`. Then restore them from a backup, or delete them permanently.";
+  if (state.isShortOfRoomToDissolve === true && converting.every(({ stripe }) => stripe?.isDissolving !== true))
+    return "The conversion waits because more replicas would fill the disks beyond 85%, and leave too little room for uploads. Delete files, or add disk space or a machine.";
   if (converting.some(canProceed)) return "";
   const hasOtherNode = (set: CountedSet): boolean =>
     nodes.some(({ nodeId, isActive }) => isActive && !set.nodeIds.includes(nodeId));
