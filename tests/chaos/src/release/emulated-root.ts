@@ -59,6 +59,6 @@ export function emulated(folder: string, command: readonly string[]): readonly s
     'mount --rbind /dev "$0/dev"',
     'exec chroot "$0" "$@"',
   ];
-  // The variables of this process, such as NODE_OPTIONS, can name files that do not exist in the folder.
-  return ["env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", ...inNamespaces, script.join("\n"), folder, ...command];
+  // The test runner's NODE_OPTIONS names a file that does not exist in the folder.
+  return ["env", "-u", "NODE_OPTIONS", ...inNamespaces, script.join("\n"), folder, ...command];
 }
