@@ -69,7 +69,7 @@ export interface Thumbnails {
    * five minutes.
    */
   capabilities(): Promise<Capabilities>;
-  /** Returns `ocr` of `capabilities`, without the cost of checking the other programs. */
+  /** Returns whether this machine can recognise text in scans. Unlike `capabilities`, it checks no other programs. */
   hasOcr(): Promise<boolean>;
   /** Stops all work and the worker processes. */
   stop(): Promise<void>;

@@ -141,10 +141,7 @@ describe("the progress of the conversion", () => {
     expect(measure(back)).toMatchObject({ state: "running", toReplicasBytes: 200, remainingMs: 10_000 });
     expect(measure({ ...back, isPaused: true }).state).toBe("paused");
     expect(measure({ ...back, nodes: [node(1), node(2), node(3, dead)] }).waitingReason).toContain("node-3 is online");
-    const converting = back.converting.map((set) => ({
-      ...set,
-      stripe: set.stripe && { ...set.stripe, isDissolving: true },
-    }));
+    const converting = stripeSets([[1], [2], [3]], { isDissolving: true }).slice(0, 2);
     expect(measure({ ...back, converting, nodes: [node(1), node(2), node(3, dead), node(4)] }).state).toBe("running");
     const full = [1, 2, 3].map((nodeId) => node(nodeId, { freeBytes: 0 }));
     expect(measure({ ...back, nodes: full }).waitingReason).toContain("too little free space");
