@@ -124,3 +124,16 @@ test("an unfinished ballast is deleted if the disk gets full", async () => {
   expect(ballast.isHeld).toBe(false);
   expect(await world.settle(process.disk.stat("/data/holdfast.ballast"), 1000)).toBeUndefined();
 });
+
+test("a ballast of several blocks has the right size, and no two of its pages are equal", async () => {
+  const world = createSimWorld(7);
+  const { disk, random } = world.machine("m", { capacityBytes: 1_000_000_000 }).startProcess();
+  await world.settle(disk.makeDirectory("/data"), 1000);
+  const [pageBytes, pageCount] = [4096, 700];
+  const options = { disk, random, folder: "/data", sizeBytes: pageCount * pageBytes, onChanged: () => undefined };
+  await world.settle(new Ballast(options).reserve(), 10_000);
+  const bytes = Buffer.from(await world.settle(disk.readFile("/data/holdfast.ballast"), 10_000));
+  expect(bytes.length).toBe(options.sizeBytes);
+  const pageAt = (page: number): string => bytes.toString("latin1", page * pageBytes, (page + 1) * pageBytes);
+  expect(new Set(Array.from({ length: pageCount }, (_, page) => pageAt(page))).size).toBe(pageCount);
+});

@@ -23,7 +23,11 @@ const shareMax = 0.02;
 /** The ballast is recreated only when the free space is at least this multiple of the ballast's size. */
 const freeSpaceFactor = 4;
 
-const blockBytes = 256 * 1024;
+/** The amount of random data that is drawn. It is as large as the largest record that ZFS usually compresses. */
+const blockBytes = 1024 * 1024;
+
+/** The smallest unit that a file system deduplicates. */
+const pageBytes = 4096;
 
 /**
  * A file that reserves space on a disk. When the disk is full, the file is deleted, so that essential writes still
@@ -97,14 +101,21 @@ export class Ballast {
     return Math.floor(Math.min(this.#options.sizeBytes, totalBytes * shareMax));
   }
 
-  /** Writes random data, because a compressing file system would not reserve space for zeros. */
+  /**
+   * Writes random data, because a compressing file system would not reserve space for zeros. The same block is written
+   * repeatedly, which is cheaper than drawing new data. Its pages are numbered, so that they cannot be deduplicated.
+   */
   async #write(sizeBytes: number): Promise<void> {
     const { disk, random } = this.#options;
     const file = await disk.open(this.#path, "openOrCreate");
     try {
       await file.truncate(0);
-      for (let at = 0; at < sizeBytes; at += blockBytes)
-        await file.write(random.bytes(Math.min(blockBytes, sizeBytes - at)), at);
+      const block = random.bytes(Math.min(blockBytes, sizeBytes));
+      const view = new DataView(block.buffer, block.byteOffset, block.length);
+      for (let at = 0; at < sizeBytes; at += blockBytes) {
+        for (let page = 0; page + 8 <= block.length; page += pageBytes) view.setFloat64(page, at + page);
+        await file.write(block.subarray(0, sizeBytes - at), at);
+      }
       await file.syncData();
     } finally {
       await file.close();
