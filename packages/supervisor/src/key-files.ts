@@ -1,15 +1,28 @@
-import { constants, glob, stat } from "node:fs/promises";
+import { constants, readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { ignoreSystemError } from "@holdfast/base";
 
-/** The keys and secrets that stay in a data directory (docs/reference/formats/data-directory.md). */
-const keyFilePatterns = [
-  "{authority.pem,join.secret,sealing.keys,backup.key,disk.key,machine.json}{,.spare}",
-  "backup.key.copy",
-  "node-*.join",
-  "node-*/certificate.pem{,.spare}",
-  "tls/*/**/*.pem{,.spare}",
-];
+/** The keys and secrets that stay at the top of a data directory (docs/reference/formats/data-directory.md). */
+const keyFileNames = ["authority.pem", "join.secret", "sealing.keys", "backup.key", "disk.key", "machine.json"];
+
+const withSpare = (name: string): string[] => [name, `${name}.spare`];
+
+/**
+ * Returns the paths, relative to the data directory, at which there may be a key file. Node's `glob` would do the same,
+ * but takes about 50 ms of processor time at every start.
+ */
+async function possibleKeyFiles(dataPath: string): Promise<string[]> {
+  const names = (await readdir(dataPath).catch(ignoreSystemError)) ?? [];
+  const tlsNames = (await readdir(path.join(dataPath, "tls"), { recursive: true }).catch(ignoreSystemError)) ?? [];
+  return [
+    ...keyFileNames.flatMap(withSpare),
+    "backup.key.copy",
+    ...names
+      .filter((name) => name.startsWith("node-"))
+      .flatMap((name) => (name.endsWith(".join") ? [name] : withSpare(`${name}/certificate.pem`))),
+    ...tlsNames.filter((name) => /\/.*\.pem(\.spare)?$/.test(name)).map((name) => `tls/${name}`),
+  ];
+}
 
 /**
  * Returns the sorted paths of any key files that other users can read. Holdfast creates key files with mode 0600, but
@@ -19,10 +32,10 @@ const keyFilePatterns = [
 export async function findOpenKeyFiles(dataPath: string): Promise<string[]> {
   if (process.platform === "win32") return [];
   const open: string[] = [];
-  for await (const name of glob(keyFilePatterns, { cwd: dataPath })) {
+  for (const name of await possibleKeyFiles(dataPath)) {
     const file = path.join(dataPath, name);
-    // A file that cannot be examined, for example on a failed disk, is skipped so that the other files are still
-    // reported.
+    // A file that is missing or cannot be examined, for example on a failed disk, is skipped so that the other files
+    // are still reported.
     const { mode = 0 } = (await stat(file).catch(ignoreSystemError)) ?? {};
     if ((mode & (constants.S_IRGRP | constants.S_IROTH)) !== 0) open.push(file);
   }
