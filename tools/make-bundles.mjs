@@ -96,6 +96,8 @@ for (const { source, embedded, leavesLibraries, folder } of stale) {
       entryFileNames: "[name]-[hash].mjs",
       chunkFileNames: "[name]-[hash].mjs",
       comments: false,
+      // By default, every combination of importers gets its own file, and a start would load about a hundred files.
+      codeSplitting: { groups: [{ name: "shared", tags: ["$initial"], minShareCount: 2 }] },
       // V8 keeps the source in memory, with two bytes for each character if the file has any that is not Latin-1.
       charset: "ascii",
     },
