@@ -127,6 +127,14 @@ export const gatewaySettings = defineSettings({
     max: 1024 * 1024 * mebibyte,
     help: "The maximum size of the thumbnail cache. It is also limited to a tenth of the space on its disk.",
   },
+  previewCpuSeconds: {
+    type: "integer",
+    unit: "seconds",
+    default: 20,
+    min: 20,
+    max: 300,
+    help: "The processor time that the thumbnail or text of one file may take.",
+  },
   searchIndexBytes: {
     type: "integer",
     unit: "bytes",

@@ -156,11 +156,12 @@ async function checkSettings(values: GatewaySettings, logger: Logger): Promise<v
 
 /** Opens the thumbnail service. Returns undefined if the gateway has no cache folder. */
 function thumbnailsOf(
-  { cacheDirectory, cacheBytes: cacheBytesMax, ocr }: GatewaySettings,
-  ports: Omit<Parameters<typeof openThumbnails>[0], "directory" | "cacheBytesMax" | "isOcrOff">,
+  { cacheDirectory, cacheBytes: cacheBytesMax, ocr, previewCpuSeconds }: GatewaySettings,
+  ports: Omit<Parameters<typeof openThumbnails>[0], "directory" | "cacheBytesMax" | "isOcrOff" | "limits">,
 ): ReturnType<typeof openThumbnails> | undefined {
   if (cacheDirectory === "") return undefined;
-  return openThumbnails({ ...ports, directory: resolve(cacheDirectory), cacheBytesMax, isOcrOff: ocr === "off" });
+  const [directory, limits] = [resolve(cacheDirectory), { cpuMsMax: previewCpuSeconds * 1000 }];
+  return openThumbnails({ ...ports, directory, cacheBytesMax, limits, isOcrOff: ocr === "off" });
 }
 
 /** Follows what the supervisor knows about the cluster. Until its file has been read, the settings apply. */

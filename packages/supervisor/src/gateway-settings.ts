@@ -30,8 +30,16 @@ export const gatewaySettings = {
     default: "",
     help: "the server's previous domain, so that existing passkeys continue to work",
   },
+  previewCpuSeconds: {
+    heading: "Previews and search",
+    type: "integer",
+    unit: "seconds",
+    min: 20,
+    max: 300,
+    default: 20,
+    help: "the processor time that one thumbnail may take; raise it on a slow machine",
+  },
   searchIndexBytes: {
-    heading: "Search",
     type: "integer",
     unit: "bytes",
     min: 0,

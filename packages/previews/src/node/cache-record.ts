@@ -19,6 +19,8 @@ export type CacheRecord =
       readonly reason: FailureReason;
       /** The memory that the worker was allowed to use. Records of release 0.1.0 lack it. */
       readonly processBytesMax?: number;
+      /** The processor time that the job was allowed to use. Records of release 0.1.0 lack it. */
+      readonly cpuMsMax?: number;
     });
 
 const checksumBytes = 4;
@@ -77,32 +79,34 @@ export interface Conditions {
   readonly extension: string;
   readonly nowMs: number;
   readonly processBytesMax: number;
+  readonly cpuMsMax: number;
 }
 
 /**
  * Returns the cached outcome. Returns undefined for a failure that has expired, was cached for another extension, or
- * was caused by a lower memory limit.
+ * was caused by a lower limit on memory or time.
  */
 export function outcomeOfRecord(
   record: CacheRecord,
-  { extension, nowMs, processBytesMax }: Conditions,
+  { extension, nowMs, processBytesMax, cpuMsMax }: Conditions,
 ): Outcome | undefined {
   if (record.kind === "made") return { kind: "made", bytes: record.bytes };
   if (record.untilMs <= nowMs || record.extension !== extension) return undefined;
   if (record.kind === "none") return { kind: "none" };
-  const hasMoreMemory = processBytesMax > (record.processBytesMax ?? 0);
-  return record.reason === "notEnoughMemory" && hasMoreMemory ? undefined : { kind: "failed", reason: record.reason };
+  if (record.reason === "notEnoughMemory" && processBytesMax > (record.processBytesMax ?? 0)) return undefined;
+  if (record.reason === "tookTooLong" && cpuMsMax > (record.cpuMsMax ?? 0)) return undefined;
+  return { kind: "failed", reason: record.reason };
 }
 
 /** Returns the record to cache for an outcome, or undefined for an image that has no origin. */
 export function recordOf(
   outcome: Outcome,
   origin: Origin | undefined,
-  { extension, nowMs, processBytesMax }: Conditions,
+  { extension, nowMs, processBytesMax, cpuMsMax }: Conditions,
 ): CacheRecord | undefined {
   if (outcome.kind === "made") return origin && { ...outcome, origin };
   if (outcome.kind === "none") return { kind: "none", extension, untilMs: nowMs + rememberedMsByReason.none };
   // `detail` is not stored, because a library's message may quote the file.
   const { kind, reason } = outcome;
-  return { kind, reason, extension, processBytesMax, untilMs: nowMs + rememberedMsByReason[reason] };
+  return { kind, reason, extension, processBytesMax, cpuMsMax, untilMs: nowMs + rememberedMsByReason[reason] };
 }

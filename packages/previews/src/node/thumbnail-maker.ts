@@ -190,8 +190,9 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   #conditionsOf({ name }: ThumbnailSource): Conditions {
-    const { clock, memory } = this.#deps;
-    return { extension: extensionOf(name), nowMs: clock.wallMs(), processBytesMax: memory.budget.processBytesMax };
+    const { clock, memory, limits } = this.#deps;
+    const { processBytesMax } = memory.budget;
+    return { extension: extensionOf(name), nowMs: clock.wallMs(), processBytesMax, cpuMsMax: limits.cpuMsMax };
   }
 
   #serve(): void {

@@ -98,5 +98,7 @@ test.runIf(cannotEmulate === undefined)("the arm64 package does the same work un
     `aarch64\nholdfast ${fullVersion}\n`,
   );
   const start = ["holdfast", "start", "--data", "/srv/holdfast", "--masters", "1", "--chunkservers", "1"];
-  await tryRelease(await startRelease(emulated(folder, [...start, "--replication", "1"])), fullVersion);
+  // The emulated processor is about twenty times slower, so it needs the setting that any slow machine would need.
+  const flags = ["--replication", "1", "--preview-cpu-seconds", "300"];
+  await tryRelease(await startRelease(emulated(folder, [...start, ...flags])), fullVersion);
 });
