@@ -140,7 +140,8 @@ function awaitEnd(extractions: Extractions, extractionId: bigint, context: Comma
         return must(extraction, "the answer describes the extraction");
       },
       progressOf: (state) => (state.endedAtMs === 0n ? `${archivesOf(state)}: ${progressOf(state)}` : undefined),
-      pollMsMax: 200,
+      // The gateway reports its progress twice a second.
+      pollMsMax: 500,
       interruptionMessage: `The extraction is still running on the server. To stop it, run: holdfast extract cancel ${extractionId}`,
     },
     context,

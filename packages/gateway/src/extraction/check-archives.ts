@@ -1,5 +1,5 @@
 /** The first pass of an extraction, which reads all archives completely and writes nothing. */
-import { extractionLimits, HoldfastError, keptModifiedAtMs, must, phrase, sumOf, toHex } from "@holdfast/base";
+import { extractionLimits, HoldfastError, keptModifiedAtMs, must, phrase, sumOf } from "@holdfast/base";
 import { DecodeFailure, type ArchiveItem } from "@holdfast/previews/archives";
 import { StreamHash } from "@holdfast/runtime/hashes";
 import { isAppleDouble, isInMacFolder, leavesFolder, namesOf } from "./core/item-path.ts";
@@ -112,7 +112,8 @@ class ContentChecker {
   constructor(attempt: Attempt) {
     this.#attempt = attempt;
     this.#hash = new StreamHash(attempt.startHash("sha256"), (digest) => {
-      must(this.#unhashed.shift(), "each digest belongs to a file").sha256 = toHex(digest);
+      // `toHex` would build the string from pieces, which V8 keeps for as long as the string exists.
+      must(this.#unhashed.shift(), "each digest belongs to a file").sha256 = Buffer.from(digest).toString("hex");
     });
   }
 

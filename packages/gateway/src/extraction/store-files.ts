@@ -1,5 +1,5 @@
 /** The second pass of an extraction, which creates the folders and stores the files of a layout. */
-import { fromHex, HoldfastError, joinBytes, mebibyte, must, phrase, plainBytes, sumOf } from "@holdfast/base";
+import { HoldfastError, joinBytes, mebibyte, must, phrase, plainBytes, sumOf } from "@holdfast/base";
 import type { ArchiveItem } from "@holdfast/previews/archives";
 import { collect, once } from "../fs/incoming-bytes.ts";
 import { TaskPool } from "../fs/task-pool.ts";
@@ -35,8 +35,8 @@ export async function createFolders(attempt: Attempt, folders: readonly Folder[]
 }
 
 /**
- * Stores the new files of a layout. A file is stored only if its name is still free and its content has the SHA-256
- * that the first pass found. No write is in progress once this function has returned or thrown.
+ * Stores the new files of a layout. A file is stored only if its name is still free and its archive is still the version
+ * that the first pass read. No write is in progress once this function has returned or thrown.
  */
 export async function storeFiles(attempt: Attempt, archives: readonly CheckedArchive[], layout: Layout): Promise<void> {
   const { progress } = attempt.status;
@@ -46,9 +46,11 @@ export async function storeFiles(attempt: Attempt, archives: readonly CheckedArc
   const copies = [...layout.newFiles.values()].filter(({ item }) => item.original !== undefined);
   const idsBySha256 = copies.length === 0 ? undefined : existingIdsBySha256(layout);
   const store = async (file: NewFile, source: AsyncIterable<Uint8Array>): Promise<void> => {
-    const { sizeBytes: lengthBytes, sha256 = "" } = file.item;
+    const { sizeBytes: lengthBytes, sha256 = "", original } = file.item;
     const target = { parent: { id: must(file.folder.entryId, "the folder has been created") }, name: file.name };
-    const body = { source, lengthBytes, sha256: fromHex(sha256), modifiedAtMs: BigInt(file.modifiedAtMs) };
+    // A version never changes, and reads verify its chunks. Only the original of a hard link may have been edited.
+    const checksum = { sha256: plainBytes(Buffer.from(sha256, "hex")), isSha256Verified: original === undefined };
+    const body = { source, lengthBytes, ...checksum, modifiedAtMs: BigInt(file.modifiedAtMs) };
     const { entryId } = await attempt.files().write(target, body);
     idsBySha256?.set(sha256, entryId);
     progress.extractedFileCount++;

@@ -12,6 +12,8 @@ export interface FileBody {
   readonly lengthBytes?: number | undefined;
   /** The SHA-256 that the client has stated, if any. It is verified before the file becomes visible. */
   readonly sha256?: Uint8Array | undefined;
+  /** Set if the gateway itself has computed `sha256` from the same data. A small file is then not hashed again. */
+  readonly isSha256Verified?: boolean | undefined;
   /**
    * Stores a file of several chunks without its SHA-256 if none is stated, which saves a second pass. The masters use the
    * SHA-256 to notice a request id that is reused for other content, so set this only if they do not have to.

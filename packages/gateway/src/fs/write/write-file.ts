@@ -31,7 +31,7 @@ export async function writeFile(
     const isInline = whole.length <= deps.inlineBytesMax;
     if (isInline) commit.inlineContent = whole;
     commit.sizeBytes = BigInt(whole.length);
-    commit.sha256 = sha256Of(whole);
+    commit.sha256 = (body.isSha256Verified === true ? body.sha256 : undefined) ?? sha256Of(whole);
     requireSha256(body.sha256, commit.sha256);
     body.complete?.(commit);
     const send = (options: CommandOptions) =>
