@@ -1,12 +1,14 @@
 import { HoldfastError, must, isVirtualFolder, sharedWithMeName, teamFoldersName } from "@holdfast/base";
+import { toHoldfastError } from "../call-errors.ts";
 import { defineCommand } from "../command.ts";
-import { UsageError } from "../exit-code.ts";
+import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
 import { entryAt, findEntry, folderAt, isFolder, remoteFolderPath, remotePath, splitPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
+import { askYesOrNo } from "../terminal.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
-import { remoteText } from "../values.ts";
+import { remoteText, yesOption } from "../values.ts";
 import { awaitCopy } from "./copy.ts";
-import { placementArguments, placements } from "./placements.ts";
+import { placementArguments, placements, type Placement } from "./placements.ts";
 import { withOwnCommands } from "../output.ts";
 
 /** Creates a folder and returns its id. With `withParents`, any missing parent folders are created too. */
@@ -87,16 +89,34 @@ export const rm = defineCommand({
   },
 });
 
+/** Returns whether a move would let anyone download files through S3, or false if the server refuses to say. */
+async function makesPublic({ shares }: Session, { entryId, targetParentId }: Placement["request"]): Promise<boolean> {
+  try {
+    const { effect } = await withRetries(() => shares.previewMove({ entryIds: [entryId], targetParentId }));
+    return effect?.isBecomingPublic === true;
+  } catch (error) {
+    // A restricted app password may not ask. The move itself explains the other refusals.
+    if (["denied", "notFound", "invalidArgument", "precondition"].includes(toHoldfastError(error).kind)) return false;
+    throw error;
+  }
+}
+
 export const mv = defineCommand({
   name: "mv",
   summary: "rename or move files and folders",
   details:
-    "An existing item is never replaced. When you move your own item into a team folder or a shared folder, that folder's owner becomes its owner, and it keeps its versions, shares and links. If you move someone else's item to another owner, it is copied, and the original is moved to its owner's trash.",
+    "An existing item is never replaced. When you move your own item into a team folder or a shared folder, that folder's owner becomes its owner, and it keeps its versions, shares and links. If you move someone else's item to another owner, it is copied, and the original is moved to its owner's trash. If a move makes files public through S3, the command asks for confirmation on a terminal, and otherwise prints a warning.",
   arguments: placementArguments,
+  options: { yes: yesOption },
   examples: ["holdfast mv /draft.txt /letter.txt", "holdfast mv /a.jpg /b.jpg /Photos"],
-  async run(given, { output, signal }) {
+  async run(given, { output, signal, terminal }) {
     const session = await openSession();
     for await (const { source, target, entry, request } of placements(session, given)) {
+      if (await makesPublic(session, request)) {
+        output.note(`Moving ${source} makes files public. Anyone will be able to download them through S3.`);
+        if (terminal.isInteractive && !given.yes && !(await askYesOrNo(terminal, `Move it to ${target}?`)))
+          throw new ExitSignal(exitCodes.other, `${source} was not moved.`);
+      }
       const moved = await withRetries(() => session.drive.moveEntry(request));
       const { entryId } = must(moved.entry, "the answer names what was moved");
       const isCopy = entryId !== entry.entryId;

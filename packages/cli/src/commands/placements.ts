@@ -16,7 +16,7 @@ import { newRequestId } from "../transfer/retry.ts";
 import { remoteText } from "../values.ts";
 
 /** A source item of `mv` or `cp`, together with its target path and the request that moves or copies the item. */
-interface Placement {
+export interface Placement {
   readonly source: string;
   readonly target: string;
   readonly entry: Entry;

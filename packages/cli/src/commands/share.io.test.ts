@@ -49,6 +49,10 @@ const lines = async (...line: Parameters<typeof run>) => (await run(...line)).li
 const json = async (...line: Parameters<typeof run>) => (await run(...line)).documents[0];
 const exitCode = (...line: Parameters<typeof run>) => run(...line).then(() => 0, exitCodeOf);
 
+let s3Connection: ReturnType<typeof connectS3> | undefined;
+/** Returns Ada's S3 client, whose key is created on first use. */
+const s3OfAda = () => (s3Connection ??= cluster.serveS3().then((served) => connectS3(cluster, served)));
+
 test("shares are created and listed with their origin; an unknown name changes nothing", async () => {
   expect(await exitCode("ada", "share", "add", "/Trips", bob.email, "nobody@example.org")).toBe(3);
   expect(await lines("bob", "ls", "/")).toEqual([]);
@@ -225,7 +229,7 @@ test("an outside address is invited only with --guest, and an administrator mana
 });
 
 test("public S3 objects are shown with their URL, and can be made private", async () => {
-  const s3 = await connectS3(cluster, await cluster.serveS3());
+  const s3 = await s3OfAda();
   await s3.send("PUT", "/site");
   await s3.send("PUT", "/site?policy", { body: publicPolicy("site", "pub/") });
   for (const key of ["logo", "pub/page"])
@@ -248,4 +252,22 @@ test("public S3 objects are shown with their URL, and can be made private", asyn
   expect((await lines("ada", "activity", "/site")).join()).toContain("removed a rule for public S3 access from");
   const release = (who: "ada" | "bob") => exitCode(who, "admin", "links", "release", "site");
   expect([await release("bob"), await release("ada"), await release("ada")]).toEqual([5, 0, 3]);
+});
+
+test("mv asks before it makes a file public, and warns if it cannot ask", async () => {
+  const s3 = await s3OfAda();
+  await s3.send("PUT", "/blog");
+  await s3.send("PUT", "/blog?policy", { body: publicPolicy("blog", "pub/") });
+  for (const key of ["a", "b", "c", "d", "pub/index"]) await s3.send("PUT", `/blog/${key}`);
+  expect((await run("ada", "mv", "/blog/a", "/blog/renamed")).notes).toEqual([]);
+  expect((await run("ada", "mv", "/blog/renamed", "/blog/pub/a")).notes).toEqual([
+    "Moving /blog/renamed makes files public. Anyone will be able to download them through S3.",
+  ]);
+  const moveOnTerminal = (answer: string, ...words: string[]) =>
+    requireCommand(["mv"]).command.run([...words, "/blog/pub"], recordedContext({ answer }));
+  await expect(moveOnTerminal("n", "/blog/b")).rejects.toThrow("/blog/b was not moved.");
+  await moveOnTerminal("y", "/blog/c");
+  await moveOnTerminal("n", "--yes", "/blog/d");
+  const statusOf = async (key: string) => (await fetch(`${s3.origin}/blog/pub/${key}`)).status;
+  expect(await Promise.all(["a", "b", "c", "d"].map(statusOf))).toEqual([200, 404, 200, 200]);
 });
