@@ -321,3 +321,39 @@ test("a source that withholds a version, sends too much or repeats its listing i
   expect(parts.mock.calls.length).toBeLessThan(2);
   expect((await run("circle", ...endpoint)).code).toBe(7);
 });
+
+// SeaweedFS 4.18 lists the folder "db/daily/" before "db/daily.txt", and omits that key from most listings with pages.
+test.each([
+  ["whole", "", false],
+  ["prefixed", "/db/daily", false],
+  ["versioned", "", true],
+])("keys that the bucket %s lists too late or omits are imported", async (bucket, prefix, hasVersions) => {
+  const etag = hash("md5", "x");
+  const keys = ["db/daily/1", "db/daily/2", "db/daily.txt"];
+  const server = createServer(({ url = "" }, response) => {
+    const query = new URL(url, "http://source").searchParams;
+    if (query.has("versioning") && hasVersions)
+      return void response.end("<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+    if (!query.has("prefix")) return void response.writeHead(200, { etag }).end("x");
+    const [root, kind] = query.has("versions") ? ["ListVersionsResult", "Version"] : ["ListBucketResult", "Contents"];
+    const wanted = query.get("prefix") ?? "";
+    const matches = keys.filter((key) => key.startsWith(wanted));
+    const isSecondPage = query.has("continuation-token");
+    const omitsLast = kind === "Version" || wanted === "db/daily";
+    const items = (isSecondPage ? matches.slice(1, omitsLast ? 2 : 3) : matches.slice(0, 1)).map(
+      (key) =>
+        `<${kind}><Key>${key}</Key><ETag>${etag}</ETag><Size>1</Size><LastModified>2020-01-01T00:00:00Z</LastModified></${kind}>`,
+    );
+    if (!isSecondPage && matches.length > 1)
+      items.push("<IsTruncated>true</IsTruncated><NextContinuationToken>2</NextContinuationToken>");
+    response.end(`<${root}>${items.join("")}</${root}>`);
+  }).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const words = [bucket + prefix, "--endpoint", `http://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  const skipped = hasVersions ? [`versionIds ${bucket}`] : [];
+  expect(await run(...words)).toEqual({ code: 0, copied: keys.map((key) => `${bucket}/${key}`).toSorted(), skipped });
+  expect(await run(...words)).toEqual({ code: 0, copied: [], skipped });
+  keys.pop();
+  expect((await run(...words)).skipped).toEqual([`deletedOnSource ${bucket}/db/daily.txt`, ...skipped]);
+});

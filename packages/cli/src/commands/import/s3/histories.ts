@@ -66,11 +66,14 @@ export interface TargetListing {
   readonly historyOf: (key: string) => Promise<readonly TargetItem[]>;
 }
 
+/** The histories of a key on both sides. `isTruncated` refers to the source. */
+export type JoinedHistories = KeyHistories & Pick<History<unknown>, "isTruncated">;
+
 /** Yields every key of either side with both of its histories. It holds only one page of each listing in memory. */
 export async function* joinHistories(
   sources: AsyncIterable<History<SourceItem>>,
   { histories, historyOf }: TargetListing,
-): AsyncGenerator<KeyHistories & Pick<History<unknown>, "isTruncated">> {
+): AsyncGenerator<JoinedHistories> {
   let next = (await histories.next()).value;
   let highestKey = "";
   const onlyInTarget = ({ key, items }: History<TargetItem>) => ({

@@ -6,12 +6,13 @@ import type { Session } from "../../../session.ts";
 import { createLimit, forEachConcurrently } from "../../../transfer/concurrency.ts";
 import { journalFileOf } from "../journal-file.ts";
 import type { ImportReport } from "../report.ts";
-import { historiesIn, joinHistories, originSuffixOf, type TargetListing } from "./histories.ts";
+import { historiesIn, joinHistories, originSuffixOf, type JoinedHistories, type TargetListing } from "./histories.ts";
 import { importKey, pathOf, type BucketImport, type ImportChoices } from "./import-key.ts";
 import { Journal } from "./journal.ts";
+import { findOmittedKeys, withConfirmedDeletions } from "./omitted-keys.ts";
 import { planKey, type KeyHistories } from "./plan.ts";
 import { reasons } from "./reasons.ts";
-import { listSource } from "./source-listing.ts";
+import { listSource, type ListingScope } from "./source-listing.ts";
 import { checkPermissions, readSettings, type OnSkipped, type SourceSettings } from "./source-settings.ts";
 import { Source } from "./source.ts";
 import { errorOf, Target } from "./target.ts";
@@ -86,7 +87,7 @@ export async function importBucket(run: ImportRun, { bucket, prefixes, targetBuc
     const pass = { ...common, ...(await prepare(target, settings, run)) };
     ({ journal } = pass);
     if (settings.versioning !== undefined) onSkipped("versionIds");
-    for (const prefix of prefixes) await copyKeys(pass, prefix, () => stop.abort());
+    for (const prefix of prefixes) await copyPrefix(pass, prefix, () => stop.abort());
     for (const prefix of prefixes) await compareListings(pass, prefix);
     await applySettings(pass);
   } finally {
@@ -119,18 +120,35 @@ async function prepare(
   };
 }
 
-async function* keysOf({ source, target, settings, hasTarget, journal }: Pass, prefix: string) {
-  const pages = listSource(source, { prefix, hasVersions: settings.versioning !== undefined });
+function keysOf({ source, target, settings, hasTarget }: Pass, scope: ListingScope): AsyncIterable<JoinedHistories> {
   const nothing: TargetListing = {
     histories: { next: async () => ({ done: true, value: undefined }) },
     historyOf: async () => [],
   };
-  for await (const histories of joinHistories(historiesIn(pages), hasTarget ? target.list(prefix) : nothing))
-    yield { ...histories, recordedId: histories.key === "" ? undefined : journal.read(histories.key) };
+  const keys = joinHistories(historiesIn(listSource(source, scope)), hasTarget ? target.list(scope.prefix) : nothing);
+  return settings.hasExactListings ? keys : withConfirmedDeletions(source, scope, keys);
+}
+
+function scopeOf({ settings }: Pass, prefix: string): ListingScope {
+  return { prefix, hasVersions: settings.versioning !== undefined };
+}
+
+function withRecordedId({ journal }: Pass, histories: JoinedHistories): JoinedHistories {
+  return { ...histories, recordedId: histories.key === "" ? undefined : journal.read(histories.key) };
+}
+
+/** Copies the listed keys, and then those that the source has omitted from a listing with several pages. */
+async function copyPrefix(pass: Pass, prefix: string, cancel: () => void): Promise<void> {
+  const { source, target, settings, choices } = pass;
+  let isTruncated = false;
+  const scope = { ...scopeOf(pass, prefix), onTruncated: () => void (isTruncated = true) };
+  await copyKeys(pass, keysOf(pass, scope), cancel);
+  if (isTruncated && !settings.hasExactListings && !choices.isDryRun)
+    await copyKeys(pass, findOmittedKeys(source, scope, target.list(prefix)), cancel);
 }
 
 /** `cancel` is called when an error ends the import, so that the requests for other keys stop too. */
-async function copyKeys(pass: Pass, prefix: string, cancel: () => void): Promise<void> {
+async function copyKeys(pass: Pass, keys: AsyncIterable<JoinedHistories>, cancel: () => void): Promise<void> {
   const running = new Map<string, Promise<boolean>>();
   let permissions: Promise<void> | undefined;
   const copy = async (histories: KeyHistories, earlier: readonly Promise<unknown>[]): Promise<boolean> => {
@@ -145,11 +163,12 @@ async function copyKeys(pass: Pass, prefix: string, cancel: () => void): Promise
   };
   let failure: { readonly thrown: unknown } | undefined;
   const options = { concurrencyMax: keysAtOnceMax, signal: pass.signal };
-  await forEachConcurrently(keysOf(pass, prefix), options, async (histories) => {
+  await forEachConcurrently(keys, options, async (histories) => {
     const { key } = histories;
+    if (pass.failedKeys.has(key)) return;
     // The key "a" may have been deleted before "a/b" was stored. A name can't be both a file and a folder, so "a" is first.
     const copying = copy(
-      histories,
+      withRecordedId(pass, histories),
       folderNamesOf(key).flatMap((name) => running.get(name) ?? []),
     );
     running.set(key, copying);
@@ -173,10 +192,10 @@ function folderNamesOf(key: string): string[] {
 /** Lists both sides again, and reports every difference. */
 async function compareListings(pass: Pass, prefix: string): Promise<void> {
   const { report, choices, failedKeys } = pass;
-  for await (const histories of keysOf(pass, prefix)) {
+  for await (const histories of keysOf(pass, scopeOf(pass, prefix))) {
     const { key, isTruncated } = histories;
     const path = pathOf(pass, key);
-    const { pending, findings } = planKey(histories, choices);
+    const { pending, findings } = planKey(withRecordedId(pass, histories), choices);
     for (const finding of findings)
       report.notImported(path, reasons[finding], finding === "invalidKey" ? checkKey(key)?.message : undefined);
     if (isTruncated) report.notImported(path, reasons.tooManyVersions);

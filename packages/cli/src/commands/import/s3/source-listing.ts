@@ -1,6 +1,6 @@
 import { ignoringInstancesOf } from "@holdfast/base";
 import type { XmlItem } from "@holdfast/offsite/node";
-import { compareKeys, historiesIn, originIdOf } from "./histories.ts";
+import { compareKeys, historiesIn, originIdOf, type History } from "./histories.ts";
 import type { SourceItem } from "./plan.ts";
 import { notS3Error, type Source } from "./source.ts";
 
@@ -11,6 +11,8 @@ export interface ListingScope {
   readonly prefix: string;
   /** Whether to list all versions and delete markers. Servers without versioning do not support such a listing. */
   readonly hasVersions: boolean;
+  /** Called if the listing needs more than one page. */
+  readonly onTruncated?: () => void;
 }
 
 /** Yields the pages of a bucket's listing, by key and then newest first. Errors: those of `Source.readItems`. */
@@ -26,16 +28,27 @@ export async function* listSource(source: Source, scope: ListingScope): AsyncGen
     const { items, next } = parsePage(elements);
     if (JSON.stringify(next) === checkpoint) throw notS3Error();
     if (Number.isInteger(Math.log2(++pageCount))) checkpoint = JSON.stringify(next);
+    if (next !== undefined) scope.onTruncated?.();
     yield items;
     position = next;
   }
 }
 
+/** Returns the history of one key, or undefined if the source lacks the key. Errors: those of `listSource`. */
+export async function sourceHistoryOf(
+  source: Source,
+  key: string,
+  hasVersions: boolean,
+): Promise<History<SourceItem> | undefined> {
+  for await (const history of historiesIn(listSource(source, { prefix: key, hasVersions })))
+    return history.key === key ? history : undefined;
+  return undefined;
+}
+
 /** Returns whether the source still lists an item, which it has failed to deliver. Errors: those of `listSource`. */
 export async function isStillListed(source: Source, { key, versionId, originId }: SourceItem): Promise<boolean> {
-  for await (const history of historiesIn(listSource(source, { prefix: key, hasVersions: versionId !== undefined })))
-    return history.items.some((item) => item.originId === originId);
-  return false;
+  const history = await sourceHistoryOf(source, key, versionId !== undefined);
+  return history?.items.some((item) => item.originId === originId) === true;
 }
 
 /** Returns the items of a page, and the query parameters for the next page if there is one. */

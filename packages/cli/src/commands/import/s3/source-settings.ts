@@ -24,6 +24,8 @@ export interface SourceSettings {
   readonly lifecycleXml: Uint8Array;
   /** Whether objects can have ACLs of their own. They are not imported, but each is read for the report. */
   readonly hasObjectAcls: boolean;
+  /** Whether the server is known to list every key, in the right order. */
+  readonly hasExactListings: boolean;
 }
 
 /** Receives a setting that is not imported. */
@@ -70,7 +72,9 @@ export async function readSettings(source: Source, prefix: string, onSkipped: On
   if (corsXml.length === 0 && isMinio) onSkipped("minioCors");
   // MinIO has no ACLs, and answers every request for one with the same document.
   const hasObjectAcls = !isMinio && (await usesAcls(source));
-  return { versioning: versioningOf(versioningXml, lockXml), taggingXml, corsXml, lifecycleXml, hasObjectAcls };
+  const hasExactListings = isMinio || headers.server === "AmazonS3";
+  const versioning = versioningOf(versioningXml, lockXml);
+  return { versioning, taggingXml, corsXml, lifecycleXml, hasObjectAcls, hasExactListings };
 }
 
 /** Returns false if the server does not implement ACLs, or if the bucket's ownership controls turn them off. */

@@ -1,0 +1,56 @@
+/**
+ * Finds the keys that a server leaves out of its listings. Servers that store objects in a tree of folders do not
+ * always list them in S3's order, and some then skip keys between two pages. SeaweedFS 4.18 does both; see
+ * `findings/seaweedfs-*.sh`.
+ */
+import { checkKey, ignoringKinds } from "@holdfast/base";
+import { historiesIn, joinHistories, type JoinedHistories, type TargetListing } from "./histories.ts";
+import type { SourceItem } from "./plan.ts";
+import { listSource, sourceHistoryOf, type ListingScope } from "./source-listing.ts";
+import type { Source } from "./source.ts";
+
+/** Passes `keys` on, but asks the source by name for each imported key that its listing seems to lack. */
+export async function* withConfirmedDeletions(
+  source: Source,
+  { hasVersions }: ListingScope,
+  keys: AsyncIterable<JoinedHistories>,
+): AsyncGenerator<JoinedHistories> {
+  // These keys have been yielded already, but the listing may still contain them further on.
+  const foundKeys = new Set<string>();
+  for await (const histories of keys) {
+    const { key, source: listed, target } = histories;
+    if (foundKeys.delete(key)) continue;
+    const seemsDeleted = listed.length === 0 && target.some(({ originId }) => originId !== undefined);
+    const found = seemsDeleted ? await sourceHistoryOf(source, key, hasVersions) : undefined;
+    if (found !== undefined) foundKeys.add(key);
+    yield found === undefined ? histories : { ...histories, source: found.items, isTruncated: found.isTruncated };
+  }
+}
+
+/**
+ * Yields the source's current objects that Holdfast lacks, with their histories. It uses the simplest kind of listing,
+ * without versions and for a whole folder, so it yields nothing if `scope` already describes such a listing.
+ */
+export async function* findOmittedKeys(
+  source: Source,
+  { prefix, hasVersions }: ListingScope,
+  target: TargetListing,
+): AsyncGenerator<JoinedHistories> {
+  const folder = prefix.slice(0, prefix.lastIndexOf("/") + 1);
+  if (!hasVersions && folder === prefix) return;
+  for await (const listed of joinHistories(historiesIn(listInFolder(source, folder, prefix)), target)) {
+    if (listed.target.length > 0 || checkKey(listed.key) !== undefined) continue;
+    const found = await sourceHistoryOf(source, listed.key, hasVersions);
+    if (found !== undefined) yield { ...listed, source: found.items, isTruncated: found.isTruncated };
+  }
+}
+
+async function* listInFolder(source: Source, folder: string, prefix: string): AsyncGenerator<readonly SourceItem[]> {
+  try {
+    for await (const page of listSource(source, { prefix: folder, hasVersions: false }))
+      yield page.filter(({ key }) => key.startsWith(prefix));
+  } catch (error) {
+    // The access key may be restricted to the prefix.
+    ignoringKinds("denied")(error);
+  }
+}
