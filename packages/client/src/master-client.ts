@@ -8,7 +8,7 @@ import { EncryptionService } from "@holdfast/proto/encryption/v1/encryption";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { SupportService } from "@holdfast/proto/support/v1/support";
 import { BackupRequestSchema, BackupService } from "@holdfast/proto/master/v1/backup";
-import { CommandService, ExecuteGroupRequestSchema, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
+import { ExecuteGroupRequestSchema, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
 import { OffsiteJobService } from "@holdfast/proto/master/v1/offsite";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
@@ -24,6 +24,7 @@ import type { Principal } from "@holdfast/proto/master/v1/principal";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { createLeaderCaller, errorKindFromWire } from "@holdfast/rpc";
 import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceClient } from "@holdfast/rpc";
+import { CommandCaller } from "./command-caller.ts";
 import { explainUnknownCommand, hasNewerSetting, upgradePending } from "./older-leader.ts";
 import { isFollowerQuery, OwnMaster } from "./own-master.ts";
 import type { RequestScope } from "./request-scope.ts";
@@ -125,13 +126,14 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     return { timeoutMs, requestId, signal, span };
   };
   const fleet = leaderQueries(FleetQueryService, caller, timeoutMs);
+  const commandCaller = new CommandCaller(caller);
   let takesStaged = false;
   return {
     async execute(command, scope) {
       const request = requestOf(command, scope);
       if (hasNewerSetting(command)) await requireUpgradedLeader(caller, commandCall(scope));
-      const done = await caller
-        .call(CommandService, (client, call) => client.execute(request, call), commandCall(scope))
+      const done = await commandCaller
+        .call((client, attempt, call) => client.execute({ ...request, attempt }, call), commandCall(scope))
         .catch(explainUnknownCommand);
       takesStaged = done.takesStaged ?? takesStaged;
       return done;
@@ -142,9 +144,8 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     async executeGroup(commands, pack, scope) {
       const requests = commands.map((one) => requestOf(one.command, one.options));
       const request = create(ExecuteGroupRequestSchema, { requests, pack });
-      const { answers } = await caller.call(
-        CommandService,
-        (client, call) => client.executeGroup(request, call),
+      const { answers } = await commandCaller.call(
+        (client, attempt, call) => client.executeGroup({ ...request, attempt }, call),
         commandCall(scope),
       );
       return answers.map(resultOf);

@@ -166,8 +166,12 @@ function assembleServices(core: Core, common: Common, parts: Parts, search: Repl
   const diagnostics = new DiagnosticsRequests(timers);
   const secrets = new UnlockSecrets(ports.encryptionKeys, random);
   const unlockRecorder = new UnlockRecorder({ ...ports, submitter, leadership });
+  const leaderTerm = (): number | undefined => {
+    const { isReadyLeader, term } = raft.status();
+    return isReadyLeader ? term : undefined;
+  };
   const services = [
-    createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
+    createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace, leaderTerm }),
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
     createWatchService(feed),
     createFleetControlService({ masters: views.masters, raft, store, leadership, sendCommand }),

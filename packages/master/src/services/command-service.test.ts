@@ -26,6 +26,7 @@ beforeEach(async () => {
     planInPlace: () => ({ isLowOnSpace: false, packId: undefined, blockedBytes: 0 }),
     guarded: handler,
     freedSpace,
+    leaderTerm: () => 1,
     staging: { isOpen: () => false },
     revocations: { untilRecorded: async () => undefined },
   });

@@ -15,6 +15,7 @@ import { endSpanAfter } from "@holdfast/observability";
 import {
   CommandService,
   ContentComparisonSchema,
+  ExecuteGroupResponseSchema,
   ExecuteResponseSchema,
   type ExecuteRequest,
   type ExecuteResponse,
@@ -40,6 +41,7 @@ import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { mayRevoke, type RevocationTracker } from "../recovery-records/revocations.ts";
 import { commandFromWire, outcomeToWire } from "../wire/command.ts";
 import { principalFromWire } from "../wire/principal.ts";
+import { AttemptFence } from "./attempt-fence.ts";
 import { clientOfPrincipal, type ClientScheduler } from "./client-scheduler.ts";
 import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
@@ -82,6 +84,8 @@ export interface CommandServiceOptions {
   readonly planInPlace: () => InPlacePlan;
   readonly staging: Pick<StagingController, "isOpen">;
   readonly revocations: Pick<RevocationTracker, "untilRecorded">;
+  /** Returns the Raft term while this master is the leader, and undefined otherwise. */
+  readonly leaderTerm: () => number | undefined;
 }
 
 /**
@@ -99,6 +103,20 @@ function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: Com
   return new HoldfastError("noSpace", joinSentences(refusal.phrase ?? refusal.message, blocked), { cause: refusal });
 }
 
+/** Submits a command. If it needs disk space, the submission goes through the disk guard. */
+async function submit(
+  options: CommandServiceOptions,
+  command: DomainCommand,
+  submission: Submission,
+): Promise<SubmitResult> {
+  if (!isRefusedOnFullDisk(readerOf(options.store), command)) return options.submitter.submit(submission);
+  try {
+    return await options.guarded.submit(submission);
+  } catch (error) {
+    throw isHoldfastError(error, "noSpace") ? explainNoSpace(error, options) : error;
+  }
+}
+
 /**
  * Returns the client to charge for a command. Anybody can trigger sign-in attempts, so these must not share a queue
  * with the cluster's own commands.
@@ -113,15 +131,8 @@ function clientOfCommand(request: ExecuteRequest | undefined): ClientId {
  * continues, and a retry receives its outcome.
  */
 export function createCommandService(options: CommandServiceOptions): ServedService {
-  const { store, submitter, guarded, scheduler } = options;
-  const submit = async (command: DomainCommand, submission: Submission): Promise<SubmitResult> => {
-    if (!isRefusedOnFullDisk(readerOf(store), command)) return submitter.submit(submission);
-    try {
-      return await guarded.submit(submission);
-    } catch (error) {
-      throw isHoldfastError(error, "noSpace") ? explainNoSpace(error, options) : error;
-    }
-  };
+  const { store, submitter, scheduler } = options;
+  const fence = new AttemptFence(options.leaderTerm);
   // A command that can be part of a group must be submitted before the first await, or it would miss the group's log
   // entry.
   const execute = async (request: ExecuteRequest): Promise<ExecuteResponse> => {
@@ -136,7 +147,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const access = () => rulesOfCommand(command).access(command, readerOf(store));
     const principal = principalFromWire(request.principal, command, access);
     const mayStage = command.kind === "commitFile" ? options.staging.isOpen() : undefined;
-    const result = await submit(command, {
+    const result = await submit(options, command, {
       requestId,
       fingerprint: fingerprintOf(command),
       actor,
@@ -167,6 +178,8 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       // A small change is submitted as a group of one command, because the leader then applies its events to the tables
       // once instead of twice.
       return scheduler.run("command", { client: clientOfCommand(request), context }, () => {
+        const resendInTerm = fence.check(request.requestId, request.attempt);
+        if (resendInTerm !== undefined) return Promise.resolve(create(ExecuteResponseSchema, { resendInTerm }));
         const span = context.span?.child("commit", { "holdfast.command": request.command?.command.case ?? "unknown" });
         const done = isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request);
         return endSpanAfter(span, done);
@@ -176,12 +189,15 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       if (context.caller?.role === "node")
         throw new HoldfastError("denied", "A node may not store files. Nothing was changed.");
       const requests = requestsOfGroup(group);
-      const executeAll = () => {
+      const executeAll = async () => {
+        const resendInTerm = fence.check(requests[0]?.requestId ?? "", group.attempt);
+        if (resendInTerm !== undefined) return create(ExecuteGroupResponseSchema, { resendInTerm });
         const span = context.span?.child("commit", { "holdfast.command_count": requests.length });
-        return endSpanAfter(span, Promise.allSettled(submitter.inOneEntry(() => requests.map(execute))));
+        return answerOfGroup(
+          await endSpanAfter(span, Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)))),
+        );
       };
-      const call = { client: clientOfCommand(requests[0]), context };
-      return answerOfGroup(await scheduler.run("command", call, executeAll));
+      return scheduler.run("command", { client: clientOfCommand(requests[0]), context }, executeAll);
     },
   });
 }

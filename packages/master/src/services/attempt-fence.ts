@@ -1,0 +1,42 @@
+import type { CallAttempt } from "@holdfast/proto/master/v1/commands";
+
+/** Only calls that had to be repeated are remembered, so this many cover far more time than a request can be delayed. */
+const callsMax = 10_000;
+
+/**
+ * Keeps the leader from executing an attempt that its caller has given up (ADR 118). The log stores no outcome for a
+ * refused command. Without the fence, an attempt that the network has delayed could therefore take effect after the
+ * retry has been refused.
+ */
+export class AttemptFence {
+  readonly #leaderTerm: () => number | undefined;
+  /** The calls of which a repeated attempt has arrived, oldest first. */
+  readonly #repeatedCalls = new Set<string>();
+
+  /** `leaderTerm` returns the Raft term while this master is the leader, and undefined otherwise. */
+  constructor(leaderTerm: () => number | undefined) {
+    this.#leaderTerm = leaderTerm;
+  }
+
+  /**
+   * Returns undefined if the attempt may be executed now. Otherwise, it returns the current term, in which a caller
+   * that is still waiting can send the command again.
+   */
+  check(requestId: string, attempt: CallAttempt | undefined): bigint | undefined {
+    // Nodes and the gateways of version 0.1.0 do not describe their attempts.
+    if (attempt === undefined) return undefined;
+    const term = this.#leaderTerm();
+    // The command handler redirects the caller to the leader.
+    if (term === undefined) return undefined;
+    const call = `${requestId} ${attempt.callNumber}`;
+    if (Number(attempt.term) !== term || this.#repeatedCalls.has(call)) return BigInt(term);
+    if (attempt.isRepeated) this.#remember(call);
+    return undefined;
+  }
+
+  #remember(call: string): void {
+    this.#repeatedCalls.add(call);
+    const [oldest = ""] = this.#repeatedCalls;
+    if (this.#repeatedCalls.size > callsMax) this.#repeatedCalls.delete(oldest);
+  }
+}
