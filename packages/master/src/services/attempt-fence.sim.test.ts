@@ -20,7 +20,7 @@ async function start(methodName: "execute" | "executeGroup") {
   let delay: PromiseWithResolvers<void> | undefined;
   let lateAnswer: Promise<unknown> | undefined;
   const client = (...target: Parameters<Network["client"]>) => {
-    const methods = network.client(...target) as Record<string, Method>;
+    const methods = network.client(...target) as unknown as Record<string, Method>;
     const delayed: Method = (request, options) => {
       const send = () => must(methods[methodName], "the service has the method")(request, options);
       if (delay === undefined || lateAnswer !== undefined) return send();
@@ -38,7 +38,7 @@ async function start(methodName: "execute" | "executeGroup") {
   const createFolder = async (requestId: string): Promise<bigint> => {
     const options = { requestId, actor: `user:${userId}`, principal, signal: new AbortController().signal };
     const [result] = await (methodName === "execute"
-      ? Promise.all([masters.execute(command, options)])
+      ? masters.execute(command, options).then((done) => [done])
       : masters.executeGroup([{ command, options }], undefined, options));
     if (result instanceof Error) throw result;
     return must(result?.outcome, "the folder was created").entryId;
