@@ -160,8 +160,16 @@ function thumbnailsOf(
   ports: Omit<Parameters<typeof openThumbnails>[0], "directory" | "cacheBytesMax" | "isOcrOff" | "limits">,
 ): ReturnType<typeof openThumbnails> | undefined {
   if (cacheDirectory === "") return undefined;
-  const [directory, limits] = [resolve(cacheDirectory), { cpuMsMax: previewCpuSeconds * 1000 }];
-  return openThumbnails({ ...ports, directory, cacheBytesMax, limits, isOcrOff: ocr === "off" });
+  const cpuMsMax = previewCpuSeconds * 1000;
+  // A job shares the processor with other work, so it may take several times as long by the clock.
+  const limits = { cpuMsMax, workMsMax: 6 * cpuMsMax };
+  return openThumbnails({
+    ...ports,
+    directory: resolve(cacheDirectory),
+    cacheBytesMax,
+    limits,
+    isOcrOff: ocr === "off",
+  });
 }
 
 /** Follows what the supervisor knows about the cluster. Until its file has been read, the settings apply. */

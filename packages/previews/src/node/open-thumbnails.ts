@@ -14,14 +14,12 @@ export interface ThumbnailsOptions extends Omit<MakerDeps, "cache" | "limits" | 
   readonly limits?: Partial<MakerLimits>;
 }
 
-/** A job may take this many times as long as its limit on processor time, because it shares the processor. */
-const workTimeFactor = 6;
-
-const defaultLimits: Omit<MakerLimits, "workMsMax"> = {
+const defaultLimits: MakerLimits = {
   addressBytesMax: 6144 * mebibyte,
   cpuSecondsMax: 600,
   niceness: 5,
   cpuMsMax: 20_000,
+  workMsMax: 120_000,
   workersMax: Math.min(4, availableParallelism()),
   waitingMax: 4096,
   waitMsMax: 30_000,
@@ -33,7 +31,5 @@ const defaultLimits: Omit<MakerLimits, "workMsMax"> = {
 export function openThumbnails(options: ThumbnailsOptions): Thumbnails {
   const cache = new DiskCache(options.directory, options.cacheBytesMax);
   const memory = options.memory ?? new MemoryGuard(options);
-  const chosen = { ...defaultLimits, ...options.limits };
-  const limits = { workMsMax: workTimeFactor * chosen.cpuMsMax, ...chosen };
-  return new ThumbnailMaker({ ...options, cache, memory, limits });
+  return new ThumbnailMaker({ ...options, cache, memory, limits: { ...defaultLimits, ...options.limits } });
 }
