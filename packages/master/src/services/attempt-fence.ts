@@ -2,6 +2,8 @@ import type { CallAttempt } from "@holdfast/proto/master/v1/commands";
 
 /** Only calls that had to be repeated are remembered, so this many cover far more time than a request can be delayed. */
 const callsMax = 10_000;
+/** The fence sees a request id before it is validated, so it stores only this many characters. */
+const requestIdLengthMax = 64;
 
 /**
  * Keeps the leader from executing an attempt that its caller has given up (ADR 118). The log stores no outcome for a
@@ -28,7 +30,7 @@ export class AttemptFence {
     const term = this.#leaderTerm();
     // The command handler redirects the caller to the leader.
     if (term === undefined) return undefined;
-    const call = `${requestId} ${attempt.callNumber}`;
+    const call = `${requestId.slice(0, requestIdLengthMax)} ${attempt.callNumber}`;
     if (Number(attempt.term) !== term || this.#repeatedCalls.has(call)) return BigInt(term);
     if (attempt.isRepeated) this.#remember(call);
     return undefined;
