@@ -139,12 +139,16 @@ function withRecordedId({ journal }: Pass, histories: JoinedHistories): JoinedHi
 
 /** Copies the listed keys, and then those that the source has omitted from a listing with several pages. */
 async function copyPrefix(pass: Pass, prefix: string, cancel: () => void): Promise<void> {
-  const { source, target, settings, choices } = pass;
+  const { source, target, settings, choices, report } = pass;
   let isTruncated = false;
   const scope = { ...scopeOf(pass, prefix), onTruncated: () => void (isTruncated = true) };
   await copyKeys(pass, keysOf(pass, scope), cancel);
-  if (isTruncated && !settings.hasExactListings && !choices.isDryRun)
-    await copyKeys(pass, findOmittedKeys(source, scope, target.list(prefix)), cancel);
+  if (!isTruncated || settings.hasExactListings || choices.isDryRun) return;
+  const onDenied = (): void =>
+    report.note(
+      `The import could not check that the source listed every object in ${pathOf(pass, prefix)}, because the access key may not list the folder.`,
+    );
+  await copyKeys(pass, findOmittedKeys(source, scope, target.list(prefix), onDenied), cancel);
 }
 
 /** `cancel` is called when an error ends the import, so that the requests for other keys stop too. */

@@ -3,7 +3,7 @@
  * always list them in S3's order, and some then skip keys between two pages. SeaweedFS 4.18 does both; see
  * `findings/seaweedfs-*.sh`.
  */
-import { checkKey, ignoringKinds } from "@holdfast/base";
+import { checkKey, isHoldfastError } from "@holdfast/base";
 import { historiesIn, joinHistories, type JoinedHistories, type TargetListing } from "./histories.ts";
 import type { SourceItem } from "./plan.ts";
 import { listSource, sourceHistoryOf, type ListingScope } from "./source-listing.ts";
@@ -30,27 +30,34 @@ export async function* withConfirmedDeletions(
 /**
  * Yields the source's current objects that Holdfast lacks, with their histories. It uses the simplest kind of listing,
  * without versions and for a whole folder, so it yields nothing if `scope` already describes such a listing.
+ * `onDenied` is called if the access key may not list that folder.
  */
 export async function* findOmittedKeys(
   source: Source,
   { prefix, hasVersions }: ListingScope,
   target: TargetListing,
+  onDenied: () => void,
 ): AsyncGenerator<JoinedHistories> {
   const folder = prefix.slice(0, prefix.lastIndexOf("/") + 1);
   if (!hasVersions && folder === prefix) return;
-  for await (const listed of joinHistories(historiesIn(listInFolder(source, folder, prefix)), target)) {
+  const pages = listInFolder(source, { folder, prefix }, onDenied);
+  for await (const listed of joinHistories(historiesIn(pages), target)) {
     if (listed.target.length > 0 || checkKey(listed.key) !== undefined) continue;
     const found = await sourceHistoryOf(source, listed.key, hasVersions);
     if (found !== undefined) yield { ...listed, source: found.items, isTruncated: found.isTruncated };
   }
 }
 
-async function* listInFolder(source: Source, folder: string, prefix: string): AsyncGenerator<readonly SourceItem[]> {
+async function* listInFolder(
+  source: Source,
+  { folder, prefix }: Record<"folder" | "prefix", string>,
+  onDenied: () => void,
+): AsyncGenerator<readonly SourceItem[]> {
   try {
     for await (const page of listSource(source, { prefix: folder, hasVersions: false }))
       yield page.filter(({ key }) => key.startsWith(prefix));
   } catch (error) {
-    // The access key may be restricted to the prefix.
-    ignoringKinds("denied")(error);
+    if (!isHoldfastError(error, "denied")) throw error;
+    onDenied();
   }
 }
