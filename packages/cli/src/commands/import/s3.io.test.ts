@@ -330,7 +330,7 @@ test.each([
 ])("keys that the bucket %s lists too late or omits are imported", async (bucket, prefix, hasVersions) => {
   const etag = hash("md5", "x");
   const keys = ["db/daily/1", "db/daily/2", "db/daily.txt"];
-  let deniedPrefix: string | undefined;
+  const deniedPrefixes = new Set<string>();
   const server = createServer(({ url = "" }, response) => {
     const query = new URL(url, "http://source").searchParams;
     if (query.has("versioning") && hasVersions)
@@ -338,7 +338,7 @@ test.each([
     if (!query.has("prefix")) return void response.writeHead(200, { etag }).end("x");
     const [root, kind] = query.has("versions") ? ["ListVersionsResult", "Version"] : ["ListBucketResult", "Contents"];
     const wanted = query.get("prefix") ?? "";
-    if (wanted === deniedPrefix) return void response.writeHead(403).end();
+    if (deniedPrefixes.has(wanted)) return void response.writeHead(403).end();
     const matches = keys.filter((key) => key.startsWith(wanted));
     const isSecondPage = query.has("continuation-token");
     const omitsLast = kind === "Version" || wanted === "db/daily";
@@ -358,7 +358,7 @@ test.each([
   expect(await run(...words)).toEqual({ code: 0, copied: [], skipped });
   keys.pop();
   expect((await run(...words)).skipped).toEqual([`deletedOnSource ${bucket}/db/daily.txt`, ...skipped]);
-  deniedPrefix = "db/";
+  deniedPrefixes.add("db/");
   const context = recordedContext();
   await importS3.run(words, context);
   expect(context.notes.join().includes("could not check that the source listed every object")).toBe(prefix !== "");
