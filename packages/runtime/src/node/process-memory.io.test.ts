@@ -30,10 +30,17 @@ const program = `
   const unusedBytes = old.space_size - old.space_used_size;
   console.log(JSON.stringify({ releasedBytes, unusedBytes, wasOptimised, isOptimised: %ActiveTierIsTurbofan(xOf) }));`;
 
+/**
+ * V8 keeps the hidden class of `Point` only if it has marked the constructor before the final pause of a collection
+ * (`ShouldRetainMap` in mark-compact.cc). On a busy machine, a background thread that has been preempted misses that
+ * moment in about one of 40 runs. Marking on the main thread always finishes before the pause.
+ */
+const testFlags = ["--no-concurrent-marking", "--allow-natives-syntax"];
+
 test.runIf(process.platform === "linux")(
   "a release returns the memory of dead buffers and objects, and keeps optimised code",
   () => {
-    const flags = [...bulkOptions.nodeFlags, "--allow-natives-syntax", "--input-type=module", "--eval", program];
+    const flags = [...bulkOptions.nodeFlags, ...testFlags, "--input-type=module", "--eval", program];
     const output = execFileSync(process.execPath, flags, { env: { ...process.env, ...bulkOptions.environment } });
     const { releasedBytes, unusedBytes, ...code } = JSON.parse(output.toString()) as Record<string, unknown>;
     expect(releasedBytes).toBeGreaterThan(40e6);
