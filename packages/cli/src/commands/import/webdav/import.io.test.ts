@@ -199,6 +199,17 @@ describe("an unreliable source", () => {
     expect(await target.run(source)).toMatchObject({ code: 9, left: ["checksumMismatch /a"] });
   });
 
+  test.each([0, 3, large.length - 1])("a file that is larger than its listed %i bytes arrives whole", async (size) => {
+    const source = await startSource({ "/a": { content: large.slice(0, size) } });
+    // Nextcloud corrects the size in its database when a file is downloaded (nextcloud/server#34232).
+    source.intercept = (request) => {
+      if (isGet(request, "/a")) source.items.set("/a", { content: large });
+      return false;
+    };
+    expect(await target.run(source)).toMatchObject({ code: 0 });
+    expect(await target.contents()).toEqual({ "/a": large });
+  });
+
   test.each([false, true])("a cut download is resumed, or repeated if the file has changed (%s)", async (isChanged) => {
     const source = await startSource({ "/a": { content: large } });
     const content = isChanged ? large.replaceAll("1", "x") : large;
