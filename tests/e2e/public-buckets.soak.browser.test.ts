@@ -63,6 +63,21 @@ describe.skipIf(mustSkipBrowser("public buckets"))("public buckets", () => {
     await page.getByText("This move makes files public.").waitFor();
     await page.getByRole("button", { name: "Cancel" }).click();
 
+    for (const [oldName, name, warning, status] of [
+      ["pages", "drafts", "The public S3 URLs of the renamed files will stop working", 403],
+      ["drafts", "pages", "The new name makes files public.", 200],
+    ] as const) {
+      await rowOf(page, oldName).click();
+      await page.keyboard.press("F2");
+      await page.getByLabel(`New name for ${oldName}`).fill(name);
+      await page.keyboard.press("Enter");
+      await page.getByText(warning).waitFor();
+      expect(await shown.find(`/website/${name}`)).toBeUndefined();
+      await page.getByRole("dialog").getByRole("button", { name: "Rename" }).click();
+      await page.getByText(`Renamed to ${name}`).waitFor();
+      expect(await statusOf(`${name}/index.html`)).toBe(status);
+    }
+
     for (const [name, key] of [
       ["logo.svg", "logo.svg"],
       ["pages", "pages/index.html"],

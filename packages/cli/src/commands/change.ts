@@ -90,9 +90,10 @@ export const rm = defineCommand({
 });
 
 /** Returns whether a move would let anyone download files through S3, or false if the server refuses to say. */
-async function makesPublic({ shares }: Session, { entryId, targetParentId }: Placement["request"]): Promise<boolean> {
+async function makesPublic({ shares }: Session, move: Placement["request"]): Promise<boolean> {
+  const { entryId, targetParentId, targetName } = move;
   try {
-    const { effect } = await withRetries(() => shares.previewMove({ entryIds: [entryId], targetParentId }));
+    const { effect } = await withRetries(() => shares.previewMove({ entryIds: [entryId], targetParentId, targetName }));
     return effect?.isBecomingPublic === true;
   } catch (error) {
     // A restricted app password may not ask. The move itself explains the other refusals.
@@ -105,7 +106,7 @@ export const mv = defineCommand({
   name: "mv",
   summary: "rename or move files and folders",
   details:
-    "An existing item is never replaced. When you move your own item into a team folder or a shared folder, that folder's owner becomes its owner, and it keeps its versions, shares and links. If you move someone else's item to another owner, it is copied, and the original is moved to its owner's trash. If a move makes files public through S3, the command asks for confirmation on a terminal, and otherwise prints a warning.",
+    "An existing item is never replaced. When you move your own item into a team folder or a shared folder, that folder's owner becomes its owner, and it keeps its versions, shares and links. If you move someone else's item to another owner, it is copied, and the original is moved to its owner's trash. If a move or a rename makes files public through S3, the command asks for confirmation on a terminal, and otherwise prints a warning.",
   arguments: placementArguments,
   options: { yes: yesOption },
   examples: ["holdfast mv /draft.txt /letter.txt", "holdfast mv /a.jpg /b.jpg /Photos"],

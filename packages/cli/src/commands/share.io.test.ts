@@ -270,4 +270,8 @@ test("mv asks before it makes a file public, and warns if it cannot ask", async 
   await moveOnTerminal("n", "--yes", "/blog/d");
   const statusOf = async (key: string) => (await fetch(`${s3.origin}/blog/pub/${key}`)).status;
   expect(await Promise.all(["a", "b", "c", "d"].map(statusOf))).toEqual([200, 404, 200, 200]);
+  expect((await run("ada", "mv", "/blog/pub", "/blog/drafts")).notes).toEqual([]);
+  expect((await run("ada", "mv", "/blog/drafts", "/blog/pub")).notes).toEqual([
+    "Moving /blog/drafts makes files public. Anyone will be able to download them through S3.",
+  ]);
 });

@@ -1,6 +1,5 @@
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { explainFailure, failureText } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
@@ -16,6 +15,7 @@ import { subjectOf } from "./model/item-text.ts";
 import { describeMove } from "./model/move-effect.ts";
 import { adopt, move, putBack } from "./operations.ts";
 import { isPrivate } from "./permissions.ts";
+import { accessWarnings } from "./preview-access.ts";
 
 /**
  * Moves entries to another folder. If an entry's name is already in use there, a number is added to the name. If the
@@ -45,21 +45,14 @@ async function warningsOf(moving: readonly DriveEntry[], targetId: number): Prom
   const groupOf = ({ id, parentId, isShared, hasLink, isPublic, isPartlyPublic }: DriveEntry) =>
     isShared || hasLink || isPartlyPublic || target?.isPartlyPublic ? `entry ${id}` : `folder ${parentId} ${isPublic}`;
   const samples = new Map(moving.map((entry) => [groupOf(entry), entry]));
+  // A folder with a link may be a former bucket, which becomes public again when it returns to its place.
   const asked = [...samples.values()].filter(
-    ({ parentId, isPublic }) => isPublic || !isPrivate(parentId) || !isPrivate(targetId),
+    ({ parentId, kind, isPublic, hasLink }) =>
+      isPublic || (kind === "folder" && hasLink) || !isPrivate(parentId) || !isPrivate(targetId),
   );
   if (asked.length === 0) return [];
-  try {
-    const { shares } = await import("../../lib/share-client.ts");
-    const request = { entryIds: asked.map(({ id }) => BigInt(id)), targetParentId: BigInt(targetId) };
-    const { effect } = await shares.previewMove(request);
-    return describeMove(must(effect, "the answer has the effect"), useChrome.getState().email);
-  } catch (thrown) {
-    return [
-      t("Holdfast could not check whether this move changes who has access."),
-      failureText(explainFailure(thrown)),
-    ];
-  }
+  const planned = { ids: asked.map(({ id }) => id), parentId: targetId };
+  return accessWarnings(planned, (effect) => describeMove(effect, useChrome.getState().email));
 }
 
 async function executeMove(moving: readonly DriveEntry[], targetId: number): Promise<void> {

@@ -1,16 +1,19 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { MoveEffect } from "@holdfast/proto/master/v1/shares";
 import { extensionOf, handledElsewhere, must } from "@holdfast/base";
 import { t } from "../../lib/i18n.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { applyEntry, applyGone, unconfirmedIndex } from "./apply-change.ts";
 import { entriesOf, folderPages, noteChange, setFolderPages, useDrive } from "./drive-store.ts";
+import { openDialog } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { subjectOf, type Subject } from "./model/item-text.ts";
 import { expectOwnChange } from "./own-changes.ts";
 import { entryFromWire, noParentId, type DriveEntry } from "./model/entry.ts";
 import { withAllStale } from "./model/folder-pages.ts";
 import { runBulkAction } from "./bulk-action.ts";
+import { accessWarnings } from "./preview-access.ts";
 import { revealEntry, useSelection } from "./selection-store.ts";
 
 /** The root is the only folder whose name is empty. */
@@ -23,10 +26,39 @@ export async function createFolder(parentId: number, name: string): Promise<numb
 
 /**
  * Renames an entry and shows the new name immediately. If the server rejects it, the old name is restored and the
- * reason is shown.
+ * reason is shown. If the new name changes what is public, the user must confirm it first.
  */
 export async function renameEntry(entry: DriveEntry, name: string): Promise<void> {
   if (name === "" || name === entry.name) return;
+  const planned = { ids: [entry.id], parentId: entry.parentId, name };
+  const warnings = mayBePublicByName(entry) ? await accessWarnings(planned, describeRename) : [];
+  if (warnings.length === 0) return executeRename(entry, name);
+  openDialog({
+    kind: "confirm",
+    title: t("Rename “{oldName}” to “{name}”?", { oldName: entry.name, name }),
+    text: warnings.join("\n\n"),
+    verb: t("Rename"),
+    look: "primary",
+    onConfirm: () => void executeRename(entry, name),
+  });
+}
+
+/** Returns false if the entry is known to be neither in a partly public folder, nor a bucket with public links. */
+function mayBePublicByName({ parentId, kind, isPublic, hasLink }: DriveEntry): boolean {
+  const [parent] = entriesOf([parentId]);
+  if (parent === undefined || parent.isPartlyPublic) return true;
+  return parent.name === rootName && kind === "folder" && Boolean(isPublic || hasLink);
+}
+
+function describeRename({ isBecomingPublic, isBecomingPrivate }: MoveEffect): readonly string[] {
+  return [
+    isBecomingPublic === true && t("The new name makes files public. Anyone will be able to download them through S3."),
+    isBecomingPrivate === true &&
+      t("The public S3 URLs of the renamed files will stop working, also on websites that use them."),
+  ].filter((paragraph) => paragraph !== false);
+}
+
+async function executeRename(entry: DriveEntry, name: string): Promise<void> {
   const hasNewExtension = entry.kind === "file" && extensionOf(entry.name) !== extensionOf(name);
   await runBulkAction([entry], {
     done: () =>

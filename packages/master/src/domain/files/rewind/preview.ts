@@ -12,6 +12,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { previewMove } from "../shares/preview-move.ts";
 import { hasSharesOrLinks } from "../tree/entries.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
+import { exposureChangeOf } from "../tree/public-buckets.ts";
 import { granteesSet } from "../tree/shares.ts";
 import { planRewind } from "./decide.ts";
 import { pathIn, shownChange, shownChangesMax, type Reader } from "./queries.ts";
@@ -90,14 +91,24 @@ function createAccessCounter(step: Step, { account }: Reader) {
     changes.set(`${id} ${isGained}`, change);
     return change;
   };
-  const compare = ({ source, folder }: NonNullable<Outcome["move"]>): readonly AccessChange[] => {
+  const compare = (move: NonNullable<Outcome["move"]>): readonly AccessChange[] => {
     step.cost += 5 * eventCost;
-    const effect = must(previewMove(step.draft.tables, [source], folder, account).effect, "a move has an effect");
+    const effect = must(previewMove(step.draft.tables, [move.source], move, account).effect, "a move has an effect");
     return [
       ...effect.gaining.map(({ id, name, email }) => changeFor(id, name || email, true)),
       ...effect.losing.map(({ id, name, email }) => changeFor(id, name || email, false)),
-      ...(effect.isGainingLink || effect.isBecomingPublic ? [changeFor(0n, "", true)] : []),
-      ...(effect.isLosingLink || effect.isBecomingPrivate ? [changeFor(0n, "", false)] : []),
+      ...(effect.isGainingLink ? [changeFor(0n, "", true)] : []),
+      ...(effect.isLosingLink ? [changeFor(0n, "", false)] : []),
+    ];
+  };
+  // The name of an entry can decide whether it is public, so this result is not reused for other entries.
+  const compareExposure = ({ source, folder, name }: NonNullable<Outcome["move"]>): readonly AccessChange[] => {
+    if (source.hasLinks !== true && folder.hasLinks !== true) return [];
+    step.cost += eventCost;
+    const { isBecomingPublic, isBecomingPrivate } = exposureChangeOf(step.draft.tables, source, folder, name);
+    return [
+      ...(isBecomingPublic ? [changeFor(0n, "", true)] : []),
+      ...(isBecomingPrivate ? [changeFor(0n, "", false)] : []),
     ];
   };
   // The shares and links of an entry in the trash have no effect, and work again when it returns.
@@ -118,11 +129,10 @@ function createAccessCounter(step: Step, { account }: Reader) {
         if (hasSharesOrLinks(source.entry)) for (const change of revive(source)) change.entryCount++;
         return;
       }
-      if (source.entry.parentId === folder.entryId) return;
       const key = `${hasSharesOrLinks(source.entry) ? source.entryId : source.entry.parentId} ${folder.entryId}`;
-      const ofMove = changesOfMove.get(key) ?? compare(move);
+      const ofMove = source.entry.parentId === folder.entryId ? [] : (changesOfMove.get(key) ?? compare(move));
       changesOfMove.set(key, ofMove);
-      for (const change of ofMove) change.entryCount++;
+      for (const change of new Set([...ofMove, ...compareExposure(move)])) change.entryCount++;
     },
     list: () =>
       [...changes.values()].sort((one, other) => other.entryCount - one.entryCount).slice(0, accessChangesMax),

@@ -120,6 +120,21 @@ test("the preview says who gains and loses access", () => {
   ]);
 });
 
+test("the preview counts the items whose former names make them public or private", () => {
+  const policy = { bucket: "top", policy: "{}", readPatterns: ["public-*"], listPrefixes: [] };
+  world.send({ kind: "setBucketPolicy", ...policy });
+  const outerId = world.folder(annId, topId, "outer");
+  const [renamed = 0, hidden = 0, ...moved] = ["public-a", "b", "c", "public-d"].map((name) =>
+    world.save(topId, name, 1),
+  );
+  world.mark();
+  world.move(renamed, topId, "a");
+  world.move(hidden, topId, "public-b");
+  for (const entryId of moved) world.move(entryId, outerId);
+  const counts = world.preview().accessChanges.map(({ isGained, entryCount }) => `${isGained} ${entryCount}`);
+  expect(counts.toSorted()).toEqual(["false 1", "true 2"]);
+});
+
 test("the preview says which shares work again when an item returns from the trash", () => {
   const entryId = world.save(topId, "shared", 1);
   world.shareWithBob(entryId, roles.viewer);

@@ -309,3 +309,19 @@ test("the preview of a move says whether files become public or private, also wi
   );
   expect([effectOf([otherId], secretId), effectOf([secretId], rootId)]).toEqual(["", ""]);
 });
+
+test("the preview of a rename considers the new name, also that of a former bucket", () => {
+  const [outerId, publicId, secretId] = publishNested();
+  const effectOf = (entryId: number, targetParentId: number, targetName: string) => {
+    const request = { entryIds: [BigInt(entryId)], targetParentId: BigInt(targetParentId), targetName };
+    const { effect } = world.ask(asAccount(ann), "previewMove", request);
+    return (["isBecomingPublic", "isBecomingPrivate"] as const).filter((flag) => effect?.[flag]).join();
+  };
+  expect([effectOf(secretId, outerId, "pub"), effectOf(secretId, outerId, "pub2")]).toEqual(["isBecomingPublic", ""]);
+  expect([effectOf(publicId, outerId, "old"), effectOf(bucketId, rootId, "old")]).toEqual(
+    Array(2).fill("isBecomingPrivate"),
+  );
+  const otherId = world.folder(ann, rootId, "other");
+  world.must(moveEntry({ userId: ann, entryId: bucketId, targetParentId: otherId }));
+  expect([effectOf(bucketId, rootId, ""), effectOf(bucketId, rootId, "old")]).toEqual(["isBecomingPublic", ""]);
+});

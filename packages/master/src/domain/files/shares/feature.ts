@@ -1,4 +1,4 @@
-import { includesRole, ok, roleName, roles } from "@holdfast/base";
+import { includesRole, normaliseName, ok, roleName, roles } from "@holdfast/base";
 import {
   aboutFiles,
   batchCostMax,
@@ -145,7 +145,8 @@ export const sharesFeature = [
       sources: movableEntries(entryIds),
       target: destination(targetParentId === 0n ? { path: "/" } : idOrPath(targetParentId)),
     }),
-    answer: (tables, _request, { account, sources, target }) => previewMove(tables, sources, target.folder, account),
+    answer: (tables, { targetName }, { account, sources, target }) =>
+      previewMove(tables, sources, { folder: target.folder, name: normaliseName(targetName) }, account),
     files: "none",
   }),
   defineQuery("listHeldShares", {

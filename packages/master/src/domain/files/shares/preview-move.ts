@@ -12,7 +12,7 @@ import { isTransfer, managesTarget } from "../changes/transferring-move.ts";
 import { entryTable, hasSharesOrLinks } from "../tree/entries.ts";
 import { memoised } from "../tree/ids.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
-import { bucketLinksOf, exposureAt, placeInPublicBucket, placeOfChild } from "../tree/public-buckets.ts";
+import { bucketLinksOf, exposureChangeOf } from "../tree/public-buckets.ts";
 import { granteesSet } from "../tree/shares.ts";
 
 /** The maximum number of people and groups that each list names. Any others are only counted. */
@@ -26,11 +26,14 @@ interface AccessChange {
   readonly isLosingLink: boolean;
 }
 
-/** Returns the effect of moving entries into a folder. It ignores the shares of entries inside a moved folder. */
+/**
+ * Returns the effect of moving entries into a folder. They keep their names if `name` is empty. It ignores the shares
+ * of entries inside a moved folder.
+ */
 export function previewMove(
   tables: TableReader,
   allSources: readonly LocatedEntry[],
-  target: LocatedEntry,
+  { folder: target, name }: { readonly folder: LocatedEntry; readonly name: string },
   mover: AccountPrincipal,
 ): PreviewMoveResponse {
   const sources = withoutEquivalents(allSources);
@@ -48,6 +51,7 @@ export function previewMove(
     tables,
     named.flatMap(({ losingIds }) => losingIds),
   );
+  const exposures = allSources.map((source) => exposureChangeOf(tables, source, target, name || source.entry.name));
   const formerOwnerId = (copied[0] ?? leaving[0])?.ownerId;
   const effect = {
     gaining: gaining.slice(0, namedMax),
@@ -56,7 +60,8 @@ export function previewMove(
     losingCount: losing.length,
     isGainingLink: changes.some(({ isGainingLink }) => isGainingLink),
     isLosingLink: changes.some(({ isLosingLink }) => isLosingLink),
-    ...publicAccessChange(tables, allSources, target),
+    ...(exposures.some(({ isBecomingPublic }) => isBecomingPublic) && { isBecomingPublic: true }),
+    ...(exposures.some(({ isBecomingPrivate }) => isBecomingPrivate) && { isBecomingPrivate: true }),
     ...(copied.length < leaving.length && {
       isTransfer: true,
       isPartlyCopied: copied.length > 0,
@@ -68,19 +73,6 @@ export function previewMove(
     }),
   };
   return messageOf(PreviewMoveResponseSchema, { effect });
-}
-
-/** Compares what anyone can download through S3 before and after the move. This depends on the name of each entry. */
-function publicAccessChange(tables: TableReader, sources: readonly LocatedEntry[], target: LocatedEntry) {
-  const place = placeInPublicBucket(tables, target);
-  const changes = sources.map((source) => ({
-    before: exposureAt(placeInPublicBucket(tables, source), source.entry),
-    after: exposureAt(placeOfChild(place, source.entry), source.entry),
-  }));
-  return {
-    ...(changes.some(({ before, after }) => before !== "all" && after !== "none") && { isBecomingPublic: true }),
-    ...(changes.some(({ before, after }) => before !== "none" && after !== "all") && { isBecomingPrivate: true }),
-  };
 }
 
 /**
