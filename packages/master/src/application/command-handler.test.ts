@@ -79,6 +79,17 @@ describe("command handler", () => {
     expect(master.raft.readIndexCount).toBe(before + 1);
   });
 
+  it("confirms leadership before it refuses, even if it waits for an earlier batch", async () => {
+    master.raft.hold();
+    const first = master.execute(createFolder(userId, rootId, "a"));
+    const before = master.raft.readIndexCount;
+    const clash = master.execute(createFolder(userId, rootId, "a"));
+    master.raft.release();
+    await first;
+    await expect(clash).rejects.toMatchObject({ kind: "nameTaken" });
+    expect(master.raft.readIndexCount).toBe(before + 1);
+  });
+
   it("writes no log entry when there is nothing to do", async () => {
     const made = await master.execute(createFolder(userId, rootId, "a"));
     const entries = master.raft.log.length;

@@ -238,13 +238,14 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Returns the result of a command that was refused or produced no events. Before returning, the method either waits
-   * for the last batch in flight or has Raft confirm that this master is still the leader. This is necessary because
-   * the decision may depend on batches in flight, and because a deposed leader must not answer.
+   * Returns the result of a command that was refused or produced no events. The method first waits for the last batch
+   * in flight, because the decision may depend on it. It also has Raft confirm that this master is still the leader.
+   * That batch does not prove it, because the followers may have acknowledged it before they elected another leader.
    */
   private async settleWithoutEvents(decided: Result<Decision, Refusal>): Promise<SubmitResult> {
-    const { tail } = this;
-    const index = tail === undefined ? await this.options.raft.readIndex() : await tail.done;
+    const confirmed = this.options.raft.readIndex();
+    confirmed.catch(handledElsewhere);
+    const index = Math.max((await this.tail?.done) ?? 0, await confirmed);
     if (decided.ok) return { index, outcome: decided.value.outcome, events: [] };
     this.counts.refused.add();
     // Every `precondition` error gets a reason, because callers assume that an error without a reason comes from an
