@@ -170,7 +170,8 @@ export class CommandHandler implements Submitter {
     const context = this.contextFor(submission);
     const changes = this.group ?? this.newChanges();
     const decided = submission.decide(changes.rows, context);
-    if (!decided.ok || decided.value.events.length === 0) return this.settleWithoutEvents(decided);
+    if (!decided.ok || (decided.value.events.length === 0 && submission.alwaysStoresOutcome !== true))
+      return this.settleWithoutEvents(decided);
     const { events, outcome, changer } = decided.value;
     const stored = { ...outcome, requestFingerprint: submission.fingerprint ?? [] };
     const batch: EventBatch = {

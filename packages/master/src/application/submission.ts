@@ -16,6 +16,8 @@ export interface Submission {
    * refused.
    */
   readonly fingerprint?: RequestFingerprint;
+  /** If true, the outcome is committed even if the decision has no events. */
+  readonly alwaysStoresOutcome?: boolean;
   /** If set, the submission is accepted even while the master refuses all other changes; see `RollbackGuard`. */
   readonly bypassesHold?: true;
   /** See `EventBatch.actor`. */

@@ -56,6 +56,7 @@ export const eventLogCursorTable = defineTable({
 
 /** Adds a readable description of each batch to the event log, and deletes the oldest batch once the log is full. */
 export const eventLogProjection: Projection = (view, { index, batch, tables: after }) => {
+  if (batch.events.length === 0) return;
   const tables = tablesOf(view);
   const next = tables.get(eventLogCursorTable, [])?.next ?? 0;
   const items = batch.events

@@ -1,6 +1,6 @@
 import type { CallAttempt } from "@holdfast/proto/master/v1/commands";
 
-/** Only calls that had to be repeated are remembered, so this many cover far more time than a request can be delayed. */
+/** Only repeated calls are remembered. Unless the leader is overloaded, this many outlast any delay of a request. */
 const callsMax = 10_000;
 /** The fence sees a request id before it is validated, so it stores only this many characters. */
 const requestIdLengthMax = 64;

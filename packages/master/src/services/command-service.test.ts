@@ -1,7 +1,9 @@
 import { create } from "@bufbuild/protobuf";
+import { roles } from "@holdfast/base";
 import { ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
 import type { ServedService } from "@holdfast/rpc";
 import { beforeEach, describe, expect, it } from "vitest";
+import type { DomainCommand } from "../domain/kernel/commands.ts";
 import { callService } from "../testing/call-service.ts";
 import { TestMaster } from "../testing/test-master.ts";
 import { ClientScheduler } from "./client-scheduler.ts";
@@ -48,6 +50,29 @@ describe("command service", () => {
     const first = await execute({ requestId: "r", actor: "user:1", command });
     expect(first.outcome.entryId).toBeGreaterThan(0n);
     expect(await execute({ requestId: "r", actor: "user:1", command })).toEqual(first);
+  });
+
+  it("ignores a late copy of a request that found nothing to delete or to give access to", async () => {
+    const send = (requestId: string, kind: string, fields: object) => {
+      const command = { command: { case: kind, value: { userId: BigInt(userId), ...fields } } };
+      return execute({ requestId, actor: "user:1", command });
+    };
+    const idOf = async (command: DomainCommand) => BigInt((await master.execute(command)).outcome.userId ?? 0);
+    const bobId = await idOf(createUser({ email: "bob@example.org" }));
+    const groupId = await idOf({ kind: "createGroup", name: "Board" });
+    const { entryId } = (await send("folder", "createFolder", { parentId: BigInt(rootId), name: "x" })).outcome;
+    for (const [kind, fields, laterKind, laterFields] of [
+      ["changeGroupMembers", { groupId, addedIds: [bobId] }, "changeGroupMembers", { groupId, removedIds: [bobId] }],
+      ["setShares", { entryId, granteeIds: [bobId], role: roles.viewer }, "removeShare", { entryId, granteeId: bobId }],
+      ["emptyTrash", {}, "trashEntry", { entryId }],
+    ] as const) {
+      await send(`first-${kind}`, kind, fields);
+      await send(`late-${kind}`, kind, fields);
+      await send(`after-${kind}`, laterKind, laterFields);
+      const entryCount = master.raft.log.length;
+      await send(`late-${kind}`, kind, fields);
+      expect.soft(master.raft.log.length, kind).toBe(entryCount);
+    }
   });
 
   it("denies a file command that has a user id but no principal, instead of running it as the cluster", async () => {

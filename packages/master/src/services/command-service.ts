@@ -30,7 +30,7 @@ import { fingerprintOf } from "../application/request-fingerprint.ts";
 import type { Submission, SubmitResult, Submitter } from "../application/submission.ts";
 import type { StagingController } from "../controllers/staging/staging-controller.ts";
 import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
-import { decide, isRefusedOnFullDisk, rulesOfCommand } from "../domain/features.ts";
+import { alwaysStoresOutcome, decide, isRefusedOnFullDisk, rulesOfCommand } from "../domain/features.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
 import { anyEntry, viewOf } from "../domain/files/tree/access.ts";
 import { etagOf, versionEtag } from "../domain/files/tree/etags.ts";
@@ -150,6 +150,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const result = await submit(options, command, {
       requestId,
       fingerprint: fingerprintOf(command),
+      alwaysStoresOutcome: alwaysStoresOutcome(readerOf(store), command),
       actor,
       decide(tables, context) {
         const decided = decide(tables, command, principal, { ...context, comparison, mayStage });

@@ -71,6 +71,11 @@ export interface CommandRules<C, R extends Resources> {
   readonly onFullDisk: OnFullDisk | ((command: C, tables: TableReader) => OnFullDisk);
   /** Set this to accept the command from a principal that reads the past. It must not change any files. */
   readonly allowsPast?: true;
+  /**
+   * Set this to store the outcome even if there is nothing to change. A copy of the request that another gateway sends
+   * later is then recognised as a retry, and cannot delete data or give access back (ADR 118).
+   */
+  readonly alwaysStoresOutcome?: true;
   readonly identify: (command: C) => RequestIdentity;
   readonly access: (command: C, tables: TableReader) => R;
   /**

@@ -41,6 +41,7 @@ export const groupsFeature = [
   }),
   defineCommand("changeGroupMembers", {
     ...groupCommand,
+    alwaysStoresOutcome: true,
     identify: ({ groupId, addedIds, removedIds }) => [groupId, addedIds, removedIds],
     decide: decideChangeGroupMembers,
   }),

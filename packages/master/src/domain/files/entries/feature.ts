@@ -140,6 +140,7 @@ export const entriesFeature = [
   defineCommand("emptyTrash", {
     since: "first",
     onFullDisk: "allow",
+    alwaysStoresOutcome: true,
     identify: ({ teamFolderId }) => (teamFolderId === undefined ? [] : [teamFolderId]),
     access: ({ teamFolderId = 0 }) => ({ account: purgingAccount, ownerId: trashOwner(teamFolderId) }),
     decide: (tables, _empty, { ownerId }) => decideEmptyTrash(tables, ownerId),

@@ -39,6 +39,7 @@ export const sharesFeature = [
   defineCommand("setShares", {
     since: "first",
     onFullDisk: (command, tables) => (isLowering(tables, command) ? "allow" : "refuse"),
+    alwaysStoresOutcome: true,
     identify: ({ entryId, granteeIds, granteeNames, role }) => [entryId, granteeIds, granteeNames, role],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideShareWithOthers,
