@@ -331,6 +331,7 @@ test.each([
   const etag = hash("md5", "x");
   const keys = ["db/daily/1", "db/daily/2", "db/daily.txt"];
   const deniedPrefixes = new Set<string>();
+  let isCrowdedOut = false;
   const server = createServer(({ url = "" }, response) => {
     const query = new URL(url, "http://source").searchParams;
     if (query.has("versioning") && hasVersions)
@@ -339,7 +340,9 @@ test.each([
     const [root, kind] = query.has("versions") ? ["ListVersionsResult", "Version"] : ["ListBucketResult", "Contents"];
     const wanted = query.get("prefix") ?? "";
     if (deniedPrefixes.has(wanted)) return void response.writeHead(403).end();
-    const matches = keys.filter((key) => key.startsWith(wanted));
+    // If many keys begin with the wanted key, SeaweedFS omits it from the listing for its own name too.
+    const isOmitted = isCrowdedOut && wanted === "db/daily.txt";
+    const matches = isOmitted ? [`${wanted}.1`, `${wanted}.2`] : keys.filter((key) => key.startsWith(wanted));
     const isSecondPage = query.has("continuation-token");
     const omitsLast = kind === "Version" || wanted === "db/daily";
     const items = (isSecondPage ? matches.slice(1, omitsLast ? 2 : 3) : matches.slice(0, 1)).map(
@@ -356,6 +359,13 @@ test.each([
   const skipped = hasVersions ? [`versionIds ${bucket}`] : [];
   expect(await run(...words)).toEqual({ code: 0, copied: keys.map((key) => `${bucket}/${key}`).toSorted(), skipped });
   expect(await run(...words)).toEqual({ code: 0, copied: [], skipped });
+  if (hasVersions) {
+    isCrowdedOut = true;
+    const unlisted = { code: 8, skipped: [`notListed ${bucket}/db/daily.txt`, ...skipped] };
+    expect.soft(await run(...words)).toMatchObject(unlisted);
+    expect.soft(await run(...words, "--to", "crowded")).toMatchObject(unlisted);
+    isCrowdedOut = false;
+  }
   keys.pop();
   expect((await run(...words)).skipped).toEqual([`deletedOnSource ${bucket}/db/daily.txt`, ...skipped]);
   deniedPrefixes.add("db/");

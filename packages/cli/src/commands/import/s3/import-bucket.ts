@@ -9,7 +9,7 @@ import type { ImportReport } from "../report.ts";
 import { historiesIn, joinHistories, originSuffixOf, type JoinedHistories, type TargetListing } from "./histories.ts";
 import { importKey, pathOf, type BucketImport, type ImportChoices } from "./import-key.ts";
 import { Journal } from "./journal.ts";
-import { findOmittedKeys, withConfirmedDeletions } from "./omitted-keys.ts";
+import { findOmittedKeys, withConfirmedDeletions, type OmissionListener } from "./omitted-keys.ts";
 import { planKey, type KeyHistories } from "./plan.ts";
 import { reasons } from "./reasons.ts";
 import { listSource, type ListingScope } from "./source-listing.ts";
@@ -120,13 +120,28 @@ async function prepare(
   };
 }
 
-function keysOf({ source, target, settings, hasTarget }: Pass, scope: ListingScope): AsyncIterable<JoinedHistories> {
+function keysOf(pass: Pass, scope: ListingScope): AsyncIterable<JoinedHistories> {
+  const { source, target, settings, hasTarget } = pass;
   const nothing: TargetListing = {
     histories: { next: async () => ({ done: true, value: undefined }) },
     historyOf: async () => [],
   };
   const keys = joinHistories(historiesIn(listSource(source, scope)), hasTarget ? target.list(scope.prefix) : nothing);
-  return settings.hasExactListings ? keys : withConfirmedDeletions(source, scope, keys);
+  return settings.hasExactListings ? keys : withConfirmedDeletions(source, scope, keys, listenerOf(pass, scope));
+}
+
+function listenerOf(pass: Pass, { prefix }: ListingScope): OmissionListener {
+  const { report, failedKeys } = pass;
+  return {
+    onDenied: () =>
+      report.note(
+        `The import could not check that the source listed every object in ${pathOf(pass, prefix)}, because the access key may not list the folder.`,
+      ),
+    onUnlisted(key) {
+      if (!failedKeys.has(key)) report.notImported(pathOf(pass, key), reasons.notListed);
+      if (failedKeys.size < failedKeysMax) failedKeys.add(key);
+    },
+  };
 }
 
 function scopeOf({ settings }: Pass, prefix: string): ListingScope {
@@ -139,16 +154,12 @@ function withRecordedId({ journal }: Pass, histories: JoinedHistories): JoinedHi
 
 /** Copies the listed keys, and then those that the source has omitted from a listing with several pages. */
 async function copyPrefix(pass: Pass, prefix: string, cancel: () => void): Promise<void> {
-  const { source, target, settings, choices, report } = pass;
+  const { source, target, settings, choices } = pass;
   let isTruncated = false;
   const scope = { ...scopeOf(pass, prefix), onTruncated: () => void (isTruncated = true) };
   await copyKeys(pass, keysOf(pass, scope), cancel);
   if (!isTruncated || settings.hasExactListings || choices.isDryRun) return;
-  const onDenied = (): void =>
-    report.note(
-      `The import could not check that the source listed every object in ${pathOf(pass, prefix)}, because the access key may not list the folder.`,
-    );
-  await copyKeys(pass, findOmittedKeys(source, scope, target.list(prefix), onDenied), cancel);
+  await copyKeys(pass, findOmittedKeys(source, scope, target.list(prefix), listenerOf(pass, scope)), cancel);
 }
 
 /** `cancel` is called when an error ends the import, so that the requests for other keys stop too. */

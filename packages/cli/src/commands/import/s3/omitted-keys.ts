@@ -4,16 +4,28 @@
  * `findings/seaweedfs-*.sh`.
  */
 import { checkKey, isHoldfastError } from "@holdfast/base";
-import { historiesIn, joinHistories, type JoinedHistories, type TargetListing } from "./histories.ts";
+import { historiesIn, joinHistories, type History, type JoinedHistories, type TargetListing } from "./histories.ts";
 import type { SourceItem } from "./plan.ts";
 import { listSource, sourceHistoryOf, type ListingScope } from "./source-listing.ts";
 import type { Source } from "./source.ts";
 
-/** Passes `keys` on, but asks the source by name for each imported key that its listing seems to lack. */
+/** Callbacks for what the search could not find out. */
+export interface OmissionListener {
+  /** Called if the access key may not list the folder that contains the prefix. */
+  readonly onDenied: () => void;
+  /** Called for an object that exists, but that the source does not list even if it is asked for that key. */
+  readonly onUnlisted: (key: string) => void;
+}
+
+/**
+ * Passes `keys` on, but asks the source by name for each imported key that its listing seems to lack. Keys that are
+ * passed to `onUnlisted` are not yielded.
+ */
 export async function* withConfirmedDeletions(
   source: Source,
   { hasVersions }: ListingScope,
   keys: AsyncIterable<JoinedHistories>,
+  { onUnlisted }: OmissionListener,
 ): AsyncGenerator<JoinedHistories> {
   // These keys have been yielded already, but the listing may still contain them further on.
   const foundKeys = new Set<string>();
@@ -21,7 +33,11 @@ export async function* withConfirmedDeletions(
     const { key, source: listed, target } = histories;
     if (foundKeys.delete(key)) continue;
     const seemsDeleted = listed.length === 0 && target.some(({ originId }) => originId !== undefined);
-    const found = seemsDeleted ? await sourceHistoryOf(source, key, hasVersions) : undefined;
+    const found = seemsDeleted ? await findByName(source, key, hasVersions) : undefined;
+    if (found === "unlisted") {
+      onUnlisted(key);
+      continue;
+    }
     if (found !== undefined) foundKeys.add(key);
     yield found === undefined ? histories : { ...histories, source: found.items, isTruncated: found.isTruncated };
   }
@@ -30,22 +46,40 @@ export async function* withConfirmedDeletions(
 /**
  * Yields the source's current objects that Holdfast lacks, with their histories. It uses the simplest kind of listing,
  * without versions and for a whole folder, so it yields nothing if `scope` already describes such a listing.
- * `onDenied` is called if the access key may not list that folder.
  */
 export async function* findOmittedKeys(
   source: Source,
   { prefix, hasVersions }: ListingScope,
   target: TargetListing,
-  onDenied: () => void,
+  { onDenied, onUnlisted }: OmissionListener,
 ): AsyncGenerator<JoinedHistories> {
   const folder = prefix.slice(0, prefix.lastIndexOf("/") + 1);
   if (!hasVersions && folder === prefix) return;
   const pages = listInFolder(source, { folder, prefix }, onDenied);
   for await (const listed of joinHistories(historiesIn(pages), target)) {
     if (listed.target.length > 0 || checkKey(listed.key) !== undefined) continue;
-    const found = await sourceHistoryOf(source, listed.key, hasVersions);
-    if (found !== undefined) yield { ...listed, source: found.items, isTruncated: found.isTruncated };
+    const found = await findByName(source, listed.key, hasVersions);
+    if (found === "unlisted") onUnlisted(listed.key);
+    else if (found !== undefined) yield { ...listed, source: found.items, isTruncated: found.isTruncated };
   }
+}
+
+/**
+ * Returns the history of a key, or undefined if the source lacks the key. If many other keys begin with this key, the
+ * source may omit it from this listing too. The result is then "unlisted", unless the source says that it has no such
+ * object.
+ */
+async function findByName(
+  source: Source,
+  key: string,
+  hasVersions: boolean,
+): Promise<History<SourceItem> | "unlisted" | undefined> {
+  let hasSeveralPages = false;
+  const onTruncated = (): void => void (hasSeveralPages = true);
+  const history = await sourceHistoryOf(source, { prefix: key, hasVersions, onTruncated });
+  if (history !== undefined || !hasSeveralPages) return history;
+  const { refusal } = await source.ask({ method: "HEAD", key });
+  return refusal?.status === 404 ? undefined : "unlisted";
 }
 
 async function* listInFolder(

@@ -19,6 +19,9 @@ const explanations = {
   changedDuringImport: problem(
     "These keys changed while the import was running. Run the same command again to catch up.",
   ),
+  notListed: problem(
+    "The source has these objects, but omits them from its listings, so the import could not copy them or check them for changes. Copy them with another tool, such as rclone.",
+  ),
   currentVersionDiffers: problem(
     "The newest version or delete marker of these keys was deleted on the source after it had been imported, so Holdfast shows a different object. Delete that version in Holdfast too.",
   ),

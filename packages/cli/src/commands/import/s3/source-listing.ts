@@ -34,20 +34,16 @@ export async function* listSource(source: Source, scope: ListingScope): AsyncGen
   }
 }
 
-/** Returns the history of one key, or undefined if the source lacks the key. Errors: those of `listSource`. */
-export async function sourceHistoryOf(
-  source: Source,
-  key: string,
-  hasVersions: boolean,
-): Promise<History<SourceItem> | undefined> {
-  for await (const history of historiesIn(listSource(source, { prefix: key, hasVersions })))
-    return history.key === key ? history : undefined;
+/** Returns the history of the key `scope.prefix`, or undefined if it is not listed. Errors: those of `listSource`. */
+export async function sourceHistoryOf(source: Source, scope: ListingScope): Promise<History<SourceItem> | undefined> {
+  for await (const history of historiesIn(listSource(source, scope)))
+    return history.key === scope.prefix ? history : undefined;
   return undefined;
 }
 
 /** Returns whether the source still lists an item, which it has failed to deliver. Errors: those of `listSource`. */
 export async function isStillListed(source: Source, { key, versionId, originId }: SourceItem): Promise<boolean> {
-  const history = await sourceHistoryOf(source, key, versionId !== undefined);
+  const history = await sourceHistoryOf(source, { prefix: key, hasVersions: versionId !== undefined });
   return history?.items.some((item) => item.originId === originId) === true;
 }
 
