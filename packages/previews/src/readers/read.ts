@@ -3,7 +3,7 @@ import type { DocumentJob } from "../jobs.ts";
 
 /**
  * Readers stop after this much CPU time and return the text found so far. The worker itself is killed after twice this
- * time.
+ * time, or later if `--preview-cpu-seconds` has been raised.
  */
 const cpuMsMax = 10_000;
 /** Text recognition also stops after this much elapsed time. */

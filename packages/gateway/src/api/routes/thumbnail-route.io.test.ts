@@ -14,6 +14,8 @@ const thumbnails: Thumbnails = {
     const range = { offsetBytes: 0, lengthBytes: source.sizeBytes };
     for await (const bytes of source.read(range, signal)) text += Buffer.from(bytes).toString();
     if (source.name === "damaged.jpg") return { kind: "failed", reason: "damaged" };
+    if (source.name === "slow.jpg") return { kind: "failed", reason: "tookTooLong" };
+    if (source.name === "large.jpg") return { kind: "failed", reason: "notEnoughMemory" };
     return source.name.endsWith(".jpg") ? { kind: "made", bytes: Buffer.from(text) } : { kind: "none" };
   },
 };
@@ -87,4 +89,15 @@ test("missing thumbnails, failures and missing permissions are reported", async 
   expect((await ask(damaged, "?size=huge")).status).toBe(400);
   expect((await ask("999999")).status).toBe(404);
   expect((await ask(damaged, "", {})).status).toBe(401);
+});
+
+test("browsers do not cache a failure that an administrator can end by raising a limit", async () => {
+  const cachingOf = async (name: string) => {
+    const { entryId = "", versionId } = (await (await edge.put(name, Buffer.from("x"))).json()) as Record<
+      string,
+      string
+    >;
+    return (await ask(entryId, `?version=${versionId}`)).headers.get("cache-control");
+  };
+  expect([await cachingOf("slow.jpg"), await cachingOf("large.jpg")]).toEqual(["no-store", "no-store"]);
 });

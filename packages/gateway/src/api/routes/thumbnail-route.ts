@@ -13,7 +13,12 @@ const hourS = 3600;
 const yearS = 365 * 24 * hourS;
 
 /** The failures that an administrator can end at any time, which browsers must not cache. */
-const passingReasons: ReadonlySet<FailureReason> = new Set(["memoryInUse", "needsConverter"]);
+const passingReasons: ReadonlySet<FailureReason> = new Set([
+  "memoryInUse",
+  "needsConverter",
+  "notEnoughMemory",
+  "tookTooLong",
+]);
 
 /** Tells the user why a file has no preview. `limit` is the server's memory in MiB. */
 const messagesByReason = (limit: number): Readonly<Record<FailureReason, Phrase>> => ({
