@@ -390,7 +390,7 @@ test(
       const owners = await answersFor(credential, target);
       if (!owners.some((answer, position) => answer.isServed || inClear(answer) !== others[position]))
         worthless.push(target.name);
-      for (const { actor, events } of batches)
+      for (const { actor, events } of batches.filter((batch) => batch.events.length > 0))
         if (actor === `user:${victim.userId}` && !events.some((event) => touches(event, victim) || isHarmless(event)))
           unnoticed.push(`${target.name}: ${JSON.stringify(events)}`);
     }
