@@ -179,7 +179,7 @@ export class CommandHandler implements Submitter {
       actor: submission.actor,
       changer,
       atMs: context.atMs,
-      ...this.dateBehind(context.atMs),
+      ...(context.datedAtMs !== undefined && { datedAtMs: context.datedAtMs }),
       events,
       outcome: submission.requestId === undefined ? noBytes : encodeOutcome(stored),
       sequence: this.nextSequence,
@@ -223,7 +223,8 @@ export class CommandHandler implements Submitter {
   private contextFor(submission: Submission): DecideContext {
     const { clock, observedNodes, writeCopiesMin } = this.options;
     const atMs = this.group?.batches[0]?.atMs ?? Math.max(Math.floor(clock.wallMs()), this.lastAtMs, 0);
-    return { atMs, term: this.term, actor: submission.actor, writeCopiesMin, nodes: observedNodes() };
+    const time = { atMs, ...this.dateBehind(atMs) };
+    return { ...time, term: this.term, actor: submission.actor, writeCopiesMin, nodes: observedNodes() };
   }
 
   /**

@@ -3,6 +3,8 @@ import { CreateFolderSchema, GetEntryRequestSchema } from "@holdfast/proto/maste
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetSessionRequestSchema, StartSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
+import { CommitFileSchema } from "@holdfast/proto/master/v1/content";
+import { ListVersionsRequestSchema } from "@holdfast/proto/master/v1/versions";
 import { expect, test } from "vitest";
 import { clusterOf, userOf } from "../../test/sim-files.ts";
 import type { SimMasters } from "../../test/sim-masters.ts";
@@ -98,4 +100,26 @@ test("after all clocks were a day ahead and were corrected, dates are correct an
   expect(await cluster.settled()).toBe(true);
   const hashes = [...cluster.masters.values()].map(({ master }) => String(master.foldedState().stateHash));
   expect(new Set(hashes).size).toBe(1);
+});
+
+test("after all clocks were a year ahead and were corrected, new versions are not deleted as if they were a year old", async () => {
+  const { cluster } = await clusterOf(23);
+  await leap(cluster, cluster.ids, 365 * dayMs);
+  const owner = await userOf(cluster);
+  await datesOff(cluster);
+  await leap(cluster, cluster.ids, -365 * dayMs);
+  let entryId = 0n;
+  for (const content of [1, 2, 3]) {
+    const file = { ...owner, name: "a", conflict: 2, sizeBytes: 1n, inlineContent: Uint8Array.of(content) };
+    const { outcome } = await cluster.execute({ case: "commitFile", value: create(CommitFileSchema, file) });
+    entryId = outcome?.entryId ?? 0n;
+  }
+  // A new leader looks for old versions immediately.
+  for (const id of cluster.ids) cluster.crash(id);
+  await cluster.startAll();
+  await cluster.leader();
+  await cluster.world.runFor(3000);
+  const request = create(ListVersionsRequestSchema, { principal: principalOfUser(owner), entryId });
+  const listing = cluster.caller.call(QueryService, (client, options) => client.listVersions(request, options));
+  expect((await cluster.world.settle(listing, 20_000)).versions).toHaveLength(3);
 });

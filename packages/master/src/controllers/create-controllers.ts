@@ -82,7 +82,8 @@ export function createControllers(options: ControllersOptions): readonly Control
         ...steps,
         name,
         intervalMs: typeof rules.interval === "number" ? rules.interval : preset[rules.interval],
-        decide: (tables, atMs) => decideStep(tables, rules, { atMs, isDiskLow: options.isDiskLow() }),
+        decide: (tables, { atMs, datedAtMs }) =>
+          decideStep(tables, rules, { atMs, datedAtMs, isDiskLow: options.isDiskLow() }),
         ...(rules.hasWork && {
           hasWork: (tables, atMs) => rules.hasWork?.(tables, { atMs, isDiskLow: options.isDiskLow() }) === true,
         }),

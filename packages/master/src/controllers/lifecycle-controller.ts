@@ -110,8 +110,8 @@ export class LifecycleController implements Controller {
     const trial = find(this.#applied);
     let next: C | undefined;
     if (trial.hasWork)
-      await submitEvents(submitter, this.name, (tables, { atMs }) => {
-        const decided = find(tables).decide({ ...context, atMs });
+      await submitEvents(submitter, this.name, (tables, { atMs, datedAtMs }) => {
+        const decided = find(tables).decide({ ...context, atMs, datedAtMs });
         next = decided.next;
         return decided.events;
       });

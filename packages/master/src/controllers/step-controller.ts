@@ -2,6 +2,7 @@ import { controllerActor, isHoldfastError, ok } from "@holdfast/base";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
 import type { Decision } from "../domain/kernel/decision.ts";
+import type { BatchTime } from "../domain/kernel/evolve-context.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { StatelessStepError, type Controller } from "./controller.ts";
 
@@ -12,7 +13,7 @@ export interface StepControllerOptions {
   readonly submitter: Submitter;
   readonly clock: Clock;
   /** Decides the next bounded batch of work, or returns no events if nothing is left. It must be pure. */
-  readonly decide: (tables: TableReader, atMs: number) => Decision;
+  readonly decide: (tables: TableReader, time: BatchTime) => Decision;
   /** Returns whether `decide` would find work. By default, `decide` itself is tried. */
   readonly hasWork?: (tables: TableReader, atMs: number) => boolean;
   /**
@@ -28,7 +29,7 @@ export interface StepControllerOptions {
  */
 export function createStepController(options: StepControllerOptions): Controller {
   const { name, intervalMs, store, submitter, clock, decide, dueAtMs } = options;
-  const { hasWork = (tables, atMs) => decide(tables, atMs).events.length > 0 } = options;
+  const { hasWork = (tables, atMs) => decide(tables, { atMs }).events.length > 0 } = options;
   const applied = readerOf(store);
   const work: Controller["step"] = async (isLeading) => {
     while (isLeading()) {
@@ -36,7 +37,7 @@ export function createStepController(options: StepControllerOptions): Controller
       if (!hasWork(applied, nowMs)) return (dueAtMs?.(applied) ?? untilWoken) - nowMs;
       const result = await submitter.submit({
         actor: controllerActor(name),
-        decide: (tables, context) => ok(decide(tables, context.atMs)),
+        decide: (tables, context) => ok(decide(tables, context)),
       });
       if (result.events.length === 0) break;
     }

@@ -4,6 +4,7 @@ import { entryTable } from "../domain/files/tree/entries.ts";
 import { decideIndexVersions } from "../domain/files/tree/eviction-index.ts";
 import { decideThinVersions } from "../domain/files/versions/thinning.ts";
 import type { Decision } from "../domain/kernel/decision.ts";
+import { dateOf, type BatchTime } from "../domain/kernel/evolve-context.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
@@ -43,9 +44,9 @@ export function createThinningController(
         restsUntilMs = clock.monotonicMs() + restMs;
       }
       for (const entryId of entryIds) {
-        const decide = (tables: TableReader, atMs: number): Decision => {
+        const decide = (tables: TableReader, time: BatchTime): Decision => {
           const indexed = decideIndexVersions(tables, entryId);
-          return indexed.events.length > 0 ? indexed : decideThinVersions(tables, entryId, atMs);
+          return indexed.events.length > 0 ? indexed : decideThinVersions(tables, entryId, dateOf(time));
         };
         await createStepController({ ...options, name: "thinning", decide }).step(isLeading);
       }

@@ -34,11 +34,11 @@ export function createTrashExpiryController(
       for await (const [[ownerId]] of tableRange(store, trashSumsTable)) ownerIds.push(ownerId);
       let dueAtMs = untilWoken;
       for (const ownerId of ownerIds) {
-        await submit((tables, atMs) => decideNoteTrashTime(tables, ownerId, atMs));
+        await submit((tables, { atMs }) => decideNoteTrashTime(tables, ownerId, atMs));
         const nowMs = Math.floor(clock.wallMs());
         dueAtMs = Math.min(dueAtMs, trashDueAtMs(readerOf(store), ownerId, nowMs));
         for (const entryIds of findExpired(readerOf(store), ownerId, nowMs)) {
-          await submit((tables, atMs) => decideExpireTrash(tables, entryIds, atMs));
+          await submit((tables, { atMs }) => decideExpireTrash(tables, entryIds, atMs));
           await timers.sleep(0);
           if (!isLeading()) return 0;
         }

@@ -81,7 +81,7 @@ import type { DomainCommand } from "./kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "./kernel/decision.ts";
 import { evolveDedup } from "./kernel/dedup.ts";
 import type { DomainEvent, EventBatch } from "./kernel/events.ts";
-import type { EvolveContext } from "./kernel/evolve-context.ts";
+import { dateOf, type BatchTime, type EvolveContext } from "./kernel/evolve-context.ts";
 import { checkFeatureLevel, hasLevel } from "./kernel/feature-level.ts";
 import {
   complete,
@@ -230,7 +230,7 @@ export function decide(
       ? decideForVisitor(tables, command, { principal, atMs: context.atMs }, byRules)
       : byRules(command);
   if (!decided.ok) return refused(refusalFor(principal, decided.error));
-  const judged = judgeDecision(tables, decided.value, principal, context.atMs);
+  const judged = judgeDecision(tables, decided.value, principal, context);
   const { userId = 0, deviceId = 0, actionId } = principal.kind === "account" ? principal : {};
   const isActorEnough = deviceId === 0 && actionId === undefined;
   if (!judged.ok || isActorEnough || !hasLevel(tables, featureLevels.isolation)) return judged;
@@ -246,12 +246,12 @@ export function judgeDecision(
   tables: TableReader,
   decision: Decision,
   principal: Principal,
-  atMs: number,
+  { atMs, datedAtMs }: BatchTime,
 ): DecideResult {
   const refusal =
     checkGuestLimits(tables, decision.events) ??
     checkMoves(tables, decision.events, principal) ??
-    checkObjectLock(tables, decision.events, { atMs, evolve }) ??
+    checkObjectLock(tables, decision.events, { atMs, datedAtMs, evolve }) ??
     judgeMetadata(tables, decision.events, { evolve, rulesOfEvent });
   if (refusal !== undefined) return refused(refusalFor(principal, refusal.error));
   const judged = hasLocks(tables) ? judgeLocks(tables, decision, { principal, atMs, rulesOfEvent }) : ok(decision);
@@ -292,7 +292,7 @@ export function decideStep(
   if (isTooEarly) return unchanged.value;
   // A rewind's events depend on one another, so none may be dropped if they are allowed in their order.
   const isAllowed = checkObjectLock(tables, decision.events, stepContext) === undefined;
-  const spared = isAllowed ? decision : sparingProtected(tables, decision, context.atMs);
+  const spared = isAllowed ? decision : sparingProtected(tables, decision, dateOf(context));
   if (decision.changer === undefined) return spared;
   // A controller that continues a user's work can change access, just as the user's own commands can.
   return { ...withDueStops(tables, spared, context.atMs, changesAccess), changer: decision.changer };

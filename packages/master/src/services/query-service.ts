@@ -52,6 +52,8 @@ export interface QueryServiceOptions {
   readonly mayReadAsFollower: () => boolean;
   readonly store: KeyValueStore;
   readonly clock: Clock;
+  /** The time that the masters agree on. Leader time, which `clock` gives, can be ahead of it. */
+  readonly clusterClock: Pick<Clock, "wallMs">;
   readonly scheduler: ClientScheduler;
   readonly snapshots: ListingSnapshots;
   /** This machine's uncorrected clock, which the other masters compare with their own clocks. */
@@ -238,9 +240,11 @@ function untilFresh(options: QueryServiceOptions, method: string, request: Read,
   return options.gate.pass({ atLeastIndex, signal: context.signal, allowsFollower });
 }
 
-function contextOf({ clock, rankPlaces, freeBytes }: QueryServiceOptions, tables: TableReader): QueryContext {
+function contextOf(options: QueryServiceOptions, tables: TableReader): QueryContext {
+  const { clock, clusterClock, rankPlaces, freeBytes } = options;
   const { appliedIndex, atMs } = readProgress(tables);
-  return { index: BigInt(appliedIndex), nowMs: Math.max(clock.wallMs(), atMs), rankPlaces, freeBytes };
+  const nowMs = Math.max(clock.wallMs(), atMs);
+  return { index: BigInt(appliedIndex), nowMs, dateMs: Math.min(nowMs, clusterClock.wallMs()), rankPlaces, freeBytes };
 }
 
 /**

@@ -50,6 +50,7 @@ export class DomainWorld {
   get context(): DecideContext {
     return {
       atMs: this.atMs,
+      datedAtMs: this.atMs - this.behindMs,
       term: 1,
       actor: this.actor,
       writeCopiesMin: 2,
@@ -87,7 +88,8 @@ export class DomainWorld {
     fields: MessageInitShape<QueryMethod<K>["input"]>,
   ): MessageShape<QueryMethod<K>["output"]> {
     const request = create(QueryService.method[method].input, fields);
-    const context = { index: BigInt(this.index), nowMs: this.atMs, rankPlaces: () => [], freeBytes: () => 0 };
+    const time = { nowMs: this.atMs, dateMs: this.atMs - this.behindMs };
+    const context = { index: BigInt(this.index), ...time, rankPlaces: () => [], freeBytes: () => 0 };
     const slices = answerQuery(this.tables, { method, request }, principal, {
       ...context,
       derive: this.derived.on(this.view),

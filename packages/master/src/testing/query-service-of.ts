@@ -21,6 +21,7 @@ export function queryServiceOf(master: TestMaster): ServedService {
     store,
     clock,
     snapshots: new ListingSnapshots({ store, clock, timers }),
+    clusterClock: clock,
     machine: clock,
     hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }], listDigests: () => [] },
     names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),

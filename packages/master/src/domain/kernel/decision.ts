@@ -34,6 +34,8 @@ export interface Decision {
 export interface DecideContext {
   /** The leader time of the batch. It is never less than that of an earlier batch. */
   readonly atMs: number;
+  /** See `EventBatch.datedAtMs`. */
+  readonly datedAtMs?: number | undefined;
   /** The term in which the leader decides. */
   readonly term: number;
   /** See EventBatch.actor. */

@@ -16,8 +16,14 @@ export interface EvolveContext {
   readonly changer?: BatchChanger | undefined;
 }
 
-/** Returns the date of an event as users see it. */
-export function dateOf({ atMs, datedAtMs = atMs }: Pick<EvolveContext, "atMs" | "datedAtMs">): number {
+/** The leader time of a batch, and its date if that is earlier. */
+export type BatchTime = Pick<EvolveContext, "atMs" | "datedAtMs">;
+
+/**
+ * Returns the date of an event or a decision as users see it. Compare stored dates with this, because leader time stays
+ * ahead after a clock that was ahead has been corrected.
+ */
+export function dateOf({ atMs, datedAtMs = atMs }: BatchTime): number {
   return datedAtMs;
 }
 

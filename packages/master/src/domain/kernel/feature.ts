@@ -10,7 +10,7 @@ import type { CommandOf, DomainCommand } from "./commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "./decision.ts";
 import type { Derive } from "./derived-value.ts";
 import type { DomainEvent, EventKind, EventOf } from "./events.ts";
-import type { EvolveContext } from "./evolve-context.ts";
+import type { BatchTime, EvolveContext } from "./evolve-context.ts";
 import type { NotificationRule } from "./notifications.ts";
 
 /**
@@ -238,6 +238,8 @@ export interface QueryContext {
   readonly index: bigint;
   /** The current leader time. */
   readonly nowMs: number;
+  /** The current date, which is never later than `nowMs`. See `dateOf`. */
+  readonly dateMs: number;
   readonly rankPlaces: RankPlaces;
   /** If this is absent, derived values are computed for each query. */
   readonly derive?: Derive;
@@ -299,9 +301,7 @@ export interface ControllerRules {
   readonly actsFor?: (tables: TableReader, event: DomainEvent, action: Action) => number | undefined;
 }
 
-export interface ControllerContext extends MayDraft, ReadsDeclarations {
-  /** The current leader time. */
-  readonly atMs: number;
+export interface ControllerContext extends MayDraft, ReadsDeclarations, BatchTime {
   /** Whether the leader's disk is nearly full. */
   readonly isDiskLow: boolean;
 }

@@ -19,7 +19,7 @@ import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "./qu
 export interface RoomRequest {
   readonly ownerId: number;
   readonly writer: Writer;
-  readonly atMs: number;
+  readonly dateMs: number;
   /** Set if the data is a new version of an existing file. */
   readonly save?: Save | undefined;
 }
@@ -80,12 +80,12 @@ export function decideRoom(
  * Decides the controller's next step in an eviction that needs more than one batch. The decision has no events if no
  * eviction is in progress.
  */
-export function decideContinueEviction(tables: TableReader, atMs: number): Decision {
+export function decideContinueEviction(tables: TableReader, dateMs: number): Decision {
   const [key] = orderedPage(tables, evictingSet, { offset: 0, limit: 1 });
   if (key === undefined) return { events: [], outcome: {} };
   const { ownerId, ...writer } = parseEvictingKey(key);
   const neededBytes = bytesOverQuota(tables, ownerId);
-  const chosen = choose(candidates(tables, { ownerId, writer, atMs }), neededBytes, purgeBatchCostMax);
+  const chosen = choose(candidates(tables, { ownerId, writer, dateMs }), neededBytes, purgeBatchCostMax);
   const purges = purgesOfOneBatch(chosen.flatMap((candidate) => candidate.versions));
   return { events: purges.length > 0 ? purges : [{ kind: "evictionEnded", ownerId, ...writer }], outcome: {} };
 }
@@ -153,7 +153,7 @@ function* evictable(tables: TableReader, request: RoomRequest): Generator<Versio
   const { withinHour, lastOfHour, lastOfDay } = versionRank;
   const [replaced, saved] = request.save?.versions.slice(-2) ?? [];
   for (const rank of isRestricted ? [withinHour] : [withinHour, lastOfDay, lastOfHour]) {
-    const replacedBeforeMs = rank === lastOfDay ? request.atMs - protectedMs : Infinity;
+    const replacedBeforeMs = rank === lastOfDay ? request.dateMs - protectedMs : Infinity;
     for (const set of sets)
       for (const versionId of indexedVersionIds(tables, set, { rank, replacedBeforeMs }))
         yield { ...must(tables.get(versionTable, [versionId]), "an indexed version exists"), versionId };

@@ -6,6 +6,7 @@ import { dayMs, must, type AccountPrincipal } from "@holdfast/base";
 import type { Expiry as WireExpiry } from "@holdfast/proto/model/v1/lifecycle";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
+import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Destination } from "../tree/access.ts";
 import { versioningIn } from "../tree/bucket-versioning.ts";
@@ -69,14 +70,14 @@ function isPlainFolderObject(folder: EntryRecord): boolean {
 export function expiryOfWrite(
   tables: TableReader,
   write: Pick<ObjectWrite, "bucket" | "key" | "metadata"> & { readonly sizeBytes: number },
-  { writer, target, atMs }: { readonly writer: AccountPrincipal; readonly target: Destination; readonly atMs: number },
+  { writer, target, ...time }: { readonly writer: AccountPrincipal; readonly target: Destination } & BatchTime,
 ): Expiry | undefined {
   const bucket = readLifecycleClock(tables) && bucketNamed("read", write.bucket)(tables, writer);
   const lifecycle = bucket?.ok === true ? lifecycleOf(tables, bucket.value) : undefined;
   const arrival = lifecycle && arrivalOfFolder(tables, lifecycle.bucket.entryId, target.folder.entryId);
   if (lifecycle === undefined || arrival === undefined) return undefined;
   const rules = rulesFor(lifecycle.rules, write.key, { sizeBytes: write.sizeBytes, objectMetadata: write.metadata });
-  return expiryOfCurrent(lifecycle, rules, atMs, arrival.atMs);
+  return expiryOfCurrent(lifecycle, rules, dateOf(time), arrival.atMs);
 }
 
 function expiryOfCurrent(
@@ -152,11 +153,11 @@ export function isDue({ clock }: ActiveLifecycle, expiry: Expiry | undefined): b
 function earliest(
   { heldUntilMs }: ActiveLifecycle,
   rules: readonly Rule[],
-  dateOf: (rule: Rule) => number | undefined,
+  expiryOf: (rule: Rule) => number | undefined,
 ): Expiry | undefined {
   let first: Expiry | undefined;
   for (const rule of rules) {
-    const atMs = Math.max(dateOf(rule) ?? Infinity, heldUntilMs);
+    const atMs = Math.max(expiryOf(rule) ?? Infinity, heldUntilMs);
     if (atMs < (first?.atMs ?? Infinity)) first = { atMs, ruleId: rule.id };
   }
   return first;

@@ -81,9 +81,9 @@ function checkTerms(
 export function locksOf(
   { lock, imported }: Write,
   versioning: Versioning | undefined,
-  atMs: number,
+  dateMs: number,
 ): Readonly<Record<"checkedLock" | "lock", ObjectLock | undefined>> {
-  const isExpired = isRetentionMode(lock?.retentionMode) && (lock?.retainUntilMs ?? Infinity) <= atMs;
+  const isExpired = isRetentionMode(lock?.retentionMode) && (lock?.retainUntilMs ?? Infinity) <= dateMs;
   if (imported === undefined || !isExpired) return { checkedLock: lock, lock };
   const hold = { hasLegalHold: lock?.hasLegalHold };
   return { checkedLock: hold, lock: versioning?.defaultMode === undefined ? lock : hold };

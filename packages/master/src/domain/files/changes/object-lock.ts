@@ -16,6 +16,7 @@ import {
 import { readRetentionLimitDays } from "../../cluster/setup/retention-limit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
+import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import {
@@ -157,10 +158,10 @@ function checkLimit(tables: TableReader, days: number): Refused | undefined {
 export function checkStatedLock(
   tables: TableReader,
   { retentionMode, retainUntilMs, hasLegalHold }: ObjectLock,
-  context: { readonly folder: LocatedEntry; readonly writer: AccountPrincipal; readonly atMs: number },
+  context: { readonly folder: LocatedEntry; readonly writer: AccountPrincipal } & BatchTime,
   present: ObjectLock = {},
 ): Refused | undefined {
-  const { folder, writer, atMs } = context;
+  const { folder, writer } = context;
   const versioning = versioningIn(tables, folder.entryId);
   // If a bucket has Object Lock but no default retention, locks can only be set on individual objects. The owner's keys
   // may then do so without additional consent.
@@ -173,13 +174,13 @@ export function checkStatedLock(
   if (retentionMode === undefined && retainUntilMs === undefined) return undefined;
   if (!isRetentionMode(retentionMode) || retainUntilMs === undefined)
     return invalid("A retention needs the mode GOVERNANCE or COMPLIANCE and a date");
-  if (retainUntilMs <= atMs) return invalid("The retention date must be in the future");
+  if (retainUntilMs <= dateOf(context)) return invalid("The retention date must be in the future");
   // A retention is within a lock if it ends no later and its mode is no stricter.
   const isWithin = (lock: ObjectLock) =>
     retainUntilMs <= (lock.retainUntilMs ?? 0) &&
     (retentionMode === retentionModes.governance || lock.retentionMode === retentionModes.compliance);
   if (isWithin(present)) return undefined;
-  const clientAtMs = atMs + clockSkewMs;
+  const clientAtMs = dateOf(context) + clockSkewMs;
   const isConsented = isWithin(defaultRetention(versioning, clientAtMs));
   return (
     (isConsented ? undefined : checkBeyondDefault("lock an object beyond the bucket's default retention")) ??
@@ -195,10 +196,9 @@ export function decideSetObjectLock(
     readonly writer: AccountPrincipal;
     readonly bucket: LocatedEntry;
     readonly found: { readonly item: StoredItem };
-    readonly atMs: number;
-  },
+  } & BatchTime,
 ): DecideResult {
-  const { writer, bucket, found, atMs } = context;
+  const { writer, bucket, found } = context;
   if (versioningIn(tables, bucket.entryId)?.hasObjectLock !== true) return noObjectLock;
   const { version } = found.item;
   if (version === undefined) return folderHasNoLock;
@@ -209,7 +209,7 @@ export function decideSetObjectLock(
   const { hasLegalHold = version.hasLegalHold } = lock;
   const isBypassed = (bypassesGovernance && isOwnerOf(bucket, writer)) || undefined;
   return (
-    checkStatedLock(tables, lock, { folder: bucket, writer, atMs }, version) ??
+    checkStatedLock(tables, lock, { ...context, folder: bucket }, version) ??
     decided({ kind: "versionLockSet", entryId, versionId, retentionMode, retainUntilMs, hasLegalHold, isBypassed })
   );
 }

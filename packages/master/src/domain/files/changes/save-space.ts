@@ -5,6 +5,7 @@
 import { must, ok, type AccountPrincipal, type Result } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
 import type { Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkEntryLimit } from "../tree/account-limits.ts";
@@ -18,8 +19,7 @@ import { checkQuota, fitsQuota } from "./quota.ts";
 import { replacedObjects } from "./replaced-objects.ts";
 
 /** The time of a save, and the principal who makes it. */
-export interface SaveContext {
-  readonly atMs: number;
+export interface SaveContext extends BatchTime {
   /** The restrictions of the writer's app password determine which older versions may be deleted to free up space. */
   readonly writer: AccountPrincipal;
 }
@@ -45,9 +45,10 @@ export function decideSpaceForFile(
   tables: TableReader,
   ownerId: number,
   sizeBytes: number,
-  { writer, atMs }: SaveContext,
+  context: SaveContext,
 ): Result<readonly DomainEvent[], Refusal> {
-  return checkEntryLimit(tables, ownerId, 1) ?? decideRoom(tables, { ownerId, writer, atMs }, sizeBytes);
+  const request = { ownerId, writer: context.writer, dateMs: dateOf(context) };
+  return checkEntryLimit(tables, ownerId, 1) ?? decideRoom(tables, request, sizeBytes);
 }
 
 /**
@@ -63,7 +64,7 @@ export function decideSpaceForVersion(
   const { ownerId, entry, sizeBytes, needsSpace, isFromS3 = false } = added;
   const fits = !needsSpace || fitsQuota(tables, ownerId, sizeBytes);
   if (fits && !isFromS3 && entry.versionCount < recentVersionsMax) return ok([]);
-  const request = { ownerId, writer: context.writer, atMs: context.atMs };
+  const request = { ownerId, writer: context.writer, dateMs: dateOf(context) };
   if (isVersioningEnabled(tables, entry.parentId)) return needsSpace ? decideRoom(tables, request, sizeBytes) : ok([]);
   const all = versionsAfterSave(tables, added, context);
   const replaced = isFromS3 ? replacedObjects(tables, all, context.writer) : [];
@@ -82,8 +83,9 @@ export function decideSpaceForVersion(
 function versionsAfterSave(
   tables: TableReader,
   { entry, sizeBytes, isFromS3 }: NewVersion,
-  { atMs: createdAtMs, writer: { appPasswordId } }: SaveContext,
+  context: SaveContext,
 ): readonly Version[] {
+  const [createdAtMs, { appPasswordId }] = [dateOf(context), context.writer];
   const stored = [...versionsOf(tables, entry)];
   const current = must(stored.at(-1), "a file has a version");
   const unset = { versionId: 0, contentId: undefined, listedAs: undefined };

@@ -7,6 +7,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { dateOf } from "../../kernel/evolve-context.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -77,7 +78,7 @@ export function decideStoreObject(
 ): DecideResult {
   const versioning = versioningIn(tables, context.target.folder.entryId);
   const { folder } = context.target;
-  const { checkedLock, lock } = locksOf(write, versioning, context.atMs);
+  const { checkedLock, lock } = locksOf(write, versioning, dateOf(context));
   const saved =
     checkImportedWrite(tables, write, context) ??
     (checkedLock && checkStatedLock(tables, checkedLock, { ...context, folder })) ??
@@ -249,7 +250,7 @@ export function decideCopyObject(
   );
   if (!stored.ok) return stored;
   const sourceVersionId = versioningIn(tables, entry.parentId) && idText(context.source.item);
-  const objectResults = [{ etag, storedAtMs: context.atMs, checksum, sourceVersionId }];
+  const objectResults = [{ etag, storedAtMs: dateOf(context), checksum, sourceVersionId }];
   return ok({ ...stored.value, outcome: { ...stored.value.outcome, objectResults } });
 }
 

@@ -2,6 +2,7 @@
 import { asAccount, must, toHex, type Principal } from "@holdfast/base";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import type { BatchTime } from "../../kernel/evolve-context.ts";
 import type { MayDraft, SparesFolders } from "../../kernel/feature.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -19,10 +20,14 @@ import { findExpired, type Cursor, type Expired, type Slice } from "./find-expir
 const sliceUploadsMax = 200;
 const abortedAtOnceMax = 10;
 
-export interface StepContext extends MayDraft, SparesFolders {
-  readonly atMs: number;
+export interface StepContext extends MayDraft, SparesFolders, BatchTime {
   /** Applies the checks that every command must pass, such as WebDAV locks. */
-  readonly judgeDecision: (tables: TableReader, decision: Decision, principal: Principal, atMs: number) => DecideResult;
+  readonly judgeDecision: (
+    tables: TableReader,
+    decision: Decision,
+    principal: Principal,
+    time: BatchTime,
+  ) => DecideResult;
 }
 
 /** One step of a pass. `C` is the position in the pass. */
@@ -76,7 +81,7 @@ function tryDeleting(
   const writer = { ...asAccount(userId), appPasswordId: 0 };
   const keptKeys = new Set(expired.filter((one) => one.staysRecoverable === true).map(({ key }) => key));
   const decided = decideDeleteObjects(tables, { objects: expired }, { ...context, writer, bucket, keptKeys });
-  const judged = decided.ok ? context.judgeDecision(tables, decided.value, writer, context.atMs) : decided;
+  const judged = decided.ok ? context.judgeDecision(tables, decided.value, writer, context) : decided;
   if (!judged.ok) return undefined;
   const { events, outcome } = judged.value;
   const isRefused = must(outcome.objectResults, "a deletion has results").map((one) => one.errorKind !== undefined);

@@ -3,6 +3,7 @@ import { checkKey, must, ok, refused, retentionModes, type AccountPrincipal, typ
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
+import type { BatchTime } from "../../kernel/evolve-context.ts";
 import type { MayDraft, SparesFolders } from "../../kernel/feature.ts";
 import { refusalFor, refuse, type Refused } from "../../kernel/refusals.ts";
 import { findFirst } from "../../kernel/sequences.ts";
@@ -80,7 +81,7 @@ type Deleted = Result<string | undefined, Refusal>;
 export function decideDeleteObjects(
   tables: TableReader,
   command: Pick<CommandOf<"deleteObjects">, "objects" | "bypassesGovernance">,
-  context: DeleteContext & { readonly atMs: number },
+  context: DeleteContext & BatchTime,
 ): DecideResult {
   const all = createDraft(tables, context);
   const isInUse = usesOf(tables, context);

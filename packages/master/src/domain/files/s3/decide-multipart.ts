@@ -10,6 +10,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
+import { dateOf } from "../../kernel/evolve-context.ts";
 import { decided, invalid, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checksumOf, sha256Bytes } from "../changes/checksums.ts";
@@ -52,7 +53,7 @@ type SegmentFields = Result<Partial<EventOf<"uploadPartStored">>, Refusal>;
 export function decideCreateMultipartUpload(
   tables: TableReader,
   { uploadId, object, modifiedAtMs }: CommandOf<"createMultipartUpload">,
-  { writer, target, atMs }: SaveContext & { readonly target: Destination },
+  { writer, target, atMs, datedAtMs }: SaveContext & { readonly target: Destination },
 ): DecideResult {
   const write = must(object, "an upload without an object has no bucket");
   const timeError = checkModifiedAt(modifiedAtMs);
@@ -60,7 +61,7 @@ export function decideCreateMultipartUpload(
   const refusal =
     checkNewUpload(tables, { uploadId, sizeBytes: 0 }) ??
     checkMetadata(write.metadata) ??
-    checkStatedLock(tables, write.lock ?? {}, { folder: target.folder, writer, atMs }) ??
+    checkStatedLock(tables, write.lock ?? {}, { folder: target.folder, writer, atMs, datedAtMs }) ??
     checkUploadLimit(tables, writer.userId);
   if (refusal !== undefined) return refusal;
   // The object becomes public only when the upload completes, but a refusal should come before the parts are sent.
@@ -93,14 +94,14 @@ export function decideStoreMultipartSegment(
   command: SegmentCommand,
   context: Context & { readonly source: LocatedEntry | undefined },
 ): DecideResult {
-  const { upload, atMs } = context;
+  const { upload } = context;
   const { number, etag: pieceName, checksum } = command;
   if (!isOpen(upload, context)) return noSuchUpload;
   if (number < 1 || number > uploadPartsMax) return invalid(`A part number must be between 1 and ${uploadPartsMax}`);
   const bytes = command.shared === undefined ? ownBytes(tables, command) : sharedBytes(tables, command, context);
   if (!bytes.ok) return bytes;
   const ofPart = pieceName !== undefined && {
-    storedAtMs: atMs,
+    storedAtMs: dateOf(context),
     checksumAlgorithm: checksum?.algorithm,
     checksum: checksum?.value,
   };

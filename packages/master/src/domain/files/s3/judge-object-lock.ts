@@ -7,6 +7,7 @@ import { phrase, retentionModes, utcMinuteText, type Phrase } from "@holdfast/ba
 import type { Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { dateOf, type BatchTime } from "../../kernel/evolve-context.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -18,7 +19,7 @@ import { lineageOf, originalLocation } from "../tree/lookup.ts";
 import { legalHoldEndMs, protectionEndOf } from "../tree/version-protection.ts";
 import { readVersion } from "../tree/versions.ts";
 
-type Context = MayDraft & { readonly atMs: number };
+type Context = MayDraft & BatchTime;
 
 /** Returns a refusal if these events would delete or move a protected version, or weaken its retention. */
 export function checkObjectLock(
@@ -27,12 +28,12 @@ export function checkObjectLock(
   context: Context,
 ): Refused | undefined {
   if (!isVersioningUsed(tables)) return undefined;
-  if (events.every((event) => violationOf(tables, event, context.atMs) === undefined)) return undefined;
+  if (events.every((event) => violationOf(tables, event, dateOf(context)) === undefined)) return undefined;
   // The events are checked again one by one, because an earlier event may end the protection or move the protected file
   // away.
   const draft = createDraft(tables, context);
   for (const event of events) {
-    const refusal = violationOf(draft.tables, event, context.atMs);
+    const refusal = violationOf(draft.tables, event, dateOf(context));
     if (refusal !== undefined) return refusal;
     draft.add([event]);
   }
@@ -43,22 +44,22 @@ export function checkObjectLock(
  * Removes the events that would affect protected entries from a controller's step. The events are skipped rather than
  * refused, because a controller has no caller to report a refusal to.
  */
-export function sparingProtected(tables: TableReader, step: Decision, atMs: number): Decision {
+export function sparingProtected(tables: TableReader, step: Decision, dateMs: number): Decision {
   if (!isVersioningUsed(tables)) return step;
   const sparedIds = new Set<number>();
   const events = step.events.filter((event) => {
     if (event.kind === "entryPurged") return !sparedIds.has(event.entryId);
-    if (event.kind === "copyAdvanced" || violationOf(tables, event, atMs) === undefined) return true;
+    if (event.kind === "copyAdvanced" || violationOf(tables, event, dateMs) === undefined) return true;
     if ("entryId" in event) sparedIds.add(event.entryId ?? 0);
     return false;
   });
   return { ...step, events };
 }
 
-function violationOf(tables: TableReader, event: DomainEvent, atMs: number): Refused | undefined {
-  if (event.kind === "entryTrashed") return checkLeaving(tables, event.entryId, atMs);
+function violationOf(tables: TableReader, event: DomainEvent, dateMs: number): Refused | undefined {
+  if (event.kind === "entryTrashed") return checkLeaving(tables, event.entryId, dateMs);
   if (event.kind === "entryMoved" || event.kind === "entryTransferred")
-    return checkLeaving(tables, event.entryId, atMs) ?? checkArriving(tables, event);
+    return checkLeaving(tables, event.entryId, dateMs) ?? checkArriving(tables, event);
   if (event.kind === "entryRestored") {
     const entry = tables.get(entryTable, [event.entryId]);
     return entry && checkArriving(tables, { ...event, sourceParentId: originalLocation(tables, entry).folderId });
@@ -66,11 +67,11 @@ function violationOf(tables: TableReader, event: DomainEvent, atMs: number): Ref
   // A move that works by copying trashes its source only at the end. The source is checked now, so that the move does
   // not fail after everything has been copied.
   if (event.kind === "copyAdvanced" && event.trashesSource === true)
-    return checkLeaving(tables, sourceIdOf(event), atMs);
-  if (event.kind === "versionLockSet") return checkRetention(tables, event, atMs);
+    return checkLeaving(tables, sourceIdOf(event), dateMs);
+  if (event.kind === "versionLockSet") return checkRetention(tables, event, dateMs);
   if (event.kind !== "versionPurged") return undefined;
   const endMs = protectionEndOf(readVersion(tables, event.versionId) ?? {}) ?? 0;
-  if (endMs <= atMs) return undefined;
+  if (endMs <= dateMs) return undefined;
   return refuseLocked(
     endMs === legalHoldEndMs
       ? phrase("This version is under a legal hold (Object Lock), so it can't be deleted.")
@@ -80,10 +81,10 @@ function violationOf(tables: TableReader, event: DomainEvent, atMs: number): Ref
   );
 }
 
-function checkLeaving(tables: TableReader, entryId: number, atMs: number): Refused | undefined {
+function checkLeaving(tables: TableReader, entryId: number, dateMs: number): Refused | undefined {
   const entry = tables.get(entryTable, [entryId]);
   const endMs = entry?.protectedUntilMs ?? 0;
-  if (entry === undefined || endMs <= atMs || lineageOf(tables, entryId).at(-1)?.trashedAtMs !== 0) return undefined;
+  if (entry === undefined || endMs <= dateMs || lineageOf(tables, entryId).at(-1)?.trashedAtMs !== 0) return undefined;
   return refuseLocked(explainProtected(entry, endMs));
 }
 
@@ -128,11 +129,11 @@ function checkArriving(
   );
 }
 
-function checkRetention(tables: TableReader, wanted: EventOf<"versionLockSet">, atMs: number): Refused | undefined {
+function checkRetention(tables: TableReader, wanted: EventOf<"versionLockSet">, dateMs: number): Refused | undefined {
   const { retentionMode, retainUntilMs = 0 } = readVersion(tables, wanted.versionId) ?? {};
   const isExtended = wanted.retentionMode === retentionMode && (wanted.retainUntilMs ?? 0) >= retainUntilMs;
   const isBypassed = retentionMode === retentionModes.governance && wanted.isBypassed === true;
-  if (retainUntilMs <= atMs || isExtended || isBypassed) return undefined;
+  if (retainUntilMs <= dateMs || isExtended || isBypassed) return undefined;
   return refuseLocked(
     `This version is locked until ${utcMinuteText(retainUntilMs)} UTC (Object Lock), and its retention can only be extended.`,
   );

@@ -80,11 +80,11 @@ const tiers = [
  * last version of each period is kept, and age is measured from when a version was replaced. The current version and
  * pinned versions are always kept.
  */
-export function thinnedOut<V extends DatedVersion>(versions: readonly V[], nowMs: number): V[] {
+export function thinnedOut<V extends DatedVersion>(versions: readonly V[], dateMs: number): V[] {
   return versions.filter((version, position) => {
     const next = versions[position + 1];
     if (!isDispensable(version) || next === undefined) return false;
-    const periodMs = tiers.find(({ ageMs }) => nowMs - next.createdAtMs >= ageMs)?.periodMs;
+    const periodMs = tiers.find(({ ageMs }) => dateMs - next.createdAtMs >= ageMs)?.periodMs;
     return periodMs !== undefined && !isLastOf(periodMs, version, next);
   });
 }

@@ -62,7 +62,8 @@ function getUsage(tables: TableReader, request: GetUsageRequest, context: UsageC
  * Throws the error that the client would get if it stored the request's `plannedFile`, so that the client can give up
  * before uploading.
  */
-function requireQuota(tables: TableReader, request: GetUsageRequest, { account, target, nowMs }: UsageContext): void {
+function requireQuota(tables: TableReader, request: GetUsageRequest, context: UsageContext): void {
+  const { account, target, nowMs, dateMs } = context;
   const { plannedFile, plannedRequestId } = request;
   if (plannedFile === undefined || target === undefined || findOutcome(tables, plannedRequestId) !== undefined) return;
   // If the destination folder does not exist yet, there is no file to replace. The folder id 0 matches no file.
@@ -71,7 +72,7 @@ function requireQuota(tables: TableReader, request: GetUsageRequest, { account, 
   const problem =
     checkConditionsAt(tables, target, file.object?.conditions) ??
     checkPlannedFile(tables, file, { principal: account, atMs: nowMs }) ??
-    checkPlannedQuota(tables, target.folder.ownerId, file, { atMs: nowMs, writer: account });
+    checkPlannedQuota(tables, target.folder.ownerId, file, { atMs: nowMs, datedAtMs: dateMs, writer: account });
   if (problem !== undefined) throw queryError(refusalFor(account, problem.error));
 }
 
@@ -96,9 +97,9 @@ export const usageFeature = [
   }),
   defineQuery("getUsageBreakdown", {
     access: () => ({ account: wholeAccount, view: ownView }),
-    *answer(tables, _request, { account: { userId }, view, nowMs }) {
+    *answer(tables, _request, { account: { userId }, view, dateMs }) {
       const byExtension = yield* usageByExtension(tables, userId, view);
-      const olderVersions = yield* countOlderVersions(tables, { userId, view, nowMs });
+      const olderVersions = yield* countOlderVersions(tables, { userId, view, dateMs });
       return messageOf(GetUsageBreakdownResponseSchema, { ...byExtension, olderVersions });
     },
     files: "none",

@@ -4,6 +4,7 @@ import { ListVersionsResponseSchema, type ListVersionsResponse } from "@holdfast
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
+import { dateOf } from "../../kernel/evolve-context.ts";
 import {
   aboutEntry,
   defineCommand,
@@ -143,7 +144,7 @@ function decidePurgeVersion({ entry, version }: FileVersion): DecideResult {
 }
 
 /** Lists a file's versions, newest first. Viewers get only the current version. */
-function listVersions(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListVersionsResponse {
+function listVersions(tables: TableReader, { found, view, dateMs }: QueryContext & SeenEntry): ListVersionsResponse {
   const { entry } = found;
   if (entry.kind !== entryKind.file)
     throw new HoldfastError("invalidArgument", "Only files have versions. Choose a file instead of a folder.");
@@ -159,7 +160,7 @@ function listVersions(tables: TableReader, { found, view, nowMs }: QueryContext 
     authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
     ...(isGuestId(tables, version.authorId ?? 0) && { isAuthorGuest: true }),
     isFromLink: isVisitorWriter(version.appPasswordId) ? true : undefined,
-    retainUntilMs: (version.retainUntilMs ?? 0) > nowMs ? version.retainUntilMs : undefined,
+    retainUntilMs: (version.retainUntilMs ?? 0) > dateMs ? version.retainUntilMs : undefined,
     isVersioned: version.listedAs === undefined ? undefined : true,
     isCurrent: version.versionId === entry.versionId,
     isShared: version.versionId !== entry.versionId && !counted.has(version),
@@ -275,6 +276,6 @@ export const versionsFeature = [
   defineController("eviction", {
     interval: "purgeIntervalMs",
     dueAtMs: "never",
-    decide: (tables, { atMs }) => decideContinueEviction(tables, atMs),
+    decide: (tables, context) => decideContinueEviction(tables, dateOf(context)),
   }),
 ];

@@ -47,11 +47,11 @@ export function decidePurgeOlderVersions(
  */
 export function* countOlderVersions(
   tables: TableReader,
-  { userId, view, nowMs }: { readonly userId: number; readonly view: View; readonly nowMs: number },
+  { userId, view, dateMs }: { readonly userId: number; readonly view: View; readonly dateMs: number },
 ): Slices<PlainOf<OlderVersions>[]> {
   const counts: PlainOf<OlderVersions>[] = [];
   for (const ageDays of offeredAgesDays) {
-    const replacedBeforeMs = Math.max(0, Math.floor(nowMs) + 1 - ageDays * dayMs);
+    const replacedBeforeMs = Math.max(0, Math.floor(dateMs) + 1 - ageDays * dayMs);
     const count = { ageDays, replacedBeforeMs, versionCount: 0, bytes: 0, isPartial: false };
     const seenIds = new Set<number>();
     for (const { entryId, versionId, contentId, sizeBytes } of replacedBefore(tables, userId, replacedBeforeMs)) {

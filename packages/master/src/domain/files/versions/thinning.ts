@@ -10,12 +10,12 @@ import { versionsOf } from "../tree/versions.ts";
  * Deletes the older versions of a file that are no longer kept because of their age, up to the size of one batch. Files
  * in the trash are skipped.
  */
-export function decideThinVersions(tables: TableReader, entryId: number, nowMs: number): Decision {
+export function decideThinVersions(tables: TableReader, entryId: number, dateMs: number): Decision {
   const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined || locate(tables, entryId)?.isInTrash !== false) return { events: [], outcome: {} };
   // Versions without an author were stored before Holdfast had a version history. They are kept, because nobody has had
   // a chance to pin them.
-  const dispensable = thinnedOut([...versionsOf(tables, entry)], nowMs).filter(
+  const dispensable = thinnedOut([...versionsOf(tables, entry)], dateMs).filter(
     ({ authorId }) => authorId !== undefined,
   );
   return { events: purgesOfOneBatch(dispensable), outcome: {} };
