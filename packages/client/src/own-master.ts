@@ -11,6 +11,7 @@ import type { Clock, Timer, Timers } from "@holdfast/runtime";
  */
 const leaderQueries: ReadonlySet<string> = new Set<keyof typeof QueryService.method>([
   "getUsage",
+  "checkExtractionFits",
   "getClusterStatus",
   "getMasterStatus",
   "getStateHashes",

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/content";
 import { ListFolderRequestSchema, type ListFolderResponse } from "@holdfast/proto/master/v1/entries";
+import { CheckExtractionFitsRequestSchema } from "@holdfast/proto/master/v1/extractions";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetClusterStatusRequestSchema, GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { GetUsageRequestSchema } from "@holdfast/proto/master/v1/usage";
@@ -39,6 +40,9 @@ test("a follower answers reads of the tables under a lease, and none once it is 
   expect(await layoutOf(entryId)).toMatchObject({ chunks: [{ places: expect.arrayContaining([place]) }] });
   expect(await status()).toMatchObject({ isCurrent: true });
   expect(await outcome(follower.getUsage(create(GetUsageRequestSchema, { principal })))).toMatchObject(refusal);
+  // A former leader would answer with the free space that it saw at the end of its term.
+  const fits = create(CheckExtractionFitsRequestSchema, { principal, folderId: user.parentId });
+  expect(await outcome(follower.checkExtractionFits(fits))).toMatchObject(refusal);
   expect(await outcome(follower.getClusterStatus(create(GetClusterStatusRequestSchema)))).toMatchObject(refusal);
 
   for (const id of cluster.ids) if (id !== followerId) network.block(`master-${id}`, `master-${followerId}`);
