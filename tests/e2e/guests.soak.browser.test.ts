@@ -58,8 +58,12 @@ describe.skipIf(mustSkipBrowser("guests"))("guests in the web app", () => {
     await page.getByRole("alert").getByText("This code is incorrect or has expired.").waitFor();
     await page.keyboard.insertText(code);
     await page.getByRole("heading", { name: "2026" }).waitFor();
-    await dropFiles(page, [{ name: `a${width}.txt`, text: "from the client" }]);
-    await rowOf(page, `a${width}.txt`).click();
+    await dropFiles(page, [{ name: `a${width}.zip`, text: "from the client" }]);
+    await rowOf(page, `a${width}.zip`).click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Rename" }).waitFor();
+    await expect.poll(() => page.getByRole("menuitem", { name: "Extract" }).count()).toBe(0);
+    await page.keyboard.press("Escape");
+    await rowOf(page, `a${width}.zip`).click();
     await page.keyboard.press("Alt+Enter");
     await page.getByRole("region", { name: "Who has access" }).getByText("owner").waitFor();
     await page.goto(link);

@@ -49,8 +49,8 @@ const isOneFile = (single: DriveEntry | undefined): boolean => single?.kind === 
 
 const mayCopy = (): boolean => !isGuest();
 
-const areArchives = (ids: readonly number[]): boolean =>
-  ids.length > 0 && entriesOf(ids).every(({ kind, name }) => kind === "file" && isExtractable(name));
+const mayExtract = (ids: readonly number[]): boolean =>
+  mayCopy() && ids.length > 0 && entriesOf(ids).every(({ kind, name }) => kind === "file" && isExtractable(name));
 
 const open = {
   label: t("Open"),
@@ -118,13 +118,13 @@ export const entryActions: readonly EntryAction[] = [
     label: t("Extract here"),
     icon: Archive,
     appliesTo: (_single, _source, ids) =>
-      areArchives(ids) && ids.every((id) => parentOf(id) === parentOf(ids[0] ?? id) && may("add", parentOf(id))),
+      mayExtract(ids) && ids.every((id) => parentOf(id) === parentOf(ids[0] ?? id) && may("add", parentOf(id))),
     run: async (ids) => (await import("./extract/start-extraction.ts")).extractHere(ids),
   },
   {
     label: t("Extract to…"),
     icon: Archive,
-    appliesTo: (_single, _source, ids) => mayCopy() && areArchives(ids),
+    appliesTo: (_single, _source, ids) => mayExtract(ids),
     run: (ids) => openDialog({ kind: "extract", ids }),
   },
   { ...share, label: t("Share…"), icon: UserPlus, barWord: t("Share"), needs: "link", appliesTo: isOneEntry },

@@ -33,7 +33,7 @@ describe("Object Lock after a clock that was ahead has been corrected", () => {
   test("protects a version until its date", () => {
     const { entryId, versionId } = world.put("a", { lock: compliance(10) });
     jumpAndCorrect();
-    const shortening = { kind: "setObjectLock", userId, bucket, key: "a", lock: compliance(1) } as const;
+    const shortening = { kind: "setObjectLock", userId, bucket, key: "a", lock: compliance(1), bypassesGovernance: false } as const;
     expect([world.run(shortening), world.run({ ...shortening, lock: {} })]).toEqual(["denied", "denied"]);
     expect(world.ask(ann, "listVersions", { entryId: BigInt(entryId) }).versions[0]?.retainUntilMs).toBeGreaterThan(0);
     world.put("a");
@@ -49,7 +49,7 @@ describe("Object Lock after a clock that was ahead has been corrected", () => {
     jumpAndCorrect();
     const commands: readonly DomainCommand[] = [
       commitFile({ userId, object: object(compliance(1)) }),
-      { kind: "setObjectLock", userId, bucket, key: "a", lock: compliance(2) },
+      { kind: "setObjectLock", userId, bucket, key: "a", lock: compliance(2), bypassesGovernance: false },
       {
         kind: "createMultipartUpload",
         userId,
@@ -101,6 +101,6 @@ describe("the age of a version after a clock that was ahead has been corrected",
   test("gives an upload its correct expiry date", () => {
     jumpAndCorrect();
     world.must(setLifecycle([{ expirationDays: 2 }]));
-    expect(world.put("a").expiry.atMs).toBeLessThan(world.atMs - world.behindMs + 3 * dayMs);
+    expect(world.put("a").expiry?.atMs).toBeLessThan(world.atMs - world.behindMs + 3 * dayMs);
   });
 });

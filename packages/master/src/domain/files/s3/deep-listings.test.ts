@@ -16,7 +16,7 @@ test.each(["listObjects", "listObjectVersions"] as const)(
       world.must(commitFile({ userId, object }));
     }
     const request = create(QueryService.method[method].input, { bucket: "bucket", limit: 1000 });
-    const context = { index: 0n, nowMs: world.atMs, rankPlaces: () => [], freeBytes: () => 0 };
+    const context = { index: 0n, nowMs: world.atMs, dateMs: world.atMs, rankPlaces: () => [], freeBytes: () => 0 };
     const pauses = [...answerQuery(world.tables, { method, request }, asAccount(userId), context)];
     expect(pauses.length).toBeGreaterThanOrEqual(4);
   },

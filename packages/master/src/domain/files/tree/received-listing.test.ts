@@ -44,7 +44,7 @@ test("after a change inside one of many shares, only that share's rows are decod
 /** Lists a folder without the values that the master keeps between queries. */
 function listAfresh(world: DomainWorld, folderId: bigint, index: bigint): object {
   const query = { method: "listFolder", request: create(ListFolderRequestSchema, { folderId }) };
-  const context = { index, nowMs: world.atMs, rankPlaces: () => [], freeBytes: () => 0 };
+  const context = { index, nowMs: world.atMs, dateMs: world.atMs, rankPlaces: () => [], freeBytes: () => 0 };
   const slices = answerQuery(world.tables, query, reader, context);
   for (let slice = slices.next(); ; slice = slices.next()) if (slice.done === true) return slice.value;
 }
