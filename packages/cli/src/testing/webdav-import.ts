@@ -1,8 +1,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { systemClient } from "@holdfast/base";
 import { afterAll, beforeAll, beforeEach, onTestFinished, vi } from "vitest";
-import { startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import { Requester } from "../../../gateway/src/fs/requester.ts";
+import { ada, startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import { importWebdav } from "../commands/import/webdav/command.ts";
 import { exitCodeOf } from "../exit-code.ts";
 import { entryAt, isFolder, walk } from "../remote-path.ts";
@@ -29,11 +31,11 @@ export class ImportTarget {
       this.cluster = await startHttpGateway();
       profile = await mkdtemp(path.join(tmpdir(), "holdfast-import-"));
       vi.stubEnv("HOLDFAST_SERVER", this.cluster.origin);
-      vi.stubEnv("HOLDFAST_TOKEN", this.cluster.bearer.Authorization.slice("Bearer ".length));
       vi.stubEnv("XDG_CONFIG_HOME", profile);
     });
     beforeEach(() => {
       this.folder = `/import-${++testCount}`;
+      vi.stubEnv("HOLDFAST_TOKEN", this.cluster.bearer.Authorization.slice("Bearer ".length));
       vi.stubEnv("HOLDFAST_WEBDAV_PASSWORD", sourceAccount.password);
     });
     afterAll(async () => {
@@ -58,6 +60,18 @@ export class ImportTarget {
     );
     const text = context.lines.join("\n");
     return { ...outcome, text, copied: copied.sort(), left: left.map((line) => `${line.reason} ${line.path}`).sort() };
+  }
+
+  /** Makes the rest of the test use a new account. */
+  async useAccountWithQuota(quotaBytes: bigint): Promise<void> {
+    const { cluster } = this;
+    const email = `${this.folder.slice(1)}@example.org`;
+    const admin = () => new Requester(cluster.masters, cluster.caller, cluster.scope());
+    const passwordHash = await cluster.gateway.passwordHasher.hash(ada.password, systemClient);
+    await admin().execute("createUser", { email, passwordHash });
+    const { caller, token } = await cluster.signIn({ ...ada, email });
+    await admin().execute("changeUser", { userId: caller.userId, quotaBytes });
+    vi.stubEnv("HOLDFAST_TOKEN", token);
   }
 
   async entry(relativePath: string) {

@@ -127,9 +127,12 @@ export class ImportReport {
     this.#progress.counts.filesUnchanged += count;
   }
 
-  /** Counts something else that was imported. `noun` is in the singular, such as "folder" or "delete marker". */
+  /**
+   * Counts something else that was imported. `noun` is in the singular, such as "folder" or "delete marker". A negative
+   * count corrects an earlier one.
+   */
   count(noun: string, count = 1): void {
-    if (count > 0) this.#extras.set(noun, (this.#extras.get(noun) ?? 0) + count);
+    if (count !== 0) this.#extras.set(noun, (this.#extras.get(noun) ?? 0) + count);
   }
 
   /** Prints a message immediately, on standard error. */

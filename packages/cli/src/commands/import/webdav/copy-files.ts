@@ -1,5 +1,6 @@
-import { exhaustive, isHoldfastError } from "@holdfast/base";
+import { counted, exhaustive, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
 import { forEachConcurrently } from "../../../transfer/concurrency.ts";
+import { withRetries } from "../../../transfer/retry.ts";
 import { carryAttributes } from "./attributes.ts";
 import { FileCopy } from "./file-copy.ts";
 import type { Item } from "./inventory.ts";
@@ -11,6 +12,7 @@ import { reasonToSkip } from "./scan.ts";
 
 /** Most of these files wait for the source or for their batch. Only small files wait with their content in memory. */
 const filesInFlightMax = 256;
+const checksInFlightMax = 8;
 
 /** Copies the files of the inventory that Holdfast lacks. A file that fails is reported, and the others continue. */
 export async function copyFiles(job: Job): Promise<void> {
@@ -19,6 +21,15 @@ export async function copyFiles(job: Job): Promise<void> {
   for (const file of inventory.files())
     if (choiceFor(job, file) === "copy") [count, bytes] = [count + 1, bytes + file.properties.sizeBytes];
   report.setTotals(count, bytes);
+  await importFiles(job).catch(async (thrown: unknown) => {
+    if (isHoldfastError(thrown, "quotaExceeded")) await reportDeletedVersions(job);
+    throw thrown;
+  });
+  await reportDeletedVersions(job);
+}
+
+async function importFiles(job: Job): Promise<void> {
+  const { inventory, report } = job;
   await forEachConcurrently(
     inventory.files(),
     { concurrencyMax: filesInFlightMax, signal: job.signal },
@@ -29,6 +40,23 @@ export async function copyFiles(job: Job): Promise<void> {
         return report.notImported(readablePath(file.path), reasons.conflict);
       }),
   );
+}
+
+/** Reports the older versions that this run has stored, and that a later upload has deleted to free up space. */
+async function reportDeletedVersions({ inventory, report, session, signal }: Job): Promise<void> {
+  const options = { concurrencyMax: checksInFlightMax, signal };
+  await forEachConcurrently(inventory.filesWithOlderVersions(), options, async (file, signal) => {
+    const stored = inventory.olderVersionsOf(file);
+    const { entryId } = must(stored[0], "the file has older versions");
+    const list = () => session.drive.listVersions({ entryId }, { signal });
+    const listing = await withRetries(list, signal).catch(ignoringKinds("notFound"));
+    if (listing === undefined) return;
+    const keptIds = new Set(listing.versions.map(({ versionId }) => versionId));
+    const deletedCount = stored.filter(({ versionId }) => !keptIds.has(versionId)).length;
+    if (deletedCount === 0) return;
+    report.count("older version", -deletedCount);
+    report.notImported(readablePath(file.path), reasons.versionsOverQuota, counted(deletedCount, "version"));
+  });
 }
 
 /** Returns "skipped" for a file that is not imported at all, and undefined if its folder has failed. */

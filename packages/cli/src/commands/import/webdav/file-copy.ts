@@ -61,7 +61,7 @@ export class FileCopy {
   }
 
   async #storeOlder(versions: readonly SourceVersion[], countMax: number): Promise<void> {
-    const { report, settings } = this.#job;
+    const { inventory, report, settings } = this.#job;
     const shown = readablePath(this.#file.path);
     // The last version of an interrupted copy may still need its pin. Storing it again adds no second version.
     const state = { current: this.#file.properties, existing: this.#head, repeatsExisting: this.#isHeadUnfinished };
@@ -82,6 +82,7 @@ export class FileCopy {
         continue;
       }
       report.count("older version");
+      inventory.addOlderVersion(this.#file, must(this.#head, "the version was stored"));
       if (settings.versions === "pin" || version.versionLabel !== "") await this.#pinHead(version.versionLabel);
     }
   }

@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
+import { StatementSync } from "node:sqlite";
 import { describe, expect, test, vi } from "vitest";
 import { SyncAccount } from "../../../../../gateway/src/testing/sync-account.ts";
 import { findEntry } from "../../../remote-path.ts";
@@ -79,6 +80,39 @@ describe("what is imported", () => {
       expect(await target.history("/a")).toEqual(["1 pinned Signed", "2", "3", "4 pinned", "5"]);
     },
   );
+
+  test.each([
+    { sizeBytes: 1, code: 8 },
+    { sizeBytes: 60_000, code: 6 },
+  ])("versions that a full quota deletes again are reported, with exit code $code", async ({ sizeBytes, code }) => {
+    await target.useAccountWithQuota(50_000n);
+    const versions = [1, 2, 3].map((second) => ({ content: String(second).repeat(20_000), second }));
+    const source = await startSource({ "/a": { content: "4".repeat(sizeBytes), second: 4, versions } });
+    const result = await target.run(source);
+    expect(result).toMatchObject({ code, left: ["versionsOverQuota /a"] });
+    expect(result.text).toContain("and 2 older versions in");
+  });
+
+  test("a full disk on the user's computer stops the import with one error, and the next run finishes", async () => {
+    const source = await startSource({ "/a": { content: "a" }, "/b": { content: "b" } });
+    const full = Object.assign(new Error("database or disk is full"), { errcode: 13 });
+    source.intercept = (request) => {
+      if (isGet(request, "/a"))
+        vi.spyOn(StatementSync.prototype, "run").mockImplementation(() => {
+          throw full;
+        });
+      return false;
+    };
+    const stopped = await target.run(source).finally(() => vi.restoreAllMocks());
+    expect(stopped).toMatchObject({
+      code: 6,
+      left: [],
+      message: expect.stringContaining("Free up space on this computer"),
+    });
+    source.intercept = () => false;
+    expect(await target.run(source)).toMatchObject({ code: 0, left: [] });
+    expect(await target.contents()).toEqual({ "/a": "a", "/b": "b" });
+  });
 
   test("names that Holdfast cannot store are changed, and stay apart", async () => {
     const names = ["a\nb", "\u00E9", "e\u0301", `${"x".repeat(300)}1.txt`, `${"x".repeat(300)}2.txt`];

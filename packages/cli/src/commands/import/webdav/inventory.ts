@@ -1,5 +1,6 @@
 import { DatabaseSync, type SQLInputValue, type SQLOutputValue, type StatementSync } from "node:sqlite";
 import { Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
+import type { StoredVersion } from "../../../transfer/upload-parts.ts";
 import type { Properties } from "./multistatus.ts";
 import { storedNameOf } from "./paths.ts";
 import type { Existing } from "./plan.ts";
@@ -45,6 +46,8 @@ export class Inventory {
       CREATE INDEX folders ON items (depth) WHERE is_folder;
       CREATE TABLE existing (folder_id INTEGER, name TEXT, entry TEXT, PRIMARY KEY (folder_id, name)) WITHOUT ROWID;
       CREATE TABLE skipped (parent_id INTEGER, name TEXT, PRIMARY KEY (parent_id, name) ON CONFLICT IGNORE);
+      CREATE TABLE older_versions (
+        item_id INTEGER, entry_id TEXT, version_id TEXT, PRIMARY KEY (item_id, version_id) ON CONFLICT IGNORE);
       BEGIN`);
   }
 
@@ -135,6 +138,23 @@ export class Inventory {
       modifiedAtMs: Number(modifiedAtMs),
       isLost: unreadable === String(Unreadable.LOST),
     };
+  }
+
+  /** Notes an older version of a file that this run has stored. */
+  addOlderVersion(file: Item, { entryId, versionId }: StoredVersion): void {
+    this.#prepared("INSERT INTO older_versions VALUES (?, ?, ?)").run(file.id, String(entryId), String(versionId));
+  }
+
+  filesWithOlderVersions(): Iterable<Item> {
+    return this.#itemsWhere("EXISTS (SELECT 1 FROM older_versions WHERE item_id = item.id)");
+  }
+
+  olderVersionsOf(file: Item): readonly StoredVersion[] {
+    const rows = this.#prepared("SELECT * FROM older_versions WHERE item_id = ?").all(file.id);
+    return rows.map((row) => ({
+      entryId: BigInt(String(row["entry_id"])),
+      versionId: BigInt(String(row["version_id"])),
+    }));
   }
 
   close(): void {

@@ -4,7 +4,7 @@ import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { errorMessageOf, HoldfastError } from "@holdfast/base";
 import type { Recorded, Stamp } from "./plan.ts";
 
-const sqliteBusy = 5;
+const [sqliteBusy, sqliteFull] = [5, 13];
 
 /** What the journal knows about one path of the source. */
 export interface JournalRecord extends Recorded {
@@ -31,13 +31,15 @@ export class Journal {
   readonly #database: DatabaseSync;
   readonly #select: StatementSync;
   readonly #patch: StatementSync;
+  readonly #file: string;
   readonly #isReadOnly: boolean;
 
   /**
    * Opens the journal in a file from `journalFileOf`. Throws `locked` if the same import is running in another
-   * process, and `denied` if the journal cannot be written.
+   * process. The constructor and all writes throw `noSpace` if the disk is full, and `denied` after other failures.
    */
   constructor(file: string, { isReadOnly }: { readonly isReadOnly: boolean }) {
+    this.#file = file;
     this.#isReadOnly = isReadOnly;
     try {
       if (!isReadOnly) mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
@@ -46,10 +48,7 @@ export class Journal {
         PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
         CREATE TABLE IF NOT EXISTS records (path TEXT PRIMARY KEY, record TEXT NOT NULL) WITHOUT ROWID`);
     } catch (cause) {
-      if ((cause as { readonly errcode?: number }).errcode === sqliteBusy)
-        throw new HoldfastError("locked", "The same import is already running. Wait until it has finished.", { cause });
-      const message = `The import cannot record its progress in ${file} (${errorMessageOf(cause)}). Set XDG_CONFIG_HOME to a writable folder, or delete the file if it is damaged.`;
-      throw new HoldfastError("denied", message, { cause });
+      throw journalError(file, cause);
     }
     this.#select = this.#database.prepare("SELECT record FROM records WHERE path = ?");
     this.#patch = this.#database.prepare(
@@ -86,6 +85,21 @@ export class Journal {
   }
 
   #write(sourcePath: string, change: Row): void {
-    if (!this.#isReadOnly) this.#patch.run(sourcePath, JSON.stringify(change));
+    try {
+      if (!this.#isReadOnly) this.#patch.run(sourcePath, JSON.stringify(change));
+    } catch (cause) {
+      throw journalError(this.#file, cause);
+    }
   }
+}
+
+function journalError(file: string, cause: unknown): HoldfastError {
+  const { errcode, code } = cause as { readonly errcode?: number; readonly code?: string };
+  if (errcode === sqliteBusy)
+    return new HoldfastError("locked", "The same import is already running. Wait until it has finished.", { cause });
+  const problem = `The import cannot record its progress in ${file} (${errorMessageOf(cause)}).`;
+  if (errcode === sqliteFull || code === "ENOSPC")
+    return new HoldfastError("noSpace", `${problem} Free up space on this computer.`, { cause });
+  const advice = "Set XDG_CONFIG_HOME to a writable folder, or delete the file if it is damaged.";
+  return new HoldfastError("denied", `${problem} ${advice}`, { cause });
 }

@@ -34,6 +34,8 @@ const problemExplanations = {
   reservedName:
     "Holdfast uses these names for other people's folders, so nothing was imported into them. Import each of them into another folder with --from.",
   unreadableVersion: "These older versions could not be read from the source. A later run will not try them again.",
+  versionsOverQuota:
+    "Holdfast deleted some imported older versions of these files again, usually to stay within the storage quota. To keep them, ask for a larger quota, delete the files in Holdfast, and run the import again with --overwrite.",
   outsideFolder: "The listings of these folders contain items that are not inside them. Those items were ignored.",
   loop: "These folders contain themselves, probably through a symbolic link, or are nested more deeply than Holdfast allows.",
   starLimit: "These favourites did not become stars, because the account already has the maximum number of stars.",
