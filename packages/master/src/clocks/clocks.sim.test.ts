@@ -111,7 +111,13 @@ test("after all clocks were a year ahead and were corrected, new versions are no
   await leap(cluster, cluster.ids, -365 * dayMs);
   let entryId = 0n;
   for (const content of [1, 2, 3]) {
-    const file = { ...owner, name: "a", conflict: ConflictPolicy.REPLACE, sizeBytes: 1n, inlineContent: Uint8Array.of(content) };
+    const file = {
+      ...owner,
+      name: "a",
+      conflict: ConflictPolicy.REPLACE,
+      sizeBytes: 1n,
+      inlineContent: Uint8Array.of(content),
+    };
     const { outcome } = await cluster.execute({ case: "commitFile", value: create(CommitFileSchema, file) });
     entryId = outcome?.entryId ?? 0n;
   }

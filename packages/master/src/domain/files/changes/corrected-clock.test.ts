@@ -33,7 +33,14 @@ describe("Object Lock after a clock that was ahead has been corrected", () => {
   test("protects a version until its date", () => {
     const { entryId, versionId } = world.put("a", { lock: compliance(10) });
     jumpAndCorrect();
-    const shortening = { kind: "setObjectLock", userId, bucket, key: "a", lock: compliance(1), bypassesGovernance: false } as const;
+    const shortening = {
+      kind: "setObjectLock",
+      userId,
+      bucket,
+      key: "a",
+      lock: compliance(1),
+      bypassesGovernance: false,
+    } as const;
     expect([world.run(shortening), world.run({ ...shortening, lock: {} })]).toEqual(["denied", "denied"]);
     expect(world.ask(ann, "listVersions", { entryId: BigInt(entryId) }).versions[0]?.retainUntilMs).toBeGreaterThan(0);
     world.put("a");
