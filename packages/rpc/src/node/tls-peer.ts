@@ -108,7 +108,7 @@ export function checkServerWithoutDates(
 
 /** Explains an OpenSSL error code. */
 export function describeChainError(code: string): string {
-  if (code === "CERT_HAS_EXPIRED") return "The certificate has expired.";
+  if (code === "CERT_HAS_EXPIRED") return "The certificate has expired, or the clock of one of the machines is wrong.";
   if (code === "CERT_NOT_YET_VALID") return "The certificate is not valid yet. Check the clocks of both machines.";
   return `The certificate was not issued by this cluster's authority (${code}).`;
 }
