@@ -103,12 +103,9 @@ test("after all clocks were a day ahead and were corrected, dates are correct an
   expect(new Set(hashes).size).toBe(1);
 });
 
-test("after all clocks were a year ahead and were corrected, new versions are not deleted as if they were a year old", async () => {
+test("a jump of all clocks by a year does not delete new versions as if they were a year old", async () => {
   const { cluster } = await clusterOf(23);
-  await leap(cluster, cluster.ids, 365 * dayMs);
   const owner = await userOf(cluster);
-  await datesOff(cluster);
-  await leap(cluster, cluster.ids, -365 * dayMs);
   let entryId = 0n;
   for (const content of [1, 2, 3]) {
     const file = {
@@ -121,6 +118,7 @@ test("after all clocks were a year ahead and were corrected, new versions are no
     const { outcome } = await cluster.execute({ case: "commitFile", value: create(CommitFileSchema, file) });
     entryId = outcome?.entryId ?? 0n;
   }
+  await leap(cluster, cluster.ids, 365 * dayMs);
   // A new leader looks for old versions immediately.
   for (const id of cluster.ids) cluster.crash(id);
   await cluster.startAll();

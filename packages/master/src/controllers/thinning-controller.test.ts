@@ -1,4 +1,4 @@
-import { assert } from "@holdfast/base";
+import { assert, dayMs } from "@holdfast/base";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import type { Submitter } from "../application/submission.ts";
@@ -9,7 +9,8 @@ import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { unindexVersions } from "../testing/unindex-versions.ts";
 import { createThinningController } from "./thinning-controller.ts";
 
-test("reaches every file in limited steps, and again after its pause", async () => {
+/** Creates 300 files with two versions each, and a controller that needs two steps to visit them. */
+async function startThinning() {
   const world = new DomainWorld();
   const { userId, rootId: parentId } = world.user();
   for (let number = 0; number < 600; number++)
@@ -41,8 +42,31 @@ test("reaches every file in limited steps, and again after its pause", async () 
     await controller.step(() => true);
     return world.view.rowsOf(versionTable.tag).length;
   };
-  expect([await leftAfterStep(), await leftAfterStep()]).toEqual([600, 600]);
+  /** Lets days pass, and records the date after each of them, as the leader does. */
+  const pass = (dayCount: number) => {
+    for (let count = 0; count < dayCount; count++) {
+      world.atMs += dayMs;
+      world.fold([{ kind: "pastTimeNoted", windowMs: 30 * dayMs }]);
+    }
+  };
+  return { world, userId, pass, scan: async () => [await leftAfterStep(), await leftAfterStep()] };
+}
+
+test("reaches every file in limited steps, and again after its pause", async () => {
+  const { world, userId, pass, scan } = await startThinning();
+  expect(await scan()).toEqual([600, 600]);
   expect(orderedCount(world.tables, evictableSet(userId))).toBe(300);
-  world.atMs += 31 * 86_400_000;
-  expect([await leftAfterStep(), await leftAfterStep()]).toEqual([350, 300]);
+  pass(31);
+  expect(await scan()).toEqual([350, 300]);
+});
+
+test("after the clock has jumped ahead, nothing is deleted until 30 days have been recorded", async () => {
+  const { world, pass, scan } = await startThinning();
+  pass(2);
+  world.atMs += 365 * dayMs;
+  expect(await scan()).toEqual([600, 600]);
+  pass(30);
+  expect(await scan()).toEqual([600, 600]);
+  pass(1);
+  expect(await scan()).toEqual([350, 300]);
 });

@@ -1,5 +1,6 @@
 import { hourMs } from "@holdfast/base";
 import { tableRange } from "../application/table-range.ts";
+import { confirmedDateMs } from "../domain/files/history/expiry.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
 import { decideIndexVersions } from "../domain/files/tree/eviction-index.ts";
 import { decideThinVersions } from "../domain/files/versions/thinning.ts";
@@ -17,7 +18,7 @@ const restMs = hourMs;
 /**
  * Deletes old file versions according to their age. The controller slowly scans all entries, so it needs no index of
  * its own. If it finds versions that an earlier Holdfast release stored, it also adds them to the eviction index, which
- * is used when a quota is full.
+ * is used when a quota is full. Ages are measured at the last confirmed date, so a clock that jumps ahead deletes nothing.
  */
 export function createThinningController(
   options: Omit<StepControllerOptions, "name" | "decide" | "dueAtMs">,
@@ -46,7 +47,8 @@ export function createThinningController(
       for (const entryId of entryIds) {
         const decide = (tables: TableReader, time: BatchTime): Decision => {
           const indexed = decideIndexVersions(tables, entryId);
-          return indexed.events.length > 0 ? indexed : decideThinVersions(tables, entryId, dateOf(time));
+          if (indexed.events.length > 0) return indexed;
+          return decideThinVersions(tables, entryId, confirmedDateMs(tables, dateOf(time)));
         };
         await createStepController({ ...options, name: "thinning", decide }).step(isLeading);
       }

@@ -56,6 +56,19 @@ function readExpiry(tables: TableReader): PastExpiry {
   );
 }
 
+function coversWindow({ windowMs, sinceMs, notedDateMs }: PastExpiry): boolean {
+  return notedDateMs - windowMs >= sinceMs;
+}
+
+/**
+ * Returns the latest date up to `dateMs` that cannot be the result of a jump of the clock, or 0 if there is none. This
+ * is the last recorded date, provided that the records before it cover a whole window.
+ */
+export function confirmedDateMs(tables: TableReader, dateMs: number): number {
+  const expiry = readExpiry(tables);
+  return coversWindow(expiry) ? Math.min(dateMs, expiry.notedDateMs) : 0;
+}
+
 /** Returns the next step of the upkeep. The names of permanently deleted entries are removed first. */
 export function upkeepEvents(tables: TableReader, atMs: number): readonly DomainEvent[] {
   const past = tables.get(recordedPastTable, []);
@@ -95,8 +108,9 @@ export function evolvePastTimeNoted(
   const gapMs = dateMs - expiry.notedDateMs;
   const isUnbroken = windowMs >= expiry.windowMs && gapMs >= 0 && gapMs <= expiry.windowMs * gapFractionMax;
   const sinceMs = isUnbroken ? expiry.sinceMs : dateMs;
-  tables.set(pastExpiryTable, [], { ...expiry, windowMs, sinceMs, notedDateMs: dateMs, notedAtMs: context.atMs });
-  if (dateMs - windowMs >= sinceMs) expirePastBefore(tables, dateMs - windowMs);
+  const noted = { ...expiry, windowMs, sinceMs, notedDateMs: dateMs, notedAtMs: context.atMs };
+  tables.set(pastExpiryTable, [], noted);
+  if (coversWindow(noted)) expirePastBefore(tables, dateMs - windowMs);
 }
 
 /** Deletes the oldest former places, and rows of checkpoints that are no longer used. */
