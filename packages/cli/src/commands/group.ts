@@ -139,7 +139,7 @@ async function changeMembers(
 ): Promise<void> {
   for (let start = 0; start < userIds.length; start += membersAtOnceMax) {
     const request = { groupId, [list]: userIds.slice(start, start + membersAtOnceMax) };
-    await withRetries(() => session.teamAdmin.changeGroupMembers(request));
+    await sendChange(session.teamAdmin.changeGroupMembers, request);
   }
 }
 

@@ -8,7 +8,10 @@ import { connectS3, publicPolicy } from "../../../gateway/src/testing/s3-client.
 import { answerShell } from "../completion.ts";
 import { exitCodeOf } from "../exit-code.ts";
 import { requireCommand } from "../find-command.ts";
+import { entryAt } from "../remote-path.ts";
+import { openSession } from "../session.ts";
 import { recordedContext, type RecordedContext } from "../testing/recorded-context.ts";
+import { newRequestId } from "../transfer/retry.ts";
 
 const bob = { email: "bob@example.org", password: "correct horse" };
 const shared = "/Shared with me";
@@ -274,4 +277,23 @@ test("mv asks before it makes a file public, and warns if it cannot ask", async 
   expect((await run("ada", "mv", "/blog/drafts", "/blog/pub")).notes).toEqual([
     "Moving /blog/drafts makes files public. Anyone will be able to download them through S3.",
   ]);
+});
+
+test("a late copy of a request that changed nothing does not give access back", async () => {
+  await run("ada", "group", "create", "Board");
+  await run("ada", "group", "add-member", "Board", bob.email);
+  await run("ada", "mkdir", "-p", "/Trips/Minutes");
+  const session = await openSession();
+  const { groupId = 0n } = (await session.teamAdmin.listGroups({})).groups.find(({ name }) => name === "Board") ?? {};
+  const { userId = 0n } = (await session.admin.listUsers({})).users.find(({ email }) => email === bob.email) ?? {};
+  const { entryId, parentId } = await entryAt(session, "/Trips/Minutes");
+  const addition = { requestId: newRequestId(), groupId, addedIds: [userId] };
+  const move = { requestId: newRequestId(), entryId, targetParentId: parentId };
+  const send = () => Promise.all([session.teamAdmin.changeGroupMembers(addition), session.drive.moveEntry(move)]);
+  await send();
+  await run("ada", "group", "remove-member", "Board", bob.email);
+  await run("ada", "mv", "/Trips/Minutes", "/");
+  await send();
+  expect.soft((await session.teamAdmin.listGroupMembers({ groupId })).members).toEqual([]);
+  expect(await exitCode("ada", "ls", "/Trips/Minutes")).toBe(3);
 });

@@ -127,7 +127,7 @@ export const teamSet = defineCommand({
     if (managed === undefined) {
       const { teamId } = await findTeam(session, word).catch(explainDenial(word));
       const settings = { teamId, name, quotaBytes, entriesMax, editorsMayLink };
-      await withRetries(() => session.teamAdmin.changeTeamFolder(settings));
+      await sendChange(session.teamAdmin.changeTeamFolder, settings);
       output.document(teamDocument(await findTeam(session, name ?? word)));
     } else {
       const setting = { editorsMayLink: editorLinks === "on" };

@@ -53,6 +53,7 @@ export const guestsFeature = [
   defineCommand("setGuestPolicy", {
     since: "isolation",
     onFullDisk: "allow",
+    alwaysStoresOutcome: true,
     identify: ({ isOff }) => [isOff],
     access: permittedByGateway,
     decide: (tables, { isOff }) =>

@@ -55,6 +55,7 @@ export const teamsFeature = [
   defineCommand("changeTeamFolder", {
     ...teamCommand,
     access: permittedByGateway,
+    alwaysStoresOutcome: true,
     identify: ({ teamId, name, quotaBytes, entriesMax, editorsMayLink }) => [
       teamId,
       name,
@@ -67,6 +68,7 @@ export const teamsFeature = [
   defineCommand("setEditorLinks", {
     since: "isolation",
     onFullDisk: "allow",
+    alwaysStoresOutcome: true,
     identify: ({ entryId, editorsMayLink }) => [entryId, editorsMayLink],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideSetEditorLinks,

@@ -103,6 +103,7 @@ export const entriesFeature = [
   defineCommand("moveEntry", {
     since: "first",
     onFullDisk: ({ createParents }) => (createParents === true ? "refuse" : "allow"),
+    alwaysStoresOutcome: true,
     identify: (move) => [move.ifRevision, ...identifyMoveOrCopy(move)],
     access: (move) => accessToMoveOrCopy("change", move),
     decide: (tables, move, context) =>

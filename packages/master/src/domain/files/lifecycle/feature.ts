@@ -17,6 +17,7 @@ export const lifecycleFeature = [
     since: "isolation",
     // Rules free up space, and a harmful rule must always be removable.
     onFullDisk: "allow",
+    alwaysStoresOutcome: true,
     identify: ({ entryId, bucket, configuration }) => [entryId, bucket, configuration?.rules.length ?? 0],
     access: ({ entryId, bucket }) => ({
       writer: ownAccount,

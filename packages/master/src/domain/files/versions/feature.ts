@@ -174,6 +174,7 @@ export const versionsFeature = [
   defineCommand("restoreVersion", {
     since: "first",
     onFullDisk: "refuse",
+    alwaysStoresOutcome: true,
     identify: ({ entryId, versionId }) => [entryId, versionId],
     access: (restore) => ({
       writer: ownAccount,
