@@ -321,6 +321,7 @@ test("the preview of a rename considers the new name, also that of a former buck
   expect([effectOf(publicId, outerId, "old"), effectOf(bucketId, rootId, "old")]).toEqual(
     Array(2).fill("isBecomingPrivate"),
   );
+  expect(() => effectOf(secretId, outerId, "x".repeat(256))).toThrow("255");
   const otherId = world.folder(ann, rootId, "other");
   world.must(moveEntry({ userId: ann, entryId: bucketId, targetParentId: otherId }));
   expect([effectOf(bucketId, rootId, ""), effectOf(bucketId, rootId, "old")]).toEqual(["isBecomingPublic", ""]);

@@ -1,4 +1,13 @@
-import { includesRole, normaliseName, ok, roleName, roles } from "@holdfast/base";
+import {
+  checkName,
+  HoldfastError,
+  includesRole,
+  invalidNameMessage,
+  normaliseName,
+  ok,
+  roleName,
+  roles,
+} from "@holdfast/base";
 import {
   aboutFiles,
   batchCostMax,
@@ -146,8 +155,11 @@ export const sharesFeature = [
       sources: movableEntries(entryIds),
       target: destination(targetParentId === 0n ? { path: "/" } : idOrPath(targetParentId)),
     }),
-    answer: (tables, { targetName }, { account, sources, target }) =>
-      previewMove(tables, sources, { folder: target.folder, name: normaliseName(targetName) }, account),
+    answer: (tables, { targetName }, { account, sources, target }) => {
+      const name = normaliseName(targetName);
+      if (name !== "" && checkName(name) !== undefined) throw new HoldfastError("invalidArgument", invalidNameMessage);
+      return previewMove(tables, sources, { folder: target.folder, name }, account);
+    },
     files: "none",
   }),
   defineQuery("listHeldShares", {
