@@ -8,7 +8,7 @@ import { defaultLanguage, languages } from "../../packages/i18n/src/languages.ts
 import { readTranslations } from "../../packages/i18n/src/node/catalogues.ts";
 import { axeFindings, axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, signIn, untilFocused } from "./src/browser.ts";
-import { distFolder } from "./src/built-page.ts";
+import { distFolder, scriptThatExports } from "./src/built-page.ts";
 import {
   collaborator as collaboratorAccount,
   seedAccount,
@@ -327,9 +327,9 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
 
   test("Try again recovers when an upgrade has removed the script of a dialog", async () => {
     const { context, page } = await shown.enter();
+    // Only this script is removed, because the page is still loading other parts of itself in the background.
+    await page.route(`**/assets/${await scriptThatExports("ShareDialog")}`, (route) => route.fulfill({ status: 404 }));
     await rowOf(page, "Design").click({ button: "right" });
-    await page.getByRole("menu").waitFor();
-    await page.route("**/assets/*.js", (route) => route.fulfill({ status: 404 }));
     await page.getByRole("menuitem", { name: /^Share/ }).click();
     const retry = page.getByRole("button", { name: "Try again" });
     await retry.waitFor();

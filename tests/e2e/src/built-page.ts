@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { readdir, stat } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -29,6 +29,18 @@ export async function buildPage(flags: readonly string[] = [], variables: NodeJS
   const vite = join(webFolder, "node_modules/vite/bin/vite.js");
   const options = { cwd: webFolder, env: { ...process.env, ...variables }, timeout: 120_000 };
   await promisify(execFile)(process.execPath, [vite, "build", ...flags], options);
+}
+
+/**
+ * Returns the file name of the lazily loaded script that exports `name`. The build names its scripts after their
+ * hashes. Throws if there is no such script.
+ */
+export async function scriptThatExports(name: string): Promise<string> {
+  const assetsFolder = join(distFolder, "assets");
+  const exported = new RegExp(`export\\{[^}]* as ${name}[,}]`);
+  for (const file of await readdir(assetsFolder))
+    if (file.endsWith(".js") && exported.test(await readFile(join(assetsFolder, file), "utf8"))) return file;
+  throw new Error(`No script of the web app exports ${name}.`);
 }
 
 async function newestSourceMs(): Promise<number> {
