@@ -63,6 +63,11 @@ export function assignToThread(job: Assignment["job"], ports: ThreadPorts): Mess
   return port1;
 }
 
+/** Returns the workers of the running threads. Tests use them to make a thread fail. */
+export function runningWorkers(): readonly Worker[] {
+  return [...threads].map(({ worker }) => worker);
+}
+
 function limit(): number {
   // Half of the cores are left for the main thread, hashing and disks.
   return (threadLimit ??=
@@ -92,7 +97,7 @@ function startWorker(): Worker {
 }
 
 class ConnectionThread {
-  readonly #worker = startWorker();
+  readonly worker = startWorker();
   readonly #links = new Set<MessagePort>();
   /** The ports of the network that last used the thread. The network that started it may have closed. */
   #ports: ThreadPorts;
@@ -104,7 +109,7 @@ class ConnectionThread {
     const fail = (error: unknown): void => {
       if (threads.delete(this)) noteFailure(error, this.#ports);
     };
-    this.#worker.on("error", fail).on("exit", (exitCode) => {
+    this.worker.on("error", fail).on("exit", (exitCode) => {
       fail(new Error(`The thread exited with code ${exitCode}.`));
       this.#idle?.cancel();
       for (const link of this.#links) link.close();
@@ -117,7 +122,7 @@ class ConnectionThread {
 
   assign(assignment: Assignment, link: MessagePort, ports: ThreadPorts): void {
     // Node 26 can transfer sockets, but its type declarations do not say so yet.
-    this.#worker.postMessage(assignment, [assignment.port, assignment.job.socket as unknown as Transferable]);
+    this.worker.postMessage(assignment, [assignment.port, assignment.job.socket as unknown as Transferable]);
     this.#ports = ports;
     this.#idle?.cancel();
     this.#links.add(link);
@@ -130,6 +135,6 @@ class ConnectionThread {
   #end(): void {
     threads.delete(this);
     failuresInARow = 0;
-    void this.#worker.terminate();
+    void this.worker.terminate();
   }
 }

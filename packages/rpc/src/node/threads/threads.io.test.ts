@@ -15,6 +15,7 @@ import { collect, dataFrame, failure, read, served, stat, type DataHandlers } fr
 import { networkContract } from "../../contract/network.contract.ts";
 import { createTestNetwork, type TestNetwork } from "../../../test/test-network.ts";
 import { hasBulkRoute } from "../routes.ts";
+import { runningWorkers } from "./connection-threads.ts";
 
 const mib = 1024 * 1024;
 const hasThreads = process.platform === "linux" && availableParallelism() > 1;
@@ -74,7 +75,11 @@ describe.runIf(hasThreads)("connections on threads", () => {
   const noteWorker = (worker: Worker): void => {
     if (worker.threadName === "connections") workers.add(worker.once("exit", () => workers.delete(worker)));
   };
-  beforeAll(() => void process.on("worker", noteWorker));
+  beforeAll(() => {
+    // An idle thread outlives the test file that started it by a few seconds, and these tests would then reuse it.
+    for (const worker of runningWorkers()) noteWorker(worker);
+    process.on("worker", noteWorker);
+  });
   afterAll(() => void process.off("worker", noteWorker));
 
   networkContract("a thread", async () => {
