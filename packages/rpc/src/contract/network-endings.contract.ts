@@ -78,12 +78,14 @@ export function networkEndingsContract(start: () => Promise<NetworkHarness>): vo
 
   test("a deadline ends the call on both sides", async () => {
     let isAborted = false;
+    let isStarted = false;
     const address = await listen(
       served(
         {},
         {
           statChunk: (_request, context) =>
             new Promise((_resolve, reject) => {
+              isStarted ||= !context.signal.aborted;
               context.signal.addEventListener("abort", () => {
                 isAborted = true;
                 reject(new HoldfastError("cancelled", "seen"));
@@ -94,9 +96,9 @@ export function networkEndingsContract(start: () => Promise<NetworkHarness>): vo
     );
     // Connecting must not use up the time.
     await harness().settle(control(address).getNodeStatus(create(GetNodeStatusRequestSchema)));
-    expect((await failure(harness().settle(control(address).statChunk(stat, { timeoutMs: 100 })))).kind).toBe(
-      "deadline",
-    );
+    // On a busy machine, the deadline can pass before the call has reached the handler. The next call gets more time.
+    for (let timeoutMs = 100; !isStarted; timeoutMs *= 2)
+      expect((await failure(harness().settle(control(address).statChunk(stat, { timeoutMs })))).kind).toBe("deadline");
     await harness().eventually(() => isAborted);
   });
 

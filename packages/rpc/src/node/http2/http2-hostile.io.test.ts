@@ -5,10 +5,10 @@ import { concatBytes, HoldfastError } from "@holdfast/base";
 import { createMetrics, createRecordingLogger } from "@holdfast/observability";
 import { ChunkControlService, StatChunkRequestSchema, StatChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { codeByKind, grpcStatus } from "../../errors/code-table.ts";
 import type { Listener, Network } from "../../network.ts";
-import { serve } from "../../service.ts";
+import { serve, type CallOptions } from "../../service.ts";
 import { createGrpcNetwork } from "../grpc-network.ts";
 import { frameMessage } from "./message-frames.ts";
 
@@ -118,7 +118,10 @@ describe("an HTTP/2 server", () => {
 
 describe("an HTTP/2 client", () => {
   /** Starts a server that answers with `respond`, and returns the client's error. */
-  const against = async (respond: (stream: ServerHttp2Stream) => void): Promise<HoldfastError | undefined> => {
+  const against = async (
+    respond: (stream: ServerHttp2Stream) => void,
+    options: CallOptions = {},
+  ): Promise<HoldfastError | undefined> => {
     const server = createServer();
     server.on("stream", (stream: ServerHttp2Stream) => {
       stream.on("error", () => undefined);
@@ -129,7 +132,7 @@ describe("an HTTP/2 client", () => {
     // The cast is safe, because a listening TCP server always returns an `AddressInfo`.
     const { port } = server.address() as AddressInfo;
     const client = network.client(ChunkControlService, `127.0.0.1:${port}`);
-    const outcome: unknown = await client.statChunk(create(StatChunkRequestSchema), { timeoutMs: 2000 }).then(
+    const outcome: unknown = await client.statChunk(create(StatChunkRequestSchema), options).then(
       () => undefined,
       (error: unknown) => error,
     );
@@ -184,9 +187,12 @@ describe("an HTTP/2 client", () => {
     ],
     ["a reset stream", (stream: ServerHttp2Stream) => stream.close(2), "unavailable"],
     ["a broken connection", (stream: ServerHttp2Stream) => stream.session?.destroy(), "unavailable"],
-    ["silence", () => undefined, "deadline"],
   ] as const)("on %s ends as the caller expects", async (_name, respond, kind) => {
     expect((await against(respond))?.kind).toBe(kind);
+  });
+
+  test("on silence ends at its deadline", async () => {
+    expect((await against(() => undefined, { timeoutMs: 200 }))?.kind).toBe("deadline");
   });
 
   test("a peer that is not HTTP/2 at all is unavailable", async () => {
@@ -198,11 +204,7 @@ describe("an HTTP/2 client", () => {
     await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
     const { port } = server.address() as AddressInfo;
     const client = network.client(ChunkControlService, `127.0.0.1:${port}`);
-    await vi.waitFor(() =>
-      expect(client.statChunk(create(StatChunkRequestSchema), { timeoutMs: 2000 })).rejects.toMatchObject({
-        kind: "unavailable",
-      }),
-    );
+    await expect(client.statChunk(create(StatChunkRequestSchema))).rejects.toMatchObject({ kind: "unavailable" });
     await new Promise<void>((resolve) => void server.close(() => resolve()));
   });
 });
