@@ -58,9 +58,14 @@ export function clockTimersContract(name: string, start: () => Promise<ClockTime
 
     test("timers fire in order of their due time, and then in the order in which they were set", async () => {
       const order: string[] = [];
-      harness.timers.after(30, () => order.push("late"));
-      harness.timers.after(10, () => order.push("first"));
-      harness.timers.after(10, () => order.push("second"));
+      const set = (delayMs: number, name: string) => harness.timers.after(delayMs, () => order.push(name));
+      for (;;) {
+        const startedMs = harness.clock.monotonicMs();
+        const timers = [set(30, "late"), set(10, "first"), set(10, "second")];
+        if (harness.clock.monotonicMs() - startedMs < 15) break;
+        // The process stalled while it set the timers, so their due times may be in another order.
+        for (const timer of timers) timer.cancel();
+      }
       await harness.settle(fired(60));
       expect(order).toEqual(["first", "second", "late"]);
     });
@@ -78,10 +83,14 @@ export function clockTimersContract(name: string, start: () => Promise<ClockTime
 
     test("an interval repeats until it is cancelled, also from its own callback", async () => {
       let count = 0;
+      const cancelled = Promise.withResolvers<void>();
       const beat = harness.timers.every(5, () => {
-        if (++count === 3) beat.cancel();
+        if (++count !== 3) return;
+        beat.cancel();
+        cancelled.resolve();
       });
-      await harness.settle(fired(100));
+      await harness.settle(cancelled.promise);
+      await harness.settle(fired(50));
       expect(count).toBe(3);
     });
 

@@ -5,8 +5,8 @@ import { createSimWorld } from "./sim-world.ts";
 test("a world advances in real time, and answers requests from outside the simulation", async () => {
   const world = createSimWorld(1);
   const { timers, disk } = world.machine("m").startProcess();
-  const realTime = followRealTime(world);
   const startedMs = performance.now();
+  const realTime = followRealTime(world);
   await timers.sleep(50);
   expect(performance.now() - startedMs).toBeGreaterThan(45);
   await new Promise((resolve) => void setImmediate(resolve));
