@@ -3,13 +3,14 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { create } from "@bufbuild/protobuf";
+import { HoldfastError } from "@holdfast/base";
 import { FetchLabelsResponseSchema } from "@holdfast/proto/machines/v1/machines";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { LeaderLink, RecoveryPosition } from "../leader-link.ts";
 import { RecoveryRecordStore } from "./recovery-records.ts";
 
 /** A store in a new data folder, whose leader lists changes as text such as "[1-2]". */
-async function openStore() {
+async function openStore(fetchBackup: LeaderLink["fetchBackup"] = async function* () {}) {
   const dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-labels-"));
   const nodePath = path.join(dataPath, "node-1");
   await mkdir(nodePath);
@@ -29,7 +30,7 @@ async function openStore() {
     leader.recorded = changeNumber;
     await once(leader.events, "revocation", { signal });
   };
-  const link = { fetchLabels, awaitRevocation, fetchBackup: async function* () {} };
+  const link = { fetchLabels, awaitRevocation, fetchBackup };
   const records = new RecoveryRecordStore(dataPath, link, expect.unreachable);
   const stopping = new AbortController();
   onTestFinished(async () => {
@@ -72,6 +73,16 @@ it("appends a revocation without waiting for the next report, and then tells the
   leader.events.dispatchEvent(new Event("revocation"));
   await vi.waitFor(() => expect(leader.recorded).toBe(2), 20_000);
   expect(await read("labels/files")).toBe("[all-1][1-2]");
+});
+
+it("leaves no unfinished file if the leader fails while it sends the keys", async () => {
+  const { nodePath, records, signal } = await openStore(async function* () {
+    yield Buffer.from("the first part");
+    throw new HoldfastError("unavailable", "The leader is stopping.");
+  });
+  records.onAnswer({ index: 1n, recipient: "key", idFloor: 0 }, signal);
+  await records.stop();
+  expect(await readdir(path.join(nodePath, "labels"))).toEqual([]);
 });
 
 it("keeps the records from before a recovery although their position.json is damaged", async () => {

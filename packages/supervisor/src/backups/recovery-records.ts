@@ -126,7 +126,8 @@ export class RecoveryRecordStore {
       this.#rewriting ??= this.#rewrite(signal)
         .then(() => (isLast ? undefined : this.#startFollowing(signal)))
         .catch(async (error: unknown) => {
-          await rm(this.#pathOf("files.new"), { force: true }).catch(ignoreSystemError);
+          for (const name of ["files.new", "keys.new"])
+            await rm(this.#pathOf(name), { force: true }).catch(ignoreSystemError);
           this.#noteFailure(error, signal);
         })
         .finally(() => (this.#rewriting = undefined));
