@@ -1,4 +1,4 @@
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
@@ -42,12 +42,16 @@ async function readPage(folder: string): Promise<readonly Buffer[]> {
 
 test("concurrent builds of the web app always leave a complete build", async () => {
   const reports: string[] = [];
+  const folderIds = new Set<number>();
   const build = async (): Promise<void> => {
     const folder = await ensurePageBuilt(root, process.execPath, (line) => void reports.push(line));
+    folderIds.add((await stat(folder)).ino);
     await readPage(folder);
   };
   await Promise.all([build(), build()]);
   expect(reports).toHaveLength(2);
+  // The second build must leave the first in place, because the folder is missing for a moment while it is replaced.
+  expect(folderIds.size).toBe(1);
   await build();
   expect(reports).toHaveLength(2);
   expect(await readFile(path.join(root, "packages/web/dist/help/index.html"), "utf8")).toContain("Holdfast Help");

@@ -60,8 +60,7 @@ export async function ensurePageBuilt(root: string, nodePath: string, report: (l
   // A release has the built web app without its sources.
   if (existsSync(path.join(root, "release.json"))) return output;
   const fingerprint = await pageFingerprint(root);
-  const built = await readFile(path.join(output, stampName), "utf8").catch(ignoreMissingFile);
-  if (built === fingerprint) return output;
+  if ((await readStamp(output)) === fingerprint) return output;
   report("Building the web app (once for each version) ...");
   const scratch = path.join(web, ".holdfast", `${process.pid}-${randomBytes(4).toString("hex")}`);
   try {
@@ -70,21 +69,30 @@ export async function ensurePageBuilt(root: string, nodePath: string, report: (l
     await runBuild(web, nodePath, ["node_modules/vite/bin/vite.js", "build", "--logLevel", "warn", "--outDir", draft]);
     await runBuild(root, nodePath, ["packages/help/src/main.ts", path.join(draft, "help")]);
     await writeFile(path.join(draft, stampName), fingerprint);
-    await replaceFolder(output, draft, path.join(scratch, "old"));
+    await placeBuild(output, draft, path.join(scratch, "old"));
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
   return output;
 }
 
+/** Returns the hash of the sources of a built web app, or undefined if the folder does not have one. */
+function readStamp(folder: string): Promise<string | undefined> {
+  return readFile(path.join(folder, stampName), "utf8").catch(ignoreMissingFile);
+}
+
 /**
- * Moves `folder` to `previous`, and then `next` to `folder`. Both steps are repeated if another process moves its own
- * build to `folder` between them.
+ * Moves the build in `next` to `folder`, and an outdated build in that place to `previous`. If another process has
+ * built the same sources in the meantime, its build stays, because that process may already be reading it.
  */
-async function replaceFolder(folder: string, next: string, previous: string): Promise<void> {
+async function placeBuild(folder: string, next: string, previous: string): Promise<void> {
+  const fingerprint = await readStamp(next);
   for (;;) {
     await rm(previous, { recursive: true, force: true });
-    await rename(folder, previous).catch(ignoringCodes("ENOENT"));
+    // The stamp is read second, so that a build that arrives between the two checks is not taken for an outdated one.
+    const isOccupied = existsSync(folder);
+    if ((await readStamp(folder)) === fingerprint) return;
+    if (isOccupied) await rename(folder, previous).catch(ignoringCodes("ENOENT"));
     const isPlaced = await rename(next, folder).then(() => true, ignoringCodes("ENOTEMPTY", "EEXIST"));
     if (isPlaced === true) return;
   }
