@@ -102,7 +102,8 @@ test("a master recovers automatically after its data folder was deleted, while s
   const isBack = async (id: number): Promise<boolean> => {
     const [own, leading] = [await cluster.status(id), await cluster.status(await cluster.leader())];
     const isCaughtUp = (own?.master?.appliedIndex ?? 0n) + 50n > (leading?.master?.appliedIndex ?? 0n);
-    return own?.master?.role === "follower" && isCaughtUp;
+    // A master that has become a voter again can win an election before it is seen as a follower.
+    return ["follower", "leader"].includes(own?.master?.role ?? "") && isCaughtUp;
   };
   const follower = (leader: number): number => cluster.ids.find((id) => id !== leader) ?? 0;
   const killed = follower(await cluster.leader());
@@ -114,7 +115,8 @@ test("a master recovers automatically after its data folder was deleted, while s
   // Restarts the process when it exits, as a supervisor does.
   const leader = await cluster.leader();
   const ended = once(cluster.processOf(leader), "exit");
-  await rm(cluster.dataOf(leader), { recursive: true });
+  // The running master can create a file, such as its history, before the emptied folder is removed.
+  await rm(cluster.dataOf(leader), { recursive: true, maxRetries: 5 });
   expect(await ended).toEqual([1, null]);
   cluster.start(leader);
   await waitFor("the leader to be back", () => isBack(leader));

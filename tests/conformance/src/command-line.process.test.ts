@@ -1,13 +1,16 @@
 import { createHash, randomBytes } from "node:crypto";
 import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
+import { ignoreMissingFile } from "../../../packages/base/src/expected-errors.ts";
 import { startBreakingLine } from "./breaking-line.ts";
 import { CommandLine } from "./command-line.ts";
 import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
+import { waitFor } from "./wait-for.ts";
 
 let cluster: LocalCluster;
 let folder: string;
@@ -74,6 +77,16 @@ async function hashTree(root: string): Promise<ReadonlyMap<string, string>> {
   return hashes;
 }
 
+/** Returns the files that contain a text. A running cluster can rename a temporary file before it has been read. */
+async function findFilesWith(text: string, root: string): Promise<readonly string[]> {
+  const found: string[] = [];
+  for (const entry of await readdir(root, { recursive: true, withFileTypes: true })) {
+    const file = path.join(entry.parentPath, entry.name);
+    if (entry.isFile() && (await readFile(file).catch(ignoreMissingFile))?.includes(text) === true) found.push(file);
+  }
+  return found;
+}
+
 /** Tests that need no separate process are in packages/cli/src/commands.io.test.ts. */
 describe("holdfast on the command line", () => {
   it("uploads and downloads a folder with unusual names, byte for byte", async () => {
@@ -105,14 +118,15 @@ describe("holdfast on the command line", () => {
     const asked = await karen.run([...words, "--json"], { input });
     expect(asked.code).toBe(5);
     expect(asked.json()).toEqual({ needs: "code", channel: "email", sentTo: "k•••@example.org" });
+    // The gateway stores the message in the background, and writes this file afterwards.
+    const file = path.join(cluster.dataPath, "run", "outbox.json");
+    await waitFor("the outbox file", () => existsSync(file));
     const outbox = (await holdfast.ok(["admin", "outbox", "--json"])).json<{ messages: Record<string, string>[] }>();
     expect(outbox.messages).toMatchObject([{ channel: "email", to: email, at: expect.stringMatching(/^\d{4}-/) }]);
-    const file = path.join(cluster.dataPath, "run", "outbox.json");
     expect(JSON.parse(await readFile(file, "utf8"))).toEqual(outbox);
     expect((await stat(file)).mode & 0o777).toBe(0o600);
     const code = /^\d{3} \d{3}/.exec(outbox.messages[0]?.["text"] ?? "")?.[0] ?? "";
-    const found = await promisify(execFile)("grep", ["-rlF", code, cluster.dataPath]);
-    expect(found.stdout.trim()).toBe(file);
+    expect(await findFilesWith(code, cluster.dataPath)).toEqual([file]);
     expect((await karen.run([...words, "--code", "12345"], { input })).code).toBe(2);
     await karen.ok([...words, "--code", code], { input });
     expect((await karen.ok(["whoami", "--json"])).json()).toMatchObject({ email });

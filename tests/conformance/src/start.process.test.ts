@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { CommandLine } from "./command-line.ts";
 import { type EdgeClient, signIn } from "./edge-client.ts";
 import { freePort } from "./free-port.ts";
@@ -14,6 +14,8 @@ import {
   smallestCluster,
   startLocalCluster,
 } from "./local-cluster.ts";
+
+const patience = { timeout: 60_000, interval: 250 };
 
 const cleanups: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -107,22 +109,25 @@ describe("npm start refuses with a reason", () => {
 async function expectStatus({ origin, dataPath }: LocalCluster, token: string): Promise<void> {
   const environment = { HOLDFAST_SERVER: origin, HOLDFAST_TOKEN: token };
   const admin = (...words: readonly string[]) => new CommandLine(dataPath).ok(["admin", ...words], { environment });
-  const status = (await admin("status", "--json")).json<{
-    masters: { name: string; role: string; term: number; appliedIndex: number }[];
-    nodes: Record<string, unknown>[];
-    chunks: Record<string, number>;
-    files: Record<string, number>;
-  }>();
-  expect(status.masters.map((master) => master.name)).toEqual(["master-1", "master-2", "master-3"]);
-  expect(status.masters.filter((master) => master.role === "leader")).toHaveLength(1);
-  expect(status.nodes.map((node) => node["name"])).toEqual(["node-1", "node-2", "node-3", "node-4"]);
-  for (const node of status.nodes) {
-    expect(node).toMatchObject({ liveness: "live", intent: "active" });
-    expect(node["ip"]).toMatch(/^[\d.]+$|:/);
-    expect(node["mac"]).toMatch(/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/);
-    expect(node["capacityBytes"]).toBeGreaterThan(0);
-  }
-  expect(Object.keys(status.chunks)).toEqual(["total", "healthy", "under", "over", "missing", "corrupt"]);
+  // The cluster is ready before all nodes have joined, and an election can begin at any time.
+  await vi.waitFor(async () => {
+    const status = (await admin("status", "--json")).json<{
+      masters: { name: string; role: string; term: number; appliedIndex: number }[];
+      nodes: Record<string, unknown>[];
+      chunks: Record<string, number>;
+      files: Record<string, number>;
+    }>();
+    expect(status.masters.map((master) => master.name)).toEqual(["master-1", "master-2", "master-3"]);
+    expect(status.masters.filter((master) => master.role === "leader")).toHaveLength(1);
+    expect(status.nodes.map((node) => node["name"])).toEqual(["node-1", "node-2", "node-3", "node-4"]);
+    for (const node of status.nodes) {
+      expect(node).toMatchObject({ liveness: "live", intent: "active" });
+      expect(node["ip"]).toMatch(/^[\d.]+$|:/);
+      expect(node["mac"]).toMatch(/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/);
+      expect(node["capacityBytes"]).toBeGreaterThan(0);
+    }
+    expect(Object.keys(status.chunks)).toEqual(["total", "healthy", "under", "over", "missing", "corrupt"]);
+  }, patience);
   expect((await admin("health", "--wait", "--strict", "--timeout", "30s")).code).toBe(0);
   expect((await admin("events", "--limit", "5")).stdout.toString().trim().split("\n").length).toBe(5);
 }
@@ -162,9 +167,12 @@ async function expectFilesAndAddSome({ origin }: LocalCluster, files: Map<string
 /** Checks that each role reports its own metrics, although all roles share a process. */
 async function expectMetricsByRole(cluster: LocalCluster): Promise<void> {
   const read = async (name: string) => (await fetch(`${await cluster.healthOrigin(name)}/metrics`)).text();
-  const masters = await Promise.all(roleNames.filter((name) => name.startsWith("master")).map(read));
-  expect(masters.filter((text) => /^holdfast_raft_is_leader 1$/m.test(text))).toHaveLength(1);
-  expect(masters.join("")).not.toContain("holdfast_chunkserver_");
+  const readMasters = () => Promise.all(roleNames.filter((name) => name.startsWith("master")).map(read));
+  // No master is the leader during an election.
+  await expect
+    .poll(async () => (await readMasters()).filter((text) => /^holdfast_raft_is_leader 1$/m.test(text)))
+    .toHaveLength(1);
+  expect((await readMasters()).join("")).not.toContain("holdfast_chunkserver_");
   expect(await read("node-1")).not.toContain("holdfast_raft_");
 }
 

@@ -15,7 +15,13 @@ import {
   utimes,
   writeFile,
 } from "node:fs/promises";
-import { createServer as createHttpServer, request } from "node:http";
+import {
+  createServer as createHttpServer,
+  type IncomingMessage,
+  request,
+  type RequestListener,
+  type ServerResponse,
+} from "node:http";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -66,6 +72,29 @@ const namesIn = async (local: string): Promise<readonly string[]> => {
   const names = (await readdir(local, { encoding: "buffer", recursive: false })) as unknown as Buffer[];
   return names.map((name) => name.toString("latin1")).sort();
 };
+
+/** Starts a server for one test. The returned environment makes a command use it instead of the cluster. */
+async function startProxy(listener: RequestListener) {
+  const proxy = createHttpServer(listener);
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => proxy.close().closeAllConnections());
+  const server = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  return { proxy, environment: { HOLDFAST_SERVER: server, HOLDFAST_TOKEN: await holdfast.token() } };
+}
+
+/** Sends a request on to the cluster, and returns the headers of its answer. `sendBody` has to return the rest. */
+function forward(
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+  sendBody: (answer: IncomingMessage) => void,
+): void {
+  const { method, headers, url = "" } = incoming;
+  const forwarded = request(cluster.origin + url, { method, headers }, (answer) => {
+    outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
+    sendBody(answer);
+  });
+  incoming.pipe(forwarded.on("error", () => outgoing.destroy()));
+}
 
 describe("uploading and downloading folders", () => {
   it("transfers what is possible, reports each skipped file once with its reason, and ends with 8", async () => {
@@ -151,17 +180,28 @@ describe("uploading and downloading folders", () => {
     const source = path.join(folder, "many");
     await mkdir(source);
     for (let number = 0; number < 300; number++) await writeFile(path.join(source, `f${number}`), String(number));
-    await writeFile(path.join(source, "large"), Buffer.alloc(40 * 1024 * 1024, "x"));
+    const largeBytes = 1024 * 1024;
+    await writeFile(path.join(source, "a-large"), Buffer.alloc(largeBytes, "x"));
     await holdfast.ok(["put", "-r", source, "/many"]);
     const back = path.join(folder, "many-back");
-    const begun = waitFor("the first files", async () => (await readdir(back).catch(() => [])).length > 3);
-    const broken = await holdfast.run(["get", "-r", "/many", back], { interrupt: begun });
+    // Only the first byte of the large file arrives, so the download cannot finish before it is interrupted.
+    let isHolding = false;
+    const { environment } = await startProxy((incoming, outgoing) =>
+      forward(incoming, outgoing, (answer) => {
+        if (answer.headers["content-length"] !== String(largeBytes)) return void answer.pipe(outgoing);
+        answer.resume();
+        outgoing.write("x");
+        isHolding = true;
+      }),
+    );
+    const begun = waitFor("the first files", async () => isHolding && (await readdir(back)).length > 3);
+    const broken = await holdfast.run(["get", "-r", "/many", back], { environment, interrupt: begun });
     expect(broken.code).toBe(130);
     expect((await readdir(back)).filter((name) => name.startsWith("."))).toEqual([]);
     const next = /To resume, run: npx holdfast (.*)/.exec(broken.stderr)?.[1]?.split(" ") ?? [];
     await holdfast.ok(next);
     expect((await readdir(back)).length).toBe(301);
-    expect((await stat(path.join(back, "large"))).size).toBe(40 * 1024 * 1024);
+    expect((await stat(path.join(back, "a-large"))).size).toBe(largeBytes);
   });
 
   it("continues an interrupted upload inside a large file", async () => {
@@ -171,21 +211,13 @@ describe("uploading and downloading folders", () => {
     const parts: string[] = [];
     let isHolding = true;
     const held = Promise.withResolvers<void>();
-    const proxy = createHttpServer((incoming, outgoing) => {
-      const { method, headers, url = "" } = incoming;
-      const [, part] = /\/parts\/(\d+)$/.exec(url) ?? [];
+    const { proxy, environment } = await startProxy((incoming, outgoing) => {
+      const [, part] = /\/parts\/(\d+)$/.exec(incoming.url ?? "") ?? [];
       // The first part is sent on its own, so it has been stored by the time another part arrives.
       if (part !== undefined && part !== "0" && isHolding) return held.resolve();
       if (part !== undefined) parts.push(part);
-      const forwarded = request(cluster.origin + url, { method, headers }, (answer) =>
-        answer.pipe(outgoing.writeHead(answer.statusCode ?? 502, answer.headers)),
-      );
-      incoming.pipe(forwarded.on("error", () => outgoing.destroy()));
+      forward(incoming, outgoing, (answer) => answer.pipe(outgoing));
     });
-    await once(proxy.listen(0, "127.0.0.1"), "listening");
-    onTestFinished(() => proxy.close().closeAllConnections());
-    const server = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-    const environment = { HOLDFAST_SERVER: server, HOLDFAST_TOKEN: await holdfast.token() };
 
     const broken = await holdfast.run(["put", source, "/film"], { environment, interrupt: held.promise });
     expect(broken.code).toBe(130);

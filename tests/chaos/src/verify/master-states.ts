@@ -22,8 +22,9 @@ export async function findStateDisputes(cluster: CheckedCluster, session: EdgeSe
   const untilMs = performance.now() + agreementTimeoutMs;
   for (const name of cluster.ofRole("master")) {
     const agreed = (): Promise<number> => cluster.metricOf(name, "holdfast_master_agreed_index");
-    while ((await agreed()) < wanted && performance.now() < untilMs) await delay(250);
-    const last = await agreed();
+    // The value that ended the wait is kept, because another request would return 0 if the master answered late.
+    let last = await agreed();
+    for (; last < wanted && performance.now() < untilMs; last = await agreed()) await delay(250);
     if (last < wanted) found.push(`${name} agrees with a majority up to ${last}, not ${wanted}`);
     const lines = await cluster.logEnd(name, Number.POSITIVE_INFINITY);
     found.push(...lines.filter((line) => disputes.some((event) => line.includes(`"${event}"`))));
