@@ -9,6 +9,7 @@ import { findFor } from "../tree/access.ts";
 import { entryTable, versionTable } from "../tree/entries.ts";
 import { evictableByAppSet, evictableSet, indexedVersionIds } from "../tree/eviction-index.ts";
 import { memoised } from "../tree/ids.ts";
+import { recentPeriod } from "../tree/lifecycle-clock.ts";
 import { ownersOf } from "../tree/new-owners.ts";
 import { isDispensable, protectedMs, rankOf, versionRank, type Writer } from "../tree/version-retention.ts";
 import { versionsOf, type Version } from "../tree/versions.ts";
@@ -153,7 +154,7 @@ function* evictable(tables: TableReader, request: RoomRequest): Generator<Versio
   const { withinHour, lastOfHour, lastOfDay } = versionRank;
   const [replaced, saved] = request.save?.versions.slice(-2) ?? [];
   for (const rank of isRestricted ? [withinHour] : [withinHour, lastOfDay, lastOfHour]) {
-    const replacedBeforeMs = rank === lastOfDay ? request.dateMs - protectedMs : Infinity;
+    const replacedBeforeMs = rank === lastOfDay ? recentPeriod(tables, request.dateMs, protectedMs).startMs : Infinity;
     for (const set of sets)
       for (const versionId of indexedVersionIds(tables, set, { rank, replacedBeforeMs }))
         yield { ...must(tables.get(versionTable, [versionId]), "an indexed version exists"), versionId };

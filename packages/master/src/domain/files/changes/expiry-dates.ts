@@ -117,7 +117,7 @@ export function expiryOfNoncurrent(
   if (arrival === undefined) return undefined;
   const wasMoved = arrival.isMoved && (version?.createdAtMs ?? 0) <= arrival.atMs;
   const keptUntilMs = wasMoved ? daysAfter(lifecycle, arrival.atMs, movedVersionDaysMin) : 0;
-  // Object Lock trusts the clock, so a lock must also have ended without the gaps.
+  // Object Lock disregards only recent gaps, but a rule waits until a lock has ended without any of them.
   const unlockedAtMs = version ? endAfterGaps(lifecycle.clock, version.createdAtMs, protectionEndOf(version) ?? 0) : 0;
   return earliest(lifecycle, rules, ({ noncurrentDays, keptVersionCount = 0 }) =>
     noncurrentDays === undefined || newerCount < keptVersionCount

@@ -6,7 +6,7 @@ import { bucketNamed } from "../changes/object-access.ts";
 import { inboxChanged, ownersOfEntry } from "../notifications/recipients.ts";
 import { aliveEntry, idOrPath } from "../tree/access.ts";
 import { entryName } from "../tree/entry-names.ts";
-import { noteDate, readLifecycleClock } from "../tree/lifecycle-clock.ts";
+import { noteDate, noteDueAtMs } from "../tree/lifecycle-clock.ts";
 import { oldVersionsActivity, ruleActivity, ruleNotification } from "./activity.ts";
 import { decideSetLifecycle, evolveLifecycleSet } from "./decide.ts";
 import { describeLifecycles, reportedConfiguration } from "./queries.ts";
@@ -41,9 +41,9 @@ export const lifecycleFeature = [
     ...unannounced,
     since: "isolation",
     evolve(tables, _event, context) {
-      if (readLifecycleClock(tables) !== undefined) noteDate(tables, context);
+      if (noteDueAtMs(tables) < Infinity) noteDate(tables, context);
     },
-    describe: () => "The date was recorded for lifecycle rules",
+    describe: () => "The date was recorded, so that a jump of the clock can be detected",
   }),
   defineEvent("oldVersionsExpired", {
     ...unannounced,

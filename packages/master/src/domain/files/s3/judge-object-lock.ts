@@ -16,7 +16,7 @@ import { isVersioningUsed, versioningIn } from "../tree/bucket-versioning.ts";
 import { entryTable } from "../tree/entries.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { lineageOf, originalLocation } from "../tree/lookup.ts";
-import { legalHoldEndMs, protectionEndOf } from "../tree/version-protection.ts";
+import { delayedEndOf, legalHoldEndMs, protectionEndOf } from "../tree/version-protection.ts";
 import { readVersion } from "../tree/versions.ts";
 
 type Context = MayDraft & BatchTime;
@@ -70,7 +70,8 @@ function violationOf(tables: TableReader, event: DomainEvent, dateMs: number): R
     return checkLeaving(tables, sourceIdOf(event), dateMs);
   if (event.kind === "versionLockSet") return checkRetention(tables, event, dateMs);
   if (event.kind !== "versionPurged") return undefined;
-  const endMs = protectionEndOf(readVersion(tables, event.versionId) ?? {}) ?? 0;
+  const version = readVersion(tables, event.versionId);
+  const endMs = delayedEndOf(tables, { startMs: version?.createdAtMs, endMs: protectionEndOf(version ?? {}) }, dateMs);
   if (endMs <= dateMs) return undefined;
   return refuseLocked(
     endMs === legalHoldEndMs
@@ -83,7 +84,9 @@ function violationOf(tables: TableReader, event: DomainEvent, dateMs: number): R
 
 function checkLeaving(tables: TableReader, entryId: number, dateMs: number): Refused | undefined {
   const entry = tables.get(entryTable, [entryId]);
-  const endMs = entry?.protectedUntilMs ?? 0;
+  // A folder can be newer than the locks in it, because removing a delete marker creates the folders of its key again.
+  const startMs = entry?.kind === entryKind.file ? entry.createdAtMs : 0;
+  const endMs = delayedEndOf(tables, { startMs, endMs: entry?.protectedUntilMs }, dateMs);
   if (entry === undefined || endMs <= dateMs || lineageOf(tables, entryId).at(-1)?.trashedAtMs !== 0) return undefined;
   return refuseLocked(explainProtected(entry, endMs));
 }
@@ -130,12 +133,13 @@ function checkArriving(
 }
 
 function checkRetention(tables: TableReader, wanted: EventOf<"versionLockSet">, dateMs: number): Refused | undefined {
-  const { retentionMode, retainUntilMs = 0 } = readVersion(tables, wanted.versionId) ?? {};
+  const { retentionMode, retainUntilMs = 0, createdAtMs } = readVersion(tables, wanted.versionId) ?? {};
+  const endMs = delayedEndOf(tables, { startMs: createdAtMs, endMs: retainUntilMs }, dateMs);
   const isExtended = wanted.retentionMode === retentionMode && (wanted.retainUntilMs ?? 0) >= retainUntilMs;
   const isBypassed = retentionMode === retentionModes.governance && wanted.isBypassed === true;
-  if (retainUntilMs <= dateMs || isExtended || isBypassed) return undefined;
+  if (endMs <= dateMs || isExtended || isBypassed) return undefined;
   return refuseLocked(
-    `This version is locked until ${utcMinuteText(retainUntilMs)} UTC (Object Lock), and its retention can only be extended.`,
+    `This version is locked until ${utcMinuteText(endMs)} UTC (Object Lock), and its retention can only be extended.`,
   );
 }
 

@@ -1,6 +1,8 @@
 import { ByteWriter } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { readCounter, setCounter } from "../../kernel/state.ts";
 import {
   orderedFamily,
   orderedHas,
@@ -29,6 +31,7 @@ export interface OlderVersion {
 }
 
 const pageKeys = 64;
+const dailyCounter = "versions:hasDaily";
 
 /** The evictable versions of the files with this `ownerId`, including files in the trash; keys by `evictionKey`. */
 export function evictableSet(ownerId: number): OrderedSet {
@@ -46,6 +49,17 @@ export function evictableByAppSet(appPasswordId: number): OrderedSet {
 /** Adds a version to the index, unless it is pinned or listed in a versioned bucket. */
 export function indexVersion(tables: Tables, older: OlderVersion): void {
   for (const { set, key } of placesOf(older)) orderedInsert(tables, set, key);
+  if (isFirstDaily(tables, older)) setCounter(tables, dailyCounter, 1);
+}
+
+/** Returns whether the last version of a day has been indexed since the cluster reached feature level 10. */
+export function hasDailyVersions(tables: TableReader): boolean {
+  return readCounter(tables, dailyCounter) > 0;
+}
+
+function isFirstDaily(tables: TableReader, { version, next }: OlderVersion): boolean {
+  const isDaily = isDispensable(version) && rankOf(version, next) === versionRank.lastOfDay;
+  return isDaily && !hasDailyVersions(tables) && hasLevel(tables, featureLevels.isolation);
 }
 
 /**
@@ -86,13 +100,14 @@ export function* indexedVersionIds(
 }
 
 /**
- * Indexes the versions of a file that was stored before version 0.1.0. The decision has no events if the index is
- * complete.
+ * Indexes the versions of a file that was stored before version 0.1.0, and notes daily versions from before feature
+ * level 10. The decision has no events if the index is complete.
  */
 export function decideIndexVersions(tables: TableReader, entryId: number): Decision {
   const entry = tables.get(entryTable, [entryId]);
-  const places = entry === undefined ? [] : olderVersionsOf(tables, entry).flatMap((older) => placesOf(older));
-  const isComplete = places.every(({ set, key }) => orderedHas(tables, set, key));
+  const isComplete = (entry === undefined ? [] : olderVersionsOf(tables, entry)).every(
+    (older) => !isFirstDaily(tables, older) && placesOf(older).every(({ set, key }) => orderedHas(tables, set, key)),
+  );
   return { events: isComplete ? [] : [{ kind: "versionsIndexed", entryId }], outcome: {} };
 }
 

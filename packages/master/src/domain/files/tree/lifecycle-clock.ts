@@ -1,13 +1,16 @@
 /**
- * The clock of the lifecycle rules (ADR 112). While any folder has rules, the leader records the date once an hour.
- * Rules compare ages only with the recorded date, and a gap between two records does not count towards any age. A clock
- * that jumps therefore deletes nothing.
+ * The clock of the lifecycle rules (ADR 112), which also protects locked and daily versions (ADR 119). While the clock
+ * is needed, the leader records the date once an hour. A gap between two records does not count towards any age, so a
+ * clock that jumps deletes nothing.
  */
 import { hourMs, sumOf, taskActors } from "@holdfast/base";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { listOf, nested, record, remembered, uint } from "../../store/value-codec.ts";
+import { isVersioningUsed } from "./bucket-versioning.ts";
+import { hasDailyVersions } from "./eviction-index.ts";
 
 const noteEveryMs = hourMs;
 /**
@@ -36,7 +39,7 @@ export interface LifecycleClock {
   readonly recoveredAtMs: number;
 }
 
-/** The table has one row while any folder has lifecycle rules, and is otherwise empty. */
+/** The table has one row while any folder has lifecycle rules, or once `guardsVersions` is true. */
 export const lifecycleClockTable = defineTable({
   name: "lifecycleClock",
   tag: 0x8c,
@@ -52,15 +55,20 @@ export const lifecycleClockTable = defineTable({
   ),
 });
 
-/** Returns the clock, or undefined if no folder has lifecycle rules. */
+/** Returns the clock, or undefined if it is not running. */
 export function readLifecycleClock(tables: TableReader): LifecycleClock | undefined {
   return tables.get(lifecycleClockTable, []);
 }
 
-/** Returns the leader time at which the date must be recorded next, or Infinity if no folder has rules. */
+/** Returns whether the clock must run even without lifecycle rules, because there may be locked or daily versions. */
+export function guardsVersions(tables: TableReader): boolean {
+  return (isVersioningUsed(tables) || hasDailyVersions(tables)) && hasLevel(tables, featureLevels.isolation);
+}
+
+/** Returns the leader time at which the date must be recorded next, or Infinity if the clock is not needed. */
 export function noteDueAtMs(tables: TableReader): number {
   const clock = readLifecycleClock(tables);
-  if (clock === undefined) return Infinity;
+  if (clock === undefined) return guardsVersions(tables) ? 0 : Infinity;
   return clock.idFloor === readCounter(tables, idFloorCounter) ? clock.notedAtMs + noteEveryMs : 0;
 }
 
@@ -105,6 +113,25 @@ function withinLimit(gaps: readonly Gap[]): readonly Gap[] {
   if (gaps.length <= gapsMax || first === undefined || second === undefined) return gaps;
   const lengthMs = sumOf([first, second], (gap) => gap.lengthMs);
   return [{ startMs: first.startMs, endMs: second.endMs, lengthMs }, ...others];
+}
+
+/**
+ * Goes back from `dateMs` until the cluster has run for `runningMs`. Returns that date and the gaps since then,
+ * including a gap that has not been recorded yet.
+ */
+export function recentPeriod(
+  tables: TableReader,
+  dateMs: number,
+  runningMs: number,
+): { readonly startMs: number; readonly gaps: readonly Gap[] } {
+  const clock = readLifecycleClock(tables);
+  // The first gap of a full list is left out, because it grows with every merge and might never leave the period.
+  const all = clock === undefined ? [] : gapsAt(clock, dateMs).slice(1 - gapsMax);
+  const startMs = all.reduceRight(
+    (fromMs, gap) => fromMs - (gap.endMs > fromMs ? gap.lengthMs : 0),
+    dateMs - runningMs,
+  );
+  return { startMs, gaps: all.filter((gap) => gap.endMs > startMs) };
 }
 
 /** Returns the date at which a period ends if the gaps that interrupt it do not count. */

@@ -14,7 +14,7 @@ import {
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
 import { blob, record, remembered, uint } from "../../store/value-codec.ts";
-import { lifecycleClockTable } from "./lifecycle-clock.ts";
+import { guardsVersions, lifecycleClockTable } from "./lifecycle-clock.ts";
 
 export type Configuration = PlainOf<LifecycleConfiguration>;
 export type Rule = Configuration["rules"][number];
@@ -66,13 +66,13 @@ export function lifecycleBytes(tables: TableReader, folderId: number): number {
   return row === undefined ? 0 : folderBytes + row.configuration.length;
 }
 
-/** Replaces or removes the rules of a folder. The clock stops when the last rules are removed. */
+/** Replaces or removes the rules of a folder. The clock stops when nothing needs it any more. */
 export function writeLifecycle(tables: Tables, folderId: number, row: LifecycleRecord | undefined): void {
   const before = tables.get(lifecycleTable, [folderId]);
   if (before !== undefined) orderedRemove(tables, lifecyclesSet, oldestFirstKey(before.revision, folderId));
   if (row === undefined) {
     tables.delete(lifecycleTable, [folderId]);
-    if (orderedCount(tables, lifecyclesSet) === 0) tables.delete(lifecycleClockTable, []);
+    if (orderedCount(tables, lifecyclesSet) === 0 && !guardsVersions(tables)) tables.delete(lifecycleClockTable, []);
   } else {
     tables.set(lifecycleTable, [folderId], row);
     orderedInsert(tables, lifecyclesSet, oldestFirstKey(row.revision, folderId));

@@ -17,6 +17,7 @@ import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { defaultDaysOf, type Versioning } from "./bucket-versioning.ts";
 import { entryTable } from "./entries.ts";
 import type { ObjectLock } from "./entry-record.ts";
+import { endAfterGaps, recentPeriod } from "./lifecycle-clock.ts";
 import { readVersion } from "./versions.ts";
 
 /** The end time that represents a legal hold. It is later than any retention date. */
@@ -25,6 +26,24 @@ export const legalHoldEndMs = 2 ** 52;
 /** Returns the time at which a version's protection ends, or undefined if the version is not protected. */
 export function protectionEndOf({ hasLegalHold, retainUntilMs }: ObjectLock): number | undefined {
   return hasLegalHold === true ? legalHoldEndMs : retainUntilMs;
+}
+
+/** A gap delays retentions until the cluster has run for this long, so that there is time to correct a wrong clock. */
+const gapDistrustedMs = 30 * dayMs;
+
+/**
+ * Returns when a protection that is stored with the end `endMs` really ends, as seen at `dateMs`. Recent gaps do not
+ * count, because they may be jumps of the clock (ADR 119). `startMs` must not be later than the start of the protection.
+ */
+export function delayedEndOf(
+  tables: TableReader,
+  { startMs = 0, endMs = 0 }: { readonly startMs: number | undefined; readonly endMs: number | undefined },
+  dateMs: number,
+): number {
+  if (endMs === 0) return 0;
+  const { gaps } = recentPeriod(tables, dateMs, gapDistrustedMs);
+  const trustedAtMs = (gaps.at(-1)?.endMs ?? 0) + gapDistrustedMs;
+  return Math.max(endMs, Math.min(endAfterGaps({ gaps }, startMs, endMs), trustedAtMs));
 }
 
 /** Returns the default retention that a bucket applies to a version that is stored at `atMs`. */

@@ -40,6 +40,7 @@ import { journalObject } from "../tree/change-journal.ts";
 import { entryName } from "../tree/entry-names.ts";
 import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
 import { evolveVersionsIndexed } from "../tree/eviction-index.ts";
+import { delayedEndOf } from "../tree/version-protection.ts";
 import { locateFolder } from "../tree/locate.ts";
 import type { SeenEntry } from "../tree/shown.ts";
 import {
@@ -151,6 +152,10 @@ function listVersions(tables: TableReader, { found, view, dateMs }: QueryContext
   const hasHistory = mayReadHistory(view.principal, found);
   const all = hasHistory ? [...versionsOf(tables, entry)] : [versionWithId(tables, entry.versionId)];
   const counted = new Set(countedOlder(all));
+  const activeRetentionEndOf = ({ createdAtMs, retainUntilMs }: Version) => {
+    const endMs = delayedEndOf(tables, { startMs: createdAtMs, endMs: retainUntilMs }, dateMs);
+    return endMs > dateMs ? endMs : undefined;
+  };
   const versions = all.toReversed().map((version) => ({
     ...version,
     modifiedAtMs: modificationTimeOf(version),
@@ -160,7 +165,7 @@ function listVersions(tables: TableReader, { found, view, dateMs }: QueryContext
     authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
     ...(isGuestId(tables, version.authorId ?? 0) && { isAuthorGuest: true }),
     isFromLink: isVisitorWriter(version.appPasswordId) ? true : undefined,
-    retainUntilMs: (version.retainUntilMs ?? 0) > dateMs ? version.retainUntilMs : undefined,
+    retainUntilMs: activeRetentionEndOf(version),
     isVersioned: version.listedAs === undefined ? undefined : true,
     isCurrent: version.versionId === entry.versionId,
     isShared: version.versionId !== entry.versionId && !counted.has(version),
