@@ -17,7 +17,7 @@ import { handlerMetrics, type HandlerMetrics } from "./handler-metrics.ts";
 import { Overlay } from "./overlay.ts";
 import { isSameRequest, type RequestFingerprint } from "./request-fingerprint.ts";
 import type { ProjectionsStateMachine } from "./state-machine.ts";
-import type { Submission, SubmitResult, Submitter } from "./submission.ts";
+import { needsLogEntry, type Submission, type SubmitResult, type Submitter } from "./submission.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 
 const defaultInFlightBatchesMax = 4096;
@@ -170,8 +170,7 @@ export class CommandHandler implements Submitter {
     const context = this.contextFor(submission);
     const changes = this.group ?? this.newChanges();
     const decided = submission.decide(changes.rows, context);
-    if (!decided.ok || (decided.value.events.length === 0 && submission.alwaysStoresOutcome !== true))
-      return this.settleWithoutEvents(decided);
+    if (!decided.ok || !needsLogEntry(submission, decided.value)) return this.settleWithoutEvents(decided);
     const { events, outcome, changer } = decided.value;
     const stored = { ...outcome, requestFingerprint: submission.fingerprint ?? [] };
     const batch: EventBatch = {

@@ -1,5 +1,5 @@
 import type { CommandOutcome } from "../domain/kernel/commands.ts";
-import type { DecideContext, DecideResult } from "../domain/kernel/decision.ts";
+import type { DecideContext, DecideResult, Decision } from "../domain/kernel/decision.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import type { RequestFingerprint } from "./request-fingerprint.ts";
@@ -62,3 +62,11 @@ export interface AppliedBatch {
  * any read that the listener triggers will see them. The listener must not throw.
  */
 export type AppliedListener = (batch: AppliedBatch) => void;
+
+/**
+ * Returns whether a decision must be committed. A request to compare content never is, because the gateway sends the
+ * result with the same request id.
+ */
+export function needsLogEntry({ alwaysStoresOutcome = false }: Submission, { events, outcome }: Decision): boolean {
+  return events.length > 0 || (alwaysStoresOutcome && outcome.comparison === undefined);
+}

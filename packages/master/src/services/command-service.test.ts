@@ -61,9 +61,20 @@ describe("command service", () => {
     const bobId = await idOf(createUser({ email: "bob@example.org" }));
     const groupId = await idOf({ kind: "createGroup", name: "Board" });
     const { entryId } = (await send("folder", "createFolder", { parentId: BigInt(rootId), name: "x" })).outcome;
+    const file = { parentId: BigInt(rootId), name: "file", conflict: 2, sizeBytes: 1n };
+    const fileId = (await send("file", "commitFile", { ...file, inlineContent: Uint8Array.of(1) })).outcome.entryId;
+    await send("comment", "addComment", { entryId: fileId, text: "Draft" });
+    const comment = { entryId: fileId, commentId: 1n };
     for (const [kind, fields, laterKind, laterFields] of [
       ["changeGroupMembers", { groupId, addedIds: [bobId] }, "changeGroupMembers", { groupId, removedIds: [bobId] }],
       ["setShares", { entryId, granteeIds: [bobId], role: roles.viewer }, "removeShare", { entryId, granteeId: bobId }],
+      ["editComment", { ...comment, text: "Draft" }, "editComment", { ...comment, text: "Final" }],
+      [
+        "purgeOlderVersions",
+        { replacedBeforeMs: 2n ** 50n },
+        "commitFile",
+        { ...file, inlineContent: Uint8Array.of(2) },
+      ],
       ["emptyTrash", {}, "trashEntry", { entryId }],
     ] as const) {
       await send(`first-${kind}`, kind, fields);

@@ -117,3 +117,16 @@ test("new content is stored if the current version cannot be read for comparison
   };
   expect((await settle(putInParts("a", bytes, 30_000))).versionId).not.toBe(first.versionId);
 });
+
+test("a move and the restore of a version succeed if the gateway must first compare the contents", async () => {
+  const { settle, scope, gateway } = simulated;
+  const files = () => gateway.files(caller, scope());
+  const bytes = contentOf(100_000);
+  const { entryId, versionId: olderId } = await settle(put("a", bytes));
+  await settle(put("a", contentOf(10)));
+  const { versionId } = await settle(putInParts("a", bytes, 30_000));
+  const source = await settle(put("source", bytes));
+  const moved = files().move({ id: source.entryId }, { name: "a" }, { onConflict: conflict });
+  await expect.soft(settle(moved)).resolves.toMatchObject({ entry: { entryId, versionId } });
+  await expect(settle(files().restoreVersion(entryId, olderId))).resolves.toMatchObject({ versionId });
+});

@@ -69,6 +69,7 @@ export const commentsFeature = [
   defineCommand("editComment", {
     since: "isolation",
     onFullDisk: "refuse",
+    alwaysStoresOutcome: true,
     identify: ({ entryId, commentId, text, mentionedUserIds }) => [entryId, commentId, text, mentionedUserIds],
     access: accessToFile,
     decide: decideEditComment,

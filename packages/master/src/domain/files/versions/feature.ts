@@ -205,6 +205,7 @@ export const versionsFeature = [
   defineCommand("purgeOlderVersions", {
     since: "first",
     onFullDisk: "allow",
+    alwaysStoresOutcome: true,
     identify: ({ replacedBeforeMs }) => [replacedBeforeMs],
     access: () => ({ account: purgingAccount }),
     decide: (tables, { replacedBeforeMs }, { account }) => decidePurgeOlderVersions(tables, account, replacedBeforeMs),
