@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { CreateFolderSchema, GetEntryRequestSchema } from "@holdfast/proto/master/v1/entries";
+import { CreateFolderSchema, GetEntryRequestSchema, TrashEntrySchema } from "@holdfast/proto/master/v1/entries";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { EnableObjectLockSchema } from "@holdfast/proto/master/v1/s3";
 import { GetSessionRequestSchema, StartSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
 import { CommitFileSchema } from "@holdfast/proto/master/v1/content";
@@ -127,4 +128,24 @@ test("a jump of all clocks by a year does not delete new versions as if they wer
   const request = create(ListVersionsRequestSchema, { principal: principalOfUser(owner), entryId });
   const listing = cluster.caller.call(QueryService, (client, options) => client.listVersions(request, options));
   expect((await cluster.world.settle(listing, 20_000)).versions).toHaveLength(3);
+});
+
+test("a jump of all clocks by a year does not end a retention, even after a restart", async () => {
+  const { cluster } = await clusterOf(24);
+  const { userId, parentId } = await userOf(cluster);
+  const folder = create(CreateFolderSchema, { userId, parentId, name: "locked" });
+  const entryId = (await cluster.execute({ case: "createFolder", value: folder })).outcome?.entryId ?? 0n;
+  const lock = create(EnableObjectLockSchema, { entryId, defaultMode: "COMPLIANCE", defaultDays: 1 });
+  await cluster.execute({ case: "enableObjectLock", value: Object.assign(lock, { userId }) });
+  await cluster.execute({
+    case: "commitFile",
+    value: create(CommitFileSchema, { userId, parentId: entryId, name: "a", conflict: ConflictPolicy.REPLACE }),
+  });
+  await cluster.world.runFor(3000);
+  for (const id of cluster.ids) cluster.crash(id);
+  await leap(cluster, cluster.ids, 365 * dayMs);
+  await cluster.startAll();
+  await cluster.world.runFor(3000);
+  const deletion = cluster.execute({ case: "trashEntry", value: create(TrashEntrySchema, { userId, entryId }) });
+  await expect(deletion).rejects.toMatchObject({ reason: "ObjectLock" });
 });

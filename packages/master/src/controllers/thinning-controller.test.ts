@@ -49,7 +49,7 @@ async function startThinning() {
       world.fold([{ kind: "pastTimeNoted", windowMs: 30 * dayMs }]);
     }
   };
-  return { world, userId, pass, scan: async () => [await leftAfterStep(), await leftAfterStep()] };
+  return { world, userId, parentId, pass, scan: async () => [await leftAfterStep(), await leftAfterStep()] };
 }
 
 test("reaches every file in limited steps, and again after its pause", async () => {
@@ -69,4 +69,19 @@ test("after the clock has jumped ahead, nothing is deleted until 30 days have be
   expect(await scan()).toEqual([600, 600]);
   pass(1);
   expect(await scan()).toEqual([350, 300]);
+});
+
+test("versions that were saved while the clock was years behind are not deleted when it is corrected", async () => {
+  const { world, userId, parentId, pass, scan } = await startThinning();
+  const yearsMs = 1000 * dayMs;
+  world.atMs += yearsMs;
+  pass(32);
+  world.behindMs = yearsMs;
+  for (const content of [1, 2, 3]) {
+    const file = { userId, parentId, name: "0", conflict: 2, sizeBytes: 1, inlineContent: Uint8Array.of(content) };
+    world.must(commitFile(file));
+  }
+  world.fold([{ kind: "lifecycleTimeNoted" }]);
+  world.behindMs = 0;
+  expect(await scan()).toEqual([353, 303]);
 });

@@ -3,6 +3,8 @@ import { tableRange } from "../application/table-range.ts";
 import { confirmedDateMs } from "../domain/files/history/expiry.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
 import { decideIndexVersions } from "../domain/files/tree/eviction-index.ts";
+import { recentPeriod } from "../domain/files/tree/lifecycle-clock.ts";
+import { protectedMs } from "../domain/files/tree/version-retention.ts";
 import { decideThinVersions } from "../domain/files/versions/thinning.ts";
 import type { Decision } from "../domain/kernel/decision.ts";
 import { dateOf, type BatchTime } from "../domain/kernel/evolve-context.ts";
@@ -48,7 +50,9 @@ export function createThinningController(
         const decide = (tables: TableReader, time: BatchTime): Decision => {
           const indexed = decideIndexVersions(tables, entryId);
           if (indexed.events.length > 0) return indexed;
-          return decideThinVersions(tables, entryId, confirmedDateMs(tables, dateOf(time)));
+          // Versions that were saved while the clock was behind look too old, but its correction is a recent gap.
+          const dateMs = recentPeriod(tables, dateOf(time), protectedMs).startMs + protectedMs;
+          return decideThinVersions(tables, entryId, confirmedDateMs(tables, dateMs));
         };
         await createStepController({ ...options, name: "thinning", decide }).step(isLeading);
       }
