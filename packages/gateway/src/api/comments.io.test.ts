@@ -81,15 +81,19 @@ test("a visitor comments under a name, is told of replies, and stops being told 
   const transport = createConnectTransport({ baseUrl: link.address, httpVersion: "1.1" });
   const watch = createClient(CommentService, transport).watchComments({ entryId })[Symbol.asyncIterator]();
   expect((await watch.next()).value).toMatchObject({ isChanged: true });
+  // A heartbeat can arrive at any time.
+  const untilChanged = async () => {
+    while (!must((await watch.next()).value as { isChanged: boolean } | undefined, "the watch is open").isChanged);
+  };
   const threadId = BigInt(String(commentId));
   await owners.addComment({ entryId, text: "internal" });
   await owners.addComment({ entryId, threadId, text: "Yes" });
-  while (!must((await watch.next()).value as { isChanged: boolean } | undefined, "the watch is open").isChanged);
+  await untilChanged();
   const { text } = await call(kim, "ListComments", {});
   expect([text.includes("Yes"), /internal|example\.org/.test(text)]).toEqual([true, false]);
   await links.updateLink({ linkId: link.linkId, allowsComments: false });
   await owners.resolveThread({ entryId, threadId, isResolved: true });
-  await expect(watch.next()).rejects.toThrow("does not allow comments");
+  await expect(untilChanged()).rejects.toThrow("does not allow comments");
 });
 
 test("an app password cannot reach the comments outside its folder with any method", async () => {

@@ -188,9 +188,17 @@ describe("password guessing", () => {
     const guarded = await startHttpGateway({ http: { trustedProxies: ["127.0.0.1"] } });
     const attempt = (email: string): ReturnType<typeof attemptAt> =>
       attemptAt(guarded, { email, from: "198.51.100.7" });
+    const { clock } = guarded.process;
+    const startedMs = clock.monotonicMs();
     for (let guess = 0; guess < 10; guess++)
       expect(await attempt(`guess-${guess}@example.org`)).toEqual({ status: 401, code: "unauthenticated" });
-    expect(await attempt("one-more@example.org")).toEqual({ status: 429, code: "resource_exhausted" });
+    // The address regains one attempt every 6 seconds, and a request waits for up to 4 seconds. A run that has taken 2
+    // seconds is therefore granted another attempt.
+    const regainedCount = () => Math.floor((clock.monotonicMs() - startedMs + 4001) / 6000);
+    let answer = await attempt("one-more@example.org");
+    for (let count = 0; answer.status === 401 && count < regainedCount(); count++)
+      answer = await attempt(`late-${count}@example.org`);
+    expect(answer).toEqual({ status: 429, code: "resource_exhausted" });
     expect((await attemptAt(guarded, { email: "one-more@example.org", from: "198.51.100.8" })).status).toBe(401);
     await guarded.stop();
   });

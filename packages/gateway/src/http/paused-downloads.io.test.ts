@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
-import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import type { OpenFile } from "../fs/read-file.ts";
@@ -16,13 +15,10 @@ let path = "";
 let recycledBytes = 0;
 beforeAll(async () => {
   edge = await startHttpGateway({
-    http: {
-      idleTimeoutMs,
-      memory: { ...defaultHttpConfig.memory, pauseMsMin: 30, clientBufferBytesMax: 700_000 },
-    },
+    http: { memory: { ...defaultHttpConfig.memory, pauseMsMin: 30, clientBufferBytesMax: 700_000 } },
   });
   path = `/api/v1/files/${await edge.store("film.bin", Buffer.from("film"))}/content`;
-  // The content is faked, because on a busy machine the nodes would take longer than the idle timeout.
+  // The content is faked, because the nodes would take much longer to store and read it.
   const film: Pick<OpenFile, "sizeBytes" | "read" | "recycle"> = {
     sizeBytes: bytes.length,
     read: async function* ({ offsetBytes, lengthBytes }) {
@@ -36,7 +32,12 @@ beforeAll(async () => {
   const { files } = edge.gateway;
   Object.assign(edge.gateway, {
     files: (...request: Parameters<typeof files>) => ({
-      open: async (file: Ref) => ({ ...(await files(...request).open(file)), ...film }),
+      async open(file: Ref) {
+        const opened = await files(...request).open(file);
+        // The idle timeout is shortened only now, because a busy machine can take longer to get this far.
+        [...edge.requests].at(-1)?.socket.setTimeout(idleTimeoutMs);
+        return { ...opened, ...film };
+      },
     }),
   });
 });
@@ -57,19 +58,11 @@ async function untilMetric(pattern: RegExp): Promise<void> {
 const untilPaused = (count: number): Promise<void> =>
   untilMetric(new RegExp(`^holdfast_gateway_downloads_paused ${count}$`, "m"));
 
-/** Waits until the server closes an inactive connection, which takes as long as the idle timeout. */
-async function untilIdleTimeout(): Promise<void> {
-  const socket = connect(edge.port, "127.0.0.1");
-  socket.on("error", () => undefined).resume();
-  socket.write("GET / HTTP/1.1\r\nHost: x\r\n");
-  await once(socket, "close");
-}
-
 test("a download completes even if it pauses for longer than all timeouts", async () => {
   const response = await openPaused();
   await untilPaused(1);
-  await untilIdleTimeout();
-  await untilIdleTimeout();
+  // The client's side reports when the connection has been inactive for twice as long as the server allows.
+  await once(response.setTimeout(2 * idleTimeoutMs), "timeout");
   const received: Buffer[] = [];
   for await (const piece of response) received.push(piece as Buffer);
   expect(Buffer.concat(received).equals(bytes)).toBe(true);

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { createServer, type Server as TcpServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { accountClient, anonymousClient, systemClient } from "@holdfast/base";
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { createRecordingLogger } from "@holdfast/observability";
 import { createMetrics } from "@holdfast/observability/node";
 import { createNodeClock, createNodeTimers } from "@holdfast/runtime/node";
@@ -62,13 +62,13 @@ describe("e-mail", () => {
     server.refusals.push(451, 450);
     const { messages, delaysMs, metrics } = messagesTo(server.port);
     expect(messages.send(code, systemClient)).toBeUndefined();
-    await vi.waitFor(() => expect(server.mails).toHaveLength(1));
+    await expect.poll(() => server.mails).toHaveLength(1);
     expect(delaysMs).toEqual([30_000, 120_000]);
     expect(server.mails[0]).toMatchObject({ from: "files@example.org", to: ["ann@example.org"] });
     expect(server.mails[0]?.text).toContain("123 456");
-    await vi.waitFor(() =>
-      expect(metrics.render()).toContain('holdfast_gateway_messages_total{channel="email",result="sent"} 1'),
-    );
+    await expect
+      .poll(() => metrics.render())
+      .toContain('holdfast_gateway_messages_total{channel="email",result="sent"} 1');
   });
 
   test("a permanently rejected message goes to the outbox, and the log contains neither its code nor its address", async () => {
@@ -76,7 +76,7 @@ describe("e-mail", () => {
     server.refusals.push(550);
     const { messages, kept, delaysMs, logger } = messagesTo(server.port);
     messages.send(code, systemClient);
-    await vi.waitFor(() => expect(kept).toEqual([code]));
+    await expect.poll(() => kept).toEqual([code]);
     expect([delaysMs, server.mails]).toEqual([[], []]);
     const text = JSON.stringify(logger.records);
     expect(text).toContain("gateway.message_not_sent");
@@ -87,7 +87,7 @@ describe("e-mail", () => {
     const { messages, kept, logger } = messagesTo(1);
     expect(await messages.sendNow({ ...code, channel: "sms" })).toBe("kept");
     messages.send({ ...code, channel: "sms" }, systemClient);
-    await vi.waitFor(() => expect(kept).toHaveLength(2));
+    await expect.poll(() => kept).toHaveLength(2);
     expect(logger.records).toEqual([]);
   });
 
@@ -96,7 +96,7 @@ describe("e-mail", () => {
     server.refusals.push(451);
     const { messages, logger } = messagesTo(server.port);
     messages.send({ ...code, expiresAtMs: Date.now() + 29_000 }, systemClient);
-    await vi.waitFor(() => expect(logger.records).toHaveLength(1));
+    await expect.poll(() => logger.records).toHaveLength(1);
     expect(server.mails).toEqual([]);
   });
 

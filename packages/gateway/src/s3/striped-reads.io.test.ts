@@ -1,7 +1,7 @@
 /** Reads a file in stripes through the web app's API, WebDAV and S3, while one of three machines is down. */
 import { randomBytes } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { must } from "@holdfast/base";
+import { hourMs, must } from "@holdfast/base";
 import { AdminService } from "@holdfast/proto/drive/v1/drive";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/content";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -26,7 +26,10 @@ test("every protocol returns a whole file and its ranges while a machine is down
   expect((await s3.send("PUT", "/videos/a", { body: content })).status).toBe(200);
   const token = http.bearer.Authorization.replace("Bearer ", "");
   const value = { storageClass: "parity-1", isImmediate: true };
-  await clientOf(http, AdminService, token).changeFleet({ command: { command: { case: "setStorageClass", value } } });
+  const admin = clientOf(http, AdminService, token);
+  await admin.changeFleet({ command: { command: { case: "setStorageClass", value } } });
+  // Otherwise, the lost chunk would be rebuilt after a few seconds, and later reads would not need its stripe.
+  await admin.changeFleet({ command: { command: { case: "setTuning", value: { repairDelayMs: BigInt(hourMs) } } } });
   const { queries } = http.masters;
   const getStripe = vi.spyOn(queries, "getStripe");
   const principal = { kind: { case: "account", value: { userId: http.caller.userId } } } as const;

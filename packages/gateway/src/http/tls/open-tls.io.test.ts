@@ -168,13 +168,22 @@ if (!existsSync(pebble)) process.stdout.write("skipped: certificates by ACME nee
 describe.skipIf(!existsSync(pebble))("certificates by ACME", { timeout: 90_000 }, () => {
   test("are ordered, renewed after two thirds of their lifetime, and served while the authority is offline", async () => {
     const { settings, child } = await startPebble();
-    const site = await serve(settings);
+    // The clock is ahead for one check at a time. Otherwise, each new certificate would be due again at once, and an
+    // order that is running when the authority stops would retry for 47 seconds.
+    const leadsMs: number[] = [];
+    const site = await serve(settings, {
+      get aheadMs() {
+        return leadsMs.pop() ?? 0;
+      },
+    });
     const first = await site.served();
     expect(first.isTrusted).toBe(true);
     const late = { aheadMs: 0.7 * (first.endMs - Date.now()) };
-    site.time.aheadMs = late.aheadMs;
+    leadsMs.push(late.aheadMs);
     await site.replaced(first);
     child.kill();
+    await once(child, "exit");
+    leadsMs.push(late.aheadMs);
     await site.logged("cannot be reached");
     const renewed = await site.served();
     await site.stop();
