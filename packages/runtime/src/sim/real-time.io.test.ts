@@ -28,3 +28,13 @@ test("an error thrown by a process is reported to the caller of stop", async () 
   });
   await expect(realTime.stop()).rejects.toThrow("a bug");
 });
+
+test("time never moves back if a test advances a world while it follows real time", async () => {
+  const world = createSimWorld(1);
+  const startedMs = world.scheduler.nowMs;
+  const longRun = world.runFor(60_000);
+  const realTime = followRealTime(world);
+  await longRun;
+  await realTime.stop();
+  expect(world.scheduler.nowMs - startedMs).toBeGreaterThanOrEqual(60_000);
+});

@@ -88,7 +88,8 @@ export class Scheduler {
   async runFor(durationMs: number): Promise<void> {
     const end = this.#nowMs + durationMs;
     await this.#run(() => false, end);
-    this.#nowMs = end;
+    // Another run may have gone further in the meantime, for example while the world follows real time.
+    this.#nowMs = Math.max(this.#nowMs, end);
   }
 
   /**
