@@ -51,3 +51,12 @@ test("a name cannot control the terminal or add a line", async () => {
   const { text } = await run((report) => report.notImported("/a\u001b[2J\nb\u202E", share, "c\u009B"));
   expect(text).toContain(String.raw`/a\u{1b}[2J\u{a}b\u{202e}: c\u{9b}`);
 });
+
+test("a count that has been corrected to zero is not mentioned", async () => {
+  const { text } = await run((report) => {
+    report.count("folder");
+    report.count("older version", 2);
+    report.count("older version", -2);
+  });
+  expect([text.includes("1 folder"), text.includes("older version")]).toEqual([true, false]);
+});

@@ -132,7 +132,9 @@ export class ImportReport {
    * count corrects an earlier one.
    */
   count(noun: string, count = 1): void {
-    if (count !== 0) this.#extras.set(noun, (this.#extras.get(noun) ?? 0) + count);
+    const total = (this.#extras.get(noun) ?? 0) + count;
+    if (total === 0) this.#extras.delete(noun);
+    else this.#extras.set(noun, total);
   }
 
   /** Prints a message immediately, on standard error. */
