@@ -5,8 +5,8 @@ import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 
 /** Requests the storage classes and the conversion. Errors: `denied`, `unavailable`, `precondition` (during an upgrade). */
-export function readStorage(session: Session): Promise<GetStorageResponse> {
-  return withRetries(() => session.fleet.getStorage({}));
+export function readStorage(session: Session, { withProtection = false } = {}): Promise<GetStorageResponse> {
+  return withRetries(() => session.fleet.getStorage({ withProtection }));
 }
 
 /** Formats the class, the space in use and the conversion for `--json`. Scripts rely on this format; only add fields. */

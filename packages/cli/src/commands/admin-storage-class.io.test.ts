@@ -50,10 +50,9 @@ test("an administrator previews a parity class, sets it without a terminal, and 
   await expect(run(adminStorageClassShow, "--wait", "--timeout", "1s")).rejects.toThrow("did not finish in time");
   await run(adminStorageClassResume);
   const { documents } = await run(adminStorageClassShow, "--wait");
-  expect(documents).toMatchObject([{ diskUsePercent: 150, conversion: { state: "done" } }]);
+  expect(documents).toMatchObject([{ diskUsePercent: 150, failuresLeft: 1, conversion: { state: "done" } }]);
 
-  // The leader caches the protection and the chunk counts for a second, so they can lag behind the conversion.
-  await untilShown({ diskUsePercent: 150, failuresLeft: 1 });
+  // The leader caches the cluster's status for a second, so it can lag behind the conversion.
   const status = async () => (await run(adminStatus)).documents[0];
   await expect
     .poll(status)

@@ -37,16 +37,16 @@ export const adminStorageClassShow = defineCommand({
   async run({ wait, timeout: timeoutMs }, { output, signal }) {
     const session = await openSession();
     const untilMs = performance.now() + timeoutMs;
-    let storage = await readStorage(session);
+    const read = () => readStorage(session, { withProtection: true });
+    let storage = await read();
     const mustWait = (): boolean => wait && storage.conversion?.state !== "done";
     while (mustWait() && performance.now() < untilMs) {
       await delay(pollMs, undefined, { signal });
-      storage = await readStorage(session);
+      storage = await read();
     }
-    const { protection } = await readStatus(session);
-    output.document({ ...storageDocument(storage), failuresLeft: protection?.failuresLeft });
+    output.document({ ...storageDocument(storage), failuresLeft: storage.failuresLeft });
     output.line(storageSentence(storage));
-    if (protection !== undefined) output.line(protection.sentence);
+    output.line(storage.protectionText);
     output.line(conversionSentence(storage.conversion) || "There is nothing to convert.");
     if (storage.usages.length > 0) output.line(`\n${usageTable(storage)}`);
     if (mustWait()) throw new ExitSignal(exitCodes.unhealthy, "The conversion did not finish in time.");

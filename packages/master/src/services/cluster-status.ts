@@ -16,18 +16,10 @@ import type { FleetProgress } from "../controllers/fleet-progress.ts";
 import { pausedReason } from "../controllers/repair/plan.ts";
 import type { RepairNumbers } from "../controllers/repair/progress.ts";
 import type { StagingController } from "../controllers/staging/staging-controller.ts";
-import { machinesIn } from "../domain/cluster/nodes/placement-nodes.ts";
-import { readStandings, replicasCount } from "../domain/cluster/nodes/standing.ts";
+import { replicasCount } from "../domain/cluster/nodes/standing.ts";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";
 import { nameSortKey } from "../domain/files/tree/collation.ts";
-import {
-  clusterClassOf,
-  clusterTable,
-  clusterUsageOf,
-  readCounter,
-  readHousekeeping,
-  replicationOf,
-} from "../domain/kernel/state.ts";
+import { clusterClassOf, clusterTable, clusterUsageOf, readCounter, readHousekeeping } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { countChunks } from "../observed/count-chunks.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
@@ -36,7 +28,7 @@ import { nodeToWire } from "../observed/node-to-wire.ts";
 import { cached } from "./cached.ts";
 import { warningsOf } from "./cluster-warnings.ts";
 import type { MasterList } from "./master-list.ts";
-import { countIntact, describeProtection, findConvertingSets } from "./storage/protection.ts";
+import { countIntact, describeProtection, findConvertingSets, readProtectionView } from "./storage/protection.ts";
 
 export interface ClusterStatusOptions {
   readonly gate: ReadGate;
@@ -107,13 +99,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
 
 async function assessChunks({ copySets, fleetProgress }: ClusterStatusOptions, tables: TableReader) {
   const sets = await copySets.sets();
-  const view = {
-    replication: replicationOf(tables),
-    clusterClass: clusterClassOf(tables),
-    nodeIds: listNodes(tables).map(({ nodeId }) => nodeId),
-    isUp: readStandings(tables).counts,
-    machineOf: machinesIn(tables),
-  };
+  const view = readProtectionView(tables);
   const converting = BigInt(countIntact(findConvertingSets(tables, sets, fleetProgress), view));
   return { health: { ...countChunks(sets, tables), converting }, protection: describeProtection(sets, view) };
 }

@@ -43,6 +43,6 @@ export function createFleetQueryService(options: FleetQueryServiceOptions): Serv
     getChunkLedger: async (request, context) => getChunkLedger(request, await read(context)),
     listFolderClasses: async (_request, context) => listFolderClasses(await read(context)),
     listFilesAtRisk: async (_request, context) => listFilesAtRisk(await read(context)),
-    getStorage: async (_request, context) => getStorage(await read(context), progress),
+    getStorage: async (request, context) => getStorage(request, await read(context), progress),
   });
 }

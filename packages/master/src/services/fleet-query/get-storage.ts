@@ -9,7 +9,11 @@ import {
   sumOf,
   type StorageClass,
 } from "@holdfast/base";
-import { GetStorageResponseSchema, type GetStorageResponse } from "@holdfast/proto/fleet/v1/fleet";
+import {
+  GetStorageResponseSchema,
+  type GetStorageRequest,
+  type GetStorageResponse,
+} from "@holdfast/proto/fleet/v1/fleet";
 import { messageOf } from "@holdfast/proto/plain";
 import type { FleetProgress } from "../../controllers/fleet-progress.ts";
 import { failuresSurvived } from "../../controllers/what-if/class-change.ts";
@@ -20,12 +24,16 @@ import { measureUsage } from "../../domain/cluster/stripes/usage.ts";
 import { isApplyingClasses } from "../../domain/files/folder-classes/pass.ts";
 import { clusterClassOf, clusterTable } from "../../domain/kernel/state.ts";
 import { measureConversion } from "../storage/conversion.ts";
-import { findConvertingSets } from "../storage/protection.ts";
+import { describeProtection, findConvertingSets, readProtectionView } from "../storage/protection.ts";
 import type { FleetRead } from "./fleet-read.ts";
 import { readScenario } from "./read-scenario.ts";
 
 /** Returns the cluster's storage class, the classes on offer, the progress of the conversion and the space in use. */
-export async function getStorage(read: FleetRead, progress: FleetProgress): Promise<GetStorageResponse> {
+export async function getStorage(
+  request: GetStorageRequest,
+  read: FleetRead,
+  progress: FleetProgress,
+): Promise<GetStorageResponse> {
   const { tables } = read;
   const { nodes, sets, replication } = await readScenario(read);
   const clusterClass = clusterClassOf(tables);
@@ -33,6 +41,7 @@ export async function getStorage(read: FleetRead, progress: FleetProgress): Prom
   const usages = measureUsage(sets, clusterClass);
   const fileBytes = sumOf(usages, ({ replicatedBytes, stripedBytes }) => replicatedBytes + stripedBytes);
   const storedBytes = sumOf(usages, (usage) => usage.storedBytes);
+  const protection = request.withProtection ? describeProtection(sets, readProtectionView(tables)) : undefined;
   return messageOf(GetStorageResponseSchema, {
     storageClass: clusterClass,
     offers: storageClasses.map((storageClass) => offerOf(storageClass, machineCount, read)),
@@ -56,6 +65,8 @@ export async function getStorage(read: FleetRead, progress: FleetProgress): Prom
     diskUsePercent: fileBytes === 0 ? 0 : Math.round((100 * storedBytes) / fileBytes),
     machineCount,
     index: read.index,
+    failuresLeft: protection?.failuresLeft,
+    protectionText: protection?.sentence ?? "",
   });
 }
 

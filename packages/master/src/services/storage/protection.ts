@@ -9,7 +9,9 @@ import {
   machineFailuresLeft,
   type MachineOf,
 } from "../../domain/cluster/chunks/protection.ts";
+import { machinesIn } from "../../domain/cluster/nodes/placement-nodes.ts";
 import { readStandings } from "../../domain/cluster/nodes/standing.ts";
+import { listNodes } from "../../domain/cluster/nodes/tables.ts";
 import { awaitsReplicas, type ConversionView } from "../../domain/cluster/stripes/usage.ts";
 import { clusterClassOf, replicationOf } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
@@ -19,6 +21,17 @@ export interface ProtectionView extends Pick<ConversionView, "clusterClass" | "i
   readonly replication: number;
   readonly nodeIds: readonly number[];
   readonly machineOf: MachineOf;
+}
+
+/** Reads the current `ProtectionView` from the tables. */
+export function readProtectionView(tables: TableReader): ProtectionView {
+  return {
+    replication: replicationOf(tables),
+    clusterClass: clusterClassOf(tables),
+    nodeIds: listNodes(tables).map(({ nodeId }) => nodeId),
+    isUp: readStandings(tables).counts,
+    machineOf: machinesIn(tables),
+  };
 }
 
 /** Returns the sets that wait for more replicas because their class has changed. */
