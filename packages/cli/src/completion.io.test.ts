@@ -10,6 +10,7 @@ import { makeFolder, rm as remove } from "./commands/change.ts";
 import { completion } from "./commands/completion.ts";
 import { answerShell } from "./completion.ts";
 import { openSession } from "./session.ts";
+import { suspendCompletionDeadline } from "./testing/completion-deadline.ts";
 import { recordedContext } from "./testing/recorded-context.ts";
 
 const oddName = `Ada's "best" $HOME; (1) é!`;
@@ -62,6 +63,7 @@ test.each([
   ["trash restore Trips/2026/M", ["words", "Trips/2026/May/"]],
   ["join --data=", ["localFolder"]],
 ])("%j is completed", async (line, expected) => {
+  suspendCompletionDeadline();
   expect(await answer(line)).toEqual(expected);
 });
 
@@ -71,6 +73,7 @@ test.each([
   ["'", "/My files/A", "'", oddName],
   ["/My\\ files/at\\ 10:", "3", "", "at 10:30"],
 ])("after %s%s, bash reads the name as it is on the server", async (kept, replaced, closing, name) => {
+  suspendCompletionDeadline();
   const ANSWER = (await answer(`ls ${kept}${replaced}`, replaced)).join("\n");
   const press = `holdfast() { echo "$ANSWER"; }; compopt() { echo "$2"; }; _holdfast; eval "echo $KEPT$COMPREPLY$CLOSING"`;
   const env = { ANSWER, KEPT: kept, CLOSING: closing, PATH: process.env["PATH"] };

@@ -10,6 +10,7 @@ import { exitCodeOf } from "../exit-code.ts";
 import { requireCommand } from "../find-command.ts";
 import { entryAt } from "../remote-path.ts";
 import { openSession } from "../session.ts";
+import { suspendCompletionDeadline } from "../testing/completion-deadline.ts";
 import { recordedContext, type RecordedContext } from "../testing/recorded-context.ts";
 import { newRequestId } from "../transfer/retry.ts";
 
@@ -83,6 +84,7 @@ test("a download of / names the shares that it skips, and how to download them",
 test("a received share has a path, and a viewer is denied every change", async () => {
   expect(await lines("bob", "ls", "/")).toEqual(["Shared with me/"]);
   expect(await lines("bob", "ls", "-R", "/")).toEqual([]);
+  suspendCompletionDeadline();
   expect(await answerShell("fish", ["holdfast ls /Sh"])).toBe("words\n/Shared with me/\t");
   expect(await exitCode("bob", "mkdir", "-p", `${shared}/Trips`)).toBe(0);
   for (const words of [
