@@ -1,18 +1,19 @@
 import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { createServer, type AddressInfo } from "node:net";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { freePort } from "../../../tests/conformance/src/free-port.ts";
 import type { Crash } from "./crashes.ts";
 import { EmbeddedProcess } from "./embedded-process.ts";
 
 test("a master that gives up at the end of its start releases its folder, and is restarted in the same process", async () => {
   const runPath = await mkdtemp(path.join(tmpdir(), "holdfast-embedded-"));
   onTestFinished(() => rm(runPath, { recursive: true }));
-  const occupant = createServer().listen(0, "127.0.0.1");
+  const port = await freePort();
+  const occupant = createServer().listen(port, "127.0.0.1");
   await once(occupant, "listening");
-  const { port } = occupant.address() as AddressInfo;
   const crashes: Crash[] = [];
   const master = new EmbeddedProcess(
     {

@@ -4,13 +4,13 @@ import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { freePort } from "../../../tests/conformance/src/free-port.ts";
 import { claimDataDirectory } from "./data-directory.ts";
 import { killLeftovers } from "./leftovers.ts";
 import { openData } from "./open-data.ts";
 import { isOurProcess } from "./process-identity.ts";
 import { clusterSettings } from "./settings.ts";
 
-const listen = `const server = net.createServer().listen(0, "127.0.0.1", () => console.log(String(server.address().port)))`;
 const report = (): void => undefined;
 
 /** Claims a new data directory, and starts a process that listens on a port and poses as its gateway. */
@@ -18,9 +18,11 @@ async function startGateway() {
   const dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-leftovers-"));
   onTestFinished(() => rm(dataPath, { recursive: true, force: true }));
   const claim = await claimDataDirectory(dataPath, { masters: 3, chunkSizeBytes: 4_194_304 });
+  const port = String(await freePort());
+  const listen = `net.createServer().listen(${port}, "127.0.0.1", () => console.log("listening"))`;
   const child = spawn(process.execPath, ["-e", listen, `${dataPath}/cache`]);
   onTestFinished(() => void child.kill());
-  const port = String(await once(child.stdout, "data")).trim();
+  await once(child.stdout, "data");
   await writeFile(path.join(claim.runPath, "gateway-1.pid"), `${child.pid}\n`);
   return { dataPath, claim, port, pid: Number(child.pid) };
 }

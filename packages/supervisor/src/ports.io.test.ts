@@ -1,12 +1,13 @@
 import { once } from "node:events";
-import { createServer, type AddressInfo } from "node:net";
+import { createServer } from "node:net";
 import { expect, test } from "vitest";
+import { freePort } from "../../../tests/conformance/src/free-port.ts";
 import { chooseS3Port, requirePort } from "./ports.ts";
 
 test("an S3 port that is in use is an error only if it was requested explicitly", async () => {
-  const other = createServer().listen(0, "127.0.0.1");
+  const s3Port = await freePort();
+  const other = createServer().listen(s3Port, "127.0.0.1");
   await once(other, "listening");
-  const { port: s3Port } = other.address() as AddressInfo;
   const settings = { s3Port, port: 8080, httpPort: 0, host: "127.0.0.1" };
   expect(await chooseS3Port(settings, false)).toBe(0);
   await expect(chooseS3Port(settings, true)).rejects.toThrow("another application is listening on it");

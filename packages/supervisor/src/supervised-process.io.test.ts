@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { rmdirSync, rmSync } from "node:fs";
 import { mkdir, mkdtemp, readFile, rm, rmdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -86,7 +86,8 @@ test("a process that cannot be started is tried again", async () => {
     expect.stringMatching(/^x-1 exited \(it could not be started: .*\); restarting it in 1 s$/),
   ]);
   expect(supervised.state).toBe("restarting");
-  await rmdir(path.join(folder, "x-1.log"));
+  // A synchronous call always ends before the timer of the next attempt can fire.
+  rmdirSync(path.join(folder, "x-1.log"));
   await vi.waitFor(() => expect(reports).toHaveLength(2), { timeout: 20_000 });
   expect(reports[1]).toContain("is not valid");
   await supervised.stop(100);

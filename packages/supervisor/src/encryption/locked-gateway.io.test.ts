@@ -1,16 +1,13 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
-import { createServer, type AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
+import { freePort } from "../../../../tests/conformance/src/free-port.ts";
 import { answerWhileLocked } from "./locked-gateway.ts";
 
 test("a locked HTTPS gateway answers health checks, and shows no certificate to browsers", async () => {
-  const placeholder = createServer().listen(0, "127.0.0.1");
-  await once(placeholder, "listening");
-  const address = `127.0.0.1:${(placeholder.address() as AddressInfo).port}`;
-  await placeholder[Symbol.asyncDispose]();
+  const address = `127.0.0.1:${await freePort()}`;
   await using _server = await answerWhileLocked(address, { usesHttps: true }, () => "Locked.");
   const ask = async (servername: string) => {
     const request = get(`https://${address}/readyz`, { servername, rejectUnauthorized: false });
