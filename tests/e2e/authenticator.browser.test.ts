@@ -8,6 +8,7 @@ import { ensureBuiltPage } from "./src/built-page.ts";
 import { apiOf } from "../../packages/gateway/src/testing/calls.ts";
 
 const account = { email: "mirte@example.org", password: "a long passphrase" } as const;
+const periodMs = 30_000;
 
 describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", () => {
   let cluster: Awaited<ReturnType<typeof startPageCluster>>;
@@ -24,6 +25,9 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     await browser.close();
     await cluster.stop();
   });
+
+  /** The cluster's clock is behind the real clock by the time that the cluster took to start. */
+  const nowMs = () => cluster.process.clock.wallMs();
 
   async function givePassword(page: Page): Promise<void> {
     await page.goto("/signin");
@@ -43,7 +47,7 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     await page.getByLabel("Code from your authenticator app").fill("000000");
     await page.keyboard.press("Enter");
     await page.getByText(/The code does not match/).waitFor();
-    await page.getByLabel("Code from your authenticator app").fill(codeOf(secret, 0));
+    await page.getByLabel("Code from your authenticator app").fill(codeOf(secret, nowMs()));
     await page.keyboard.press("Enter");
     const [recoveryCode = ""] = (await page.getByTestId("secret").innerText()).split("\n");
     await page.getByRole("button", { name: "I have saved them" }).click();
@@ -54,7 +58,7 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
     await other.page.getByText("Enter the six-digit code that your authenticator app shows for Holdfast.").waitFor();
     await untilFocused(other.page.getByRole("textbox"));
     // Each code works only once, so use the app's next code.
-    await other.page.keyboard.type(codeOf(secret, 1));
+    await other.page.keyboard.type(codeOf(secret, nowMs() + periodMs));
     await other.page.getByRole("grid").waitFor();
     await other.leave();
 
@@ -73,17 +77,17 @@ describe.skipIf(mustSkipBrowser("authenticator apps"))("an authenticator app", (
 });
 
 /**
- * Computes the code that an authenticator app shows `stepsFromNow` periods from now (RFC 6238). It is implemented
- * separately here, so that the test does not compare the product with itself.
+ * Computes the code that an authenticator app shows at a given time (RFC 6238). It is implemented separately here, so
+ * that the test does not compare the product with itself.
  */
-function codeOf(secret: string, stepsFromNow: number): string {
+function codeOf(secret: string, atMs: number): string {
   const digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
   const bits = Array.from(secret.replaceAll(/\s/g, "")).map((digit) =>
     digits.indexOf(digit).toString(2).padStart(5, "0"),
   );
   const key = Buffer.from((bits.join("").match(/.{8}/g) ?? []).map((byte) => Number.parseInt(byte, 2)));
   const counter = Buffer.alloc(8);
-  counter.writeBigUInt64BE(BigInt(Math.floor(Date.now() / 30_000) + stepsFromNow));
+  counter.writeBigUInt64BE(BigInt(Math.floor(atMs / periodMs)));
   const mac = createHmac("sha1", key).update(counter).digest();
   const value = mac.readUInt32BE((mac.at(-1) ?? 0) & 15) & 0x7fffffff;
   return String(value % 1_000_000).padStart(6, "0");

@@ -43,6 +43,8 @@ describe.skipIf(mustSkipBrowser("grid"))("sorting, the grid view and mouse input
     await page.getByRole("button", { name: "Type" }).click();
     await page.getByRole("menuitem", { name: "Videos" }).click();
     await expect.poll(shownNames).toEqual(["interview take 10.mp4", "interview take 2.mp4"]);
+    // The menu keeps the focus until it has closed, and the list ignores keys that are pressed in a menu.
+    await page.locator("[role=menu]").waitFor({ state: "detached" });
     await page.keyboard.press("Control+a");
     await page.getByRole("toolbar").getByText("2 selected").waitFor();
     await page.keyboard.press("Escape");

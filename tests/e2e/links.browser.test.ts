@@ -64,9 +64,15 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     await page.route("**/UpdateLink", (route) => route.fulfill(refusal), { times: 1 });
     await button(page, "Save").click();
     await page.locator("form [aria-live]", { hasNotText: "Current visitors" }).last().waitFor();
-    await button(page, "Copy").waitFor();
+    // The button says "Copied" for only two seconds, so the page records its labels.
+    const labels = await button(page, "Copy").evaluateHandle((copy) => {
+      const seen: string[] = [];
+      const observer = new MutationObserver(() => seen.push(copy.textContent));
+      observer.observe(copy, { subtree: true, childList: true, characterData: true });
+      return seen;
+    });
     await button(page, "Save").click();
-    await button(page, "Copied").waitFor();
+    await expect.poll(() => labels.jsonValue()).toContain("Copied");
     await button(page, "Password set").waitFor();
     await set("Visitor limit", "Maximum number of visitors", "1");
     await page.keyboard.press("Escape");

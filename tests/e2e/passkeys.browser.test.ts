@@ -33,15 +33,16 @@ describe.skipIf(mustSkipBrowser("passkeys"))("a passkey", () => {
   const signOut = async (): Promise<void> => {
     await page.getByRole("button", { name: /^Account/ }).click();
     await page.getByRole("menuitem", { name: "Sign out" }).click();
-    await page.getByRole("heading", { name: "Sign in" }).waitFor();
   };
 
   test("can be added on the Security page, and signs in without a password", async () => {
     await page.goto(new URL("/security", page.url()).href);
     await page.getByRole("button", { name: "Add a passkey" }).click();
     await page.getByRole("button", { name: "Remove the passkey “Chrome on Linux”" }).waitFor();
-    await signOut();
-    // The virtual authenticator responds as soon as the e-mail field offers passkeys.
+    // The virtual authenticator responds as soon as the e-mail field offers passkeys, so the sign-in page can disappear
+    // before the test has seen it.
+    const [response] = await Promise.all([page.waitForResponse(/FinishPasskeySignIn$/), signOut()]);
+    expect(response.status()).toBe(200);
     await page.getByRole("button", { name: /^Account/ }).waitFor();
   });
 
@@ -58,6 +59,7 @@ describe.skipIf(mustSkipBrowser("passkeys"))("a passkey", () => {
     await page.getByRole("button", { name: "Remove the passkey “Chrome on Linux”" }).click();
     await page.getByText("Passkey “Chrome on Linux” removed").waitFor();
     await signOut();
+    await page.getByRole("heading", { name: "Sign in" }).waitFor();
     await page.getByRole("alert").getByText("This passkey does not belong to an active account").waitFor();
   });
 });

@@ -146,7 +146,8 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     await makeFolder("seen by both");
     for (const { page } of [first, second]) await rowOf(page, "seen by both").waitFor();
     expect(streams).toEqual([first.page]);
-    await first.page.close({ runBeforeUnload: true });
+    // With this option, `close` returns while the tab is still open and can still forward changes.
+    await Promise.all([first.page.waitForEvent("close"), first.page.close({ runBeforeUnload: true })]);
     await makeFolder("seen by the other");
     await rowOf(second.page, "seen by the other").waitFor();
     expect(streams).toEqual([first.page, second.page]);

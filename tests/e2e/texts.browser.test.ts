@@ -158,8 +158,8 @@ describe.skipIf(mustSkipBrowser("texts"))("viewing and editing text files", () =
     await page.keyboard.press("Control+s");
     await signInAgain(seedAccount);
     await expect.poll(() => field.inputValue()).toBe("secret");
-    await site.endOtherSessions();
     await untilFocused(field);
+    await site.endOtherSessions();
     await page.keyboard.press("Control+s");
     await signInAgain(collaborator);
     await expect.poll(() => page.evaluate(() => JSON.stringify(sessionStorage))).not.toContain("secret");
