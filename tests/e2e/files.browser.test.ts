@@ -81,8 +81,12 @@ describe.skipIf(mustSkipBrowser("files"))("files in the web app", () => {
     await rowOf(page, "server.ts").waitFor();
     expect((await childNames()).filter((name) => name === "notes.md")).toHaveLength(1);
 
-    await rowOf(page, "server.ts").click();
-    await page.keyboard.press("F2");
+    // The field closes when it loses the focus, so the closing menu must not return the focus to the row.
+    await rowOf(page, "server.ts").click({ button: "right" });
+    await untilFocused(page.getByRole("menu"));
+    await page.getByRole("menuitem", { name: "Rename" }).click();
+    await page.locator("[role=menu]").waitFor({ state: "detached" });
+    await untilFocused(page.getByRole("textbox", { name: "New name for server.ts" }));
     await page.keyboard.press("Control+a");
     await page.keyboard.type("a/b");
     await page.keyboard.press("Enter");

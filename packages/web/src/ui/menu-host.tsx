@@ -2,6 +2,7 @@ import { Menu } from "@base-ui/react/menu";
 import { Fragment, useRef, type ReactNode } from "react";
 import { closeMenu, useOverlays, type OpenMenu } from "./overlay-store.ts";
 import styles from "./overlay.module.css";
+import { fields } from "./use-window-event.ts";
 
 /** Renders the open menu. Only one menu can be open at a time. */
 export function MenuHost(): ReactNode {
@@ -26,7 +27,7 @@ export function MenuHost(): ReactNode {
             className={styles["menu"] ?? ""}
             aria-label={menu.label}
             lang={returnTo?.closest<HTMLElement>("[lang]")?.lang}
-            finalFocus={() => (isDialogOpen(returnTo) ? false : (returnTo ?? true))}
+            finalFocus={() => (isDialogOpen(returnTo) || isFocusTaken() ? false : (returnTo ?? true))}
           >
             {menu.heading !== undefined && (
               <p className={styles["menuHeading"]} aria-hidden>
@@ -61,6 +62,14 @@ export function MenuHost(): ReactNode {
 function isDialogOpen(returnTo: HTMLElement | undefined): boolean {
   const dialogs = Array.from(document.querySelectorAll("[role=dialog]"));
   return useOverlays.getState().dialog !== undefined || dialogs.some((dialog) => !dialog.contains(returnTo ?? null));
+}
+
+/**
+ * Returns whether a field or a side panel has taken the focus while the menu was closing. The focus must stay there,
+ * because the rename field, for example, closes when it loses the focus.
+ */
+function isFocusTaken(): boolean {
+  return document.querySelector(`:is(${fields}, aside):focus-within`) !== null;
 }
 
 function anchorOf(menu: OpenMenu): Element | { getBoundingClientRect(): DOMRect } {
