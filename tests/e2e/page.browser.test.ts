@@ -184,7 +184,13 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     const focusedName = () => page.evaluate(() => document.activeElement?.getAttribute("data-name") ?? "");
     await expect.poll(focusedName).toBe("Contracts");
     await page.keyboard.press("Home");
-    await page.keyboard.type("desi");
+    // Unlike `keyboard.type`, a person does not wait for the page between two letters.
+    const typeQuickly = (word: string) => Promise.all(word.split("").map((letter) => page.keyboard.press(letter)));
+    // The page becomes busy in the middle of the word.
+    await page.evaluate(`addEventListener("keydown", ({ code }) => {
+      for (const endMs = Date.now() + 650; code === "KeyS" && Date.now() < endMs; );
+    }, true)`);
+    await typeQuickly("desi");
     await expect.poll(focusedName).toBe("Design");
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: "Design" }).waitFor();
@@ -227,7 +233,7 @@ describe.skipIf(mustSkipBrowser("page"))("the web app as a whole", () => {
     await expect.poll(focusedName).toBe("done.txt");
     await page.keyboard.press("Shift+F10");
     await untilFocused(page.getByRole("menu"));
-    await page.keyboard.type("mo");
+    await typeQuickly("mo");
     await untilFocused(page.getByRole("menuitem", { name: "Move to…" }));
     await page.keyboard.press("Enter");
     await untilFocused(page.getByLabel("Search folders"));

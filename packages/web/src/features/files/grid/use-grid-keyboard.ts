@@ -1,5 +1,4 @@
 import { useRef } from "react";
-import { nowMs } from "../../../lib/time.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { undo } from "../../../ui/toast-store.ts";
 import { fields, isWithin, popups, useWindowEvent } from "../../../ui/use-window-event.ts";
@@ -180,7 +179,8 @@ function handleLetterKey(grid: GridKeyboard, event: KeyboardEvent, typed: { curr
     openDialog({ kind: "shortcuts" });
     return true;
   }
-  typed.current = withLetter(typed.current, event.key, nowMs());
+  // The time of the key press counts, because a busy page can handle the letters of one word far apart.
+  typed.current = withLetter(typed.current, event.key, event.timeStamp);
   const { rows } = grid.list.source;
   const { entries } = useDrive.getState();
   const nameAt = (row: number) => {
