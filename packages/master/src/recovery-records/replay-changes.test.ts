@@ -1,4 +1,4 @@
-import { must, roles } from "@holdfast/base";
+import { dayMs, must, roles } from "@holdfast/base";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { isSponsor } from "../domain/files/changes/carried-shares.ts";
@@ -188,4 +188,22 @@ it("deletes no file for a delete marker, although its folder went and the trash 
   world.must({ kind: "emptyTrash", userId });
   await history.fetch();
   expect(await history.restore(backup)).toEqual(["/data/expired=7", "/data/locked=7", "/data/plain=7"]);
+});
+
+it("keeps a locked file if a record is damaged and the clock of the restore may be ahead", async () => {
+  const history = new History();
+  const { world } = history;
+  const { userId } = history.account;
+  const bucket = "data";
+  const lock = { retentionMode: "COMPLIANCE", retainUntilMs: dayMs };
+  const object = { bucket, key: "a/locked", etag: "e", metadata: new Uint8Array(0), lock };
+  world.must({ kind: "createBucket", userId, bucket, hasObjectLock: true });
+  world.fold([{ kind: "lifecycleTimeNoted" }]);
+  world.must(commitFile({ userId, object, inlineContent: Uint8Array.of(7), sizeBytes: 1 }));
+  await history.fetch();
+  const backup = await history.backUp();
+  world.must({ kind: "deleteObjects", userId, bucket, objects: [{ key: object.key }] });
+  await history.fetch();
+  history.records[history.records.findIndex((record) => record?.row !== undefined)] = undefined;
+  expect(await history.restore(backup)).toEqual(["/data/a/locked=7"]);
 });

@@ -6,6 +6,7 @@ import { entryKind, entryTable, trashSet } from "../domain/files/tree/entries.ts
 import { isTrashedItself } from "../domain/files/tree/entry-record.ts";
 import { lineageOf, type NumberedEntry } from "../domain/files/tree/lookup.ts";
 import { ownerOf } from "../domain/files/tree/new-owners.ts";
+import { delayedEndOf } from "../domain/files/tree/version-protection.ts";
 import { readVersion } from "../domain/files/tree/versions.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { usersTable } from "../domain/kernel/users.ts";
@@ -48,7 +49,11 @@ export function* replayMoves(
     const [entry] = lineageOf(tables, entryId);
     if (entry === undefined || isRoot(entry) || deletedIds.has(entryId)) continue;
     // Without the recorded delete markers, a hidden file would stay in the trash and expire there.
-    if (tree.rows === undefined && place.isTrashed && (entry.hiddenKey !== undefined || isProtected(entry, nowMs)))
+    if (
+      tree.rows === undefined &&
+      place.isTrashed &&
+      (entry.hiddenKey !== undefined || isProtected(tables, entry, nowMs))
+    )
       continue;
     if (entry.hiddenKey !== undefined || !isAt(entry, place)) moves.push({ entryId, place });
   }
@@ -89,7 +94,7 @@ export function findDeleted(
   return new Set(
     entryIds.filter((entryId) => {
       const [entry] = lineageOf(tables, entryId);
-      return entry !== undefined && !isRoot(entry) && (tree.isComplete() || !isProtected(entry, nowMs));
+      return entry !== undefined && !isRoot(entry) && (tree.isComplete() || !isProtected(tables, entry, nowMs));
     }),
   );
 }
@@ -150,8 +155,9 @@ function emptiedIds(tables: TableReader, tree: RecoveryTree): readonly number[] 
     .filter((entryId) => !tree.changedIds.has(entryId));
 }
 
-function isProtected({ protectedUntilMs = 0 }: NumberedEntry, nowMs: number): boolean {
-  return protectedUntilMs > nowMs;
+/** The time since the backup counts as a gap, because the clock of this machine may be ahead (ADR 119). */
+function isProtected(tables: TableReader, { protectedUntilMs }: NumberedEntry, nowMs: number): boolean {
+  return delayedEndOf(tables, { startMs: 0, endMs: protectedUntilMs }, nowMs) > nowMs;
 }
 
 function isRoot({ parentId, trashedAtMs }: NumberedEntry): boolean {
