@@ -1,9 +1,11 @@
-import { asAccount, dayMs, hourMs, secondMs } from "@holdfast/base";
+import { asAccount, dayMs, hourMs, must, secondMs } from "@holdfast/base";
 import { beforeEach, describe, expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
 import { annId as userId, bucket, LifecycleWorld, setLifecycle } from "../../../testing/lifecycle-world.ts";
+import { controllerRules, decideStep } from "../../features.ts";
 import { featureLevels } from "../../kernel/feature-level.ts";
 import { childNamed } from "../tree/children.ts";
+import { entryTable } from "../tree/entries.ts";
 import { decideIndexVersions } from "../tree/eviction-index.ts";
 import { noteDueAtMs } from "../tree/lifecycle-clock.ts";
 
@@ -114,6 +116,55 @@ describe("Object Lock while the clocks are ahead", () => {
     expect(tryDeleting(locked)).toBe("ObjectLock");
     world.atMs += 5 * secondMs;
     expect(tryDeleting(locked)).toBe("deleted");
+  });
+
+  test("ends the retention of a version that replaced an older one after the jump on time", () => {
+    const older = world.put("a");
+    jump(yearMs);
+    note();
+    const locked = putLocked("a", 5 * secondMs);
+    deleteVersion("a", older.versionId);
+    expect(tryDeleting(locked)).toBe("ObjectLock");
+    world.atMs += 5 * secondMs;
+    expect(tryDeleting(locked)).toBe("deleted");
+  });
+
+  test.each([yearMs, yearMs / 2])("protects a file from an earlier jump against a second one by %i ms", (jumpMs) => {
+    jump(yearMs);
+    note();
+    const stored = { key: "a", ...world.put("a") };
+    world.behindMs = yearMs;
+    const lock = { retentionMode: "COMPLIANCE", retainUntilMs: world.atMs - yearMs + 10 * dayMs };
+    world.must({ kind: "setObjectLock", userId, bucket, key: "a", lock, bypassesGovernance: false });
+    world.put("a");
+    world.behindMs = yearMs - jumpMs;
+    expect(tryDeleting(stored)).toBe("ObjectLock");
+    expect(world.run({ kind: "trashEntry", userId, entryId: stored.entryId, onlyIfEmpty: false })).toBe("denied");
+  });
+
+  test("does not revive an expired retention that is imported after the jump", () => {
+    jump(yearMs);
+    note();
+    const lock = { retentionMode: "COMPLIANCE", retainUntilMs: world.atMs - dayMs };
+    const imported = { originalAtMs: world.atMs - 2 * dayMs, ifNewestId: 0 };
+    const object = { bucket, key: "a", etag: "e", metadata: new Uint8Array(0), lock, imported };
+    const stored = world.must(commitFile({ userId, object, sizeBytes: 1, inlineContent: Uint8Array.of(1) }));
+    expect(tryDeleting({ key: "a", ...stored })).toBe("deleted");
+  });
+
+  test("does not keep the leader from freeing deleted files if a gap revives their retentions", () => {
+    const { entryId } = putLocked("a", dayMs);
+    for (let count = 0; count < 300; count++) putLocked("a", dayMs);
+    run(2 * dayMs);
+    world.must({ kind: "trashEntry", userId, entryId, onlyIfEmpty: false });
+    // The correction of a clock that was behind is a gap that begins before these retentions ended.
+    world.behindMs = yearMs;
+    world.fold([{ kind: "lifecycleTimeNoted" }]);
+    world.behindMs = 0;
+    world.must({ kind: "emptyTrash", userId });
+    const purge = must(controllerRules.get("purge"), "the controller is declared");
+    while (world.apply(decideStep(world.tables, purge, { atMs: world.atMs, isDiskLow: false })) > 0);
+    expect(world.tables.get(entryTable, [entryId])).toBeUndefined();
   });
 });
 

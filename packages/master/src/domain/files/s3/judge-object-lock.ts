@@ -72,7 +72,8 @@ function violationOf(tables: TableReader, event: DomainEvent, dateMs: number): R
   if (event.kind !== "versionPurged") return undefined;
   const version = readVersion(tables, event.versionId);
   const endMs = delayedEndOf(tables, { startMs: version?.createdAtMs, endMs: protectionEndOf(version ?? {}) }, dateMs);
-  if (endMs <= dateMs) return undefined;
+  // A gap can revive the retention of a permanently deleted file. Sparing its versions would block all later deletions.
+  if (endMs <= dateMs || lineageOf(tables, event.entryId).length === 0) return undefined;
   return refuseLocked(
     endMs === legalHoldEndMs
       ? phrase("This version is under a legal hold (Object Lock), so it can't be deleted.")
@@ -84,11 +85,17 @@ function violationOf(tables: TableReader, event: DomainEvent, dateMs: number): R
 
 function checkLeaving(tables: TableReader, entryId: number, dateMs: number): Refused | undefined {
   const entry = tables.get(entryTable, [entryId]);
-  // A folder can be newer than the locks in it, because removing a delete marker creates the folders of its key again.
-  const startMs = entry?.kind === entryKind.file ? entry.createdAtMs : 0;
-  const endMs = delayedEndOf(tables, { startMs, endMs: entry?.protectedUntilMs }, dateMs);
-  if (entry === undefined || endMs <= dateMs || lineageOf(tables, entryId).at(-1)?.trashedAtMs !== 0) return undefined;
+  if (entry?.protectedUntilMs === undefined) return undefined;
+  const endMs = delayedEndOf(tables, { startMs: storedSinceMs(tables, entry), endMs: entry.protectedUntilMs }, dateMs);
+  if (endMs <= dateMs || lineageOf(tables, entryId).at(-1)?.trashedAtMs !== 0) return undefined;
   return refuseLocked(explainProtected(entry, endMs));
+}
+
+/** Returns a date before which none of the versions in an entry was stored. */
+function storedSinceMs(tables: TableReader, entry: EntryRecord): number | undefined {
+  // A folder can be newer than the locks in it, because removing a delete marker creates the folders of its key again.
+  if (entry.kind !== entryKind.file) return 0;
+  return entry.versionCount === 1 ? readVersion(tables, entry.versionId)?.createdAtMs : entry.createdAtMs;
 }
 
 function explainProtected({ kind, name }: EntryRecord, endMs: number): Phrase {

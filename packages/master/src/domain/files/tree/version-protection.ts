@@ -33,7 +33,7 @@ const gapDistrustedMs = 30 * dayMs;
 
 /**
  * Returns when a protection that is stored with the end `endMs` really ends, as seen at `dateMs`. Recent gaps do not
- * count, because they may be jumps of the clock (ADR 119). `startMs` must not be later than the start of the protection.
+ * count, because they may be jumps of the clock (ADR 119). `startMs` is the date at which the protected item was stored.
  */
 export function delayedEndOf(
   tables: TableReader,
@@ -43,7 +43,10 @@ export function delayedEndOf(
   if (endMs === 0) return 0;
   const { gaps } = recentPeriod(tables, dateMs, gapDistrustedMs);
   const trustedAtMs = (gaps.at(-1)?.endMs ?? 0) + gapDistrustedMs;
-  return Math.max(endMs, Math.min(endAfterGaps({ gaps }, startMs, endMs), trustedAtMs));
+  // An item that was stored while the clocks were ahead can have a date in the future, or after the end of its retention.
+  const laterGaps = startMs > dateMs ? gaps : gaps.filter((gap) => gap.endMs > startMs);
+  const delayedMs = endAfterGaps({ gaps: laterGaps }, startMs > endMs ? 0 : startMs, endMs);
+  return Math.max(endMs, Math.min(delayedMs, trustedAtMs));
 }
 
 /** Returns the default retention that a bucket applies to a version that is stored at `atMs`. */
