@@ -70,7 +70,7 @@ export function refusalFor(path: string, peer: TlsPeer, security: NetworkSecurit
   if ("rejection" in peer)
     return new HoldfastError(
       "unauthenticated",
-      `${peer.rejection} Nothing was done. Join the cluster with a join token.`,
+      `${peer.rejection} Nothing was done. If the client is not a member of the cluster, it needs a join token.`,
     );
   const refused = explainsRefusals(path) ? undefined : security.refusalOf(peer.identity);
   const refusal = refusalOfCall(path, peer.identity) ?? refused;
