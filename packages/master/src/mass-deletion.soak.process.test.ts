@@ -49,15 +49,14 @@ async function fileCount(cluster: ProcessMasters): Promise<number> {
  * most `rowsMax` rows.
  */
 async function batchesOf(cluster: ProcessMasters, id: number, rowsMax: number): Promise<readonly number[]> {
-  const address = must(/"health":"([^"]+)"/.exec(cluster.output(id))?.[1], "a master tells where its metrics are");
-  const text = await (await fetch(`http://${address}/metrics`)).text();
-  const value = (name: string): number =>
-    Number(
-      text
-        .split("\n")
-        .find((line) => line.startsWith(name))
-        ?.split(" ")[1],
-    );
+  const address = () => /"health":"([^"]+)"/.exec(cluster.output(id))?.[1];
+  // A restarted master answers calls before it serves its metrics.
+  await waitFor("the master to log the address of its metrics", () => address() !== undefined);
+  const text = await (await fetch(`http://${address()}/metrics`)).text();
+  const value = (name: string): number => {
+    const line = text.split("\n").find((candidate) => candidate.startsWith(name));
+    return Number(must(line, `the metrics include ${name}`).split(" ")[1]);
+  };
   return [value("holdfast_master_batch_rows_count"), value(`holdfast_master_batch_rows_bucket{le="${rowsMax}"}`)];
 }
 
