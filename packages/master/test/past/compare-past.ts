@@ -137,8 +137,10 @@ class Comparison {
     const lineage = lineageIn(this.#then, entryId);
     const { reader, roleOn, accountRoleOn } = this.#now;
     if (roleOn(entryId) === 0 || lineage.length === 0) return false;
-    const { present } = this.#history;
-    if (isDeletedIn(this.#then, entryId)) return lineage.every((id) => present.entries.has(id)) ? false : undefined;
+    const { world, present } = this.#history;
+    // A purged folder keeps its row until it is empty, but the row no longer says when the folder was in the trash.
+    const isKept = (id: number) => world.tables.get(entryTable, [id])?.isPurged === false;
+    if (isDeletedIn(this.#then, entryId)) return lineage.every(isKept) ? false : undefined;
     const readable = takeWhile(lineage, (id) => accountRoleOn(id) !== 0);
     const isTop = (id: number) =>
       accountRoleOn(id) === roles.owner || (this.#heldIds.has(id) && !isDeletedIn(present, id));
