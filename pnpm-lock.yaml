@@ -400,6 +400,24 @@ importers:
         specifier: 'catalog:'
         version: 2.3.1
 
+  packages/catalogue:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../base
+      '@holdfast/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@holdfast/proto':
+        specifier: workspace:*
+        version: link:../proto
+      '@holdfast/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+
   packages/chunkserver:
     dependencies:
       '@bufbuild/protobuf':
@@ -441,6 +459,9 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@holdfast/catalogue':
+        specifier: workspace:*
+        version: link:../catalogue
       '@holdfast/chunkserver':
         specifier: workspace:*
         version: link:../chunkserver
@@ -490,6 +511,25 @@ importers:
         specifier: 'catalog:'
         version: 1.10.8
 
+  packages/domain:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../base
+      '@holdfast/proto':
+        specifier: workspace:*
+        version: link:../proto
+    devDependencies:
+      '@holdfast/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@holdfast/tests-defects':
+        specifier: workspace:*
+        version: link:../../tests/defects
+
   packages/gateway:
     dependencies:
       '@bufbuild/protobuf':
@@ -507,15 +547,15 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@holdfast/catalogue':
+        specifier: workspace:*
+        version: link:../catalogue
       '@holdfast/client':
         specifier: workspace:*
         version: link:../client
       '@holdfast/i18n':
         specifier: workspace:*
         version: link:../i18n
-      '@holdfast/master':
-        specifier: workspace:*
-        version: link:../master
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../observability
@@ -620,9 +660,15 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@holdfast/catalogue':
+        specifier: workspace:*
+        version: link:../catalogue
       '@holdfast/client':
         specifier: workspace:*
         version: link:../client
+      '@holdfast/domain':
+        specifier: workspace:*
+        version: link:../domain
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../observability

@@ -4,7 +4,7 @@ import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { environmentOf, flagOf } from "../packages/runtime/src/node/settings.ts";
+import { environmentOf, flagOf } from "../packages/runtime/src/node/settings/settings.ts";
 import { clusterSettings } from "../packages/supervisor/src/settings.ts";
 import { root } from "./run-steps.ts";
 

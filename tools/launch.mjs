@@ -162,7 +162,7 @@ function run(restartReason) {
     },
   });
   if (isCluster) {
-    // Settings go through a pipe (packages/runtime/src/node/process-settings.ts): a password in the environment could be
+    // Settings go through a pipe (packages/runtime/src/node/settings/process-settings.ts): a password in the environment could be
     // read in /proc for as long as the cluster runs.
     child.stdio[3].on("error", () => undefined);
     child.stdio[3].end(JSON.stringify(variables({ areSettings: true })));
@@ -182,7 +182,7 @@ function run(restartReason) {
 }
 
 /**
- * Restarts the command after 1 s, or up to 10 s if it keeps crashing immediately. packages/supervisor/src/deaths.ts
+ * Restarts the command after 1 s, or up to 10 s if it keeps crashing immediately. packages/supervisor/src/processes/deaths.ts
  * uses the same delays for a role.
  */
 function restartLater(reason, livedMs) {

@@ -8,8 +8,8 @@ import type { Command } from "../packages/cli/src/command.ts";
 import { completionScripts } from "../packages/cli/src/commands/completion.ts";
 import { exitCodes } from "../packages/cli/src/exit-code.ts";
 import { explanationOf, optionRow } from "../packages/cli/src/help.ts";
-import { defaultConfigFile, oneTimeSettings } from "../packages/runtime/src/node/config-file.ts";
-import { helpSections } from "../packages/runtime/src/node/settings.ts";
+import { defaultConfigFile, oneTimeSettings } from "../packages/runtime/src/node/settings/config-file.ts";
+import { helpSections } from "../packages/runtime/src/node/settings/settings.ts";
 import { clusterSettings } from "../packages/supervisor/src/settings.ts";
 
 type Row = readonly [term: string, explanation: string];

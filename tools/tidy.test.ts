@@ -71,7 +71,7 @@ describe("tidy: each rule reports its violations", () => {
     expect(messages(file, "} catch {\n  // The text is not a certificate.\n  return false;\n}")).toEqual([]);
   });
   it("refuses asynchronous code in decision logic", () => {
-    expect(messages("packages/master/src/domain/a.ts", "await x;")).toEqual(["decision logic must be synchronous"]);
+    expect(messages("packages/domain/src/a.ts", "await x;")).toEqual(["decision logic must be synchronous"]);
     expect(messages("packages/master/src/observed/liveness/plan.ts", "async () => 1;")).toEqual([
       "decision logic must be synchronous",
     ]);
@@ -81,7 +81,7 @@ describe("tidy: each rule reports its violations", () => {
       "gateway may not import master",
     );
     expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/client";')).toEqual([]);
-    expect(messages("packages/gateway/src/a.ts", 'import { a } from "@holdfast/master/catalogue";')).toEqual([]);
+    expect(messages("packages/cli/src/a.ts", 'import { a } from "@holdfast/master/stopped-masters";')).toEqual([]);
   });
   it("refuses imports from a higher layer of a package", () => {
     const imports = (file: string, target: string): readonly string[] =>
@@ -94,18 +94,17 @@ describe("tidy: each rule reports its violations", () => {
     expect(imports("services/fleet/a.ts", "../../observed/b.ts")).toEqual([]);
     expect(imports("services/fleet/a.ts", "../command-service.ts")).toEqual([]);
     expect(imports("server.ts", "./services/a.ts")).toEqual([]);
-    expect(imports("domain/files/zip/a.ts", "../../accounts/users/b.ts")[0]).toContain("files may not import accounts");
-    expect(imports("domain/kernel/a.ts", "../features.ts")[0]).toContain("kernel may not import .,");
   });
-  it("refuses imports from a higher layer, and circular imports, in domain/files", () => {
+  it("refuses imports from a higher layer, and circular imports, in the domain", () => {
     const imports = (folder: string, target: string): readonly string[] =>
-      messages(`packages/master/src/domain/files/${folder}/a.ts`, `import type { A } from "../${target}/b.ts";`);
+      messages(`packages/domain/src/${folder}/a.ts`, `import type { A } from "../${target}/b.ts";`);
     expect(imports("changes", "tree")).toEqual([]);
     expect(imports("tree", "changes")[0]).toContain("tree may not import changes");
-    expect(imports("changes", "entries")[0]).toContain("changes may not import entries");
-    expect(imports("s3", "uploads")).toEqual([]);
-    expect(imports("uploads", "s3")[0]).toContain("uploads may not import s3");
-    expect(imports("unlisted", "tree")[0]).toContain("unlisted is missing from the layers of master/domain/files");
+    expect(imports("files/zip", "../accounts/users")[0]).toContain("files may not import accounts");
+    expect(imports("kernel", ".")[0]).toContain("kernel may not import .,");
+    expect(imports("tree/access", "entries")).toEqual([]);
+    expect(imports("tree/entries", "access")[0]).toContain("entries may not import access");
+    expect(imports("files/unlisted", "zip")[0]).toContain("unlisted is missing from the layers of domain/files");
   });
   it("refuses imports from a higher layer, and circular imports, in the gateway", () => {
     const imports = (file: string, target: string): readonly string[] =>

@@ -11,7 +11,8 @@ export interface Finding {
 
 /** Returns whether a file contains pure decision logic, which must not use time, randomness or asynchronous code. */
 const isPure = (file: string): boolean =>
-  /^packages\/[^/]+\/src\/(.*\/)?(core|domain)\//.test(file) ||
+  /^packages\/[^/]+\/src\/(.*\/)?core\//.test(file) ||
+  /^packages\/domain\/src\/(?!testing\/)/.test(file) ||
   /\/(plan|policy)\.ts$/.test(file) ||
   file.startsWith("packages/base/");
 
@@ -63,7 +64,8 @@ const bannedTexts: readonly BannedText[] = [
   {
     pattern: /\b(async|await)\b/,
     message: "decision logic must be synchronous",
-    appliesTo: (file) => isPure(file) && !isTest(file) && !/base\/src\/(async-queue|index)\.ts$/.test(file),
+    appliesTo: (file) =>
+      isPure(file) && !isTest(file) && !/base\/src\/(collections\/async-queue|index)\.ts$/.test(file),
   },
   {
     // The functions of libheif, a WebAssembly module, start with an underscore although they are public.
@@ -84,8 +86,10 @@ const bannedTexts: readonly BannedText[] = [
   },
   {
     pattern: /\bnpx holdfast\b|\bnpm (start|run)\b/,
-    message: "this command exists only in a checkout; write holdfast, or use packages/base/src/command-names.ts",
-    appliesTo: (file) => isProduct(file) && file.includes("/src/") && file !== "packages/base/src/command-names.ts",
+    message:
+      "this command exists only in a checkout; write holdfast, or use packages/base/src/wording/command-names.ts",
+    appliesTo: (file) =>
+      isProduct(file) && file.includes("/src/") && file !== "packages/base/src/wording/command-names.ts",
   },
   {
     pattern: /\b(TODO|FIXME|XXX)\b/,

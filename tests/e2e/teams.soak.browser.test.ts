@@ -7,7 +7,7 @@ import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
-/** The web app's counterpart of `packages/cli/src/commands/team.io.test.ts`. The tests run in order. */
+/** The web app's counterpart of `packages/cli/src/commands/sharing/team.io.test.ts`. The tests run in order. */
 describe.skipIf(mustSkipBrowser("teams"))("groups, team folders and transfers", () => {
   let shown: ClusterPage;
   let admin: Page;

@@ -1,4 +1,4 @@
-import { phrase } from "./phrase.ts";
+import { phrase } from "./wording/phrase.ts";
 
 /** The party on whose behalf a request is made. */
 export type Principal = AccountPrincipal | LinkPrincipal | { readonly kind: "cluster" };

@@ -2,7 +2,7 @@
  * Builds and parses actors. An actor is the text with which the event log records who caused a change, such as
  * "user:7". Stored logs contain these texts, so their format must not change.
  */
-import { ByteReader } from "./byte-reader.ts";
+import { ByteReader } from "./bytes/byte-reader.ts";
 
 const prefixes = {
   user: "user:",

@@ -1,4 +1,4 @@
-import { englishOf, phrase, type Phrase } from "./phrase.ts";
+import { englishOf, phrase, type Phrase } from "./wording/phrase.ts";
 
 /**
  * All error kinds that may be sent between processes. They correspond to `holdfast.errors.v1.ErrorKind`, which

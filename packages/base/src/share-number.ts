@@ -1,5 +1,5 @@
-import { crc32OfSmall } from "./crc32.ts";
-import { encodeUtf8 } from "./utf8.ts";
+import { crc32OfSmall } from "./bytes/crc32.ts";
+import { encodeUtf8 } from "./bytes/utf8.ts";
 
 /**
  * Derives a numeric id for a share or a link. The id is between 1 and 2^31 - 1, because Nextcloud's Android app cannot

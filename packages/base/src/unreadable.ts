@@ -1,4 +1,4 @@
-import { phrase } from "./phrase.ts";
+import { phrase } from "./wording/phrase.ts";
 
 /** The texts for a file that cannot be read: a label for the CLI and the Admin pages, and an error message for users. */
 export const unreadableWords = {

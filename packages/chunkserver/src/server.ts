@@ -37,7 +37,7 @@ import { createChunkFileService } from "./services/chunk-file-service.ts";
 import type { ChunkStore, StoreStatus } from "./store/chunk-store.ts";
 import type { FileChunkStoreOptions } from "./store/file-chunk-store-options.ts";
 import { openFileChunkStore } from "./store/file-chunk-store.ts";
-import { openMultiDiskStore } from "./store/open-multi-disk-store.ts";
+import { openMultiDiskStore } from "./store/multi-disk/open-multi-disk-store.ts";
 
 export interface Chunkserver {
   readonly address: string;

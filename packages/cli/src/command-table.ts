@@ -1,38 +1,38 @@
-import { logout, userCreate, whoami } from "./commands/account.ts";
+import { logout, userCreate, whoami } from "./commands/accounts/account.ts";
 import { activity, notifications } from "./commands/activity.ts";
-import { warningsDismiss, warningsLs, warningsRewind } from "./commands/warnings.ts";
-import { adminSupportBundle } from "./commands/admin-support-bundle.ts";
-import { adminBackup } from "./commands/admin-backup.ts";
-import { adminBranding } from "./commands/admin-branding.ts";
-import { adminNewEncryptionKey } from "./commands/admin-encryption-key.ts";
-import { adminEncryption, adminEncryptionApprove, adminEncryptionRefuse } from "./commands/admin-encryption.ts";
-import { adminEvents } from "./commands/admin-events.ts";
-import { adminFaultLs, adminFaultStart, adminFaultStop } from "./commands/admin-fault.ts";
-import { adminFsck } from "./commands/admin-fsck.ts";
-import { adminBalance, adminChunk, adminRepair, adminReplication, adminTrash } from "./commands/admin-housekeeping.ts";
-import { adminJoinTokenCreate, adminJoinTokenLs, adminJoinTokenRevoke } from "./commands/admin-join-token.ts";
-import { adminLinksLs, adminLinksPolicy, adminLinksRelease, adminLinksRevoke } from "./commands/admin-links.ts";
-import { adminMachineAdd, adminMachineLs, adminMachineRemove, adminMachineSet } from "./commands/admin-machine.ts";
-import { adminOutbox, adminTestMessage } from "./commands/admin-messages.ts";
+import { warningsDismiss, warningsLs, warningsRewind } from "./commands/accounts/warnings.ts";
+import { adminSupportBundle } from "./commands/admin/support-bundle.ts";
+import { adminBackup } from "./commands/admin/backup.ts";
+import { adminBranding } from "./commands/admin/branding.ts";
+import { adminNewEncryptionKey } from "./commands/admin/encryption-key.ts";
+import { adminEncryption, adminEncryptionApprove, adminEncryptionRefuse } from "./commands/admin/encryption.ts";
+import { adminEvents } from "./commands/admin/events.ts";
+import { adminFaultLs, adminFaultStart, adminFaultStop } from "./commands/admin/fault.ts";
+import { adminFsck } from "./commands/admin/fsck.ts";
+import { adminBalance, adminChunk, adminRepair, adminReplication, adminTrash } from "./commands/admin/housekeeping.ts";
+import { adminJoinTokenCreate, adminJoinTokenLs, adminJoinTokenRevoke } from "./commands/admin/join-token.ts";
+import { adminLinksLs, adminLinksPolicy, adminLinksRelease, adminLinksRevoke } from "./commands/admin/links.ts";
+import { adminMachineAdd, adminMachineLs, adminMachineRemove, adminMachineSet } from "./commands/admin/machine.ts";
+import { adminOutbox, adminTestMessage } from "./commands/admin/messages.ts";
 import {
   adminNodeDrain,
   adminNodeFail,
   adminNodeMaintenance,
   adminNodeRemove,
   adminNodeUndrain,
-} from "./commands/admin-node-command.ts";
-import { adminNodeReplace } from "./commands/admin-node-replace.ts";
-import { adminNodeLabel, adminNodeLs, adminNodeShow, adminNodeStart, adminNodeStop } from "./commands/admin-node.ts";
+} from "./commands/admin/node-command.ts";
+import { adminNodeReplace } from "./commands/admin/node-replace.ts";
+import { adminNodeLabel, adminNodeLs, adminNodeShow, adminNodeStart, adminNodeStop } from "./commands/admin/node.ts";
 import {
   adminOffsiteCancel,
   adminOffsitePrune,
   adminOffsiteRun,
   adminOffsiteVerify,
-} from "./commands/admin-offsite-jobs.ts";
-import { adminOffsiteLs, adminOffsiteSnapshots } from "./commands/admin-offsite-list.ts";
-import { adminOffsiteAdd, adminOffsiteChange, adminOffsiteResume, adminOffsiteRm } from "./commands/admin-offsite.ts";
-import { adminOffsiteBrowse, adminOffsiteRestore } from "./commands/admin-offsite-restore.ts";
-import { adminHealth, adminMetricsToken, adminStatus } from "./commands/admin-status.ts";
+} from "./commands/admin/offsite-jobs.ts";
+import { adminOffsiteLs, adminOffsiteSnapshots } from "./commands/admin/offsite-list.ts";
+import { adminOffsiteAdd, adminOffsiteChange, adminOffsiteResume, adminOffsiteRm } from "./commands/admin/offsite.ts";
+import { adminOffsiteBrowse, adminOffsiteRestore } from "./commands/admin/offsite-restore.ts";
+import { adminHealth, adminMetricsToken, adminStatus } from "./commands/admin/status.ts";
 import {
   adminStorageClassFolders,
   adminStorageClassLs,
@@ -41,7 +41,7 @@ import {
   adminStorageClassSet,
   adminStorageClassShow,
   adminStorageClassUnset,
-} from "./commands/admin-storage-class.ts";
+} from "./commands/admin/storage-class.ts";
 import {
   adminWebhookAdd,
   adminWebhookChange,
@@ -49,8 +49,8 @@ import {
   adminWebhookQueueCommands,
   adminWebhookRm,
   adminWebhookTest,
-} from "./commands/admin-webhook.ts";
-import { adminWeakest, adminWhatIf } from "./commands/admin-what-if.ts";
+} from "./commands/admin/webhook.ts";
+import { adminWeakest, adminWhatIf } from "./commands/admin/what-if.ts";
 import {
   appPasswordCreate,
   appPasswordLs,
@@ -58,7 +58,7 @@ import {
   s3KeyCreate,
   s3KeyLs,
   s3KeyRevoke,
-} from "./commands/app-password.ts";
+} from "./commands/accounts/app-password.ts";
 import { ls, stat } from "./commands/browse.ts";
 import { mkdir, mv, rm } from "./commands/change.ts";
 import {
@@ -69,10 +69,10 @@ import {
   commentReply,
   commentResolve,
   commentRm,
-} from "./commands/comment.ts";
+} from "./commands/sharing/comment.ts";
 import { completion } from "./commands/completion.ts";
 import { cp } from "./commands/copy.ts";
-import { encrypt, unlock } from "./commands/encrypt.ts";
+import { encrypt, unlock } from "./commands/server/encrypt.ts";
 import { exportCommand } from "./commands/export.ts";
 import { extract, extractCancel, extractLs } from "./commands/extract.ts";
 import { cat, get } from "./commands/get.ts";
@@ -84,24 +84,24 @@ import {
   groupRemoveMember,
   groupRename,
   groupShow,
-} from "./commands/group.ts";
-import { guestConvert, guestLs, guestPolicy, guestRemove } from "./commands/guest.ts";
+} from "./commands/sharing/group.ts";
+import { guestConvert, guestLs, guestPolicy, guestRemove } from "./commands/sharing/guest.ts";
 import { importS3 } from "./commands/import/s3.ts";
 import { importWebdav } from "./commands/import/webdav/command.ts";
-import { init } from "./commands/init.ts";
-import { join } from "./commands/join.ts";
+import { init } from "./commands/server/init.ts";
+import { join } from "./commands/server/join.ts";
 import { locksBreak, locksLs } from "./commands/locks.ts";
-import { login } from "./commands/login.ts";
+import { login } from "./commands/accounts/login.ts";
 import { keepReplaced } from "./commands/keep-replaced.ts";
-import { masterRecover } from "./commands/master-recover.ts";
+import { masterRecover } from "./commands/server/master-recover.ts";
 import { metadataClear, metadataLs } from "./commands/metadata.ts";
-import { nodeStart } from "./commands/node.ts";
+import { nodeStart } from "./commands/server/node.ts";
 import { adminMaxRetention, objectLockEnable } from "./commands/object-lock.ts";
 import { put } from "./commands/put.ts";
-import { ready } from "./commands/ready.ts";
+import { ready } from "./commands/server/ready.ts";
 import { changes, rewind, rewindCancel, rewindLs, rewindUndo } from "./commands/rewind.ts";
 import { search } from "./commands/search.ts";
-import { serviceInstall } from "./commands/service.ts";
+import { serviceInstall } from "./commands/server/service.ts";
 import {
   shareLink,
   shareLinksLs,
@@ -110,21 +110,21 @@ import {
   shareLinksVisits,
   sharePrivate,
   shareLinksTakeOver,
-} from "./commands/share-link.ts";
+} from "./commands/sharing/share-link.ts";
 import {
   shareRequest,
   shareRequestsDecline,
   shareRequestsGrant,
   shareRequestsLs,
   shareUrl,
-} from "./commands/share-requests.ts";
-import { shareReview } from "./commands/share-review.ts";
-import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./commands/share-transfer.ts";
-import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/share.ts";
-import { start } from "./commands/start.ts";
+} from "./commands/sharing/share-requests.ts";
+import { shareReview } from "./commands/sharing/share-review.ts";
+import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./commands/sharing/share-transfer.ts";
+import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/sharing/share.ts";
+import { start } from "./commands/server/start.ts";
 import { star, unstar } from "./commands/stars.ts";
-import { suspendedConfirm, suspendedLs } from "./commands/suspended.ts";
-import { teamAppoint, teamCreate, teamLs, teamDelete, teamSet } from "./commands/team.ts";
+import { suspendedConfirm, suspendedLs } from "./commands/accounts/suspended.ts";
+import { teamAppoint, teamCreate, teamLs, teamDelete, teamSet } from "./commands/sharing/team.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { undo } from "./commands/undo.ts";
 import { uploadsCancel, uploadsLs } from "./commands/uploads.ts";
@@ -140,7 +140,7 @@ import {
   userSet,
   userShares,
   userTwoFactor,
-} from "./commands/user.ts";
+} from "./commands/accounts/user.ts";
 import { versionsGet, versionsPin, versionsLs, versionsRestore, versionsRm } from "./commands/versions.ts";
 import type { CommandGroup } from "./help.ts";
 

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { once } from "../../gateway/src/fs/incoming-bytes.ts";
+import { once } from "../../gateway/src/fs/limits/incoming-bytes.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../../gateway/src/testing/http-gateway.ts";
 import { exitCodeOf } from "./exit-code.ts";
 import { requireCommand } from "./find-command.ts";

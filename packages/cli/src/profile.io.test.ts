@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { login } from "./commands/login.ts";
+import { login } from "./commands/accounts/login.ts";
 import { loadProfile, profileFolder } from "./profile.ts";
 import { recordedContext } from "./testing/recorded-context.ts";
 

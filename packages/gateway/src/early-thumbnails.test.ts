@@ -1,6 +1,6 @@
 import { noThumbnails } from "@holdfast/previews";
 import { beforeAll, beforeEach, expect, test } from "vitest";
-import { once } from "./fs/incoming-bytes.ts";
+import { once } from "./fs/limits/incoming-bytes.ts";
 import type { Caller } from "./fs/caller.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "./testing/simulated-gateway.ts";
 

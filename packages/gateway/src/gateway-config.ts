@@ -1,8 +1,8 @@
 import { inlineContentBytesMax, mebibyte, type Installation } from "@holdfast/base";
 import type { FirstAccounts } from "./auth/first-accounts.ts";
 import type { SessionCacheLimits } from "./auth/session-cache.ts";
-import type { SignInPaceLimits } from "./auth/sign-in-pace.ts";
-import type { ChangeFeedLimits } from "./fs/change-feed.ts";
+import type { SignInPaceLimits } from "./auth/limits/sign-in-pace.ts";
+import type { ChangeFeedLimits } from "./fs/feed/change-feed.ts";
 
 /** The gateway's configuration, which does not change while it runs. */
 export interface GatewayConfig {

@@ -16,7 +16,7 @@ import type { LinkSecrets } from "./auth/link-secrets.ts";
 import type { LinkVisits } from "./auth/link-visits.ts";
 import type { LoginFlow } from "./auth/login-flow.ts";
 import type { Passkeys } from "./auth/passkeys.ts";
-import type { PasswordHasher } from "./auth/password-hasher.ts";
+import type { PasswordHasher } from "./auth/secrets/password-hasher.ts";
 import type { S3Keys } from "./auth/s3-keys.ts";
 import type { Sessions } from "./auth/sessions.ts";
 import type { SingleSignOn } from "./auth/single-sign-on/single-sign-on.ts";

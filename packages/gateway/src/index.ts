@@ -1,4 +1,4 @@
-export { createMemoryPasswordHasher } from "./auth/memory-password-hasher.ts";
+export { createMemoryPasswordHasher } from "./auth/secrets/memory-password-hasher.ts";
 export type { StartedSession } from "./auth/session-deps.ts";
 export type { Caller } from "./fs/caller.ts";
 export type { RequestScope } from "./fs/ports.ts";

@@ -2,7 +2,7 @@ import { must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { noThumbnails, type CachedOrigins, type Origin } from "@holdfast/previews";
 import { expect, test } from "vitest";
-import { once } from "./fs/incoming-bytes.ts";
+import { once } from "./fs/limits/incoming-bytes.ts";
 import { thumbnailSourceOf } from "./http/answer-thumbnail.ts";
 import { apiOf } from "./testing/calls.ts";
 import { startSimulatedGateway } from "./testing/simulated-gateway.ts";

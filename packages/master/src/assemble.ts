@@ -1,4 +1,6 @@
 import { masterReserveBytesDefault } from "@holdfast/base";
+import { planInPlace } from "@holdfast/domain/files";
+import { readerOf } from "@holdfast/domain/store";
 import { resolveSettings } from "@holdfast/raft";
 import { CommandHandler } from "./application/command-handler.ts";
 import { CommitTimes } from "./application/commit-times.ts";
@@ -22,8 +24,6 @@ import { ReplicaSearch } from "./controllers/replica-search/replica-search.ts";
 import { StagingController } from "./controllers/staging/staging-controller.ts";
 import type { Common, Core, MasterDeps } from "./deps.ts";
 import { DiskGuard } from "./disk-guard.ts";
-import { planInPlace } from "./domain/files/content/in-place.ts";
-import { readerOf } from "./domain/store/tables.ts";
 import { feedApplied } from "./feed-applied.ts";
 import { listMembers, masterNames } from "./master-names.ts";
 import { FleetObserver } from "./observed/fleet-observer.ts";

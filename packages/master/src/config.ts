@@ -1,10 +1,10 @@
 import { HoldfastError, masterReserveBytesDefault, presetChoices } from "@holdfast/base";
+import { replicationMax } from "@holdfast/domain/cluster";
 import type { RaftSettings } from "@holdfast/raft";
 import type { SettingsOf } from "@holdfast/runtime/node";
 import { changePreset, checkPreset, presetSettings } from "./controllers/preset-settings.ts";
 import type { PresetConfig } from "./controllers/preset-in-force.ts";
 import { presets } from "./controllers/presets.ts";
-import { replicationMax } from "./domain/cluster/setup/initialise.ts";
 
 /** By default, a write is acknowledged only when its data would survive the loss of one node. */
 export const writeCopiesMinDefault = 2;

@@ -1,5 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
+import { encodeBatch } from "@holdfast/domain";
+import { readerOf, tableKey } from "@holdfast/domain/store";
+import { entryTable } from "@holdfast/domain/tree";
 import { GetOverviewRequestSchema, OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { CreateFolderSchema, GetEntryRequestSchema } from "@holdfast/proto/master/v1/entries";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -11,9 +14,6 @@ import { falsify } from "../test/falsify.ts";
 import { userOf } from "../test/sim-files.ts";
 import { simClusterId, SimMasters } from "../test/sim-masters.ts";
 import { readProgress } from "./application/fold-entry.ts";
-import { entryTable } from "./domain/files/tree/entries.ts";
-import { readerOf, tableKey } from "./domain/store/tables.ts";
-import { encodeBatch } from "./event-codec/event-codec.ts";
 import { recoverMaster } from "./recovery/recover.ts";
 import { principalOfUser } from "./testing/wire-principal.ts";
 

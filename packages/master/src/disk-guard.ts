@@ -1,8 +1,8 @@
 import { howToMakeRoom, isHoldfastError, joinSentences, masterReserveBytes, phrase } from "@holdfast/base";
+import { refuseVerbatim } from "@holdfast/domain/kernel";
 import type { Logger } from "@holdfast/observability";
 import { alignedInterval, type Clock, type Disk, type Timer, type Timers } from "@holdfast/runtime";
 import type { Submission, Submitter, SubmitResult } from "./application/submission.ts";
-import { refuseVerbatim } from "./domain/kernel/refusals.ts";
 
 /** The disk is polled, because other programs can fill it without any notification. */
 const checkIntervalMs = 5000;

@@ -1,10 +1,9 @@
+import { nodeTable, readRefusedNodes } from "@holdfast/domain/cluster";
+import { readerOf } from "@holdfast/domain/store";
 import type { Metrics } from "@holdfast/observability";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "./application/fold-entry.ts";
 import type { ProjectionsStateMachine } from "./application/state-machine.ts";
-import { readRefusedNodes } from "./domain/cluster/nodes/refused-nodes.ts";
-import { nodeTable } from "./domain/cluster/nodes/tables.ts";
-import { readerOf } from "./domain/store/tables.ts";
 import type { FleetObserver } from "./observed/fleet-observer.ts";
 import type { Leadership } from "./observed/leadership.ts";
 import { nodeToWire } from "./observed/node-to-wire.ts";

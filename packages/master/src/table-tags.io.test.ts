@@ -1,16 +1,17 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { recordedPrefixes } from "@holdfast/domain";
+import { isProjectionTag, orderedFamily } from "@holdfast/domain/store";
 import { expect, test } from "vitest";
-import { recordedPrefixes } from "./domain/recorded-rows.ts";
-import { orderedFamily } from "./domain/store/ordered-index.ts";
-import { isProjectionTag } from "./domain/store/tables.ts";
+
+const packages = path.join(import.meta.dirname, "../..");
 
 /** The list of tables is read from the source files, because many tables are not exported. */
-const tables = globSync("**/*.ts", { cwd: import.meta.dirname })
+const tables = globSync("{domain,master}/src/**/*.ts", { cwd: packages })
   .filter((file) => !file.endsWith(".test.ts"))
   .flatMap((file) =>
     Array.from(
-      readFileSync(path.join(import.meta.dirname, file), "utf8").matchAll(/name: "(\w+)",\s+tag: ([^,]+)/g),
+      readFileSync(path.join(packages, file), "utf8").matchAll(/name: "(\w+)",\s+tag: ([^,]+)/g),
       ([, name, tag]) => ({ file, name, tag }),
     ),
   );
@@ -38,10 +39,10 @@ test("recovery records hold every table about accounts, shares and links, except
   const recordedTags = new Set(recordedPrefixes.map(([tag]) => tag));
   const unrecorded = tables.filter(
     ({ file, tag }) =>
-      /^domain\/(accounts\/|files\/.*(link|share|sharing|versioning|protection))/.test(file) &&
+      /^domain\/src\/(accounts\/|(?!cluster|kernel)\w+\/.*(link|share|sharing|versioning|protection))/.test(file) &&
       !recordedTags.has(Number(tag)),
   );
-  // Add a new table to `domain/recorded-rows.ts` if a restore could otherwise bring back access that has been revoked.
+  // Add a new table to the domain's `recorded-rows.ts` if a restore could otherwise bring back access that has been revoked.
   expect(unrecorded.map(({ name }) => name).toSorted((one = "", other = "") => one.localeCompare(other))).toEqual([
     "attempts",
     "branding",

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { AsyncQueue, encodeBucketDigests, isHoldfastError, toHex } from "@holdfast/base";
+import { addDigests, bucketOf, replicaDigest, type HeldReplica } from "@holdfast/domain/cluster";
 import {
   FleetService,
   HeartbeatRequestSchema,
@@ -9,8 +10,6 @@ import {
   type ReplicateChunk,
 } from "@holdfast/proto/master/v1/nodes";
 import type { SimProcess } from "@holdfast/runtime/sim";
-import type { HeldReplica } from "../src/domain/cluster/chunks/decide-replicas.ts";
-import { addDigests, bucketOf, replicaDigest } from "../src/domain/cluster/chunks/inventory-digest.ts";
 import { addressOf, type SimMasters } from "./sim-masters.ts";
 
 /** A simulated chunkserver: it has an inventory, sends reports and obeys commands, but stores no bytes. */

@@ -1,8 +1,7 @@
 import { must } from "@holdfast/base";
+import { tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { entryTable } from "@holdfast/domain/tree";
 import { CheckedStore } from "../src/application/checked-store.ts";
-import { WriteBuffer } from "../src/application/write-buffer.ts";
-import { entryTable } from "../src/domain/files/tree/entries.ts";
-import { tablesOf } from "../src/domain/store/tables.ts";
 import type { SimMasters } from "./sim-masters.ts";
 
 /**

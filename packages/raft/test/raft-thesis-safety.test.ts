@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Entry } from "../src/core/entries.ts";
+import type { Entry } from "../src/core/log/entries.ts";
 import type { Message } from "../src/core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../src/core/types.ts";
 import { TestCluster } from "../src/testing/cluster.ts";

@@ -1,7 +1,7 @@
 import type { Config } from "../src/core/config.ts";
 import { defaultConfig } from "../src/testing/default-config.ts";
 import { createRaft } from "../src/core/create-raft.ts";
-import type { Entry, Membership, Payload } from "../src/core/entries.ts";
+import type { Entry, Membership, Payload } from "../src/core/log/entries.ts";
 import type { Message } from "../src/core/messages.ts";
 import type { Output, PersistRequest, Reply } from "../src/core/output.ts";
 import type { PeerView, RaftCore } from "../src/core/raft-core.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Membership, SnapshotMeta } from "../src/core/entries.ts";
+import type { Membership, SnapshotMeta } from "../src/core/log/entries.ts";
 import type { LogIndex, PeerId, Term } from "../src/core/types.ts";
 import { TestCluster } from "../src/testing/cluster.ts";
 import { texts } from "./thesis-support.ts";

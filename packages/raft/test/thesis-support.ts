@@ -1,5 +1,5 @@
 import type { Config } from "../src/core/config.ts";
-import type { Entry } from "../src/core/entries.ts";
+import type { Entry } from "../src/core/log/entries.ts";
 import type { LogIndex, PeerId, Term } from "../src/core/types.ts";
 import type { TestCluster } from "../src/testing/cluster.ts";
 import type { TestNode } from "../src/testing/test-node.ts";

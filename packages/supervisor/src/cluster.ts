@@ -4,7 +4,7 @@ import { adviceText, describeOneDisk, describeOpenKeyFiles, ignoringCodes } from
 import { closeToOthers } from "@holdfast/runtime/node";
 import { findOpenKeyFiles } from "./key-files.ts";
 import { requestRestarts } from "./launcher.ts";
-import { keepLogsShort } from "./log-files.ts";
+import { keepLogsShort } from "./processes/log-files.ts";
 import { gatewayUrls } from "./machine/gateway-urls.ts";
 import { readMachineState } from "./machine/machine-file.ts";
 import type { GivenSettings } from "./machine/resolve-settings.ts";

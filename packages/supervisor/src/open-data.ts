@@ -7,7 +7,7 @@ import type { ManagedDiskKey } from "./encryption/managed-disk-key.ts";
 import { encryptIfRequired, openDiskKey, unlockData } from "./encryption/open-encryption.ts";
 import { makeRoomToStart } from "./full-disk.ts";
 import { readNodeId } from "./join-files.ts";
-import { killLeftovers } from "./leftovers.ts";
+import { killLeftovers } from "./processes/leftovers.ts";
 import { gatewayUrls } from "./machine/gateway-urls.ts";
 import { askAboutEncryption, joinCluster, tokenOf, type JoinWishes } from "./machine/join.ts";
 import { parseMoves, readMachineState } from "./machine/machine-file.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import type { DirectoryLock } from "@holdfast/runtime";
 import { lockNodeDirectory } from "@holdfast/runtime/node";
-import { isOurProcess } from "./process-identity.ts";
+import { isOurProcess } from "./processes/process-identity.ts";
 
 /** The file in `<data>/run` that holds the process id of the supervisor. */
 export const pidName = "supervisor.pid";

@@ -5,7 +5,7 @@ import { encryptionSettings } from "./encryption/settings.ts";
 import { gatewaySettings } from "./gateway-settings.ts";
 import { restoreSettings } from "./cluster-restore/settings.ts";
 import { healthSettings } from "./health/settings.ts";
-import { localNodesMax } from "./local-nodes.ts";
+import { localNodesMax } from "./local-nodes/local-nodes.ts";
 import { traceSettings } from "./trace-settings.ts";
 
 /** The port that S3 clients expect. If it is taken and was not requested explicitly, the cluster starts without S3. */

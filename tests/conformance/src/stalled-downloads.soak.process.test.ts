@@ -12,7 +12,7 @@ async function residentMiB(pid: number, field: "VmRSS" | "VmHWM"): Promise<numbe
   return Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]) / 1024;
 }
 
-// packages/gateway/src/fs/fair-transfers.test.ts shows the same limits without measuring memory.
+// packages/gateway/src/fs/limits/fair-transfers.test.ts shows the same limits without measuring memory.
 test("600 stalled downloads through a link take at most 300 MiB, and the owner can still download", async () => {
   const cluster = await startLocalCluster();
   onTestFinished(() => cluster.destroy());

@@ -5,7 +5,7 @@ import { entryAt, remoteEntry } from "../remote-path.ts";
 import { edgeClient, openSession } from "../session.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 import { oneOf, wholeNumber } from "../values.ts";
-import { noteWarnings } from "./warnings.ts";
+import { noteWarnings } from "./accounts/warnings.ts";
 
 function sentenceOf({ who, text }: { readonly who: string; readonly text: string }): string {
   return printable(`${who} ${text}`);

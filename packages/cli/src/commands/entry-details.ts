@@ -12,7 +12,7 @@ import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
 import { isoTime, isoTimeIfSet } from "../output.ts";
 import { isFolder } from "../remote-path.ts";
 import type { Session } from "../session.ts";
-import { linkDocument, stateLabel } from "./link-words.ts";
+import { linkDocument, stateLabel } from "./sharing/link-words.ts";
 import { describeLock, lockDocument } from "./locks.ts";
 
 /** Details of an entry in two forms: as fields for `--json`, and as lines for people. */

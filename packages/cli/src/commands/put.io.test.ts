@@ -17,7 +17,7 @@ import { rm as remove } from "./change.ts";
 import { get } from "./get.ts";
 import { put } from "./put.ts";
 import { uploadsCancel, uploadsLs } from "./uploads.ts";
-import { userSet } from "./user.ts";
+import { userSet } from "./accounts/user.ts";
 import path from "node:path";
 import { Readable } from "node:stream";
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { startSearchingGateway, type SearchingGateway } from "../../../gateway/src/testing/searching-gateway.ts";
 import type { Command } from "../command.ts";
 import { recordedContext, type RecordedContext } from "../testing/recorded-context.ts";
-import { adminTrash } from "./admin-housekeeping.ts";
+import { adminTrash } from "./admin/housekeeping.ts";
 import { mkdir, mv, rm } from "./change.ts";
 import { search } from "./search.ts";
 import { trashLs, trashPurge, trashRestore } from "./trash.ts";

@@ -3,7 +3,7 @@ import { Role, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
 import { isFolder, joinPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { pagesOf, withRetries } from "../transfer/retry.ts";
-import { findNamed } from "./share-words.ts";
+import { findNamed } from "./sharing/share-words.ts";
 
 /** An entry that is in the trash, or inside a trashed folder. */
 export interface Trashed {

@@ -6,7 +6,7 @@ import { confirm } from "../terminal.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 import { unreadableField } from "../transfer/unreadable.ts";
 import { anyText, yesOption } from "../values.ts";
-import { profileDocument, profileLabel } from "./share-words.ts";
+import { profileDocument, profileLabel } from "./sharing/share-words.ts";
 import { findTrashed, listTrashed, openTrash, type Trashed } from "./trash-lookup.ts";
 
 const teamOption = { value: anyText("TEAM", "team"), help: "use the trash of a team folder that you manage" } as const;

@@ -2,7 +2,7 @@
 import { tmpdir } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { formatBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
-import type { Catalogue } from "@holdfast/master/catalogue";
+import type { Catalogue } from "@holdfast/catalogue";
 import { selectSnapshot, type Repository } from "@holdfast/offsite";
 import type { CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";

@@ -16,7 +16,7 @@ import {
 import { open } from "node:fs/promises";
 import { equalBytes, errorCodeOf, HoldfastError, sumOf } from "@holdfast/base";
 import type { Remains } from "@holdfast/chunkserver/stopped-nodes";
-import type { CatalogueChunk, CatalogueExtent } from "@holdfast/master/catalogue";
+import type { CatalogueChunk, CatalogueExtent } from "@holdfast/catalogue";
 import { displayPath } from "../local/escaped-name.ts";
 import { fileTime } from "../local/file-time.ts";
 import { isUnchanged } from "../local/plan.ts";

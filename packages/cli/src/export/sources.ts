@@ -3,7 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError, ignoreMissingFile, isHoldfastError } from "@holdfast/base";
 import { StoppedNodes, type Remains } from "@holdfast/chunkserver/stopped-nodes";
-import { openBackupCatalogue, type Catalogue, type CatalogueChunk } from "@holdfast/master/catalogue";
+import { openBackupCatalogue, type Catalogue, type CatalogueChunk } from "@holdfast/catalogue";
 import { readStoppedMasters } from "@holdfast/master/stopped-masters";
 import { openRepository, parseLocation, type ChunkResult, type Repository, type Snapshot } from "@holdfast/offsite";
 import { createNodePorts, openTarget, resolveS3Access } from "@holdfast/offsite/node";

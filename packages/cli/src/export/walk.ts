@@ -1,6 +1,6 @@
 /** Decides where each item of an export goes, and creates the folders. */
 import { encodeUtf8 } from "@holdfast/base";
-import type { Catalogue, CatalogueItem, CatalogueOwner, CatalogueVersion } from "@holdfast/master/catalogue";
+import type { Catalogue, CatalogueItem, CatalogueOwner, CatalogueVersion } from "@holdfast/catalogue";
 import { threadDocument } from "../comment-document.ts";
 import { joinLocal } from "../local/walk-local.ts";
 import { makeFolder, workFolderName } from "./export-folder.ts";

@@ -7,7 +7,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { vi } from "vitest";
 import type { Caller } from "../../../gateway/src/fs/caller.ts";
-import { once } from "../../../gateway/src/fs/incoming-bytes.ts";
+import { once } from "../../../gateway/src/fs/limits/incoming-bytes.ts";
 import { startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import { createBackupKey, SimulatedOffsite } from "../../../gateway/src/testing/simulated-offsite.ts";
 import { exitCodeOf } from "../exit-code.ts";

@@ -2,7 +2,7 @@ import { plainBytes, systemClient } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { vi } from "vitest";
-import { once } from "../../../gateway/src/fs/incoming-bytes.ts";
+import { once } from "../../../gateway/src/fs/limits/incoming-bytes.ts";
 import { Requester } from "../../../gateway/src/fs/requester.ts";
 import { ada, startHttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
 import { splitPath } from "../remote-path.ts";

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { GetOverviewResponseSchema } from "@holdfast/proto/machines/v1/machines";
 import { expect, it } from "vitest";
-import type { Encryptor } from "../auth/encryptor.ts";
+import type { Encryptor } from "../auth/secrets/encryptor.ts";
 import type { Masters } from "../fs/ports.ts";
 import { createClusterMetrics } from "./cluster-metrics.ts";
 

@@ -10,8 +10,8 @@ import { ListWebhookDestinationsRequestSchema, type ListedDestination } from "@h
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import type { ListTargetsResponse } from "@holdfast/proto/offsite/v1/offsite";
-import type { Encryptor } from "../auth/encryptor.ts";
-import { tokenSha256 } from "../auth/token.ts";
+import type { Encryptor } from "../auth/secrets/encryptor.ts";
+import { tokenSha256 } from "../auth/secrets/token.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import { requireAdmin } from "./require-admin.ts";

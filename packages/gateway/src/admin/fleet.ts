@@ -9,7 +9,7 @@ import {
 } from "@holdfast/proto/fleet/v1/fleet";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import type { Clock, Random } from "@holdfast/runtime";
-import { tokenSha256 } from "../auth/token.ts";
+import { tokenSha256 } from "../auth/secrets/token.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";

@@ -5,8 +5,8 @@ import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/dr
 import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/users";
 import { Semaphore, type Clock, type Random, type Timer, type Timers } from "@holdfast/runtime";
 import { findUser } from "../auth/account-lookup.ts";
-import type { Encryptor } from "../auth/encryptor.ts";
-import { tokenSha256 } from "../auth/token.ts";
+import type { Encryptor } from "../auth/secrets/encryptor.ts";
+import { tokenSha256 } from "../auth/secrets/token.ts";
 import type { Masters } from "../fs/ports.ts";
 import type { MessageTransport } from "../messages/messages.ts";
 import { linkTokenIn } from "../messages/wording.ts";

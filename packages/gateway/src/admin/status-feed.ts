@@ -3,7 +3,7 @@ import { HoldfastError } from "@holdfast/base";
 import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Timer, Timers } from "@holdfast/runtime";
-import { Mailbox } from "../fs/mailbox.ts";
+import { Mailbox } from "../fs/feed/mailbox.ts";
 import type { Masters } from "../fs/ports.ts";
 
 const intervalMs = 1000;

@@ -5,7 +5,7 @@ import type { ByteRange, Thumbnails } from "@holdfast/previews";
 import { GetBrandingRequestSchema } from "@holdfast/proto/master/v1/branding";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Timers } from "@holdfast/runtime";
-import { sha256Of } from "../fs/incoming-bytes.ts";
+import { sha256Of } from "../fs/limits/incoming-bytes.ts";
 import type { Masters } from "../fs/ports.ts";
 import { errorKindOf, type Branding } from "../messages/messages.ts";
 

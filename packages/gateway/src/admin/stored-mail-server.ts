@@ -16,7 +16,7 @@ import {
   type MailServer,
 } from "@holdfast/proto/master/v1/mail";
 import type { Random } from "@holdfast/runtime";
-import type { Encryptor } from "../auth/encryptor.ts";
+import type { Encryptor } from "../auth/secrets/encryptor.ts";
 import type { Masters } from "../fs/ports.ts";
 import type { MessageTransport } from "../messages/messages.ts";
 import type { SmtpSettings } from "../messages/smtp-transport.ts";

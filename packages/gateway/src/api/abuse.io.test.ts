@@ -6,7 +6,7 @@ import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
-import { newToken, tokenSha256 } from "../auth/token.ts";
+import { newToken, tokenSha256 } from "../auth/secrets/token.ts";
 import { isHarmless, isOfCollaborator, touches, type Intruder } from "../testing/abuse/effects.ts";
 import { sendRequest, type RawAnswer } from "../testing/abuse/raw-call.ts";
 import { everyTarget, type Target } from "../testing/abuse/targets.ts";

@@ -25,11 +25,11 @@ import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
 import type { Permission } from "../auth/policy.ts";
-import { accessRequestHandlers } from "./access-request-service.ts";
-import { activityHandlers } from "./activity-service.ts";
-import { adminHandlers } from "./admin-service.ts";
+import { accessRequestHandlers } from "./services/access-request-service.ts";
+import { activityHandlers } from "./services/activity-service.ts";
+import { adminHandlers } from "./services/admin-service.ts";
 import type { Call, Handlers } from "./call.ts";
-import { changeHandlers } from "./change-service.ts";
+import { changeHandlers } from "./services/change-service.ts";
 import {
   encryptionHandlers,
   fleetControlHandlers,
@@ -37,25 +37,25 @@ import {
   fsckHandlers,
   overviewHandlers,
   supportHandlers,
-} from "./cluster-services.ts";
-import { commentHandlers } from "./comment-service.ts";
-import { deviceHandlers } from "./device-service.ts";
-import { driveHandlers } from "./drive-service.ts";
-import { extractionHandlers } from "./extraction-service.ts";
-import { folderRestoreHandlers } from "./folder-restore-service.ts";
-import { guestAdminHandlers, guestHandlers } from "./guest-service.ts";
-import { lifecycleHandlers } from "./lifecycle-service.ts";
-import { linkAdminHandlers, linkHandlers } from "./link-service.ts";
-import { lockHandlers } from "./lock-service.ts";
-import { objectImportHandlers } from "./object-import-service.ts";
-import { offsiteHandlers } from "./offsite-service.ts";
-import { rewindHandlers } from "./rewind-service.ts";
-import { securityHandlers } from "./security-service.ts";
-import { sessionHandlers } from "./session-service.ts";
-import { shareHandlers } from "./share-service.ts";
-import { teamAdminHandlers, teamHandlers } from "./team-service.ts";
-import { warningHandlers } from "./warning-service.ts";
-import { webhookHandlers } from "./webhook-service.ts";
+} from "./services/cluster-services.ts";
+import { commentHandlers } from "./services/comment-service.ts";
+import { deviceHandlers } from "./services/device-service.ts";
+import { driveHandlers } from "./services/drive-service.ts";
+import { extractionHandlers } from "./services/extraction-service.ts";
+import { folderRestoreHandlers } from "./services/folder-restore-service.ts";
+import { guestAdminHandlers, guestHandlers } from "./services/guest-service.ts";
+import { lifecycleHandlers } from "./services/lifecycle-service.ts";
+import { linkAdminHandlers, linkHandlers } from "./services/link-service.ts";
+import { lockHandlers } from "./services/lock-service.ts";
+import { objectImportHandlers } from "./services/object-import-service.ts";
+import { offsiteHandlers } from "./services/offsite-service.ts";
+import { rewindHandlers } from "./services/rewind-service.ts";
+import { securityHandlers } from "./services/security-service.ts";
+import { sessionHandlers } from "./services/session-service.ts";
+import { shareHandlers } from "./services/share-service.ts";
+import { teamAdminHandlers, teamHandlers } from "./services/team-service.ts";
+import { warningHandlers } from "./services/warning-service.ts";
+import { webhookHandlers } from "./services/webhook-service.ts";
 
 interface AnyHandler {
   readonly requires: Permission | ((request: Message) => Permission);

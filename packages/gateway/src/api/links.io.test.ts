@@ -11,7 +11,7 @@ import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import { LinkAdminService, LinkService, type CreateLinkRequestSchema } from "@holdfast/proto/sharing/v1/links";
 import { noThumbnails } from "@holdfast/previews";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createEncryptor } from "../auth/encryptor.ts";
+import { createEncryptor } from "../auth/secrets/encryptor.ts";
 import { LinkSecrets } from "../auth/link-secrets.ts";
 import { Requester } from "../fs/requester.ts";
 import { apiOf } from "../testing/calls.ts";

@@ -1,6 +1,6 @@
 import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { PutFilesRequest, SmallFile } from "@holdfast/proto/drive/v1/drive";
-import { once } from "../fs/incoming-bytes.ts";
+import { once } from "../fs/limits/incoming-bytes.ts";
 import { parseRequestId } from "../fs/request-id.ts";
 import type { FileBody } from "../fs/write/file-commit.ts";
 import type { Call } from "./call.ts";

@@ -19,10 +19,10 @@ import { newRequestId } from "../fs/request-id.ts";
 import type { Messages } from "../messages/messages.ts";
 import { languageOfRecipient, passwordLinkMessage } from "../messages/wording.ts";
 import { findUser } from "./account-lookup.ts";
-import { linkAttempts, type Attempts } from "./attempts.ts";
+import { linkAttempts, type Attempts } from "./limits/attempts.ts";
 import { requireEmail, requirePassword } from "./credentials.ts";
-import type { PasswordHasher } from "./password-hasher.ts";
-import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
+import type { PasswordHasher } from "./secrets/password-hasher.ts";
+import { isTokenShaped, newToken, tokenSha256 } from "./secrets/token.ts";
 
 /** Manages invitation links and password reset links, which let a user set a password without being signed in. */
 export interface AccountLinks {

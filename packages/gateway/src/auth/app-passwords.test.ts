@@ -5,7 +5,7 @@ import { ChangePasswordSchema, CreateUserSchema, DisableUserSchema } from "@hold
 import { expect, test } from "vitest";
 import type { CommandCase } from "../fs/ports.ts";
 import { ada, startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import { plainAppPassword, tokenSha256 } from "./token.ts";
+import { plainAppPassword, tokenSha256 } from "./secrets/token.ts";
 
 const hourMs = 3_600_000;
 

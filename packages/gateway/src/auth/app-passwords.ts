@@ -10,7 +10,7 @@ import { actorOf, Requester } from "../fs/requester.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import type { SessionCache } from "./session-cache.ts";
-import { appPasswordSha256, newAppPassword } from "./token.ts";
+import { appPasswordSha256, newAppPassword } from "./secrets/token.ts";
 
 /** The name and the permissions of a new app password. */
 export interface AppPasswordRequest {

@@ -7,7 +7,7 @@ import type { RequestScope } from "../fs/ports.ts";
 import { checkPermission, type Permission } from "./policy.ts";
 import { sessionIdleMs } from "./session-lifetime.ts";
 import { callerOf, callerOfApp, type SessionsDeps } from "./session-deps.ts";
-import { isTokenShaped, plainAppPassword, tokenSha256, tokenSha256Hex } from "./token.ts";
+import { isTokenShaped, plainAppPassword, tokenSha256, tokenSha256Hex } from "./secrets/token.ts";
 
 /** A session token or an app password, with the function that looks up its owner. */
 interface Credential {

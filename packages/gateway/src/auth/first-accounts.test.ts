@@ -10,7 +10,7 @@ import {
   type SimulatedGateway,
 } from "../testing/simulated-gateway.ts";
 import { followSetUp, seedFirstAccounts } from "./first-accounts.ts";
-import { createMemoryPasswordHasher } from "./memory-password-hasher.ts";
+import { createMemoryPasswordHasher } from "./secrets/memory-password-hasher.ts";
 
 const none = { defaultUser: undefined, imported: [] };
 const bob = {

@@ -20,13 +20,13 @@ import {
   type CreateUser,
 } from "@holdfast/proto/master/v1/users";
 import { linkAbort, type Random, type Timers } from "@holdfast/runtime";
-import type { ChangeFeed } from "../fs/change-feed.ts";
+import type { ChangeFeed } from "../fs/feed/change-feed.ts";
 import type { CommandCase, Masters } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { findUser } from "./account-lookup.ts";
 import type { FirstS3Key } from "./first-s3-key.ts";
-import type { PasswordHasher } from "./password-hasher.ts";
-import { newToken, tokenSha256 } from "./token.ts";
+import type { PasswordHasher } from "./secrets/password-hasher.ts";
+import { newToken, tokenSha256 } from "./secrets/token.ts";
 import type { ImportedAccount } from "./user-store.ts";
 
 /** The port through which the person who started the cluster receives the one-time setup link. */

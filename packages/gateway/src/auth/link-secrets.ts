@@ -3,7 +3,7 @@ import { encodeUtf8, HoldfastError, ignoringPrecondition, phrase, taskActors, ty
 import { ListAllLinksRequestSchema, ResealLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/links";
 import { newRequestId } from "../fs/request-id.ts";
 import type { SessionsDeps } from "./session-deps.ts";
-import { newLinkToken, tokenSha256 } from "./token.ts";
+import { newLinkToken, tokenSha256 } from "./secrets/token.ts";
 
 const purpose = "link token";
 /** A short password is acceptable, because guesses are rate-limited and also require the link's secret URL. */

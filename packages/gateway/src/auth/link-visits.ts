@@ -25,10 +25,10 @@ import { evictOldest } from "../fs/evict-oldest.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
-import { addressAttempts, keysOf, type Attempt } from "./attempts.ts";
-import { decryptState, encryptState } from "./encryptor.ts";
+import { addressAttempts, keysOf, type Attempt } from "./limits/attempts.ts";
+import { decryptState, encryptState } from "./secrets/encryptor.ts";
 import type { SessionsDeps } from "./session-deps.ts";
-import { isLinkTokenShaped, tokenSha256 } from "./token.ts";
+import { isLinkTokenShaped, tokenSha256 } from "./secrets/token.ts";
 
 /** How long a visitor can use a link without entering its password again. */
 const unlockedMs = dayMs;

@@ -7,9 +7,9 @@ import type { RequestScope } from "../fs/ports.ts";
 import { actorOf } from "../fs/requester.ts";
 import type { AppPasswords } from "./app-passwords.ts";
 import { deviceNameOf } from "./device-name.ts";
-import { decryptState, encryptState } from "./encryptor.ts";
+import { decryptState, encryptState } from "./secrets/encryptor.ts";
 import { callerOfApp, type SessionsDeps, type SignInOrigin } from "./session-deps.ts";
-import { appPasswordOf, appPasswordSha256, newToken } from "./token.ts";
+import { appPasswordOf, appPasswordSha256, newToken } from "./secrets/token.ts";
 
 const requestPurpose = "device request";
 const passwordPurpose = "device password";

@@ -1,6 +1,6 @@
 import { HoldfastError, minuteMs, phrase } from "@holdfast/base";
 import type { RequestScope } from "../fs/ports.ts";
-import { decryptState, encryptState } from "./encryptor.ts";
+import { decryptState, encryptState } from "./secrets/encryptor.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
 /** A WebAuthn request for the browser. */

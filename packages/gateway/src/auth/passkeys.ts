@@ -11,7 +11,7 @@ import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
-import { addressAttempts } from "./attempts.ts";
+import { addressAttempts } from "./limits/attempts.ts";
 import { challengeOf, requestOf, type PasskeyRequest } from "./passkey-challenge.ts";
 import type { SessionsDeps, SignInOrigin, StartedSession } from "./session-deps.ts";
 import { startSession } from "./sign-in.ts";

@@ -22,7 +22,7 @@ import { Requester } from "../fs/requester.ts";
 import type { AppPasswordRequest } from "./app-passwords.ts";
 import { refreshCaller } from "./authenticate.ts";
 import { callerOfApp, type SessionsDeps } from "./session-deps.ts";
-import { newS3Key, s3KeySha256 } from "./token.ts";
+import { newS3Key, s3KeySha256 } from "./secrets/token.ts";
 
 /** A valid S3 key. A request belongs to `caller` only if it is signed with the secret. */
 export interface S3Key {

@@ -21,7 +21,7 @@ import { startMailServer, type MailServer } from "../testing/mail-server.ts";
 import { S3Client } from "../testing/s3-client.ts";
 import { certificateFor } from "../testing/self-signed.ts";
 import { requestsNaming } from "../testing/abuse/requests-naming.ts";
-import { parseSeed } from "./authenticator-code.ts";
+import { parseSeed } from "./secrets/authenticator-code.ts";
 
 /**
  * The files that may contain a secret in plain text, because a person needs to read that secret. Only their owner can

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { refreshCaller } from "./authenticate.ts";
 import { SessionCache } from "./session-cache.ts";
 import { callerOfNewSession } from "./session-deps.ts";
-import { tokenSha256 } from "./token.ts";
+import { tokenSha256 } from "./secrets/token.ts";
 
 const hash = tokenSha256("token");
 const lifetime = { absoluteMs: 60_000, idleMs: 60_000 };

@@ -6,11 +6,11 @@ import type { Masters } from "../fs/ports.ts";
 import type { CredentialUses } from "./credential-uses.ts";
 import type { Messages } from "../messages/messages.ts";
 import type { Readiness } from "../readiness.ts";
-import type { Attempts } from "./attempts.ts";
-import type { PasswordHasher } from "./password-hasher.ts";
+import type { Attempts } from "./limits/attempts.ts";
+import type { PasswordHasher } from "./secrets/password-hasher.ts";
 import type { SessionCache } from "./session-cache.ts";
-import type { Encryptor } from "./encryptor.ts";
-import type { SignInPace } from "./sign-in-pace.ts";
+import type { Encryptor } from "./secrets/encryptor.ts";
+import type { SignInPace } from "./limits/sign-in-pace.ts";
 import type { SessionChannel, SessionLifetime } from "./session-lifetime.ts";
 
 /** The dependencies that sign-in and session handling share. */

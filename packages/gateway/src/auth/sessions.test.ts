@@ -3,7 +3,7 @@ import { EndSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { ChangePasswordSchema, CreateUserSchema, DisableUserSchema } from "@holdfast/proto/master/v1/users";
 import { describe, expect, test } from "vitest";
 import { ada, startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import { tokenSha256 } from "./token.ts";
+import { tokenSha256 } from "./secrets/token.ts";
 
 interface SignedIn extends SimulatedGateway {
   readonly token: string;

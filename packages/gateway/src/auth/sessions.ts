@@ -12,7 +12,7 @@ import type { RequestScope } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
-import { keysOf } from "./attempts.ts";
+import { keysOf } from "./limits/attempts.ts";
 import { authenticate, authorise, findCallerByHash, type AccessRequest } from "./authenticate.ts";
 import { requirePassword } from "./credentials.ts";
 import { continueSignIn, sendCode, type CodeProof, type CodeRequest, type TwoFactorChallenge } from "./two-factor.ts";

@@ -5,12 +5,12 @@ import { silentLogger } from "@holdfast/observability";
 import type { Message } from "../messages/messages.ts";
 import { ada, startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { CredentialUses } from "./credential-uses.ts";
-import { createAttempts } from "./attempts.ts";
-import { createMemoryPasswordHasher } from "./memory-password-hasher.ts";
-import { createEncryptor } from "./encryptor.ts";
+import { createAttempts } from "./limits/attempts.ts";
+import { createMemoryPasswordHasher } from "./secrets/memory-password-hasher.ts";
+import { createEncryptor } from "./secrets/encryptor.ts";
 import { SessionCache } from "./session-cache.ts";
 import { createSessions, type Sessions } from "./sessions.ts";
-import { SignInPace } from "./sign-in-pace.ts";
+import { SignInPace } from "./limits/sign-in-pace.ts";
 import type { TwoFactorChallenge } from "./two-factor.ts";
 import { apiOf } from "../testing/calls.ts";
 

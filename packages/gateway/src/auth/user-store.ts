@@ -7,7 +7,7 @@ import {
   refused,
   type Result,
 } from "@holdfast/base";
-import { parseArgon2idHash } from "./phc.ts";
+import { parseArgon2idHash } from "./secrets/phc.ts";
 import { checkEmail } from "./credentials.ts";
 
 /** An account in the accounts file. */

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { errorMessageOf, gatewayActor, ignoringKinds, isHoldfastError, secondMs } from "@holdfast/base";
 import { ClaimExtractionSchema, GetNextExtractionRequestSchema } from "@holdfast/proto/master/v1/extractions";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
-import type { ChangeFeed } from "../fs/change-feed.ts";
+import type { ChangeFeed } from "../fs/feed/change-feed.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import type { ExtractionDeps } from "./deps.ts";
 

@@ -1,7 +1,7 @@
 import { toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
-import { once, sha256Of } from "../fs/incoming-bytes.ts";
+import { once, sha256Of } from "../fs/limits/incoming-bytes.ts";
 import { storeFile } from "../testing/calls.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import type { Attempt } from "./deps.ts";

@@ -1,7 +1,7 @@
 /** The second pass of an extraction, which creates the folders and stores the files of a layout. */
 import { HoldfastError, joinBytes, mebibyte, must, phrase, plainBytes, sumOf } from "@holdfast/base";
 import type { ArchiveItem } from "@holdfast/previews/archives";
-import { collect, once } from "../fs/incoming-bytes.ts";
+import { collect, once } from "../fs/limits/incoming-bytes.ts";
 import { TaskPool } from "../fs/task-pool.ts";
 import type { CheckedArchive } from "./check-archives.ts";
 import type { Attempt } from "./deps.ts";

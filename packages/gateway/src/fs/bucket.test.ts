@@ -6,7 +6,7 @@ import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulat
 import type { Bucket } from "./bucket.ts";
 import type { ObjectConditions } from "./bucket-types.ts";
 import type { FileSystem } from "./file-system.ts";
-import { once } from "./incoming-bytes.ts";
+import { once } from "./limits/incoming-bytes.ts";
 import type { Caller } from "./caller.ts";
 import { Requester } from "./requester.ts";
 

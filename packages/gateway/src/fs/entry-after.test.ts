@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
-import { once } from "./incoming-bytes.ts";
+import { once } from "./limits/incoming-bytes.ts";
 import { apiOf, storeFile } from "../testing/calls.ts";
 
 test("a repeated rename succeeds even if the file was deleted meanwhile", async () => {

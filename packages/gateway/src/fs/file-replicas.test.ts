@@ -3,7 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { storeFile } from "../testing/calls.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
-import { once } from "./incoming-bytes.ts";
+import { once } from "./limits/incoming-bytes.ts";
 
 test("a file's replica list covers the running nodes, with the verification times that the nodes report", async () => {
   const { gateway, settle, scope, signIn, world, cluster, process } = await startSimulatedGateway();

@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from "vitest";
 import { apiOf } from "../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import type { FileSystem } from "./file-system.ts";
-import { once } from "./incoming-bytes.ts";
+import { once } from "./limits/incoming-bytes.ts";
 import type { Caller } from "./caller.ts";
 import type { CommandOptions, Masters } from "./ports.ts";
 

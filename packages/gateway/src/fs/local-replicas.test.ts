@@ -3,7 +3,7 @@ import type { OwnMachine } from "@holdfast/client";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
-import { once } from "./incoming-bytes.ts";
+import { once } from "./limits/incoming-bytes.ts";
 import { storeFile } from "../testing/calls.ts";
 
 const chunkSizeBytes = 1024 * 1024;

@@ -2,10 +2,10 @@ import { accountClient } from "@holdfast/base";
 import { createMetrics } from "@holdfast/observability";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { CrowdedReads } from "./crowded-reads.ts";
+import { CrowdedReads } from "./limits/crowded-reads.ts";
 import type { FileSystemDeps } from "./deps.ts";
-import { FairBudget } from "./fair-budget.ts";
-import { limitCounters } from "./limit-metrics.ts";
+import { FairBudget } from "./limits/fair-budget.ts";
+import { limitCounters } from "./limits/limit-metrics.ts";
 import type { ByteRange, LocatedFile } from "./ports.ts";
 import { boundedRead } from "./read-file.ts";
 

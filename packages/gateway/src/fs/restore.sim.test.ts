@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { storeFile } from "../testing/calls.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { backUp } from "../testing/simulated-restore.ts";
-import { once } from "./incoming-bytes.ts";
+import { once } from "./limits/incoming-bytes.ts";
 import type { StoredFile } from "./write/file-commit.ts";
 
 const sizeBytes = 5000;

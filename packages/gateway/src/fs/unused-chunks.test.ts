@@ -1,7 +1,7 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeAll, expect, test } from "vitest";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import { once } from "./incoming-bytes.ts";
+import { once } from "./limits/incoming-bytes.ts";
 import type { Caller } from "./caller.ts";
 import { apiOf, storeFile, type TestFile } from "../testing/calls.ts";
 import { create } from "@bufbuild/protobuf";

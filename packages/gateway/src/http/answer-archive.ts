@@ -1,6 +1,6 @@
 import type { OpenArchive } from "../fs/archive/archives.ts";
 import { answerContent } from "./answer-content.ts";
-import { contentDisposition } from "./content-disposition.ts";
+import { contentDisposition } from "./headers/content-disposition.ts";
 import type { Exchange } from "./exchange.ts";
 import type { Reservation } from "./request-usage.ts";
 

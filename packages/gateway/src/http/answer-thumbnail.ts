@@ -2,8 +2,8 @@ import { kindOf } from "@holdfast/base";
 import { endSpanAfter } from "@holdfast/observability";
 import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/previews";
 import type { OpenFile } from "../fs/read-file.ts";
-import { clusterPartOf, isNotModified } from "./conditional.ts";
-import { inlinePolicyOf } from "./content-type.ts";
+import { clusterPartOf, isNotModified } from "./headers/conditional.ts";
+import { inlinePolicyOf } from "./headers/content-type.ts";
 import { header, type Exchange } from "./exchange.ts";
 
 /**

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { contentDisposition } from "./content-disposition.ts";
-import { contentTypeOf, inlinePolicyOf } from "./content-type.ts";
-import { evaluateConditions } from "./conditional.ts";
-import { sessionCookies } from "./cookies.ts";
-import { parseRange } from "./range.ts";
+import { contentDisposition } from "./headers/content-disposition.ts";
+import { contentTypeOf, inlinePolicyOf } from "./headers/content-type.ts";
+import { evaluateConditions } from "./headers/conditional.ts";
+import { sessionCookies } from "./headers/cookies.ts";
+import { parseRange } from "./headers/range.ts";
 import { mayChangeState } from "./same-origin.ts";
 
 describe("ranges", () => {

@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import { HoldfastError } from "@holdfast/base";
 import type { Metrics } from "@holdfast/observability";
 import { Connections, type Connection, isSendingResponse, readOpenFilesMax } from "@holdfast/runtime/node";
-import { limitCounters } from "../fs/limit-metrics.ts";
+import { limitCounters } from "../fs/limits/limit-metrics.ts";
 import type { HttpConfig } from "./http-config.ts";
 import { listenOnSharedPort, type ListeningSockets } from "./listening-sockets.ts";
 import type { ServerCertificate } from "./tls/served-certificate.ts";

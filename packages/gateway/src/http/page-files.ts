@@ -2,7 +2,7 @@ import { readdir, stat } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { ignoreMissingFile } from "@holdfast/base";
 import { languages, type Language } from "@holdfast/i18n";
-import { contentTypeOf } from "./content-type.ts";
+import { contentTypeOf } from "./headers/content-type.ts";
 
 /** A file of the built web app. */
 export interface PageFile {

@@ -4,8 +4,8 @@ import { ClientTree, type ClientId } from "@holdfast/base";
 import type { Counter, Gauge, Metrics } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import { type Connection, createNodeTimers } from "@holdfast/runtime/node";
-import { FairBudget, type Lease } from "../fs/fair-budget.ts";
-import { limitCounters } from "../fs/limit-metrics.ts";
+import { FairBudget, type Lease } from "../fs/limits/fair-budget.ts";
+import { limitCounters } from "../fs/limits/limit-metrics.ts";
 
 export interface HttpMemoryLimits {
   /** If a client reads nothing for this long, its download counts as paused and stops reading ahead. */

@@ -1,6 +1,6 @@
 import type { Logger } from "@holdfast/observability";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
-import type { Encryptor } from "../auth/encryptor.ts";
+import type { Encryptor } from "../auth/secrets/encryptor.ts";
 import type { S3Keys } from "../auth/s3-keys.ts";
 import type { Masters } from "../fs/ports.ts";
 import type { OffsiteWorker } from "./job-order.ts";

@@ -5,7 +5,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
 import { followRealTime } from "@holdfast/runtime/sim";
 import { expect, inject, test } from "vitest";
-import { once } from "../fs/incoming-bytes.ts";
+import { once } from "../fs/limits/incoming-bytes.ts";
 import { apiOf, storeFile } from "../testing/calls.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { createBackupKey, SimulatedOffsite } from "../testing/simulated-offsite.ts";

@@ -3,7 +3,7 @@ import { errorMessageOf, ignoringKinds, isHoldfastError, secondMs } from "@holdf
 import { ClaimJobRequestSchema, GetOffsiteStateRequestSchema } from "@holdfast/proto/master/v1/offsite";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { JobKind } from "@holdfast/proto/offsite/v1/model";
-import type { ChangeFeed } from "../fs/change-feed.ts";
+import type { ChangeFeed } from "../fs/feed/change-feed.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import type { CommandFields, Requester } from "../fs/requester.ts";
 import type { OffsiteDeps } from "./deps.ts";

@@ -3,7 +3,7 @@ import { GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/sign_in"
 import { S3CredentialsSchema, StoredTargetSchema, TargetSettingsSchema } from "@holdfast/proto/offsite/v1/model";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { createEncryptor } from "../auth/encryptor.ts";
+import { createEncryptor } from "../auth/secrets/encryptor.ts";
 import type { CommandCase, Masters } from "../fs/ports.ts";
 import { reencrypt, seal, unseal } from "./secrets.ts";
 

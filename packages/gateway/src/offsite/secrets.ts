@@ -8,7 +8,7 @@ import {
   type StoredTarget,
   type TargetSettings,
 } from "@holdfast/proto/offsite/v1/model";
-import type { Encryptor } from "../auth/encryptor.ts";
+import type { Encryptor } from "../auth/secrets/encryptor.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import type { OffsiteDeps } from "./deps.ts";
 

@@ -5,9 +5,9 @@
 import { isHoldfastError, s3ContentHeaders } from "@holdfast/base";
 import { clientOf } from "../fs/caller.ts";
 import type { PublicBucketRequest } from "../auth/link-visits.ts";
-import { allowOriginByRules } from "./cors.ts";
+import { allowOriginByRules } from "./operations/cors.ts";
 import { S3Error } from "./errors.ts";
-import { listingQueryOf } from "./listing.ts";
+import { listingQueryOf } from "./operations/listing.ts";
 import type { Operation, S3Exchange, S3Request } from "./request.ts";
 import { unsignedPayload } from "./signature.ts";
 

@@ -3,7 +3,7 @@
  */
 import { assert, concatBytes, must, plainBytes, toHex } from "@holdfast/base";
 import { StreamHash, type StartHash } from "@holdfast/runtime/hashes";
-import { requireSha256, sha256Of } from "../fs/incoming-bytes.ts";
+import { requireSha256, sha256Of } from "../fs/limits/incoming-bytes.ts";
 import { bodyOf, pieceOverheadBytes, readBody } from "../http/exchange.ts";
 import { AwsChunkedDecoder } from "./aws-chunked.ts";
 import {

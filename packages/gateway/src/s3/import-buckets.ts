@@ -6,12 +6,12 @@ import { BucketSettingsSchema, VersioningSchema } from "@holdfast/proto/model/v1
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import type { Versioning } from "../fs/bucket-types.ts";
 import type { Bucket } from "../fs/bucket.ts";
-import { corsRulesOf } from "./cors.ts";
+import { corsRulesOf } from "./operations/cors.ts";
 import { S3Error } from "./errors.ts";
 import { passwordNeededTo, type NextBucket } from "./import-objects.ts";
-import { ruleXml, rulesOfDocument } from "./lifecycle-xml.ts";
-import { lifecycleLimits } from "./lifecycle.ts";
-import { bucketTagsMax, tagsOfDocument } from "./tagging.ts";
+import { ruleXml, rulesOfDocument } from "./operations/lifecycle-xml.ts";
+import { lifecycleLimits } from "./operations/lifecycle.ts";
+import { bucketTagsMax, tagsOfDocument } from "./operations/tagging.ts";
 import { childrenNamed, parseDocument, textOf } from "./xml.ts";
 
 /**

@@ -21,13 +21,13 @@ import { ObjectLockSchema, ObjectOriginSchema, type ObjectMetadata } from "@hold
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import type { ObjectLock } from "../fs/bucket-types.ts";
 import type { Bucket } from "../fs/bucket.ts";
-import { once } from "../fs/incoming-bytes.ts";
+import { once } from "../fs/limits/incoming-bytes.ts";
 import { partsMax } from "../fs/uploads/multipart-upload.ts";
 import { encodeMetadata } from "../fs/write/write-object.ts";
 import { parseAlgorithm } from "./checksums.ts";
 import { headerValueOf } from "./headers.ts";
 import { keptHeadersOf, modifiedAtMsOf } from "./metadata.ts";
-import { validTags } from "./tagging.ts";
+import { validTags } from "./operations/tagging.ts";
 
 /** Opens the bucket with a new request id. Call it once for each command. */
 export type NextBucket = () => Bucket;

@@ -4,9 +4,9 @@ import type { PortMount } from "../http/http-handler.ts";
 import { parseAddress, repeatedParameterError, serviceNamesOf } from "./address.ts";
 import { serveAnonymously } from "./anonymous.ts";
 import { authenticate, claimedKeyIdOf, claimOf, findKey, isUnsigned } from "./authenticate.ts";
-import { allowOrigin, allowOriginOfRefusal } from "./cors.ts";
+import { allowOrigin, allowOriginOfRefusal } from "./operations/cors.ts";
 import { EncryptionStatus } from "./encryption-status.ts";
-import { acceptEncryption } from "./encryption.ts";
+import { acceptEncryption } from "./operations/encryption.ts";
 import { notImplemented } from "./errors.ts";
 import {
   bucketSelectingHeaders,
@@ -17,7 +17,7 @@ import {
 } from "./headers.ts";
 import { findHealthCheck, sendHealth } from "./health.ts";
 import { operations } from "./operations.ts";
-import { expectedOwnerHeader, requireExpectedOwner } from "./ownership.ts";
+import { expectedOwnerHeader, requireExpectedOwner } from "./operations/ownership.ts";
 import type { Operation, S3Exchange, S3Request } from "./request.ts";
 import { createRouter, isReading } from "./routing.ts";
 import { sendS3Error } from "./xml.ts";

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { once } from "../fs/incoming-bytes.ts";
+import { once } from "../fs/limits/incoming-bytes.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { connectS3, type S3Client } from "../testing/s3-client.ts";
 

@@ -1,17 +1,34 @@
-import { absentFeatureOperations } from "./absent-features.ts";
-import { aclHeaders, getBucketAcl, getObjectAcl, putBucketAcl, putObjectAcl } from "./acl.ts";
-import { createBucket, deleteBucket, getBucketLocation, headBucket, listBuckets, objectLockHeader } from "./buckets.ts";
-import { completeMultipartUpload } from "./complete-upload.ts";
-import { writeConditionHeaders } from "./conditions.ts";
-import { deleteBucketCors, getBucketCors, preflight, putBucketCors } from "./cors.ts";
-import { deleteConditionHeaders, deleteObject, deleteObjects } from "./delete-objects.ts";
-import { deleteBucketEncryption, getBucketEncryption, putBucketEncryption } from "./encryption.ts";
-import { getObject, getObjectAttributes } from "./get-object.ts";
+import { absentFeatureOperations } from "./operations/absent-features.ts";
+import { aclHeaders, getBucketAcl, getObjectAcl, putBucketAcl, putObjectAcl } from "./operations/acl.ts";
+import {
+  createBucket,
+  deleteBucket,
+  getBucketLocation,
+  headBucket,
+  listBuckets,
+  objectLockHeader,
+} from "./operations/buckets.ts";
+import { completeMultipartUpload } from "./operations/complete-upload.ts";
+import { writeConditionHeaders } from "./operations/conditions.ts";
+import { deleteBucketCors, getBucketCors, preflight, putBucketCors } from "./operations/cors.ts";
+import { deleteConditionHeaders, deleteObject, deleteObjects } from "./operations/delete-objects.ts";
+import { deleteBucketEncryption, getBucketEncryption, putBucketEncryption } from "./operations/encryption.ts";
+import { getObject, getObjectAttributes } from "./operations/get-object.ts";
 import { encryptionHeader } from "./headers.ts";
-import { deleteBucketLifecycle, getBucketLifecycle, minimumSizeHeader, putBucketLifecycle } from "./lifecycle.ts";
-import { listObjects, listObjectsV2 } from "./listing.ts";
-import { abortMultipartUpload, createMultipartUpload, listMultipartUploads, listParts } from "./multipart.ts";
-import { getBucketNotification, notificationHeaders, putBucketNotification } from "./notification.ts";
+import {
+  deleteBucketLifecycle,
+  getBucketLifecycle,
+  minimumSizeHeader,
+  putBucketLifecycle,
+} from "./operations/lifecycle.ts";
+import { listObjects, listObjectsV2 } from "./operations/listing.ts";
+import {
+  abortMultipartUpload,
+  createMultipartUpload,
+  listMultipartUploads,
+  listParts,
+} from "./operations/multipart.ts";
+import { getBucketNotification, notificationHeaders, putBucketNotification } from "./operations/notification.ts";
 import {
   getObjectLegalHold,
   getObjectLockConfiguration,
@@ -20,17 +37,26 @@ import {
   putObjectLegalHold,
   putObjectLockConfiguration,
   putObjectRetention,
-} from "./object-lock.ts";
+} from "./operations/object-lock.ts";
 import {
   deleteBucketOwnershipControls,
   getBucketOwnershipControls,
   ownershipHeader,
   putBucketOwnershipControls,
-} from "./ownership.ts";
-import { deleteBucketPolicy, getBucketPolicy, getBucketPolicyStatus, putBucketPolicy } from "./bucket-policy.ts";
-import { postObject } from "./post-object.ts";
-import { deletePublicAccessBlock, getPublicAccessBlock, putPublicAccessBlock } from "./public-access-block.ts";
-import { copyObject, copySourceHeaders, putObject } from "./put-object.ts";
+} from "./operations/ownership.ts";
+import {
+  deleteBucketPolicy,
+  getBucketPolicy,
+  getBucketPolicyStatus,
+  putBucketPolicy,
+} from "./operations/bucket-policy.ts";
+import { postObject } from "./operations/post-object.ts";
+import {
+  deletePublicAccessBlock,
+  getPublicAccessBlock,
+  putPublicAccessBlock,
+} from "./operations/public-access-block.ts";
+import { copyObject, copySourceHeaders, putObject } from "./operations/put-object.ts";
 import { onVersion, type Operation } from "./request.ts";
 import {
   deleteBucketTagging,
@@ -39,9 +65,9 @@ import {
   getObjectTagging,
   putBucketTagging,
   putObjectTagging,
-} from "./tagging.ts";
-import { uploadPart, uploadPartCopy } from "./upload-part.ts";
-import { getBucketVersioning, listObjectVersions, putBucketVersioning } from "./versions.ts";
+} from "./operations/tagging.ts";
+import { uploadPart, uploadPartCopy } from "./operations/upload-part.ts";
+import { getBucketVersioning, listObjectVersions, putBucketVersioning } from "./operations/versions.ts";
 
 const onBucket = { on: "bucket" } as const;
 const onLock = { on: "bucket", selector: "object-lock" } as const;

@@ -2,7 +2,7 @@
  * Parses and writes S3's XML documents. Elements are matched by name only, because clients use different namespaces.
  */
 import { isHoldfastError } from "@holdfast/base";
-import { isoDateTimeOf } from "../http/date-text.ts";
+import { isoDateTimeOf } from "../http/headers/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import { parseXml, type XmlElement } from "../http/xml-parser.ts";
 import { escapeXml } from "../http/xml-text.ts";

@@ -5,7 +5,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { TransferRules, WriteRules } from "../fs/refs.ts";
 import { verifiableChecksums, withChecksums } from "../fs/uploads/client-checksums.ts";
 import type { FileBody } from "../fs/write/file-commit.ts";
-import { httpDateOf } from "../http/date-text.ts";
+import { httpDateOf } from "../http/headers/date-text.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";

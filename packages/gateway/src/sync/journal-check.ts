@@ -22,7 +22,7 @@ import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { GetAppPasswordRequestSchema, RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { actorOf } from "../fs/requester.ts";
-import { cookieValueOf } from "../http/cookies.ts";
+import { cookieValueOf } from "../http/headers/cookies.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import type { XmlName } from "../http/xml-parser.ts";
 import { namesOf } from "../webdav/addresses.ts";

@@ -3,7 +3,7 @@ import type { Logger } from "@holdfast/observability";
 import type { Caller } from "../fs/caller.ts";
 import type { Gateway } from "../gateway.ts";
 import { header, refuseMethod, type Exchange, type ServerResponse } from "../http/exchange.ts";
-import { userNameOf } from "../http/authorization.ts";
+import { userNameOf } from "../http/headers/authorization.ts";
 import type { Mount } from "../http/http-handler.ts";
 import { namesOf } from "../webdav/addresses.ts";
 import { prepareErrorAnswer, sendDavError } from "../webdav/errors.ts";

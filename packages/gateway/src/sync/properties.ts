@@ -4,9 +4,9 @@
  */
 import { HoldfastError, phrase, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { clusterPartOf } from "../http/conditional.ts";
-import { contentTypeOf } from "../http/content-type.ts";
-import { httpDateOf } from "../http/date-text.ts";
+import { clusterPartOf } from "../http/headers/conditional.ts";
+import { contentTypeOf } from "../http/headers/content-type.ts";
+import { httpDateOf } from "../http/headers/date-text.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import type { LiveProperty, Resource } from "../webdav/dialect.ts";
 import { isFolder } from "../webdav/properties.ts";

@@ -2,9 +2,9 @@
 import { HoldfastError, phrase } from "@holdfast/base";
 import type { Entry, Version } from "@holdfast/proto/model/v1/model";
 import { answerContent } from "../http/answer-content.ts";
-import { versionEtag } from "../http/conditional.ts";
-import { contentTypeOf } from "../http/content-type.ts";
-import { httpDateOf } from "../http/date-text.ts";
+import { versionEtag } from "../http/headers/conditional.ts";
+import { contentTypeOf } from "../http/headers/content-type.ts";
+import { httpDateOf } from "../http/headers/date-text.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import { hrefOf, namesOf } from "../webdav/addresses.ts";
 import { setDownloadHeaders } from "../webdav/content.ts";

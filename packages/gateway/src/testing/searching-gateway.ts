@@ -9,7 +9,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { createNodeTimers } from "@holdfast/runtime/node";
 import type { DocumentText, Thumbnails } from "@holdfast/previews";
 import { MemoryGuard } from "@holdfast/previews/node";
-import { once } from "../fs/incoming-bytes.ts";
+import { once } from "../fs/limits/incoming-bytes.ts";
 import type { Caller } from "../fs/caller.ts";
 import { openSearchIndex } from "../search/node/index-folder.ts";
 import { apiOf } from "./calls.ts";

@@ -9,7 +9,7 @@ import type { Thumbnails } from "@holdfast/previews";
 import { SimulatedCluster } from "../../../../tests/simulation/src/world/simulated-cluster.ts";
 import { createLocalNodes, type LocalNodes } from "../admin/local-nodes.ts";
 import type { OutboxFile } from "../admin/outbox.ts";
-import { createMemoryPasswordHasher } from "../auth/memory-password-hasher.ts";
+import { createMemoryPasswordHasher } from "../auth/secrets/memory-password-hasher.ts";
 import type { StartedSession } from "../auth/session-deps.ts";
 import type { SignInProvider } from "../auth/single-sign-on/single-sign-on.ts";
 import { assembleGateway, type GatewayDeps } from "../server.ts";

@@ -1,7 +1,7 @@
 import { tmpdir } from "node:os";
 import { create } from "@bufbuild/protobuf";
 import { concatBytes, must } from "@holdfast/base";
-import { openBackupCatalogue } from "@holdfast/master/catalogue";
+import { openBackupCatalogue } from "@holdfast/catalogue";
 import { openRepository } from "@holdfast/offsite";
 import { createNodePorts } from "@holdfast/offsite/node";
 import { MemoryTarget } from "@holdfast/offsite/testing";

@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import { restoreMaster } from "../../../master/src/recovery/restore.ts";
-import { once } from "../fs/incoming-bytes.ts";
+import { once } from "../fs/limits/incoming-bytes.ts";
 import type { SimulatedGateway } from "./simulated-gateway.ts";
 
 /**

@@ -16,7 +16,7 @@ export const webhookDefects: readonly Defect[] = [
     name: "webhookLostLeaseDropsEvents",
     patches: [
       {
-        file: "packages/master/src/domain/files/webhooks/feature.ts",
+        file: "packages/domain/src/s3/webhooks/feature.ts",
         find: "{ ...withoutLease, isDue: true }",
         replace: `{ ...withoutLease, isDue: true,
           ...(queueOf(tables, destinationId).leaseId && { sequence: queueOf(tables, destinationId).endSequence }) }`,

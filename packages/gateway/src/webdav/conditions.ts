@@ -9,7 +9,7 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { EntryInPlace } from "../fs/file-system.ts";
 import { isNominalToken } from "../fs/locks.ts";
 import type { WriteRules } from "../fs/refs.ts";
-import { evaluateConditions } from "../http/conditional.ts";
+import { evaluateConditions } from "../http/headers/conditional.ts";
 import { header } from "../http/exchange.ts";
 import { parentPathOf, placeNamed } from "./addresses.ts";
 import type { DavRequest, Place, Resource } from "./dialect.ts";

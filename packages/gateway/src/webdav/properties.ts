@@ -1,7 +1,7 @@
 /** The live properties of files and folders. Sources: RFC 4918 section 15, RFC 4331. */
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
-import { contentTypeOf } from "../http/content-type.ts";
-import { httpDateOf, isoDateTimeOf } from "../http/date-text.ts";
+import { contentTypeOf } from "../http/headers/content-type.ts";
+import { httpDateOf, isoDateTimeOf } from "../http/headers/date-text.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import { parentPathOf } from "./addresses.ts";
 import type { DavRequest, Dialect, LiveProperty, Place, Resource } from "./dialect.ts";

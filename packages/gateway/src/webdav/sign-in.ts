@@ -1,9 +1,9 @@
 import { emailKey, HoldfastError, phrase } from "@holdfast/base";
 import type { Permission } from "../auth/policy.ts";
 import type { Sessions } from "../auth/sessions.ts";
-import { plainAppPassword } from "../auth/token.ts";
+import { plainAppPassword } from "../auth/secrets/token.ts";
 import type { Caller } from "../fs/caller.ts";
-import { credentialOf, userNameOf } from "../http/authorization.ts";
+import { credentialOf, userNameOf } from "../http/headers/authorization.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 
 /**

@@ -1,6 +1,6 @@
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
-import type { Encryptor } from "../auth/encryptor.ts";
+import type { Encryptor } from "../auth/secrets/encryptor.ts";
 import type { Masters } from "../fs/ports.ts";
 
 export interface WebhookRequest {

@@ -1,7 +1,7 @@
 /** The URL of a destination and its secrets, which the masters store only in encrypted form. */
 import { decodeUtf8, encodeUtf8, HoldfastError, ignoringPrecondition } from "@holdfast/base";
 import type { StoredDestination } from "@holdfast/proto/webhooks/v1/model";
-import type { Encryptor } from "../auth/encryptor.ts";
+import type { Encryptor } from "../auth/secrets/encryptor.ts";
 
 /** An empty token or secret means that there is none. */
 export interface Endpoint {

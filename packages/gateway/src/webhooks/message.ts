@@ -3,7 +3,7 @@ import { createHmac, hash } from "node:crypto";
 import { errorCodeOf, secondMs } from "@holdfast/base";
 import type { ObjectEvent } from "@holdfast/proto/master/v1/webhooks";
 import { linkAbort } from "@holdfast/runtime";
-import { contentTypeOf } from "../http/content-type.ts";
+import { contentTypeOf } from "../http/headers/content-type.ts";
 import type { WebhookDeps, WebhookRequest } from "./deps.ts";
 import type { Endpoint } from "./endpoint.ts";
 

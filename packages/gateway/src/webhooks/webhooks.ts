@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { errorMessageOf, ignoringKinds, isHoldfastError, secondMs } from "@holdfast/base";
 import { ListWebhookDestinationsRequestSchema, type ListedDestination } from "@holdfast/proto/master/v1/webhooks";
-import type { ChangeFeed } from "../fs/change-feed.ts";
+import type { ChangeFeed } from "../fs/feed/change-feed.ts";
 import type { WebhookDeps } from "./deps.ts";
 import type { Destinations } from "./destinations.ts";
 

@@ -1,6 +1,6 @@
 import { errorMessageOf, HoldfastError } from "@holdfast/base";
+import { decodeBatch } from "@holdfast/domain";
 import type { CommittedEntry } from "@holdfast/raft";
-import { decodeBatch } from "../event-codec/event-codec.ts";
 
 /** Reports that applying a committed log entry threw an exception. The cause is a bug in Holdfast, not a disk fault. */
 export class ApplyError extends HoldfastError {

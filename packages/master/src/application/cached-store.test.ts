@@ -1,10 +1,10 @@
 import { HoldfastError } from "@holdfast/base";
+import { WriteBuffer } from "@holdfast/domain/store";
 import type { KeyValueChange, Timers } from "@holdfast/runtime";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CachedStore } from "./cached-store.ts";
-import { WriteBuffer } from "./write-buffer.ts";
 
 const key = (number: number): Uint8Array => Uint8Array.of(number);
 

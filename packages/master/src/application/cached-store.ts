@@ -1,6 +1,6 @@
 import { handledElsewhere } from "@holdfast/base";
+import { keyText, layeredRead, type LayeredView, type RowChange } from "@holdfast/domain/store";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
-import { keyText, layeredRead, type LayeredView, type RowChange } from "./write-buffer.ts";
 
 /** The default size of one cache generation. The cache has two generations, so it holds up to twice this many bytes. */
 const defaultHalfBytes = 16 * 2 ** 20;

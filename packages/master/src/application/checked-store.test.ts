@@ -1,9 +1,9 @@
+import { RowChecksums } from "@holdfast/catalogue/format";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { createSeededRandom, MemoryStoreData } from "@holdfast/runtime/sim";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CheckedStore, type CheckedStoreOptions } from "./checked-store.ts";
-import { RowChecksums } from "./row-checksums.ts";
 
 const keyOf = (number: number): Uint8Array => Uint8Array.of(0x07, number >> 8, number & 0xff);
 const put = (number: number, byte = 1): KeyValueChange => ({ key: keyOf(number), value: Uint8Array.of(byte, 2, 3) });

@@ -1,8 +1,7 @@
 import { equalBytes, HoldfastError, isHoldfastError, phrase } from "@holdfast/base";
+import { checksumOfRow, digestKey, isDigestKey, RowChecksums, TableDigest } from "@holdfast/catalogue/format";
+import { keyText } from "@holdfast/domain/store";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Random } from "@holdfast/runtime";
-import { checksumOfRow, RowChecksums } from "./row-checksums.ts";
-import { digestKey, isDigestKey, TableDigest } from "./table-digest.ts";
-import { keyText } from "./write-buffer.ts";
 
 type Row = readonly [key: Uint8Array, value: Uint8Array];
 

@@ -1,7 +1,6 @@
+import { eventsToReach, newestFeatureLevel, refuse } from "@holdfast/domain/kernel";
+import { childNamed } from "@holdfast/domain/tree";
 import { beforeEach, describe, expect, it } from "vitest";
-import { childNamed } from "../domain/files/tree/children.ts";
-import { eventsToReach, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
-import { refuse } from "../domain/kernel/refusals.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { readProgress } from "./fold-entry.ts";
 

@@ -1,14 +1,11 @@
 import { assert, handledElsewhere, HoldfastError, InFlightMap, phrase, type Result } from "@holdfast/base";
+import { encodeBatch, evolveBatch } from "@holdfast/domain";
+import { findOutcome } from "@holdfast/domain/kernel";
+import type { DecideContext, Decision, EventBatch, ObservedNode, Refusal } from "@holdfast/domain/kernel";
+import { DecodedRows, readerOf, tablesOf, WriteBuffer, type Tables } from "@holdfast/domain/store";
 import type { Metrics } from "@holdfast/observability";
 import type { ProposeOutcome, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import { evolveBatch } from "../domain/features.ts";
-import type { DecideContext, Decision, ObservedNode, Refusal } from "../domain/kernel/decision.ts";
-import { findOutcome } from "../domain/kernel/dedup.ts";
-import type { EventBatch } from "../domain/kernel/events.ts";
-import { DecodedRows } from "../domain/store/decoded-rows.ts";
-import { readerOf, tablesOf, type Tables } from "../domain/store/tables.ts";
-import { encodeBatch } from "../event-codec/event-codec.ts";
 import { decodeOutcome, encodeOutcome } from "../wire/command.ts";
 import { readProgress } from "./fold-entry.ts";
 import type { CommitTimes } from "./commit-times.ts";
@@ -18,7 +15,6 @@ import { Overlay } from "./overlay.ts";
 import { isSameRequest, type RequestFingerprint } from "./request-fingerprint.ts";
 import type { ProjectionsStateMachine } from "./state-machine.ts";
 import { needsLogEntry, type Submission, type SubmitResult, type Submitter } from "./submission.ts";
-import { WriteBuffer } from "./write-buffer.ts";
 
 const defaultInFlightBatchesMax = 4096;
 const inFlightBytesMax = 32 * 2 ** 20;

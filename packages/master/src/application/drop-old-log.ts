@@ -1,7 +1,7 @@
 import { isHoldfastError } from "@holdfast/base";
+import { oldestFeatureLevel, readLevel } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
-import { oldestFeatureLevel, readLevel } from "../domain/kernel/feature-level.ts";
-import { readerOf } from "../domain/store/tables.ts";
 import type { ProjectionsStateMachine } from "./state-machine.ts";
 import type { StoredTables } from "./stored-tables.ts";
 

@@ -1,18 +1,21 @@
+import { decideContinuePurge } from "@holdfast/domain/changes";
+import { isDerivedKey, orderedPage, readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { commitFile, DomainWorld, moveEntry, startUpload } from "@holdfast/domain/testing/domain-world";
+import { commandOf, operation } from "@holdfast/domain/testing/random-file-commands";
+import {
+  folderSumsTable,
+  largeFileBytesMin,
+  largeFilesSet,
+  metadataBytesOf,
+  rowBytes,
+  trashSumsTable,
+  uploadMetadataTable,
+} from "@holdfast/domain/tree";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import fc from "fast-check";
 import { describe, expect, inject, it } from "vitest";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { decideContinuePurge } from "../domain/files/changes/purge.ts";
-import { metadataBytesOf } from "../domain/files/tree/account-limits.ts";
-import { rowBytes } from "../domain/files/tree/metadata-bytes.ts";
-import { uploadMetadataTable } from "../domain/files/tree/upload-tables.ts";
-import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable } from "../domain/files/tree/usage.ts";
-import { orderedPage } from "../domain/store/ordered-index.ts";
-import { isDerivedKey, readerOf, tablesOf } from "../domain/store/tables.ts";
-import { commitFile, DomainWorld, moveEntry, startUpload } from "../testing/domain-world.ts";
-import { commandOf, operation } from "../testing/random-file-commands.ts";
 import { fillSums } from "./fill-sums.ts";
-import { WriteBuffer } from "./write-buffer.ts";
 
 /** Returns the sums that the events have maintained, and the sums recomputed from the entries. */
 async function sumsBothWays(world: DomainWorld): Promise<readonly [kept: unknown, filled: unknown]> {

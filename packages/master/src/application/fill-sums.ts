@@ -1,16 +1,33 @@
+import { updateUploadTotals } from "@holdfast/domain/files";
+import {
+  orderedCursorTable,
+  orderedFamily,
+  orderedNodeTable,
+  readerOf,
+  tablesOf,
+  WriteBuffer,
+  type TableReader,
+} from "@holdfast/domain/store";
+import {
+  addSums,
+  entryKind,
+  entryTable,
+  folderMetadataBytes,
+  folderSumsTable,
+  isGone,
+  isTrashedItself,
+  noSums,
+  setSums,
+  sumsFilledTable,
+  sumsOf,
+  trashSumsTable,
+  uploadMetadataTable,
+  uploadTable,
+  type EntryRecord,
+  type SumsRecord,
+} from "@holdfast/domain/tree";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
-import { isTrashedItself, type EntryRecord } from "../domain/files/tree/entry-record.ts";
-import { isGone } from "../domain/files/tree/lookup.ts";
-import { folderMetadataBytes } from "../domain/files/tree/metadata-bytes.ts";
-import { addSums, noSums, setSums, sumsOf } from "../domain/files/tree/sums.ts";
-import { uploadMetadataTable, uploadTable } from "../domain/files/tree/upload-tables.ts";
-import { folderSumsTable, sumsFilledTable, trashSumsTable, type SumsRecord } from "../domain/files/tree/usage.ts";
-import { updateUploadTotals } from "../domain/files/uploads/totals.ts";
-import { orderedCursorTable, orderedFamily, orderedNodeTable } from "../domain/store/ordered-index.ts";
-import { readerOf, tablesOf, type TableReader } from "../domain/store/tables.ts";
-import { tableRange } from "./table-range.ts";
-import { WriteBuffer } from "./write-buffer.ts";
+import { tableRange } from "../indexes/table-range.ts";
 
 const batchRowsMax = 1024;
 

@@ -1,13 +1,18 @@
+import { decodeBatch, evolveBatch } from "@holdfast/domain";
+import { progressTable, type EventBatch, type ProgressRecord } from "@holdfast/domain/kernel";
+import {
+  DecodedRows,
+  isDerivedKey,
+  readerOf,
+  tablesOf,
+  WriteBuffer,
+  type MutableByteView,
+  type RowChange,
+  type TableReader,
+} from "@holdfast/domain/store";
 import type { CommittedEntry } from "@holdfast/raft";
 import type { Clock } from "@holdfast/runtime";
-import { evolveBatch } from "../domain/features.ts";
-import type { EventBatch } from "../domain/kernel/events.ts";
-import { progressTable, type ProgressRecord } from "../domain/kernel/state.ts";
-import { DecodedRows } from "../domain/store/decoded-rows.ts";
-import { isDerivedKey, readerOf, tablesOf, type MutableByteView, type TableReader } from "../domain/store/tables.ts";
-import { decodeBatch } from "../event-codec/event-codec.ts";
 import { emptyStateHash, nextStateHash } from "./state-hash.ts";
-import { WriteBuffer, type RowChange } from "./write-buffer.ts";
 
 /** The progress row that is assumed until the first entry has been applied. */
 const noProgress: ProgressRecord = {

@@ -1,5 +1,5 @@
+import type { DomainEvent } from "@holdfast/domain/kernel";
 import type { Clock } from "@holdfast/runtime";
-import type { DomainEvent } from "../domain/kernel/events.ts";
 
 /**
  * How long it can take until nodes report the space that a deletion has freed. In this time the garbage controller runs

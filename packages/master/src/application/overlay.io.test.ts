@@ -2,13 +2,19 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { toHex } from "@holdfast/base";
+import {
+  orderedCount,
+  orderedInsert,
+  orderedRemove,
+  readerOf,
+  tablesOf,
+  WriteBuffer,
+  type Tables,
+} from "@holdfast/domain/store";
 import { openLevelStore } from "@holdfast/runtime/node";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { orderedCount, orderedInsert, orderedRemove } from "../domain/store/ordered-index.ts";
-import { readerOf, tablesOf, type Tables } from "../domain/store/tables.ts";
 import { CachedStore } from "./cached-store.ts";
 import { Overlay } from "./overlay.ts";
-import { WriteBuffer } from "./write-buffer.ts";
 
 const set = { family: 1, group: 7 };
 const key = (number: number): Uint8Array => Uint8Array.of(number >> 8, number & 255);

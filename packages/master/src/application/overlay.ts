@@ -1,7 +1,6 @@
 import { InFlightMap } from "@holdfast/base";
+import { keyText, layeredRead, type ByteView, type LayeredView, type WriteBuffer } from "@holdfast/domain/store";
 import type { KeyValueChange } from "@holdfast/runtime";
-import type { ByteView } from "../domain/store/tables.ts";
-import { keyText, layeredRead, type LayeredView, type WriteBuffer } from "./write-buffer.ts";
 
 interface OverlayRow {
   readonly change: KeyValueChange;

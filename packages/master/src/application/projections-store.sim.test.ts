@@ -1,7 +1,7 @@
+import { dataFormat } from "@holdfast/catalogue/format";
 import { replaceFile } from "@holdfast/runtime";
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
-import { dataFormat } from "../data-format/data-format.ts";
 import { ProjectionsStore } from "./projections-store.ts";
 
 const bytes = (...numbers: number[]): Uint8Array => Uint8Array.from(numbers);

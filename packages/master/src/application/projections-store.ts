@@ -1,6 +1,15 @@
 import { crc32 } from "node:zlib";
 import { HoldfastError, ignoreHoldfastError, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
 import {
+  dataFormat,
+  digestKey,
+  oldestDataFormat,
+  requireSupportedLevel,
+  rowsIn,
+  tooOldError,
+} from "@holdfast/catalogue/format";
+import { defineTable, readerOf, record, tablesOf, uint, WriteBuffer } from "@holdfast/domain/store";
+import {
   replaceFile,
   Semaphore,
   type Disk,
@@ -10,14 +19,8 @@ import {
   type KeyValueStore,
   type Random,
 } from "@holdfast/runtime";
-import { dataFormat, oldestDataFormat, requireSupportedLevel, tooOldError } from "../data-format/data-format.ts";
-import { record, uint } from "../domain/store/value-codec.ts";
-import { defineTable, readerOf, tablesOf } from "../domain/store/tables.ts";
 import { CheckedStore } from "./checked-store.ts";
 import { readProgress } from "./fold-entry.ts";
-import { rowsIn } from "./snapshot-rows.ts";
-import { digestKey } from "./table-digest.ts";
-import { WriteBuffer } from "./write-buffer.ts";
 
 /**
  * The oldest data format that a build must support in order to open these tables. It is stored as a row, so that

@@ -1,6 +1,6 @@
+import { clusterTable, progressTable } from "@holdfast/domain/kernel";
+import { tablesOf } from "@holdfast/domain/store";
 import { expect, it } from "vitest";
-import { clusterTable, progressTable } from "../domain/kernel/state.ts";
-import { tablesOf } from "../domain/store/tables.ts";
 import { QueryRows } from "./query-rows.ts";
 
 function setUp() {

@@ -1,6 +1,5 @@
-import { progressTable } from "../domain/kernel/state.ts";
-import { decodingOnce } from "../domain/store/decoded-rows.ts";
-import { readerOf, tableKey, type ByteView, type TableReader } from "../domain/store/tables.ts";
+import { progressTable } from "@holdfast/domain/kernel";
+import { decodingOnce, readerOf, tableKey, type ByteView, type TableReader } from "@holdfast/domain/store";
 
 /**
  * The maximum size of the rows that are kept, measured in their stored form. Decoded rows use about five times as much

@@ -82,3 +82,11 @@ test.each<[string, boolean, Init, Init]>([
 ])("%s: the same request is %s", (_, isSame, first, second) => {
   expect([isSameRequest(of(first), of(second)), isSameRequest(of(second), of(first))]).toEqual([isSame, isSame]);
 });
+
+test.each(["createLink", "updateLink"] as const)("%s with different limits does not count as a retry", (kind) => {
+  const first = commandFromWire(create(CommandSchema, { command: { case: kind, value: {} } }));
+  const sameness = [{}, { expiresAtMs: 1 }, { visitorsMax: 1 }, { uploadBytesMax: 1 }].map((change) =>
+    isSameRequest(fingerprintOf(first), fingerprintOf({ ...first, ...change })),
+  );
+  expect(sameness).toEqual([true, false, false, false]);
+});

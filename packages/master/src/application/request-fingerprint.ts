@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import { toHex } from "@holdfast/base";
-import { rulesOfCommand } from "../domain/features.ts";
-import type { DomainCommand } from "../domain/kernel/commands.ts";
+import { rulesOfCommand } from "@holdfast/domain";
+import type { DomainCommand } from "@holdfast/domain/kernel";
 
 /**
  * Distinguishes a retry from a different request with the same request id. A fingerprint has one CRC-32 for each aspect

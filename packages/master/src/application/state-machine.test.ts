@@ -1,13 +1,11 @@
+import { encodeBatch } from "@holdfast/domain";
+import { featureLevels, oldestFeatureLevel, type DomainEvent } from "@holdfast/domain/kernel";
+import { readerOf, tableKey } from "@holdfast/domain/store";
+import { entryTable, folderSumsTable } from "@holdfast/domain/tree";
 import { createRecordingLogger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex } from "@holdfast/raft";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
-import { entryTable } from "../domain/files/tree/entries.ts";
-import { folderSumsTable } from "../domain/files/tree/usage.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { featureLevels, oldestFeatureLevel } from "../domain/kernel/feature-level.ts";
-import { readerOf, tableKey } from "../domain/store/tables.ts";
-import { encodeBatch } from "../event-codec/event-codec.ts";
 import { eventLogProjection, listBatches, listedBatchesMax } from "../projections/event-log.ts";
 import { ProjectionsStateMachine } from "./state-machine.ts";
 

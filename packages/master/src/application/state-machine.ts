@@ -1,11 +1,10 @@
 import { assert, isHoldfastError, must } from "@holdfast/base";
+import { formatOfLevel, requireSupportedLevel } from "@holdfast/catalogue/format";
+import { featureLevels, hasLevel, progressTable } from "@holdfast/domain/kernel";
+import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex, SnapshotSupport, StateMachine, StateSnapshot } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { formatOfLevel, requireSupportedLevel } from "../data-format/data-format.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
-import { progressTable } from "../domain/kernel/state.ts";
-import { readerOf, tablesOf } from "../domain/store/tables.ts";
 import { ApplyError } from "./apply-error.ts";
 import type { StateHashes } from "./state-hashes.ts";
 import { areSumsFilled, fillSums } from "./fill-sums.ts";
@@ -13,7 +12,6 @@ import { foldEntry, readProgress, type FoldedAhead, type FoldedEntry } from "./f
 import type { Replacement } from "./projections-store.ts";
 import { stateSnapshots } from "./state-snapshots.ts";
 import type { AppliedListener } from "./submission.ts";
-import { WriteBuffer } from "./write-buffer.ts";
 
 /** Entries are applied in steps of at most this many rows or entries, so that the event loop is not blocked for long. */
 const stepRowsMax = 1024;

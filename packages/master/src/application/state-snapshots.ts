@@ -1,10 +1,10 @@
 import { HoldfastError, ignoreHoldfastError } from "@holdfast/base";
+import { rowsIn, RowWriter } from "@holdfast/catalogue/format";
+import { readerOf } from "@holdfast/domain/store";
 import type { LogIndex, SnapshotPiece, SnapshotSupport, StateInstallation, StateSnapshot } from "@holdfast/raft";
 import type { KeyValueSnapshot, KeyValueStore } from "@holdfast/runtime";
-import { readerOf } from "../domain/store/tables.ts";
 import { readProgress } from "./fold-entry.ts";
 import type { Replacement } from "./projections-store.ts";
-import { rowsIn, RowWriter } from "./snapshot-rows.ts";
 
 /** The approximate size of a piece. A single large row can make a piece larger. */
 const pieceBytes = 256 * 1024;

@@ -1,7 +1,7 @@
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { replaceFile, type Clock } from "@holdfast/runtime";
-import { readerOf } from "../domain/store/tables.ts";
 import { readProgress } from "./fold-entry.ts";
 import { ProjectionsStore, type ProjectionsPlace } from "./projections-store.ts";
 import { SnapshotFile } from "./snapshot-file.ts";

@@ -1,7 +1,5 @@
-import type { CommandOutcome } from "../domain/kernel/commands.ts";
-import type { DecideContext, DecideResult, Decision } from "../domain/kernel/decision.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import type { TableReader } from "../domain/store/tables.ts";
+import type { CommandOutcome, DecideContext, DecideResult, Decision, DomainEvent } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { RequestFingerprint } from "./request-fingerprint.ts";
 
 /** A request to change the cluster's state. It comes either from a caller's command or from a controller. */

@@ -1,15 +1,14 @@
 import { readFileSync } from "node:fs";
 import { toHex } from "@holdfast/base";
+import { counterTable } from "@holdfast/domain/kernel";
+import { tablesOf, WriteBuffer } from "@holdfast/domain/store";
 import { silentLogger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex } from "@holdfast/raft";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { counterTable } from "../domain/kernel/state.ts";
-import { tablesOf } from "../domain/store/tables.ts";
 import { dropOldLog } from "./drop-old-log.ts";
 import { ProjectionsStateMachine } from "./state-machine.ts";
 import { openStoredTables } from "./stored-tables.ts";
-import { WriteBuffer } from "./write-buffer.ts";
 
 interface RecordedLog {
   readonly index: LogIndex;

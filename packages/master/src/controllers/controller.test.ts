@@ -1,9 +1,9 @@
 import { HoldfastError, must } from "@holdfast/base";
+import type { Decision } from "@holdfast/domain/kernel";
 import { createRecordingLogger } from "@holdfast/observability";
 import { untilWoken } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
-import type { Decision } from "../domain/kernel/decision.ts";
 import { TestMaster } from "../testing/test-master.ts";
 import { ControllerRunner, type Controller } from "./controller.ts";
 import { planGarbage } from "./garbage/plan.ts";

@@ -1,10 +1,9 @@
 import { controllerActor, isHoldfastError, minuteMs, ok } from "@holdfast/base";
+import type { DecideContext, DomainEvent } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { OnDemandWork, type Clock, type Timers } from "@holdfast/runtime";
 import type { SubmitResult, Submitter } from "../application/submission.ts";
-import type { DecideContext } from "../domain/kernel/decision.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 
 /**
  * A background task of the leader. Each step reads the state, plans, and submits changes. A step runs when the tables

@@ -1,12 +1,12 @@
 import { taskActors } from "@holdfast/base";
+import { controllerRules, decideStep } from "@holdfast/domain";
+import { decideInitialise } from "@holdfast/domain/cluster";
+import { clusterTable, type ClusterRecord } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
 import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
-import { decideInitialise } from "../domain/cluster/setup/initialise.ts";
-import { controllerRules, decideStep } from "../domain/features.ts";
-import { clusterTable, type ClusterRecord } from "../domain/kernel/state.ts";
-import { readerOf } from "../domain/store/tables.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { createAnnounceController } from "./announce/controller.ts";
 import type { Controller } from "./controller.ts";

@@ -1,8 +1,8 @@
 import { featureLevels, oldestFeatureLevel, ok } from "@holdfast/base";
+import type { DomainEvent } from "@holdfast/domain/kernel";
+import { createUser, testChunkSizeBytes } from "@holdfast/domain/testing/domain-world";
+import { heightOf } from "@holdfast/domain/tree";
 import { expect, test } from "vitest";
-import { heightOf } from "../domain/files/tree/heights.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { createUser, testChunkSizeBytes } from "../testing/domain-world.ts";
 import { TestMaster } from "../testing/test-master.ts";
 import { createFolderHeightsController } from "./folder-heights-controller.ts";
 

@@ -1,8 +1,7 @@
+import { readerOf } from "@holdfast/domain/store";
+import { entryKind, entryTable, unmeasuredIds } from "@holdfast/domain/tree";
 import { untilWoken } from "@holdfast/runtime";
-import { tableRange } from "../application/table-range.ts";
-import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
-import { unmeasuredIds } from "../domain/files/tree/heights.ts";
-import { readerOf } from "../domain/store/tables.ts";
+import { tableRange } from "../indexes/table-range.ts";
 import { submitEvents, type Controller } from "./controller.ts";
 import type { StepControllerOptions } from "./step-controller.ts";
 

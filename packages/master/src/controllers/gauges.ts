@@ -1,11 +1,10 @@
+import { listDrills, listNodes } from "@holdfast/domain/cluster";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Metrics } from "@holdfast/observability";
 import { drillWords } from "@holdfast/proto/fleet-words";
 import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
-import type { CopySetSource } from "../application/copy-set-index.ts";
+import type { CopySetSource } from "../indexes/copy-set-index.ts";
 import { countChunks } from "../observed/count-chunks.ts";
-import { listDrills } from "../domain/cluster/nodes/drills.ts";
-import { listNodes } from "../domain/cluster/nodes/tables.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import type { Controller } from "./controller.ts";
 

@@ -1,16 +1,10 @@
 import { dayMs, isHoldfastError, secondMs } from "@holdfast/base";
+import { evolve, foldersInUse, judgeDecision } from "@holdfast/domain";
+import { lifecycleControllerName } from "@holdfast/domain/kernel";
+import { bucketStep, firstCursor, hasCrowdedBacklog, uploadsStep, type Cursor, type Step } from "@holdfast/domain/s3";
+import { idAtEnd, orderedPageAfter, readerOf, type TableReader } from "@holdfast/domain/store";
+import { lifecyclesSet, noteDueAtMs, readLifecycleClock } from "@holdfast/domain/tree";
 import type { Timers } from "@holdfast/runtime";
-import { evolve, judgeDecision } from "../domain/features.ts";
-import { firstCursor, type Cursor } from "../domain/files/lifecycle/find-expired.ts";
-import { bucketStep, uploadsStep, type Step } from "../domain/files/lifecycle/step.ts";
-import { noteDueAtMs, readLifecycleClock } from "../domain/files/tree/lifecycle-clock.ts";
-import { lifecyclesSet } from "../domain/files/tree/lifecycles.ts";
-import { hasCrowdedBacklog } from "../domain/files/webhooks/subscriptions.ts";
-import { foldersInUse } from "../domain/folders-in-use.ts";
-import { lifecycleControllerName } from "../domain/kernel/changer.ts";
-import { orderedPageAfter } from "../domain/store/ordered-index.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import { idAtEnd } from "../domain/store/time-key.ts";
 import { StatelessStepError, submitEvents, type Controller } from "./controller.ts";
 import type { StepControllerOptions } from "./step-controller.ts";
 

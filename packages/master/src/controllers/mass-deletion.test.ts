@@ -1,14 +1,12 @@
+import { decideContinuePurge, freedAtOnceMax, trashCount } from "@holdfast/domain/changes";
+import { chunkTable, decideReplicaReport, decideTrimGarbage, garbageTable, trimTable } from "@holdfast/domain/cluster";
+import { parseTableKey } from "@holdfast/domain/store";
+import { commitFile, DomainWorld, moveEntry, testChunkSizeBytes } from "@holdfast/domain/testing/domain-world";
+import { entryTable, recentVersionsMax, versionTable } from "@holdfast/domain/tree";
 import { beforeEach, describe, expect, it } from "vitest";
-import { decideReplicaReport, decideTrimGarbage } from "../domain/cluster/chunks/decide-replicas.ts";
-import { chunkTable, garbageTable, trimTable } from "../domain/cluster/chunks/tables.ts";
 import { flushReplicasMax } from "../services/fleet/replica-report-buffer.ts";
-import { commitFile, DomainWorld, moveEntry, testChunkSizeBytes } from "../testing/domain-world.ts";
 import { chunksPerBatchMax } from "./garbage/controller.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { decideContinuePurge, freedAtOnceMax, trashCount } from "../domain/files/changes/purge.ts";
-import { entryTable, versionTable } from "../domain/files/tree/entries.ts";
-import { recentVersionsMax } from "../domain/files/tree/version-retention.ts";
-import { parseTableKey } from "../domain/store/tables.ts";
 
 /**
  * The maximum number of rows that one batch may change. A master applies that many rows in a few tens of milliseconds.

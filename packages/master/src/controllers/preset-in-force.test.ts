@@ -1,6 +1,6 @@
+import { machineChanged, type MachineRow } from "@holdfast/domain/cluster";
+import { DomainWorld, testChunkSizeBytes } from "@holdfast/domain/testing/domain-world";
 import { expect, test } from "vitest";
-import { machineChanged, type MachineRow } from "../domain/cluster/machines/state.ts";
-import { DomainWorld, testChunkSizeBytes } from "../testing/domain-world.ts";
 import { presetInForce } from "./preset-in-force.ts";
 
 const machine: MachineRow = {

@@ -1,9 +1,7 @@
 import { secondMs, splitAddress, trashRetentionMsByPreset, type PresetChoice, type PresetName } from "@holdfast/base";
-import { listNodes } from "../domain/cluster/nodes/tables.ts";
-import { readTuning, type Tuning } from "../domain/cluster/nodes/tuning.ts";
-import { listMachines, machineOfNode } from "../domain/cluster/machines/state.ts";
-import { clusterTable } from "../domain/kernel/state.ts";
-import type { TableReader } from "../domain/store/tables.ts";
+import { listMachines, listNodes, machineOfNode, readTuning, type Tuning } from "@holdfast/domain/cluster";
+import { clusterTable } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import { changePreset, type PresetValues } from "./preset-settings.ts";
 import { presets, type Preset } from "./presets.ts";
 

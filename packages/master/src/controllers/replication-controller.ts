@@ -1,9 +1,8 @@
+import { chunkTable, isHeld, PartnerOrder } from "@holdfast/domain/cluster";
+import { clusterTable } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { untilWoken } from "@holdfast/runtime";
-import { PartnerOrder } from "../domain/cluster/chunks/placement/partner-order.ts";
-import { chunkTable, isHeld } from "../domain/cluster/chunks/tables.ts";
-import { clusterTable } from "../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { Leadership } from "../observed/leadership.ts";
 import { Balancer } from "./balance/balancer.ts";
 import type { Controller } from "./controller.ts";

@@ -1,5 +1,5 @@
+import type { CountedSet } from "@holdfast/domain/cluster";
 import { expect, test } from "vitest";
-import type { CountedSet } from "../domain/cluster/chunks/copy-set.ts";
 import { planBalance } from "./balance/plan.ts";
 import { planDrains } from "./drain/plan.ts";
 import { presets } from "./presets.ts";

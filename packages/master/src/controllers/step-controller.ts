@@ -1,9 +1,8 @@
 import { controllerActor, isHoldfastError, ok } from "@holdfast/base";
+import type { BatchTime, Decision } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
-import type { Decision } from "../domain/kernel/decision.ts";
-import type { BatchTime } from "../domain/kernel/evolve-context.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { StatelessStepError, type Controller } from "./controller.ts";
 
 export interface StepControllerOptions {

@@ -1,12 +1,11 @@
 import { assert, dayMs } from "@holdfast/base";
+import { orderedCount } from "@holdfast/domain/store";
+import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
+import { unindexVersions } from "@holdfast/domain/testing/unindex-versions";
+import { evictableSet, versionTable } from "@holdfast/domain/tree";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import type { Submitter } from "../application/submission.ts";
-import { versionTable } from "../domain/files/tree/entries.ts";
-import { evictableSet } from "../domain/files/tree/eviction-index.ts";
-import { orderedCount } from "../domain/store/ordered-index.ts";
-import { commitFile, DomainWorld } from "../testing/domain-world.ts";
-import { unindexVersions } from "../testing/unindex-versions.ts";
 import { createThinningController } from "./thinning-controller.ts";
 
 /** Creates 300 files with two versions each, and a controller that needs two steps to visit them. */

@@ -1,14 +1,10 @@
 import { hourMs } from "@holdfast/base";
-import { tableRange } from "../application/table-range.ts";
-import { confirmedDateMs } from "../domain/files/history/expiry.ts";
-import { entryTable } from "../domain/files/tree/entries.ts";
-import { decideIndexVersions } from "../domain/files/tree/eviction-index.ts";
-import { recentPeriod } from "../domain/files/tree/lifecycle-clock.ts";
-import { protectedMs } from "../domain/files/tree/version-retention.ts";
-import { decideThinVersions } from "../domain/files/versions/thinning.ts";
-import type { Decision } from "../domain/kernel/decision.ts";
-import { dateOf, type BatchTime } from "../domain/kernel/evolve-context.ts";
-import type { TableReader } from "../domain/store/tables.ts";
+import { decideThinVersions } from "@holdfast/domain/files";
+import { confirmedDateMs } from "@holdfast/domain/history";
+import { dateOf, type BatchTime, type Decision } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { decideIndexVersions, entryTable, protectedMs, recentPeriod } from "@holdfast/domain/tree";
+import { tableRange } from "../indexes/table-range.ts";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
 

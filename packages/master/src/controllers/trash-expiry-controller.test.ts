@@ -1,9 +1,8 @@
 import { dayMs, must } from "@holdfast/base";
+import { decided, type DomainEvent } from "@holdfast/domain/kernel";
+import { commitFile } from "@holdfast/domain/testing/domain-world";
+import { lineageOf } from "@holdfast/domain/tree";
 import { expect, test } from "vitest";
-import { lineageOf } from "../domain/files/tree/lookup.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { decided } from "../domain/kernel/refusals.ts";
-import { commitFile } from "../testing/domain-world.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { createTrashExpiryController } from "./trash-expiry-controller.ts";
 

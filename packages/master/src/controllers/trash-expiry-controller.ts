@@ -1,14 +1,9 @@
 import { minuteMs } from "@holdfast/base";
+import { decideExpireTrash, decideNoteTrashTime, findExpired, trashDueAtMs } from "@holdfast/domain/files";
+import { readerOf } from "@holdfast/domain/store";
+import { trashSumsTable } from "@holdfast/domain/tree";
 import { untilWoken, type Timers } from "@holdfast/runtime";
-import { tableRange } from "../application/table-range.ts";
-import {
-  decideExpireTrash,
-  decideNoteTrashTime,
-  findExpired,
-  trashDueAtMs,
-} from "../domain/files/entries/trash-expiry.ts";
-import { trashSumsTable } from "../domain/files/tree/usage.ts";
-import { readerOf } from "../domain/store/tables.ts";
+import { tableRange } from "../indexes/table-range.ts";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
 

@@ -1,11 +1,8 @@
 import { create } from "@bufbuild/protobuf";
+import { corruptCounter, countHealth, readStandings, type CountedSet } from "@holdfast/domain/cluster";
+import { clusterTable, readCounter } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import { ChunkHealthSchema, type ChunkHealth } from "@holdfast/proto/master/v1/status";
-import type { CountedSet } from "../domain/cluster/chunks/copy-set.ts";
-import { countHealth } from "../domain/cluster/chunks/health.ts";
-import { corruptCounter } from "../domain/cluster/chunks/tables.ts";
-import { readStandings } from "../domain/cluster/nodes/standing.ts";
-import { clusterTable, readCounter } from "../domain/kernel/state.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 
 /** Counts the chunks in each state of health, using the copy sets. */
 export function countChunks(sets: readonly CountedSet[], tables: TableReader): ChunkHealth {

@@ -1,6 +1,6 @@
+import { nodeIntent, type NodeRow } from "@holdfast/domain/cluster";
 import { describe, expect, test } from "vitest";
 import { presets } from "../controllers/presets.ts";
-import { nodeIntent, type NodeRow } from "../domain/cluster/nodes/tables.ts";
 import { TestClock } from "../testing/test-master.ts";
 import { FleetObserver } from "./fleet-observer.ts";
 import type { NodeLoad } from "./node-report.ts";

@@ -1,4 +1,7 @@
 import { minuteMs, must, ok, refused, type Result } from "@holdfast/base";
+import { shareDisks, type NodeRow } from "@holdfast/domain/cluster";
+import type { ObservedNode, Refusal } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Clock } from "@holdfast/runtime";
 import {
   livenessLastsMs,
@@ -10,10 +13,6 @@ import {
 } from "./liveness/plan.ts";
 import { planWarnings, type NodeWarning, type WarningLimits, type StreamBreaks } from "./liveness/warnings.ts";
 import { planSlowness, type Slowness } from "./liveness/slowness.ts";
-import type { ObservedNode, Refusal } from "../domain/kernel/decision.ts";
-import { shareDisks } from "../domain/cluster/nodes/shared-disks.ts";
-import type { NodeRow } from "../domain/cluster/nodes/tables.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 import { isSameLoad, type NodeDetails, type NodeLoad } from "./node-report.ts";
 
 /** A node that wants to open a heartbeat stream. */

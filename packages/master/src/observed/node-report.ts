@@ -1,9 +1,7 @@
 import { decodeBucketDigests, HoldfastError, sumOf } from "@holdfast/base";
+import { inventoryBucketCount, type HeldReplica, type NodeIntroduction } from "@holdfast/domain/cluster";
 import type { HeartbeatRequest, HeldChunk, LatencyReport } from "@holdfast/proto/master/v1/nodes";
 import type { Disk, ScrubStatus, WrongSha256 } from "@holdfast/proto/model/v1/model";
-import type { HeldReplica } from "../domain/cluster/chunks/decide-replicas.ts";
-import { inventoryBucketCount } from "../domain/cluster/chunks/tables.ts";
-import type { NodeIntroduction } from "../domain/cluster/nodes/decide-admission.ts";
 
 /** A node's heartbeat in plain types, with validated numbers. */
 export interface NodeReport {

@@ -1,10 +1,9 @@
 import { create } from "@bufbuild/protobuf";
+import { drillsOf, type NodeRow } from "@holdfast/domain/cluster";
+import type { TableReader } from "@holdfast/domain/store";
 import { DiskSchema, Liveness, NodeSchema, type Intent, type Node } from "@holdfast/proto/model/v1/model";
 import { clockWarning } from "../clocks/plan.ts";
 import type { ObservedLiveness } from "./liveness/plan.ts";
-import { drillsOf } from "../domain/cluster/nodes/drills.ts";
-import type { NodeRow } from "../domain/cluster/nodes/tables.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 import type { FleetObserver } from "./fleet-observer.ts";
 
 /** Maps each observed liveness to its protobuf value. */

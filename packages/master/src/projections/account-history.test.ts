@@ -1,8 +1,7 @@
+import type { DomainEvent } from "@holdfast/domain/kernel";
+import { readerOf, WriteBuffer } from "@holdfast/domain/store";
+import { MemoryView } from "@holdfast/domain/testing/memory-view";
 import { expect, it } from "vitest";
-import { WriteBuffer } from "../application/write-buffer.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { readerOf } from "../domain/store/tables.ts";
-import { MemoryView } from "../testing/memory-view.ts";
 import { accountHistoryProjection, incidentsMax, incidentsOf } from "./account-history.ts";
 
 const tokenSha256 = new Uint8Array(32);

@@ -1,12 +1,20 @@
 import { createHash } from "node:crypto";
+import { rulesOfEvent } from "@holdfast/domain";
+import { outstandingAttempts } from "@holdfast/domain/accounts";
+import { dateOf, usersTable } from "@holdfast/domain/kernel";
+import {
+  defineTable,
+  idPart,
+  listOf,
+  nested,
+  record,
+  tablesOf,
+  text,
+  uint,
+  type TableReader,
+  type Tables,
+} from "@holdfast/domain/store";
 import type { Projection } from "../application/state-machine.ts";
-import { outstandingAttempts } from "../domain/accounts/users/attempts.ts";
-import { rulesOfEvent } from "../domain/features.ts";
-import { dateOf } from "../domain/kernel/evolve-context.ts";
-import { usersTable } from "../domain/kernel/users.ts";
-import { idPart } from "../domain/store/key-codec.ts";
-import { defineTable, tablesOf, type TableReader, type Tables } from "../domain/store/tables.ts";
-import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
 
 /** The number of incidents that are kept for each account. */
 export const incidentsMax = 50;

@@ -1,5 +1,5 @@
+import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { expect, test } from "vitest";
-import { DomainWorld } from "../testing/domain-world.ts";
 import { byPerson } from "./timeline.ts";
 
 test("an event names the user who acted, even if another e-mail address contains theirs or their name looks like one", () => {

@@ -1,23 +1,21 @@
 import { create } from "@bufbuild/protobuf";
+import { changesOfEvent } from "@holdfast/domain";
+import { readCounter, type DomainEvent, type FeedChange } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import {
+  authorSetter,
+  bucketLinksCounter,
+  entryTable,
+  locate,
+  markPublicChildren,
+  placeInPublicBucket,
+  readWireEntry,
+  shareCounter,
+  type PlaceInBucket,
+} from "@holdfast/domain/tree";
 import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/watch";
 import type { Entry, Node } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
-import { changesOfEvent } from "../domain/features.ts";
-import { authorSetter } from "../domain/files/tree/authors.ts";
-import { entryTable } from "../domain/files/tree/entries.ts";
-import { readWireEntry } from "../domain/files/tree/entry-message.ts";
-import { locate } from "../domain/files/tree/locate.ts";
-import {
-  bucketLinksCounter,
-  markPublicChildren,
-  placeInPublicBucket,
-  type PlaceInBucket,
-} from "../domain/files/tree/public-buckets.ts";
-import { shareCounter } from "../domain/files/tree/shares.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import type { FeedChange } from "../domain/kernel/feature.ts";
-import { readCounter } from "../domain/kernel/state.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 
 /** The events of a committed batch, and the tables immediately after the batch was applied. */
 export interface ChangedBatch {

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
+import type { DomainCommand } from "@holdfast/domain/kernel";
+import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/watch";
 import { describe, expect, test } from "vitest";
-import type { DomainCommand } from "../domain/kernel/commands.ts";
-import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { changesOf } from "./change-feed-changes.ts";
 import { ChangeFeed, type FeedMessage } from "./change-feed.ts";
 

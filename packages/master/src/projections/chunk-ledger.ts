@@ -1,10 +1,18 @@
 import { assert, sumOf } from "@holdfast/base";
+import { dateOf, type DomainEvent } from "@holdfast/domain/kernel";
+import {
+  defineTable,
+  idPart,
+  listOf,
+  nested,
+  record,
+  tablesOf,
+  text,
+  uint,
+  type Table,
+  type Tables,
+} from "@holdfast/domain/store";
 import type { Projection } from "../application/state-machine.ts";
-import { dateOf } from "../domain/kernel/evolve-context.ts";
-import { idPart } from "../domain/store/key-codec.ts";
-import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { defineTable, tablesOf, type Table, type Tables } from "../domain/store/tables.ts";
 
 /**
  * The maximum number of records in a ring buffer, where a record counts once for each of its chunks. Older events

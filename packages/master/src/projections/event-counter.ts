@@ -1,5 +1,5 @@
+import type { DomainEvent } from "@holdfast/domain/kernel";
 import type { Counter, Metrics } from "@holdfast/observability";
-import type { DomainEvent } from "../domain/kernel/events.ts";
 import { drillOf } from "./event-log.ts";
 
 /**

@@ -1,11 +1,18 @@
 import { must } from "@holdfast/base";
+import { rulesOfEvent } from "@holdfast/domain";
+import { dateOf, type DomainEvent } from "@holdfast/domain/kernel";
+import {
+  defineTable,
+  idPart,
+  listOf,
+  nested,
+  record,
+  tablesOf,
+  text,
+  uint,
+  type TableReader,
+} from "@holdfast/domain/store";
 import type { Projection } from "../application/state-machine.ts";
-import { rulesOfEvent } from "../domain/features.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { dateOf } from "../domain/kernel/evolve-context.ts";
-import { idPart } from "../domain/store/key-codec.ts";
-import { defineTable, tablesOf, type TableReader } from "../domain/store/tables.ts";
-import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
 
 /** The maximum number of batches in the event log. Older batches remain in the archive of the Raft log. */
 export const listedBatchesMax = 10_000;

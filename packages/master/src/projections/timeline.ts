@@ -1,12 +1,18 @@
 import { minuteMs, userIdOfActor } from "@holdfast/base";
+import { rulesOfEvent } from "@holdfast/domain";
+import { dateOf, usersTable, type Slices, type TimelineInfo } from "@holdfast/domain/kernel";
+import {
+  defineTable,
+  idPart,
+  record,
+  tablesOf,
+  text,
+  uint,
+  uint8Part,
+  type TableReader,
+  type Tables,
+} from "@holdfast/domain/store";
 import type { Projection } from "../application/state-machine.ts";
-import { rulesOfEvent } from "../domain/features.ts";
-import { dateOf } from "../domain/kernel/evolve-context.ts";
-import type { Slices, TimelineInfo } from "../domain/kernel/feature.ts";
-import { usersTable } from "../domain/kernel/users.ts";
-import { idPart, uint8Part } from "../domain/store/key-codec.ts";
-import { defineTable, tablesOf, type TableReader, type Tables } from "../domain/store/tables.ts";
-import { record, text, uint } from "../domain/store/value-codec.ts";
 import { drillOf, firstRowFrom, typeName } from "./event-log.ts";
 
 /** The number of events that each of the timeline's ring buffers keeps. */

@@ -1,9 +1,8 @@
+import { folderDepthMax } from "@holdfast/domain/changes";
+import { tablesOf } from "@holdfast/domain/store";
+import { MemoryView } from "@holdfast/domain/testing/memory-view";
+import { entryKind, entryTable, newRecord } from "@holdfast/domain/tree";
 import { expect, test } from "vitest";
-import { folderDepthMax } from "../domain/files/changes/depth.ts";
-import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
-import { newRecord } from "../domain/files/tree/evolve-entries.ts";
-import { tablesOf } from "../domain/store/tables.ts";
-import { MemoryView } from "../testing/memory-view.ts";
 import { FolderPaths, namesOf } from "./folder-paths.ts";
 
 test("the paths of a very deep tree read each folder once, and end at the depth limit", () => {

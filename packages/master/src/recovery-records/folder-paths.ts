@@ -1,8 +1,6 @@
-import { folderDepthMax } from "../domain/files/changes/depth.ts";
-import { entryTable } from "../domain/files/tree/entries.ts";
-import { isTrashedItself, type EntryRecord } from "../domain/files/tree/entry-record.ts";
-import { isGone } from "../domain/files/tree/lookup.ts";
-import type { TableReader } from "../domain/store/tables.ts";
+import { folderDepthMax } from "@holdfast/domain/changes";
+import type { TableReader } from "@holdfast/domain/store";
+import { entryTable, isGone, isTrashedItself, type EntryRecord } from "@holdfast/domain/tree";
 
 /** The cache is cleared when it holds more than this number of folders, which is about 10 MB. */
 const knownFoldersMax = 50_000;

@@ -1,18 +1,21 @@
 import { create } from "@bufbuild/protobuf";
 import { toHex } from "@holdfast/base";
+import { recordedPrefixes, watchedPrefixes } from "@holdfast/domain";
+import { compactedTable, holdersOf } from "@holdfast/domain/changes";
+import { featureLevels, hasLevel, idFloorCounter, readCounter, readLevel } from "@holdfast/domain/kernel";
+import { parseTableKey, readerOf, type TableReader } from "@holdfast/domain/store";
+import {
+  changeJournalTable,
+  entryTable,
+  journalRowsMax,
+  lastChangeNumber,
+  readVersion,
+  versionTable,
+} from "@holdfast/domain/tree";
 import { ListingEndSchema, type Label } from "@holdfast/proto/machines/v1/machines";
 import type { KeyValueSnapshot } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
-import { rowsWithPrefix, tableRange, type TableRange } from "../application/table-range.ts";
-import { compactedTable } from "../domain/files/changes/content-tables.ts";
-import { holdersOf } from "../domain/files/changes/holders.ts";
-import { changeJournalTable, journalRowsMax, lastChangeNumber } from "../domain/files/tree/change-journal.ts";
-import { entryTable, versionTable } from "../domain/files/tree/entries.ts";
-import { readVersion } from "../domain/files/tree/versions.ts";
-import { featureLevels, hasLevel, readLevel } from "../domain/kernel/feature-level.ts";
-import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
-import { recordedPrefixes, watchedPrefixes } from "../domain/recorded-rows.ts";
-import { parseTableKey, readerOf, type TableReader } from "../domain/store/tables.ts";
+import { rowsWithPrefix, tableRange, type TableRange } from "../indexes/table-range.ts";
 import { emptyRecord, recordedChunk, RecoveryRecordBuilder } from "./record-builder.ts";
 
 /** The listing yields to the leader's other work after this many rows. */

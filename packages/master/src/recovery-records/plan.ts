@@ -1,21 +1,26 @@
 import { equalBytes, must } from "@holdfast/base";
+import { chooseName, folderDepthMax, purgeEvents, recordedFields } from "@holdfast/domain/changes";
+import { chunkTable, isHeld } from "@holdfast/domain/cluster";
+import {
+  nextId,
+  teamIdNamed,
+  userByEmailTable,
+  usersTable,
+  type Decision,
+  type DomainEvent,
+} from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import {
+  childNamed,
+  entryKind,
+  entryTable,
+  keepBothName,
+  ownerOf,
+  readVersion,
+  resolveOwnerId,
+} from "@holdfast/domain/tree";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Label, LabelledChunk } from "@holdfast/proto/machines/v1/machines";
-import { chunkTable, isHeld } from "../domain/cluster/chunks/tables.ts";
-import { folderDepthMax } from "../domain/files/changes/depth.ts";
-import { recordedFields } from "../domain/files/changes/evolve-versions.ts";
-import { chooseName } from "../domain/files/changes/new-entries.ts";
-import { purgeEvents } from "../domain/files/changes/purge.ts";
-import { childNamed } from "../domain/files/tree/children.ts";
-import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
-import { keepBothName } from "../domain/files/tree/keep-both.ts";
-import { ownerOf, resolveOwnerId } from "../domain/files/tree/new-owners.ts";
-import { readVersion } from "../domain/files/tree/versions.ts";
-import type { Decision } from "../domain/kernel/decision.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { nextId } from "../domain/kernel/state.ts";
-import { teamIdNamed, userByEmailTable, usersTable } from "../domain/kernel/users.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 
 /** The account or the team folder in a recovery record. */
 export interface RecordedOwner extends Pick<Label, "ownerEmail" | "isOwnerAdmin" | "isOwnerDisabled" | "teamName"> {

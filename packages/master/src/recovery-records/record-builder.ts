@@ -1,5 +1,22 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
+import { encodeRecordedRow } from "@holdfast/domain/changes";
+import { chunkTable } from "@holdfast/domain/cluster";
+import { usersTable, type UserRecord } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import {
+  entryKind,
+  entryTable,
+  isGone,
+  isTrashedItself,
+  modificationTimeOf,
+  ownerOf,
+  readVersion,
+  versionsOf,
+  versionWithin,
+  type EntryRecord,
+  type VersionRecord,
+} from "@holdfast/domain/tree";
 import {
   LabelledChunkSchema,
   LabelledRowSchema,
@@ -7,15 +24,6 @@ import {
   type Label,
   type LabelledChunk,
 } from "@holdfast/proto/machines/v1/machines";
-import { chunkTable } from "../domain/cluster/chunks/tables.ts";
-import { encodeRecordedRow } from "../domain/files/changes/evolve-versions.ts";
-import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
-import { isTrashedItself, type EntryRecord, type VersionRecord } from "../domain/files/tree/entry-record.ts";
-import { isGone } from "../domain/files/tree/lookup.ts";
-import { ownerOf } from "../domain/files/tree/new-owners.ts";
-import { modificationTimeOf, readVersion, versionsOf, versionWithin } from "../domain/files/tree/versions.ts";
-import { usersTable, type UserRecord } from "../domain/kernel/users.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 import { FolderPaths, namesOf } from "./folder-paths.ts";
 
 /**

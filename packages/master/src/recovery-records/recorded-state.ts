@@ -1,10 +1,9 @@
 import { HoldfastError, toHex, type SuspensionReason } from "@holdfast/base";
+import { ancestryTable, type LogPosition } from "@holdfast/domain/accounts";
+import { idFloorCounter, newestFeatureLevel, readCounter } from "@holdfast/domain/kernel";
+import { parseTableKey, readerOf, type Table, type TableReader } from "@holdfast/domain/store";
+import { lastChangeNumber } from "@holdfast/domain/tree";
 import type { Label, LabelledRow, ListingEnd } from "@holdfast/proto/machines/v1/machines";
-import { ancestryTable, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
-import { lastChangeNumber } from "../domain/files/tree/change-journal.ts";
-import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
-import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
-import { parseTableKey, readerOf, type Table, type TableReader } from "../domain/store/tables.ts";
 
 /** The encoded key and value of a table row. */
 export interface StoredRow {

@@ -1,12 +1,10 @@
 import { equalBytes, type SuspensionReason } from "@holdfast/base";
+import { recordedFields } from "@holdfast/domain/changes";
+import { idFloorCounter, readCounter } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { entryTable, readVersion, versionsOf, type VersionRecord } from "@holdfast/domain/tree";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { readProgress } from "../application/fold-entry.ts";
-import { recordedFields } from "../domain/files/changes/evolve-versions.ts";
-import { entryTable } from "../domain/files/tree/entries.ts";
-import type { VersionRecord } from "../domain/files/tree/entry-record.ts";
-import { readVersion, versionsOf } from "../domain/files/tree/versions.ts";
-import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 import type { RecordedOwner } from "./plan.ts";
 import { RecordedState } from "./recorded-state.ts";
 import { IdSet } from "./id-set.ts";

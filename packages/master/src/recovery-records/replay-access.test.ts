@@ -1,27 +1,31 @@
 import { asAccount, must, roles, toHex } from "@holdfast/base";
+import { decide, recordedPrefixes } from "@holdfast/domain";
+import { compareRecords } from "@holdfast/domain/accounts";
+import { decideRemoveOrphans } from "@holdfast/domain/changes";
+import {
+  findMachine,
+  listMachines,
+  machineChanged,
+  nodeTable,
+  outJoinTokenIds,
+  readRefusedNodes,
+  readRetentionLimitDays,
+  readTrashRetention,
+} from "@holdfast/domain/cluster";
+import {
+  accountByEmail,
+  areGuestsOff,
+  clusterTable,
+  isSuspended,
+  usersTable,
+  type DomainCommand,
+} from "@holdfast/domain/kernel";
+import { commitFile, DomainWorld, moveEntry } from "@holdfast/domain/testing/domain-world";
+import { findFor, inboxTable } from "@holdfast/domain/tree";
 import { Intent } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
-import { rowsWithPrefix } from "../application/table-range.ts";
-import { compareRecords } from "../domain/accounts/suspension/suspend.ts";
-import { findMachine } from "../domain/cluster/machines/decide-report.ts";
-import { listMachines, machineChanged } from "../domain/cluster/machines/state.ts";
-import { outJoinTokenIds } from "../domain/cluster/nodes/join-tokens.ts";
-import { readRefusedNodes } from "../domain/cluster/nodes/refused-nodes.ts";
-import { nodeTable } from "../domain/cluster/nodes/tables.ts";
-import { readRetentionLimitDays } from "../domain/cluster/setup/retention-limit.ts";
-import { readTrashRetention } from "../domain/cluster/setup/trash-retention.ts";
-import { decide } from "../domain/features.ts";
-import { decideRemoveOrphans } from "../domain/files/changes/sharing.ts";
-import { findFor } from "../domain/files/tree/access.ts";
-import { inboxTable } from "../domain/files/tree/notifications.ts";
-import type { DomainCommand } from "../domain/kernel/commands.ts";
-import { areGuestsOff } from "../domain/kernel/guests.ts";
-import { clusterTable } from "../domain/kernel/state.ts";
-import { isSuspended } from "../domain/kernel/suspension.ts";
-import { accountByEmail, usersTable } from "../domain/kernel/users.ts";
-import { recordedPrefixes } from "../domain/recorded-rows.ts";
+import { rowsWithPrefix } from "../indexes/table-range.ts";
 import { judgeRestored, judgeSurvivor } from "../recovery/judge-recovery.ts";
-import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
 import { checkRestored, History, machineWithId } from "../testing/recorded-history.ts";
 import type { TestMaster } from "../testing/test-master.ts";
 import { positionOf } from "./recorded-state.ts";

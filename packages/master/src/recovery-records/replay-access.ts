@@ -1,22 +1,22 @@
 /** Updates a backup's accounts, credentials, shares and links to match the recovery records (ADR 80). */
 import { equalBytes, toHex } from "@holdfast/base";
+import { copiedPrefixes } from "@holdfast/domain";
+import { decideAdoptTrash, hasFiles } from "@holdfast/domain/accounts";
+import {
+  batchCostMax,
+  groupTable,
+  personOf,
+  profileOf,
+  userByEmailTable,
+  usersTable,
+  type DomainEvent,
+  type UserRecord,
+} from "@holdfast/domain/kernel";
+import { endOffer, linkEnding, offerTable } from "@holdfast/domain/sharing";
+import { readerOf, type Table, type TableReader } from "@holdfast/domain/store";
+import { lineageOf, linkTable, resolveOwnerId, shareTable } from "@holdfast/domain/tree";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { rowsWithPrefix, tableRange } from "../application/table-range.ts";
-import { hasFiles } from "../domain/accounts/users/decide-people.ts";
-import { decideAdoptTrash } from "../domain/accounts/users/remove-user.ts";
-import { linkEnding } from "../domain/files/links/decide.ts";
-import { endOffer, offerTable } from "../domain/files/transfers/offers.ts";
-import { linkTable } from "../domain/files/tree/links.ts";
-import { lineageOf } from "../domain/files/tree/lookup.ts";
-import { resolveOwnerId } from "../domain/files/tree/new-owners.ts";
-import { shareTable } from "../domain/files/tree/shares.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { batchCostMax } from "../domain/kernel/feature.ts";
-import { groupTable } from "../domain/kernel/groups.ts";
-import { profileOf } from "../domain/kernel/profiles.ts";
-import { personOf, userByEmailTable, usersTable, type UserRecord } from "../domain/kernel/users.ts";
-import { copiedPrefixes } from "../domain/recorded-rows.ts";
-import { readerOf, type Table, type TableReader } from "../domain/store/tables.ts";
+import { rowsWithPrefix, tableRange } from "../indexes/table-range.ts";
 import { freeName, untilDone, type AsyncSteps } from "./plan.ts";
 import type { RecordedState, StoredRow } from "./recorded-state.ts";
 

@@ -1,18 +1,12 @@
+import { decideContinuePurge, historyOf, idText, keyIn, metadataOf } from "@holdfast/domain/changes";
+import type { TableReader } from "@holdfast/domain/store";
+import { commitFile } from "@holdfast/domain/testing/domain-world";
+import { setLifecycle } from "@holdfast/domain/testing/lifecycle-world";
+import { childNamed, entryTable, folderSumsTable, lifecycleTable, versioningTable } from "@holdfast/domain/tree";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import fc from "fast-check";
 import { expect, inject, it } from "vitest";
-import { tableRange } from "../application/table-range.ts";
-import { historyOf, idText, keyIn } from "../domain/files/changes/object-history.ts";
-import { metadataOf } from "../domain/files/changes/object-metadata.ts";
-import { decideContinuePurge } from "../domain/files/changes/purge.ts";
-import { versioningTable } from "../domain/files/tree/bucket-versioning.ts";
-import { childNamed } from "../domain/files/tree/children.ts";
-import { entryTable } from "../domain/files/tree/entries.ts";
-import { lifecycleTable } from "../domain/files/tree/lifecycles.ts";
-import { folderSumsTable } from "../domain/files/tree/usage.ts";
-import type { TableReader } from "../domain/store/tables.ts";
-import { commitFile } from "../testing/domain-world.ts";
-import { setLifecycle } from "../testing/lifecycle-world.ts";
+import { tableRange } from "../indexes/table-range.ts";
 import { checkRestored, History } from "../testing/recorded-history.ts";
 import type { TestMaster } from "../testing/test-master.ts";
 

@@ -1,16 +1,22 @@
 /** Updates a backup's bucket settings, folder markers and delete markers to match the recovery records. */
 import { equalBytes, toHex } from "@holdfast/base";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import {
+  bucketSettingsTable,
+  entryTable,
+  hiddenAfter,
+  hiddenKeyOf,
+  hiddenKind,
+  isTrashedItself,
+  lifecycleTable,
+  lineageOf,
+  ownerOf,
+  versioningTable,
+  versionWithId,
+  type Hidden,
+  type HiddenFile,
+} from "@holdfast/domain/tree";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { versioningTable } from "../domain/files/tree/bucket-versioning.ts";
-import { bucketSettingsTable } from "../domain/files/tree/buckets.ts";
-import { entryTable } from "../domain/files/tree/entries.ts";
-import { isTrashedItself } from "../domain/files/tree/entry-record.ts";
-import { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden, type HiddenFile } from "../domain/files/tree/hidden-set.ts";
-import { lifecycleTable } from "../domain/files/tree/lifecycles.ts";
-import { lineageOf } from "../domain/files/tree/lookup.ts";
-import { ownerOf } from "../domain/files/tree/new-owners.ts";
-import { versionWithId } from "../domain/files/tree/versions.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { withFreeName, type AsyncSteps, type Steps } from "./plan.ts";
 import type { RecordedState } from "./recorded-state.ts";
 import type { RecoveryTree } from "./recovery-tree.ts";

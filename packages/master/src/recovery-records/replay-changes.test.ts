@@ -1,17 +1,18 @@
 import { dayMs, must, roles } from "@holdfast/base";
+import { decideContinuePurge, isSponsor } from "@holdfast/domain/changes";
+import { counterTable } from "@holdfast/domain/kernel";
+import { commitFile, DomainWorld, moveEntry } from "@holdfast/domain/testing/domain-world";
+import {
+  entryKind,
+  journalRowsMax,
+  lineageOf,
+  locateFolder,
+  trashSumsTable,
+  type ObjectLock,
+} from "@holdfast/domain/tree";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { isSponsor } from "../domain/files/changes/carried-shares.ts";
-import { decideContinuePurge } from "../domain/files/changes/purge.ts";
-import { journalRowsMax } from "../domain/files/tree/change-journal.ts";
-import { entryKind } from "../domain/files/tree/entries.ts";
-import type { ObjectLock } from "../domain/files/tree/entry-record.ts";
-import { locateFolder } from "../domain/files/tree/locate.ts";
-import { lineageOf } from "../domain/files/tree/lookup.ts";
-import { trashSumsTable } from "../domain/files/tree/usage.ts";
-import { counterTable } from "../domain/kernel/state.ts";
 import { applyWithoutLog } from "../recovery/recover-files.ts";
-import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
 import { filesOf, History } from "../testing/recorded-history.ts";
 import { TestMaster } from "../testing/test-master.ts";
 import { positionAfter } from "./list-records.ts";

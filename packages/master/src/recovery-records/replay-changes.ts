@@ -1,18 +1,19 @@
 import { must } from "@holdfast/base";
-import { purgeEvents, trashCount, versionPurged } from "../domain/files/changes/purge.ts";
-import { runningCopies } from "../domain/files/changes/running-copies.ts";
-import { decideFollowTransfers } from "../domain/files/transfers/transfer.ts";
-import { entryKind, entryTable, trashSet } from "../domain/files/tree/entries.ts";
-import { isTrashedItself } from "../domain/files/tree/entry-record.ts";
-import { lineageOf, type NumberedEntry } from "../domain/files/tree/lookup.ts";
-import { ownerOf } from "../domain/files/tree/new-owners.ts";
-import { delayedEndOf } from "../domain/files/tree/version-protection.ts";
-import { readVersion } from "../domain/files/tree/versions.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { usersTable } from "../domain/kernel/users.ts";
-import { orderedPage } from "../domain/store/ordered-index.ts";
-import type { TableReader } from "../domain/store/tables.ts";
-import { idAtEnd } from "../domain/store/time-key.ts";
+import { purgeEvents, runningCopies, trashCount, versionPurged } from "@holdfast/domain/changes";
+import { usersTable, type DomainEvent } from "@holdfast/domain/kernel";
+import { decideFollowTransfers } from "@holdfast/domain/sharing";
+import { idAtEnd, orderedPage, type TableReader } from "@holdfast/domain/store";
+import {
+  delayedEndOf,
+  entryKind,
+  entryTable,
+  isTrashedItself,
+  lineageOf,
+  ownerOf,
+  readVersion,
+  trashSet,
+  type NumberedEntry,
+} from "@holdfast/domain/tree";
 import { findOwnerId, freeName, planOwner, planRecoveredFolder, untilDone, type Steps } from "./plan.ts";
 import type { Place, RecoveryTree } from "./recovery-tree.ts";
 

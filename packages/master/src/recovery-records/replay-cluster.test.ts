@@ -1,7 +1,7 @@
+import { isAwaitingClasses } from "@holdfast/domain/cluster";
+import { clusterClassOf } from "@holdfast/domain/kernel";
+import { classNeedOfId } from "@holdfast/domain/tree";
 import { expect, it } from "vitest";
-import { isAwaitingClasses } from "../domain/cluster/stripes/class-pass.ts";
-import { classNeedOfId } from "../domain/files/tree/folder-classes.ts";
-import { clusterClassOf } from "../domain/kernel/state.ts";
 import { History } from "../testing/recorded-history.ts";
 
 it.each([

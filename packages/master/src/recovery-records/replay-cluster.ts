@@ -1,18 +1,18 @@
 /** Replays machine removals, node removals and data protection settings on top of a backup (ADR 80). */
 import { compareStorageClasses, parityCountOf, toHex, type StorageClass } from "@holdfast/base";
-import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
-import { listNodes, nodeByUuidTable, nodeIntent, nodeTable, type NodeRow } from "../domain/cluster/nodes/tables.ts";
-import { trashRetentionTable } from "../domain/cluster/setup/trash-retention.ts";
 import {
-  classedFolderIds,
-  folderClassTable,
-  formerClassTable,
-  ownClassOf,
-} from "../domain/files/tree/folder-classes.ts";
-import { lineageOf } from "../domain/files/tree/lookup.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { clusterClassOf, clusterTable, nextId } from "../domain/kernel/state.ts";
-import type { TableReader } from "../domain/store/tables.ts";
+  listAllMachines,
+  listNodes,
+  machineChanged,
+  nodeByUuidTable,
+  nodeIntent,
+  nodeTable,
+  trashRetentionTable,
+  type NodeRow,
+} from "@holdfast/domain/cluster";
+import { clusterClassOf, clusterTable, nextId, type DomainEvent } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { classedFolderIds, folderClassTable, formerClassTable, lineageOf, ownClassOf } from "@holdfast/domain/tree";
 import type { Steps } from "./plan.ts";
 import type { RecordedState } from "./recorded-state.ts";
 

@@ -3,16 +3,18 @@
  * that the backup does contain.
  */
 import { equalBytes, retentionModes } from "@holdfast/base";
+import { recordedFields } from "@holdfast/domain/changes";
+import { nextId, type DomainEvent } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import {
+  entryTable,
+  lineageOf,
+  nextFileIds,
+  protectionEndOf,
+  readVersion,
+  type VersionRecord,
+} from "@holdfast/domain/tree";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
-import { recordedFields } from "../domain/files/changes/evolve-versions.ts";
-import { entryTable } from "../domain/files/tree/entries.ts";
-import type { VersionRecord } from "../domain/files/tree/entry-record.ts";
-import { lineageOf } from "../domain/files/tree/lookup.ts";
-import { protectionEndOf } from "../domain/files/tree/version-protection.ts";
-import { nextFileIds, readVersion } from "../domain/files/tree/versions.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { nextId } from "../domain/kernel/state.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 import {
   areChunksUsable,
   contentEvents,

@@ -1,8 +1,8 @@
 import { asAccount } from "@holdfast/base";
+import { decide } from "@holdfast/domain";
+import { accountByEmail } from "@holdfast/domain/kernel";
+import { listDestinations, queuedEventTable, queueOf } from "@holdfast/domain/s3";
 import { expect, it } from "vitest";
-import { decide } from "../domain/features.ts";
-import { listDestinations, queuedEventTable, queueOf } from "../domain/files/webhooks/state.ts";
-import { accountByEmail } from "../domain/kernel/users.ts";
 import { checkRestored, History } from "../testing/recorded-history.ts";
 
 it("a restore keeps the waiting events, reports the replayed files, and brings back no removed destination", async () => {

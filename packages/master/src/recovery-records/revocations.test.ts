@@ -1,10 +1,10 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { machineChanged } from "@holdfast/domain/cluster";
+import { DomainWorld } from "@holdfast/domain/testing/domain-world";
+import { lastChangeNumber } from "@holdfast/domain/tree";
 import { silentLogger } from "@holdfast/observability";
 import { expect, it, onTestFinished } from "vitest";
-import { machineChanged } from "../domain/cluster/machines/state.ts";
-import { lastChangeNumber } from "../domain/files/tree/change-journal.ts";
 import { History, machineWithId } from "../testing/recorded-history.ts";
-import { DomainWorld } from "../testing/domain-world.ts";
 import { mayRevoke, RevocationTracker } from "./revocations.ts";
 
 /** A leader whose cluster has machines with one master each. `fireTimers` lets all timeouts pass. */

@@ -3,16 +3,13 @@
  * undo it (ADR 80).
  */
 import { minuteMs } from "@holdfast/base";
+import { changesAccess } from "@holdfast/domain";
+import { listMachines } from "@holdfast/domain/cluster";
+import { featureLevels, hasLevel, type DomainCommand, type DomainEvent } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import { bucketLinksOf, lastChangeNumber } from "@holdfast/domain/tree";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
-import { listMachines } from "../domain/cluster/machines/state.ts";
-import { changesAccess } from "../domain/features.ts";
-import { lastChangeNumber } from "../domain/files/tree/change-journal.ts";
-import { bucketLinksOf } from "../domain/files/tree/public-buckets.ts";
-import type { DomainCommand } from "../domain/kernel/commands.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 
 /**
  * The maximum time that a response waits for the machines to record a revocation. The revocation is already in force by

@@ -3,13 +3,11 @@
  * (ADR 80).
  */
 import type { SuspensionReason } from "@holdfast/base";
+import { isLater, revokeJoinTokens, suspendAccess, type LogPosition } from "@holdfast/domain/accounts";
+import { isCertain, listMachines } from "@holdfast/domain/cluster";
+import { featureLevels, hasLevel, type DomainEvent } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { RollbackEvidence } from "@holdfast/proto/events/v1/events";
-import { isLater, revokeJoinTokens, suspendAccess, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
-import { listMachines } from "../domain/cluster/machines/state.ts";
-import { isCertain } from "../domain/cluster/setup/rollback.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 import { positionOf } from "../recovery-records/recorded-state.ts";
 import type { RecoveredAccess } from "./recover-files.ts";
 

@@ -2,6 +2,7 @@ import { createReadStream, existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError, parseChecksummed } from "@holdfast/base";
+import type { RestoreStart } from "@holdfast/domain/cluster";
 import { silentLogger } from "@holdfast/observability";
 import {
   answerParent,
@@ -12,7 +13,6 @@ import {
   openLevelStore,
   removeLevelStore,
 } from "@holdfast/runtime/node";
-import type { RestoreStart } from "../domain/cluster/restore/decide.ts";
 import { decryptBackup } from "../node/backup-encryption.ts";
 import { resetStartRecord } from "../node/start-record.ts";
 import { recoverMaster } from "./recover.ts";

@@ -1,14 +1,14 @@
 /** The steps that a recovery and a restore share. Both work on the folder of a master that is not running. */
 import { HoldfastError, hourMs, taskActors, type SuspensionReason } from "@holdfast/base";
+import { encodeBatch } from "@holdfast/domain";
+import { recoveryPosition } from "@holdfast/domain/cluster";
+import type { DomainEvent } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { LogIndex, PeerId, RaftPorts, Survivor, Term } from "@holdfast/raft";
 import { readProgress } from "../application/fold-entry.ts";
 import type { ProjectionsPlace, ProjectionsStore } from "../application/projections-store.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { openStoredTables } from "../application/stored-tables.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import { encodeBatch } from "../event-codec/event-codec.ts";
 import { allProjections } from "../projections/all-projections.ts";
 import { listBatches } from "../projections/event-log.ts";
 import type { AccessVerdict } from "./judge-recovery.ts";

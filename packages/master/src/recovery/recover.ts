@@ -1,9 +1,9 @@
 import { HoldfastError, isHoldfastError, type SuspensionReason } from "@holdfast/base";
+import type { LogPosition } from "@holdfast/domain/accounts";
+import { usageTable } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import { findIdentity, findLostIdentity, openSurvivor, restoreIdentity, type Survivor } from "@holdfast/raft";
 import { noteRepair } from "../application/stored-tables.ts";
-import { usageTable } from "../domain/kernel/state.ts";
-import { readerOf } from "../domain/store/tables.ts";
-import type { LogPosition } from "../domain/accounts/suspension/suspend.ts";
 import { judgeLossless, judgeSurvivor } from "./judge-recovery.ts";
 import { type RecoveryOptions, type State, openState, lastChangeAtMs, leadAlone } from "./offline-master.ts";
 

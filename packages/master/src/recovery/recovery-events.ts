@@ -1,9 +1,8 @@
+import { chunkTable, grantedTable, isHeld, trimTable } from "@holdfast/domain/cluster";
+import { readCounter, type DomainEvent } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { tableRange } from "../application/table-range.ts";
-import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/cluster/chunks/tables.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { readCounter } from "../domain/kernel/state.ts";
-import { readerOf } from "../domain/store/tables.ts";
+import { tableRange } from "../indexes/table-range.ts";
 
 /**
  * Returns the events that begin a new epoch after a recovery, restore or rollback. Nothing else may change the tables until

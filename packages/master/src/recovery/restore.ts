@@ -1,18 +1,20 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
 import { HoldfastError, must, type SuspensionReason } from "@holdfast/base";
+import { dataFormat, oldestDataFormat, tooOldError } from "@holdfast/catalogue/format";
+import {
+  chunkTable,
+  decideStartRestore,
+  etagSuffixFor,
+  listAllMachines,
+  machineChanged,
+  type RestoreStart,
+} from "@holdfast/domain/cluster";
+import { newestFeatureLevel, replicationOf, type DomainEvent } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { openSurvivor, type LogIndex, type PeerId } from "@holdfast/raft";
-import { tableRange } from "../application/table-range.ts";
-import { dataFormat, oldestDataFormat, tooOldError } from "../data-format/data-format.ts";
-import { chunkTable } from "../domain/cluster/chunks/tables.ts";
-import { decideStartRestore, type RestoreStart } from "../domain/cluster/restore/decide.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { replicationOf } from "../domain/kernel/state.ts";
-import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
-import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
-import { etagSuffixFor } from "../domain/cluster/setup/initialise.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { tableRange } from "../indexes/table-range.ts";
 import { decryptRecoveryRecords } from "../recovery-records/record-file.ts";
 import { judgeRestored } from "./judge-recovery.ts";
 import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";

@@ -1,5 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import { dayMs, HoldfastError, isHoldfastError, ok, taskActors } from "@holdfast/base";
+import { describeRollback, isCertain, nextIdFloor, rollbackTable } from "@holdfast/domain/cluster";
+import {
+  clusterTable,
+  featureLevels,
+  hasLevel,
+  idFloorCounter,
+  readCounter,
+  type DomainEvent,
+} from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
 import {
@@ -12,12 +22,6 @@ import { serve, type Network, type ServedService } from "@holdfast/rpc";
 import { OnDemandWork, Semaphore, untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
 import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { Submission, Submitter } from "../application/submission.ts";
-import { nextIdFloor } from "../domain/cluster/setup/recovery.ts";
-import { describeRollback, isCertain, rollbackTable } from "../domain/cluster/setup/rollback.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
-import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { judgeRollback } from "./judge-recovery.ts";
 import { recoveryEvents } from "./recovery-events.ts";
 

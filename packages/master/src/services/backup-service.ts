@@ -1,6 +1,7 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { sizeDelimitedEncode } from "@bufbuild/protobuf/wire";
 import { HoldfastError } from "@holdfast/base";
+import { dataFormat } from "@holdfast/catalogue/format";
 import {
   BackupRecordSchema,
   BackupResponseSchema,
@@ -11,7 +12,6 @@ import type { SnapshotSupport, StateSnapshot } from "@holdfast/raft";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";
 import type { ReadGate } from "../application/read-gate.ts";
-import { dataFormat } from "../data-format/data-format.ts";
 
 export interface BackupPorts {
   /** The settings and keys that a backup needs besides the tables. */

@@ -1,5 +1,19 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, ok, secondMs, taskActors } from "@holdfast/base";
+import {
+  chunkTable,
+  clusterRestoreTable,
+  countWithoutReplicas,
+  decideEndRestore,
+  decideRestoredReplicas,
+  grantChunksMax,
+  isFileData,
+  placementNodes,
+  planPlacement,
+  type ClusterRestore,
+} from "@holdfast/domain/cluster";
+import { clusterTable, requestInteger } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import {
   ClusterRestoreProgressSchema,
@@ -22,16 +36,7 @@ import { serve, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { Submitter } from "../application/submission.ts";
-import { tableRange } from "../application/table-range.ts";
-import { grantChunksMax } from "../domain/cluster/chunks/decide.ts";
-import { planPlacement } from "../domain/cluster/chunks/placement/plan.ts";
-import { chunkTable, isFileData } from "../domain/cluster/chunks/tables.ts";
-import { placementNodes } from "../domain/cluster/nodes/placement-nodes.ts";
-import { countWithoutReplicas, decideEndRestore, decideRestoredReplicas } from "../domain/cluster/restore/decide.ts";
-import { clusterRestoreTable, type ClusterRestore } from "../domain/cluster/restore/state.ts";
-import { requestInteger } from "../domain/kernel/request.ts";
-import { clusterTable } from "../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { tableRange } from "../indexes/table-range.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { RestoreObserver } from "../observed/restore-observer.ts";

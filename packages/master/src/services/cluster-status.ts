@@ -1,5 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { compareBytes } from "@holdfast/base";
+import { listNodes, replicasCount } from "@holdfast/domain/cluster";
+import { clusterClassOf, clusterTable, clusterUsageOf, readCounter, readHousekeeping } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import { nameSortKey } from "@holdfast/domain/tree";
 import {
   FileCountsSchema,
   GetClusterStatusResponseSchema,
@@ -8,19 +12,14 @@ import {
   type RepairStatus,
 } from "@holdfast/proto/master/v1/status";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import type { CopySetSource } from "../application/copy-set-index.ts";
+import type { CopySetSource } from "../indexes/copy-set-index.ts";
 import { readProgress } from "../application/fold-entry.ts";
-import type { PackIndex } from "../application/pack-index.ts";
+import type { PackIndex } from "../indexes/pack-index.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { FleetProgress } from "../controllers/fleet-progress.ts";
 import { pausedReason } from "../controllers/repair/plan.ts";
 import type { RepairNumbers } from "../controllers/repair/progress.ts";
 import type { StagingController } from "../controllers/staging/staging-controller.ts";
-import { replicasCount } from "../domain/cluster/nodes/standing.ts";
-import { listNodes } from "../domain/cluster/nodes/tables.ts";
-import { nameSortKey } from "../domain/files/tree/collation.ts";
-import { clusterClassOf, clusterTable, clusterUsageOf, readCounter, readHousekeeping } from "../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { countChunks } from "../observed/count-chunks.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";

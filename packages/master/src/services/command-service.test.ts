@@ -1,15 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import { roles } from "@holdfast/base";
+import type { DomainCommand } from "@holdfast/domain/kernel";
+import { createUser } from "@holdfast/domain/testing/domain-world";
 import { ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
 import type { ServedService } from "@holdfast/rpc";
 import { beforeEach, describe, expect, it } from "vitest";
-import type { DomainCommand } from "../domain/kernel/commands.ts";
 import { callService } from "../testing/call-service.ts";
 import { TestMaster } from "../testing/test-master.ts";
 import { ClientScheduler } from "./client-scheduler.ts";
 import { createCommandService } from "./command-service.ts";
 import { principalOfUser } from "../testing/wire-principal.ts";
-import { createUser } from "../testing/domain-world.ts";
 
 let master: TestMaster;
 let commands: ServedService;

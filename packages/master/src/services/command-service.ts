@@ -11,6 +11,12 @@ import {
   type ClientId,
   type Principal,
 } from "@holdfast/base";
+import { alwaysStoresOutcome, decide, isRefusedOnFullDisk, rulesOfCommand } from "@holdfast/domain";
+import { nodeByUuidTable } from "@holdfast/domain/cluster";
+import type { InPlacePlan } from "@holdfast/domain/files";
+import type { CommandOutcome, DomainCommand } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import { anyEntry, etagOf, locate, shownEntry, versionEtag, viewOf } from "@holdfast/domain/tree";
 import { endSpanAfter } from "@holdfast/observability";
 import {
   CommandService,
@@ -29,15 +35,6 @@ import type { FreedSpace } from "../application/freed-space.ts";
 import { fingerprintOf } from "../application/request-fingerprint.ts";
 import type { Submission, SubmitResult, Submitter } from "../application/submission.ts";
 import type { StagingController } from "../controllers/staging/staging-controller.ts";
-import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
-import { alwaysStoresOutcome, decide, isRefusedOnFullDisk, rulesOfCommand } from "../domain/features.ts";
-import type { InPlacePlan } from "../domain/files/content/in-place.ts";
-import { anyEntry, viewOf } from "../domain/files/tree/access.ts";
-import { etagOf, versionEtag } from "../domain/files/tree/etags.ts";
-import { locate } from "../domain/files/tree/locate.ts";
-import { shownEntry } from "../domain/files/tree/shown.ts";
-import type { CommandOutcome, DomainCommand } from "../domain/kernel/commands.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { mayRevoke, type RevocationTracker } from "../recovery-records/revocations.ts";
 import { commandFromWire, outcomeToWire } from "../wire/command.ts";
 import { principalFromWire } from "../wire/principal.ts";

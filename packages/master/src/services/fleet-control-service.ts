@@ -1,5 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
+import { listNodes } from "@holdfast/domain/cluster";
+import { readerOf } from "@holdfast/domain/store";
 import {
   FleetControlService,
   StartScrubResponseSchema,
@@ -10,8 +12,6 @@ import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto
 import type { PeerId, RaftNode } from "@holdfast/raft";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { listNodes } from "../domain/cluster/nodes/tables.ts";
-import { readerOf } from "../domain/store/tables.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MasterList } from "./master-list.ts";
 

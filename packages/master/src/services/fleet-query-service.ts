@@ -1,8 +1,8 @@
+import { readerOf } from "@holdfast/domain/store";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import { leaderTimeMs, readProgress } from "../application/fold-entry.ts";
 import type { ReadGate } from "../application/read-gate.ts";
-import { readerOf } from "../domain/store/tables.ts";
 import type { FleetQueryOptions, FleetRead } from "./fleet-query/fleet-read.ts";
 import { getChunkLedger } from "./fleet-query/get-chunk-ledger.ts";
 import type { FleetProgress } from "../controllers/fleet-progress.ts";

@@ -1,5 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { drillsOf, drillTable, nodeByUuidTable } from "@holdfast/domain/cluster";
+import type { DomainEvent } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import {
   FleetService,
   HeartbeatResponseSchema,
@@ -12,10 +15,6 @@ import {
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import { Semaphore } from "@holdfast/runtime";
 import type { AppliedBatch } from "../application/submission.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-import { drillsOf, drillTable } from "../domain/cluster/nodes/drills.ts";
-import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { HeartbeatSession, type SessionOptions } from "./fleet/heartbeat-session.ts";
 import { requireLeader } from "../observed/leadership.ts";
 

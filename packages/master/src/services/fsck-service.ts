@@ -1,5 +1,25 @@
 import { create } from "@bufbuild/protobuf";
 import { generationMax, HoldfastError, ok } from "@holdfast/base";
+import { applyEventRules } from "@holdfast/domain";
+import {
+  decideFreeOrphans,
+  findNode,
+  hasExposedChunks,
+  inventoryBucketCount,
+  isAway,
+  isOrphan,
+  isRestoring,
+  isUnexplained,
+  knownVersionCounter,
+  listMachines,
+  listNodes,
+  replicasCount,
+  unreadableSets,
+  type NodeRow,
+} from "@holdfast/domain/cluster";
+import { decideGiveUp } from "@holdfast/domain/files";
+import { readCounter } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import { freedAtOnceMax, givenUpAtOnceMax } from "@holdfast/proto/fsck-paging";
 import {
   FreeOrphansRequestSchema,
@@ -21,23 +41,10 @@ import {
 import { plainOf } from "@holdfast/proto/plain";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore, Timers } from "@holdfast/runtime";
-import type { CopySetSource } from "../application/copy-set-index.ts";
+import type { CopySetSource } from "../indexes/copy-set-index.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { Submitter } from "../application/submission.ts";
 import type { ReplicaSearch } from "../controllers/replica-search/replica-search.ts";
-import { isAway, unreadableSets } from "../domain/cluster/chunks/availability.ts";
-import { decideFreeOrphans, hasExposedChunks, isOrphan, isUnexplained } from "../domain/cluster/chunks/orphans.ts";
-import { inventoryBucketCount } from "../domain/cluster/chunks/tables.ts";
-import { listMachines } from "../domain/cluster/machines/state.ts";
-import { findNode } from "../domain/cluster/nodes/refusals.ts";
-import { replicasCount } from "../domain/cluster/nodes/standing.ts";
-import { listNodes, type NodeRow } from "../domain/cluster/nodes/tables.ts";
-import { isRestoring } from "../domain/cluster/restore/state.ts";
-import { knownVersionCounter } from "../domain/cluster/setup/recovery.ts";
-import { applyEventRules } from "../domain/features.ts";
-import { decideGiveUp } from "../domain/files/versions/give-up.ts";
-import { readCounter } from "../domain/kernel/state.ts";
-import { readerOf } from "../domain/store/tables.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { listUnreadable } from "./fsck/list-unreadable.ts";

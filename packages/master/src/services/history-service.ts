@@ -5,8 +5,8 @@ import {
   ReportFailedRequestsResponseSchema,
 } from "@holdfast/proto/history/v1/history";
 import { serve, type ServedService } from "@holdfast/rpc";
-import type { FailedRequests } from "../history/failed-requests.ts";
-import type { SampleStore } from "../history/sample-store.ts";
+import type { FailedRequests } from "../samples/failed-requests.ts";
+import type { SampleStore } from "../samples/sample-store.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 
 const reportIdLengthMax = 64;

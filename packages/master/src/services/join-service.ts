@@ -1,11 +1,11 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
+import { decideCertificate } from "@holdfast/domain/cluster";
+import { readerOf } from "@holdfast/domain/store";
 import { limitWarnings, type Logger } from "@holdfast/observability";
 import { IssueCertificateResponseSchema, JoinService } from "@holdfast/proto/master/v1/join";
 import { serve, type PeerIdentity, type ServedService } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import { decideCertificate } from "../domain/cluster/nodes/decide-certificate.ts";
-import { readerOf } from "../domain/store/tables.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 

@@ -1,14 +1,13 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { decideRepairBegan, eventsOfCrashes, machineChanged } from "@holdfast/domain/cluster";
+import type { DomainEvent } from "@holdfast/domain/kernel";
+import { WriteBuffer } from "@holdfast/domain/store";
+import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
 import { expect, test } from "vitest";
-import { WriteBuffer } from "../application/write-buffer.ts";
 import { whole } from "../controllers/testing/whole.ts";
-import { machineChanged } from "../domain/cluster/machines/state.ts";
-import { decideRepairBegan, eventsOfCrashes } from "../domain/cluster/operations/feature.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
 import { eventLogProjection, listedBatchesMax } from "../projections/event-log.ts";
 import { timelineEventsMax, timelineProjection } from "../projections/timeline.ts";
-import { DomainWorld } from "../testing/domain-world.ts";
 import { listEvents } from "./list-events.ts";
 
 const noBytes = new Uint8Array(0);

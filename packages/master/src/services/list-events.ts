@@ -1,15 +1,13 @@
 import { HoldfastError, listWords, splitAddress } from "@holdfast/base";
+import { listAllNodes, listMachines, machineOfNode, nodeByNameTable } from "@holdfast/domain/cluster";
+import { pageLimit, requestInteger, timelineKinds, type Slices } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import {
   ListEventsResponseSchema,
   type ListEventsRequest,
   type ListEventsResponse,
 } from "@holdfast/proto/master/v1/status";
 import { messageOf } from "@holdfast/proto/plain";
-import { listMachines, machineOfNode } from "../domain/cluster/machines/state.ts";
-import { listAllNodes, nodeByNameTable } from "../domain/cluster/nodes/tables.ts";
-import { timelineKinds, type Slices } from "../domain/kernel/feature.ts";
-import { pageLimit, requestInteger } from "../domain/kernel/request.ts";
-import type { TableReader } from "../domain/store/tables.ts";
 import { listBatches } from "../projections/event-log.ts";
 import { byPerson, findTimelineEvents, joinDetails, type TimelineEvent } from "../projections/timeline.ts";
 

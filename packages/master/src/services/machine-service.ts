@@ -1,5 +1,15 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError, must, ok, taskActors } from "@holdfast/base";
+import { compareRecords, type LogPosition } from "@holdfast/domain/accounts";
+import {
+  backupKeyTable,
+  decideInvitation,
+  decideNodesStopped,
+  decideReport,
+  findMachine,
+} from "@holdfast/domain/cluster";
+import { idFloorCounter, readCounter, replicationOf, requestInteger, type DecideResult } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import {
   AnnounceStopResponseSchema,
   AwaitRevocationResponseSchema,
@@ -15,15 +25,6 @@ import {
 import { plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Submitter } from "../application/submission.ts";
-import { compareRecords, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
-import { decideInvitation } from "../domain/cluster/machines/decide-invitation.ts";
-import { decideReport, findMachine } from "../domain/cluster/machines/decide-report.ts";
-import { backupKeyTable } from "../domain/cluster/machines/state.ts";
-import { decideNodesStopped } from "../domain/cluster/nodes/decide.ts";
-import type { DecideResult } from "../domain/kernel/decision.ts";
-import { requestInteger } from "../domain/kernel/request.ts";
-import { idFloorCounter, readCounter, replicationOf } from "../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { RecentListings } from "../recovery-records/recent-listings.ts";

@@ -1,16 +1,21 @@
 import { create } from "@bufbuild/protobuf";
+import {
+  backupKeyTable,
+  findLostHolder,
+  hasLeft,
+  isRestoring,
+  listAllMachines,
+  listMachines,
+  rollbackTable,
+} from "@holdfast/domain/cluster";
+import { suspensionTable } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { GetOverviewResponseSchema, OverviewService } from "@holdfast/proto/machines/v1/machines";
 import type { RaftNode } from "@holdfast/raft";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CommitTimes } from "../application/commit-times.ts";
-import type { CopySetSource } from "../application/copy-set-index.ts";
-import { findLostHolder } from "../domain/cluster/machines/backup-key.ts";
-import { backupKeyTable, hasLeft, listAllMachines, listMachines } from "../domain/cluster/machines/state.ts";
-import { isRestoring } from "../domain/cluster/restore/state.ts";
-import { rollbackTable } from "../domain/cluster/setup/rollback.ts";
-import { suspensionTable } from "../domain/kernel/suspension.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import type { CopySetSource } from "../indexes/copy-set-index.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import type { UnlockObserver } from "../observed/unlock-observer.ts";
 import type { RestoreObserver } from "../observed/restore-observer.ts";

@@ -1,10 +1,9 @@
+import { copySetChunkTable, copySetsOfNode } from "@holdfast/domain/cluster";
+import type { DomainCommand } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { copySetsOfNode } from "../domain/cluster/chunks/node-copy-sets.ts";
-import { copySetChunkTable } from "../domain/cluster/chunks/tables.ts";
-import type { DomainCommand } from "../domain/kernel/commands.ts";
-import { readerOf } from "../domain/store/tables.ts";
-import { tableRange } from "../application/table-range.ts";
+import { tableRange } from "../indexes/table-range.ts";
 
 /** These constants limit the search for a suitable chunk. */
 const setsMax = 32;

@@ -1,3 +1,4 @@
+import { commitFile, createUser, startUpload, testChunkSizeBytes } from "@holdfast/domain/testing/domain-world";
 import type { GetTreeResponse } from "@holdfast/proto/master/v1/archives";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 import type {
@@ -19,7 +20,6 @@ import type { GetUserResponse, ListUsersResponse } from "@holdfast/proto/master/
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
 import { beforeEach, describe, expect, it } from "vitest";
-import { commitFile, createUser, startUpload, testChunkSizeBytes } from "../testing/domain-world.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { callService } from "../testing/call-service.ts";
 import { queryServiceOf } from "../testing/query-service-of.ts";

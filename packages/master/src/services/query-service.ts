@@ -1,6 +1,23 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, phrase } from "@holdfast/base";
 import { isFollowerQuery } from "@holdfast/client";
+import { answerQuery, queryRules, type DeclaredQuery } from "@holdfast/domain";
+import { markUnreadable, type InPlacePlan } from "@holdfast/domain/files";
+import {
+  clusterTable,
+  grant,
+  needsPresent,
+  queryError,
+  readsPast,
+  requestInteger,
+  type DerivedValues,
+  type FileMessage,
+  type QueryContext,
+  type RankPlaces,
+  type Slices,
+} from "@holdfast/domain/kernel";
+import { readerOf, type ByteView, type TableReader } from "@holdfast/domain/store";
+import { isRecordingPast } from "@holdfast/domain/tree";
 import type { FoundEntry, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -17,22 +34,11 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { RaftNode } from "@holdfast/raft";
 import { serve, type CallContext, type ServedService, type ServiceHandlers } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import type { DerivedValues } from "../application/derived-values.ts";
 import { readProgress } from "../application/fold-entry.ts";
-import { findDamagedPack, listSparsePacks } from "../application/pack-queries.ts";
+import { findDamagedPack, listSparsePacks } from "../indexes/pack-queries.ts";
 import { QueryRows } from "../application/query-rows.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import type { StateHashAt, StateHashes } from "../application/state-hashes.ts";
-import { answerQuery, queryRules, type DeclaredQuery } from "../domain/features.ts";
-import type { InPlacePlan } from "../domain/files/content/in-place.ts";
-import { markUnreadable } from "../domain/files/content/mark-unreadable.ts";
-import { isRecordingPast } from "../domain/files/tree/moments.ts";
-import type { FileMessage, QueryContext, RankPlaces, Slices } from "../domain/kernel/feature.ts";
-import { queryError } from "../domain/kernel/refusals.ts";
-import { requestInteger } from "../domain/kernel/request.ts";
-import { grant, needsPresent, readsPast } from "../domain/kernel/resources.ts";
-import { clusterTable } from "../domain/kernel/state.ts";
-import { readerOf, type ByteView, type TableReader } from "../domain/store/tables.ts";
 import { incidentsOf } from "../projections/account-history.ts";
 import { listFileVersions } from "../projections/search/file-versions.ts";
 import { judgeHits } from "../projections/search/judge-hits.ts";

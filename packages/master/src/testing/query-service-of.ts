@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
+import { DerivedValues } from "@holdfast/domain/kernel";
 import { silentLogger } from "@holdfast/observability";
 import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { MasterSchema } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
-import { DerivedValues } from "../application/derived-values.ts";
 import { ReadGate } from "../application/read-gate.ts";
 import { NameIndex } from "../projections/search/name-index.ts";
 import { ClientScheduler } from "../services/client-scheduler.ts";

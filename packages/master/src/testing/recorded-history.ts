@@ -1,15 +1,13 @@
+import type { MachineRow } from "@holdfast/domain/cluster";
+import type { DomainEvent } from "@holdfast/domain/kernel";
+import { checkAgreement } from "@holdfast/domain/testing/check-agreement";
+import { commitFile, DomainWorld } from "@holdfast/domain/testing/domain-world";
+import { entryKind, entryTable, lineageOf, versionsOf } from "@holdfast/domain/tree";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
-import { tableRange } from "../application/table-range.ts";
-import type { MachineRow } from "../domain/cluster/machines/state.ts";
-import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
-import { lineageOf } from "../domain/files/tree/lookup.ts";
-import { versionsOf } from "../domain/files/tree/versions.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
+import { tableRange } from "../indexes/table-range.ts";
 import { listRecoveryRecords, positionAfter, type RecoveryPosition } from "../recovery-records/list-records.ts";
 import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
-import { checkAgreement } from "./check-agreement.ts";
-import { commitFile, DomainWorld } from "./domain-world.ts";
 import { TestMaster } from "./test-master.ts";
 
 const nothing: RecoveryPosition = { versionId: 0, changeNumber: undefined };

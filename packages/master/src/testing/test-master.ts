@@ -1,16 +1,16 @@
+import { decide } from "@holdfast/domain";
+import { decideInitialise } from "@holdfast/domain/cluster";
+import type { DomainCommand } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import { createUser, principalOf, testChunkSizeBytes } from "@holdfast/domain/testing/domain-world";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { CommandHandler } from "../application/command-handler.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { SubmitResult } from "../application/submission.ts";
-import { decideInitialise } from "../domain/cluster/setup/initialise.ts";
-import { decide } from "../domain/features.ts";
-import type { DomainCommand } from "../domain/kernel/commands.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { eventLogProjection } from "../projections/event-log.ts";
 import { timelineProjection } from "../projections/timeline.ts";
-import { createUser, principalOf, testChunkSizeBytes } from "./domain-world.ts";
 import { MemoryRaft } from "./memory-raft.ts";
 
 /** A clock whose time tests can change. */

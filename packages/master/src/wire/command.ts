@@ -1,5 +1,6 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
+import type { CommandOutcome, DomainCommand, FleetCommand } from "@holdfast/domain/kernel";
 import { FleetCommandSchema, type FleetCommand as WireFleetCommand } from "@holdfast/proto/fleet/v1/fleet";
 import {
   CommandOutcomeSchema,
@@ -7,7 +8,6 @@ import {
   type Command,
   type CommandOutcome as WireOutcome,
 } from "@holdfast/proto/master/v1/commands";
-import type { CommandOutcome, DomainCommand, FleetCommand } from "../domain/kernel/commands.ts";
 import { caseToPlain, messageOf, plainOf } from "@holdfast/proto/plain";
 
 /**

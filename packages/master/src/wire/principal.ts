@@ -1,8 +1,7 @@
 import { HoldfastError, type Principal } from "@holdfast/base";
+import { isPermittedByGateway, type Resources } from "@holdfast/domain/kernel";
 import { PrincipalSchema, type Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { plainOf } from "@holdfast/proto/plain";
-import type { Resources } from "../domain/kernel/feature.ts";
-import { isPermittedByGateway } from "../domain/kernel/resources.ts";
 
 /**
  * Returns the principal that sent a command or query. `fields` holds the request's plain fields, and `access` returns

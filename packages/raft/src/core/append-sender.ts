@@ -1,5 +1,5 @@
 import { sumOf } from "@holdfast/base";
-import { payloadBytes, type Entry, type Membership } from "./entries.ts";
+import { payloadBytes, type Entry, type Membership } from "./log/entries.ts";
 import type { Progress } from "./progress.ts";
 import { header, send, type RaftState } from "./state.ts";
 import type { LogIndex, PeerId } from "./types.ts";

@@ -1,6 +1,6 @@
 import { assert, sumOf } from "@holdfast/base";
 import { activateThrough, leaveJointWhenDue } from "./configuration.ts";
-import { entryBytes, payloadBytes, type Entry } from "./entries.ts";
+import { entryBytes, payloadBytes, type Entry } from "./log/entries.ts";
 import { emitEvent, type RaftState } from "./state.ts";
 import type { LogIndex } from "./types.ts";
 

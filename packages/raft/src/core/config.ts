@@ -1,6 +1,6 @@
 import { assert } from "@holdfast/base";
-import type { Entry, HardState, SnapshotMeta, TermRun } from "./entries.ts";
-import type { IndexRanges } from "./index-ranges.ts";
+import type { Entry, HardState, SnapshotMeta, TermRun } from "./log/entries.ts";
+import type { IndexRanges } from "./log/index-ranges.ts";
 import type { LogIndex, PeerId, Term } from "./types.ts";
 
 /** Optional behaviour, for tests and for replaying scripts of other implementations. The product uses the defaults. */

@@ -1,6 +1,6 @@
 import { broadcastAppend, sendAppendWithEntries } from "./append-sender.ts";
 import { advanceCommit } from "./commit.ts";
-import type { ConfigurationChange, Entry, Payload } from "./entries.ts";
+import type { ConfigurationChange, Entry, Payload } from "./log/entries.ts";
 import { changeMembership, isJoint } from "./membership.ts";
 import { appendOwn } from "./own-log.ts";
 import { isVoter } from "./quorum.ts";

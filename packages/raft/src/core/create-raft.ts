@@ -7,7 +7,7 @@ import type { Config, DurableState } from "./config.ts";
 import { activateThrough } from "./configuration.ts";
 import { digestState } from "./digest.ts";
 import { beginElection } from "./election.ts";
-import type { Entry } from "./entries.ts";
+import type { Entry } from "./log/entries.ts";
 import type { Input } from "./input.ts";
 import type { Message } from "./messages.ts";
 import type { Output } from "./output.ts";

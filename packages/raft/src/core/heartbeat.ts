@@ -1,10 +1,10 @@
-import type { EntryId } from "./entries.ts";
+import type { EntryId } from "./log/entries.ts";
 import type { HeartbeatRequest, HeartbeatResponse } from "./messages.ts";
 import type { Progress } from "./progress.ts";
 import { reportLoss } from "./log-repair.ts";
 import { quorumReached } from "./quorum.ts";
 import { header, send, type RaftState } from "./state.ts";
-import { unknownTerm } from "./term-runs.ts";
+import { unknownTerm } from "./log/term-runs.ts";
 import type { LogIndex } from "./types.ts";
 import { sendAppend } from "./append-sender.ts";
 

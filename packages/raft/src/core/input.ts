@@ -1,4 +1,4 @@
-import type { ConfigurationChange, Entry } from "./entries.ts";
+import type { ConfigurationChange, Entry } from "./log/entries.ts";
 import type { Message } from "./messages.ts";
 import type { LogIndex, PeerId, Term } from "./types.ts";
 

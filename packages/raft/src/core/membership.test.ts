@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { emptyMembership, type Membership, type MemberAction, type MemberStep } from "./entries.ts";
+import { emptyMembership, type Membership, type MemberAction, type MemberStep } from "./log/entries.ts";
 import { changeMembership, changeSimply, enterJoint, leaveJoint, membersOf } from "./membership.ts";
 import { isVoter } from "./quorum.ts";
 import type { PeerId } from "./types.ts";

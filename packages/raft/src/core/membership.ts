@@ -1,5 +1,5 @@
 import { ok, refused, type Result } from "@holdfast/base";
-import type { ConfigurationChange, Entry, Membership, MemberStep } from "./entries.ts";
+import type { ConfigurationChange, Entry, Membership, MemberStep } from "./log/entries.ts";
 import { nobody, type LogIndex, type PeerId } from "./types.ts";
 
 /** The new membership. `newcomers` are members whose progress is reset, because they are new or have returned. */

@@ -1,4 +1,4 @@
-import type { Entry, EntryId, SnapshotMeta } from "./entries.ts";
+import type { Entry, EntryId, SnapshotMeta } from "./log/entries.ts";
 import type { LogIndex, PeerId, Term } from "./types.ts";
 
 /**

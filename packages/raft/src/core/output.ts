@@ -1,4 +1,4 @@
-import type { Entry, EntryId, HardState, SnapshotMeta } from "./entries.ts";
+import type { Entry, EntryId, HardState, SnapshotMeta } from "./log/entries.ts";
 import type { Message } from "./messages.ts";
 import type { Role } from "./role.ts";
 import type { LogIndex, PeerId, Term } from "./types.ts";

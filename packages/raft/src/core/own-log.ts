@@ -1,5 +1,5 @@
 import { sumOf } from "@holdfast/base";
-import { payloadBytes, type Entry, type Payload } from "./entries.ts";
+import { payloadBytes, type Entry, type Payload } from "./log/entries.ts";
 import { header, sendAfterPersist, type RaftState } from "./state.ts";
 import type { LogIndex } from "./types.ts";
 

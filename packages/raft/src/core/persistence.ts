@@ -1,5 +1,5 @@
 import { advanceApplied } from "./apply.ts";
-import type { HardState } from "./entries.ts";
+import type { HardState } from "./log/entries.ts";
 import type { Message } from "./messages.ts";
 import type { PersistRequest } from "./output.ts";
 import { onRepairsStored } from "./log-repair.ts";

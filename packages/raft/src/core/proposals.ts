@@ -1,7 +1,7 @@
 import { assert } from "@holdfast/base";
 import { broadcastAppend } from "./append-sender.ts";
 import { admitPayloads, refuseChange } from "./configuration.ts";
-import { payloadBytes, type ConfigurationChange, type Entry, type EntryId, type Payload } from "./entries.ts";
+import { payloadBytes, type ConfigurationChange, type Entry, type EntryId, type Payload } from "./log/entries.ts";
 import type { Proposal } from "./input.ts";
 import { appendOwn, fitsUncommitted } from "./own-log.ts";
 import { header, knownLeader, send, type RaftState } from "./state.ts";

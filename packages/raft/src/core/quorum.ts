@@ -1,4 +1,4 @@
-import type { Membership } from "./entries.ts";
+import type { Membership } from "./log/entries.ts";
 import type { PeerId } from "./types.ts";
 
 export type VoteOutcome = "pending" | "lost" | "won";

@@ -1,4 +1,4 @@
-import type { Membership } from "./entries.ts";
+import type { Membership } from "./log/entries.ts";
 import type { Input } from "./input.ts";
 import type { Output } from "./output.ts";
 import type { ProgressState } from "./progress.ts";

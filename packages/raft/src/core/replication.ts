@@ -1,7 +1,7 @@
 import { broadcastAppend, sendAllAppends, sendAppend, sendAppendWithEntries, sendSnapshot } from "./append-sender.ts";
 import { advanceCommit } from "./commit.ts";
 import { appendWithGaps, rebuildMembership } from "./log-repair.ts";
-import type { EntryId } from "./entries.ts";
+import type { EntryId } from "./log/entries.ts";
 import type { AppendRequest, AppendResponse } from "./messages.ts";
 import type { Progress } from "./progress.ts";
 import { header, sendAfterPersist, emitEvent, type RaftState } from "./state.ts";

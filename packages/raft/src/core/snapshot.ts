@@ -1,4 +1,4 @@
-import type { SnapshotMeta } from "./entries.ts";
+import type { SnapshotMeta } from "./log/entries.ts";
 import { membersOf } from "./membership.ts";
 import type { SnapshotRequest } from "./messages.ts";
 import { becomeFollower } from "./role-change.ts";

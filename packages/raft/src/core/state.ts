@@ -1,6 +1,6 @@
 import { assertConfig, type Config, type DurableState } from "./config.ts";
-import type { Entry, EntryId, HardState, Membership } from "./entries.ts";
-import { LogView } from "./log-view.ts";
+import type { Entry, EntryId, HardState, Membership } from "./log/entries.ts";
+import { LogView } from "./log/log-view.ts";
 import { membershipHistoryOf, membersOf, type MembershipAt } from "./membership.ts";
 import type { Header, Message } from "./messages.ts";
 import type { CoreEvent, FetchRequest, Output, Reply } from "./output.ts";

@@ -1,5 +1,5 @@
 import type { Config } from "./config.ts";
-import type { ConfigurationChange, Entry, EntryId, Membership, SnapshotMeta } from "./entries.ts";
+import type { ConfigurationChange, Entry, EntryId, Membership, SnapshotMeta } from "./log/entries.ts";
 import type { Message } from "./messages.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { assert, ByteReader, ByteWriter, sumOf } from "@holdfast/base";
-import { entryBytes, type Entry, type HardState, type SnapshotMeta } from "../core/entries.ts";
+import { entryBytes, type Entry, type HardState, type SnapshotMeta } from "../core/log/entries.ts";
 import type { LogIndex, Term } from "../core/types.ts";
 import { readEntry, readPeer, readSnapshotMeta, writeEntry, writeSnapshotMeta } from "../transport/entry-codec.ts";
 import { readPosition, writePosition } from "../transport/position-codec.ts";

@@ -3,7 +3,7 @@ import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
-import type { Entry, HardState, SnapshotMeta } from "../core/entries.ts";
+import type { Entry, HardState, SnapshotMeta } from "../core/log/entries.ts";
 import type { LogIndex, Term } from "../core/types.ts";
 import { contractFounding, makeEntry, makeHardState } from "./log-store.contract.ts";
 import type { LogChange, LogStore } from "./log-store.ts";

@@ -1,6 +1,6 @@
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Clock, Disk } from "@holdfast/runtime";
-import { entryBytes, type Entry, type HardState, type SnapshotMeta } from "../core/entries.ts";
+import { entryBytes, type Entry, type HardState, type SnapshotMeta } from "../core/log/entries.ts";
 import type { ReadRange } from "../core/output.ts";
 import { decodeChange, encodeChange, type RecordedChange } from "./change-codec.ts";
 import type { LogMap, LogRun } from "./log-map.ts";

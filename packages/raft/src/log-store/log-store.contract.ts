@@ -1,6 +1,6 @@
 import { isHoldfastError } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
-import type { Entry, HardState, Membership, SnapshotMeta } from "../core/entries.ts";
+import type { Entry, HardState, Membership, SnapshotMeta } from "../core/log/entries.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import type { LogStore } from "./log-store.ts";
 

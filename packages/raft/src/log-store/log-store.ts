@@ -1,5 +1,5 @@
 import type { DurableState } from "../core/config.ts";
-import type { Entry, SnapshotMeta } from "../core/entries.ts";
+import type { Entry, SnapshotMeta } from "../core/log/entries.ts";
 import type { PersistRequest, ReadRange } from "../core/output.ts";
 
 /**

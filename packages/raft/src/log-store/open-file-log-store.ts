@@ -1,7 +1,7 @@
 import { assert, HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, Disk, Random } from "@holdfast/runtime";
-import type { SnapshotMeta } from "../core/entries.ts";
+import type { SnapshotMeta } from "../core/log/entries.ts";
 import { FileLogStore, type FileLogStoreDeps } from "./file-log-store.ts";
 import { drawIdentity, readIdentity, writeIdentity, type LogPlace } from "./identity.ts";
 import { chainBytes } from "./record.ts";

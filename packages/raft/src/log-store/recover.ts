@@ -1,7 +1,7 @@
 import { assert, equalBytes, HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Disk } from "@holdfast/runtime";
-import type { SnapshotMeta } from "../core/entries.ts";
+import type { SnapshotMeta } from "../core/log/entries.ts";
 import { decodeChange } from "./change-codec.ts";
 import type { LogMap } from "./log-map.ts";
 import type { LogBoot } from "./log-store.ts";

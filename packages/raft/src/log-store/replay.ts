@@ -1,7 +1,7 @@
 import { sumOf } from "@holdfast/base";
-import { entryBytes, type Entry, type HardState, type SnapshotMeta, type TermRun } from "../core/entries.ts";
-import { withAppended, intersection, without, type IndexRanges } from "../core/index-ranges.ts";
-import { extendRuns, fillRuns, runOf, truncateRuns, unknownTerm } from "../core/term-runs.ts";
+import { entryBytes, type Entry, type HardState, type SnapshotMeta, type TermRun } from "../core/log/entries.ts";
+import { withAppended, intersection, without, type IndexRanges } from "../core/log/index-ranges.ts";
+import { extendRuns, fillRuns, runOf, truncateRuns, unknownTerm } from "../core/log/term-runs.ts";
 import { nobody, type LogIndex, type Term } from "../core/types.ts";
 import type { RecordedChange } from "./change-codec.ts";
 import { LogMap, type LogRun } from "./log-map.ts";

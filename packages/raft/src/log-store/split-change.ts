@@ -1,4 +1,4 @@
-import { entryBytes, type Entry } from "../core/entries.ts";
+import { entryBytes, type Entry } from "../core/log/entries.ts";
 import type { RecordedChange } from "./change-codec.ts";
 
 /** Maximum size of the entries in one record. A single larger entry gets its own record. */

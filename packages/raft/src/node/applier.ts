@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
 import type { CommittedEntry, StateMachine } from "../api.ts";
-import { entryBytes, type Entry } from "../core/entries.ts";
+import { entryBytes, type Entry } from "../core/log/entries.ts";
 import type { Post } from "./node-input.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { emptyMembership } from "../core/entries.ts";
+import { emptyMembership } from "../core/log/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { PeerId } from "../core/types.ts";

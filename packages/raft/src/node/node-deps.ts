@@ -1,6 +1,6 @@
 import { toHex } from "@holdfast/base";
 import type { RaftConfig, RaftPorts, JoinState, StateMachine } from "../api.ts";
-import type { SnapshotMeta } from "../core/entries.ts";
+import type { SnapshotMeta } from "../core/log/entries.ts";
 import type { RaftCore, RaftView } from "../core/raft-core.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";

@@ -2,7 +2,7 @@ import { HoldfastError } from "@holdfast/base";
 import { createSimWorld, type SimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import type { CommittedEntry, StateMachine } from "../api.ts";
-import type { Entry } from "../core/entries.ts";
+import type { Entry } from "../core/log/entries.ts";
 import type { Reply } from "../core/output.ts";
 import type { PeerView, RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";

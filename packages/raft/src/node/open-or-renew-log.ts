@@ -1,6 +1,6 @@
 import { HoldfastError, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import type { JoinState } from "../api.ts";
-import { runOf } from "../core/term-runs.ts";
+import { runOf } from "../core/log/term-runs.ts";
 import type { LogIndex } from "../core/types.ts";
 import { identityName } from "../log-store/identity.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";

@@ -2,7 +2,7 @@ import { HoldfastError, toHex } from "@holdfast/base";
 import type { JoinState, RaftConfig, RaftNode, RaftPorts, StateMachine } from "../api.ts";
 import { createRaft } from "../core/create-raft.ts";
 import { productSwitches, type Config } from "../core/config.ts";
-import { emptyMembership, type SnapshotMeta } from "../core/entries.ts";
+import { emptyMembership, type SnapshotMeta } from "../core/log/entries.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { identityName } from "../log-store/identity.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";

@@ -1,6 +1,6 @@
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
-import type { EntryId } from "../core/entries.ts";
+import type { EntryId } from "../core/log/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
 import type { LeaseMessage } from "../transport/lease-message.ts";

@@ -1,5 +1,5 @@
 import type { ProposeOutcome } from "../api.ts";
-import type { EntryId } from "../core/entries.ts";
+import type { EntryId } from "../core/log/entries.ts";
 import type { Proposal } from "../core/input.ts";
 import type { Reply } from "../core/output.ts";
 import type { LogIndex } from "../core/types.ts";

@@ -1,6 +1,6 @@
 import { assert, errorMessageOf, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { ProposeOutcome, RaftEvent, JoinState } from "../api.ts";
-import type { ConfigurationChange, SnapshotMeta } from "../core/entries.ts";
+import type { ConfigurationChange, SnapshotMeta } from "../core/log/entries.ts";
 import type { Input } from "../core/input.ts";
 import type { Message } from "../core/messages.ts";
 import type { CoreEvent, FetchRequest, PersistRequest, Reply } from "../core/output.ts";

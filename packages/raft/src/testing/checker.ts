@@ -1,5 +1,5 @@
 import { assert } from "@holdfast/base";
-import type { Entry } from "../core/entries.ts";
+import type { Entry } from "../core/log/entries.ts";
 import { checkInvariants } from "../core/invariants.ts";
 import type { PeerId } from "../core/types.ts";
 import type { Message } from "../core/messages.ts";

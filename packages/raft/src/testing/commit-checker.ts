@@ -1,5 +1,5 @@
 import { assert } from "@holdfast/base";
-import type { Membership } from "../core/entries.ts";
+import type { Membership } from "../core/log/entries.ts";
 import type { PersistRequest } from "../core/output.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { PeerId } from "../core/types.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Entry, EntryId, Payload, SnapshotMeta } from "../core/entries.ts";
+import type { Entry, EntryId, Payload, SnapshotMeta } from "../core/log/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { decodeMessage, encodeMessage } from "./codec.ts";

@@ -1,5 +1,5 @@
 import { assert, type Result, exhaustive, ok, refused, ByteReader, ByteWriter, sumOf } from "@holdfast/base";
-import { entryBytes, type Entry, type EntryId } from "../core/entries.ts";
+import { entryBytes, type Entry, type EntryId } from "../core/log/entries.ts";
 import type { Header, Message } from "../core/messages.ts";
 import type { LogIndex, Term } from "../core/types.ts";
 import {

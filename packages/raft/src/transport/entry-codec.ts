@@ -7,7 +7,7 @@ import type {
   Payload,
   SnapshotMeta,
   Transition,
-} from "../core/entries.ts";
+} from "../core/log/entries.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 
 /** These numbers are stored in logs. They must never change. */

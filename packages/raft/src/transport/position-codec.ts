@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter } from "@holdfast/base";
-import type { SnapshotMeta } from "../core/entries.ts";
+import type { SnapshotMeta } from "../core/log/entries.ts";
 import { readSnapshotMeta, writeSnapshotMeta } from "./entry-codec.ts";
 
 /** Encodes a snapshot's position, membership and context. */

@@ -1,4 +1,4 @@
-import type { EntryId } from "../core/entries.ts";
+import type { EntryId } from "../core/log/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import type { LeaseMessage } from "./lease-message.ts";

@@ -79,7 +79,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     seenIn: "liferaft",
     patches: [
       core(
-        "log-view.ts",
+        "log/log-view.ts",
         "last.term > own.term || (last.term === own.term && last.index >= own.index)",
         "last.index >= own.index",
       ),
@@ -165,7 +165,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     about: "a finished write counts although its place was overwritten meanwhile (ABA)",
     seenIn: "etcd raft async storage, openraft #1960",
     patches: [
-      core("log-view.ts", "!this.holds(id)", "false"),
+      core("log/log-view.ts", "!this.holds(id)", "false"),
       core("persistence.ts", "request.term === state.term", "true"),
     ],
     finder: "script",

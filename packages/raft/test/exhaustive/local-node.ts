@@ -1,6 +1,6 @@
 import { assert } from "@holdfast/base";
 import { createRaft } from "../../src/core/create-raft.ts";
-import type { Entry } from "../../src/core/entries.ts";
+import type { Entry } from "../../src/core/log/entries.ts";
 import type { Input } from "../../src/core/input.ts";
 import { checkInvariants } from "../../src/core/invariants.ts";
 import type { Message } from "../../src/core/messages.ts";

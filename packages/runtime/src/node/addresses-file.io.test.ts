@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { followAddresses } from "./addresses-file.ts";
-import { writeFileDurably } from "./write-file-durably.ts";
+import { writeFileDurably } from "./disk/write-file-durably.ts";
 
 test("a replaced file is noticed without a timer", async () => {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-addresses-"));

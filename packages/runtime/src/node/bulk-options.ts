@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import options from "./bulk-options.json" with { type: "json" };
 import { readMemoryLimit } from "./memory-limit.ts";
-import { descriptorName } from "./process-settings.ts";
+import { descriptorName } from "./settings/process-settings.ts";
 
 export interface BulkOptions {
   readonly nodeFlags: readonly string[];

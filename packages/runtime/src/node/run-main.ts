@@ -1,9 +1,9 @@
 import { errorMessageOf } from "@holdfast/base";
 import { untilNextMultipleMs } from "../aligned-interval.ts";
-import { takeSettings, type EnvironmentSettings } from "./process-settings.ts";
+import { takeSettings, type EnvironmentSettings } from "./settings/process-settings.ts";
 import { startReleasingMemory } from "./process-memory.ts";
-import { makeFilesPrivate } from "./private-files.ts";
-import type { SettingsTable } from "./settings.ts";
+import { makeFilesPrivate } from "./disk/private-files.ts";
+import type { SettingsTable } from "./settings/settings.ts";
 import { isLasting, logFieldsOf, runProgram, type MainLogger, type MainProgram } from "./run-program.ts";
 
 /** The exit code for errors that a restart would not fix, such as wrong settings or another cluster's data. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { defineProgram, runProgram } from "./run-program.ts";
-import { defineSettings } from "./settings.ts";
+import { defineSettings } from "./settings/settings.ts";
 
 test("a program is stopped only once, even if the caller cleans up after a failed stop", async () => {
   const logger = { info: () => undefined, error: () => undefined };

@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { flushCompileCache } from "node:module";
 import { isHoldfastError } from "@holdfast/base";
-import { closeToOthers } from "./private-files.ts";
-import type { Settings, SettingsOf, SettingsTable } from "./settings.ts";
+import { closeToOthers } from "./disk/private-files.ts";
+import type { Settings, SettingsOf, SettingsTable } from "./settings/settings.ts";
 
 /**
  * The methods of the `Logger` port that a program's runner needs. They are declared here because this package must not

@@ -15,7 +15,7 @@ import {
   writeFileDurably,
 } from "@holdfast/runtime/node";
 import { hasIdentity, requireClaimable } from "../data-directory.ts";
-import { killLeftovers } from "../leftovers.ts";
+import { killLeftovers } from "../processes/leftovers.ts";
 import { refuseRunning } from "../run-lock.ts";
 import { askBackupKey, askOrCreateBackupKey, type KeySource } from "./ask-backup-key.ts";
 import {

@@ -3,12 +3,12 @@ import { readdir } from "node:fs/promises";
 import path from "node:path";
 import type { CertificateAuthority } from "@holdfast/trust";
 import { createJoinFiles, nodeNameOf, readNodeId } from "../join-files.ts";
-import { openLocalNodesFile } from "../local-nodes-file.ts";
-import { listenForGateway } from "../local-nodes-listener.ts";
-import { LocalNodes } from "../local-nodes.ts";
+import { openLocalNodesFile } from "../local-nodes/local-nodes-file.ts";
+import { listenForGateway } from "../local-nodes/local-nodes-listener.ts";
+import { LocalNodes } from "../local-nodes/local-nodes.ts";
 import { plannedNodeNames, planNode, portNamesOf } from "../plan.ts";
 import { writeSecretFile } from "../secret-file.ts";
-import type { Supervised } from "../supervised-process.ts";
+import type { Supervised } from "../processes/supervised-process.ts";
 import { stopGraceMs, type FixedShape, type Roles, type RolesOptions } from "./roles.ts";
 
 /**

@@ -9,7 +9,7 @@ import { untilNextMultipleMs } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
 import type { Backups } from "../backups/backups.ts";
 import type { RecoveryRecordStore } from "../backups/recovery-records.ts";
-import type { Crashes } from "../crashes.ts";
+import type { Crashes } from "../processes/crashes.ts";
 import type { ManagedDiskKey } from "../encryption/managed-disk-key.ts";
 import type { LeaderLink, MachineReport } from "../leader-link.ts";
 import { repairKeys } from "../protected-files.ts";

@@ -5,8 +5,8 @@ import { HoldfastError, joinAddress, must } from "@holdfast/base";
 import type { ClusterAddresses } from "@holdfast/runtime/node";
 import { planGateway, planMaster, portNamesOf, type ClusterShape } from "../plan.ts";
 import type { PortRegistry } from "../port-registry.ts";
-import type { ProcessMaker } from "../process-maker.ts";
-import type { Supervised } from "../supervised-process.ts";
+import type { ProcessMaker } from "../processes/process-maker.ts";
+import type { Supervised } from "../processes/supervised-process.ts";
 import { addressesFileOf, writeAddresses, writeMachineState, type MachineState } from "./machine-file.ts";
 
 /** How long a process may take to stop before it is killed. */

@@ -19,7 +19,7 @@ import sidebar from "../ui/sidebar.module.css";
 import styles from "./shell.module.css";
 
 const FolderTree = lazy(() =>
-  import("../features/files/folder-tree.tsx").then((module) => ({ default: module.FolderTree })),
+  import("../features/files/navigation/folder-tree.tsx").then((module) => ({ default: module.FolderTree })),
 );
 const SidebarFoot = lazy(() => import("./sidebar-foot.tsx").then((module) => ({ default: module.SidebarFoot })));
 const Bell = lazy(() =>

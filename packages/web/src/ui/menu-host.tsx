@@ -2,7 +2,7 @@ import { Menu } from "@base-ui/react/menu";
 import { Fragment, useRef, type ReactNode } from "react";
 import { closeMenu, useOverlays, type OpenMenu } from "./overlay-store.ts";
 import styles from "./overlay.module.css";
-import { fields } from "./use-window-event.ts";
+import { fields } from "./hooks/use-window-event.ts";
 
 /** Renders the open menu. Only one menu can be open at a time. */
 export function MenuHost(): ReactNode {

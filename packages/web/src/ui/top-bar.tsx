@@ -7,7 +7,7 @@ import { setDrawerOpen, useChrome } from "./chrome-store.ts";
 import { openDialog, openMenu, type MenuItem, type OpenMenu } from "./overlay-store.ts";
 import styles from "./top-bar.module.css";
 import { setTheme, useTheme } from "./theme.ts";
-import { useIsNarrow, useMedia } from "./use-media.ts";
+import { useIsNarrow, useMedia } from "./hooks/use-media.ts";
 import { t } from "../lib/i18n.ts";
 import { openDocumentation } from "./help-link.tsx";
 

@@ -5,8 +5,6 @@ export const chaosDefects: readonly Defect[] = [
   {
     // A node of an ordered set is modified in place instead of being copied.
     name: "orderEditedInPlace",
-    patches: [
-      { file: "packages/master/src/domain/store/ordered-node.ts", find: "new Uint8Array(node)", replace: "node" },
-    ],
+    patches: [{ file: "packages/domain/src/store/ordered-node.ts", find: "new Uint8Array(node)", replace: "node" }],
   },
 ];

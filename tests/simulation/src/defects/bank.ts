@@ -10,7 +10,7 @@ type PatchIn = (file: string, find: string, replace: string) => Patch;
 const inFolder =
   (folder: string): PatchIn =>
   (file, find, replace) => ({ file: `${folder}/${file}`, find, replace });
-const inDomain = inFolder("packages/master/src/domain");
+const inDomain = inFolder("packages/domain/src");
 const inStore = inFolder("packages/chunkserver/src/store");
 const inMaster = inFolder("packages/master/src");
 const inAuth = inFolder("packages/gateway/src/auth");
@@ -163,7 +163,7 @@ export const defectBank: readonly PlantedDefect[] = [
     name: "sharedChunkFreed",
     what: "the purge of one holder frees a chunk that others share",
     patches: [
-      inDomain("files/changes/holders.ts", "removeHolder(tables, { chunkId, row }, holding.versionId)", "noVersion"),
+      inDomain("changes/content/holders.ts", "removeHolder(tables, { chunkId, row }, holding.versionId)", "noVersion"),
     ],
   },
   {
@@ -221,16 +221,16 @@ export const defectBank: readonly PlantedDefect[] = [
   {
     name: "revokedShareHolds",
     what: "a revoked share still grants access if its item has another share",
-    patches: [inDomain("files/shares/evolve.ts", "tables.delete(shareTable, [entryId, granteeId])", "undefined")],
+    patches: [inDomain("sharing/shares/evolve.ts", "tables.delete(shareTable, [entryId, granteeId])", "undefined")],
   },
   {
     name: "momentRoundedUp",
     what: "a moment includes the later changes of its second",
-    patches: [inDomain("files/tree/moments.ts", "dateMs < moment.dateMs", "true")],
+    patches: [inDomain("tree/places/moments.ts", "dateMs < moment.dateMs", "true")],
   },
   {
     name: "otherDevicesRewound",
     what: "a rewind of one device also undoes the changes of the person's other devices",
-    patches: [inDomain("files/rewind/selection.ts", "changer.deviceId ?? change.deviceId", "change.deviceId")],
+    patches: [inDomain("history/rewind/selection.ts", "changer.deviceId ?? change.deviceId", "change.deviceId")],
   },
 ];

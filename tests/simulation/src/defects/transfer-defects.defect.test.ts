@@ -2,7 +2,7 @@ import { isHoldfastError } from "@holdfast/base";
 import { startLocalHash, type StartHash } from "@holdfast/runtime/hashes";
 import { withPlanted } from "@holdfast/tests-defects";
 import { expect, it } from "vitest";
-import { once } from "../../../../packages/gateway/src/fs/incoming-bytes.ts";
+import { once } from "../../../../packages/gateway/src/fs/limits/incoming-bytes.ts";
 import { startSimulatedGateway } from "../../../../packages/gateway/src/testing/simulated-gateway.ts";
 
 /** Hashes the original data, and then damages it before it is sent. */

@@ -1,12 +1,14 @@
 import type { Defect } from "@holdfast/tests-defects";
 
-const file = "packages/master/src/domain/files";
+const file = "packages/domain/src";
 
 /** Mistakes in applying lifecycle rules, with the violation that `playLifecycle` must report. */
 export const lifecycleDefects: readonly (Defect & { readonly violation: RegExp })[] = [
   {
     name: "lifecycleCountsJumps",
-    patches: [{ file: `${file}/tree/lifecycle-clock.ts`, find: "dateMs - startMs > stepMsMax", replace: "false" }],
+    patches: [
+      { file: `${file}/tree/buckets/lifecycle-clock.ts`, find: "dateMs - startMs > stepMsMax", replace: "false" },
+    ],
     violation: /after a jump of the clocks, 1 files remain/,
   },
 ];

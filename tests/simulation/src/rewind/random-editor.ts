@@ -1,7 +1,7 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { SeededRandom } from "@holdfast/runtime/sim";
-import { once } from "../../../../packages/gateway/src/fs/incoming-bytes.ts";
+import { once } from "../../../../packages/gateway/src/fs/limits/incoming-bytes.ts";
 import type { Person } from "./person.ts";
 import { readSnapshot, type Snapshot } from "./snapshot.ts";
 

@@ -11,7 +11,7 @@ const patchIn =
   (file: string) =>
   (find: string, replace: string): Patch => ({ file: `packages/${file}`, find, replace });
 const inWorker = patchIn("chunkserver/src/replicate/stripe-worker.ts");
-const inDecisions = patchIn("master/src/domain/cluster/stripes/decide.ts");
+const inDecisions = patchIn("domain/src/cluster/stripes/decide.ts");
 const inController = patchIn("master/src/controllers/stripes/striping-controller.ts");
 const inReader = patchIn("client/src/hedged-read.ts");
 const sourceCheck = "equalBytes(hash.digest(), member.sha256)";
@@ -84,13 +84,13 @@ export const stripeDefects: readonly StripeDefect[] = [
   },
   {
     name: "deletionEndsStripe",
-    patches: [patchIn("master/src/domain/cluster/stripes/evolve.ts")("usedBytes === 0", "true")],
+    patches: [patchIn("domain/src/cluster/stripes/evolve.ts")("usedBytes === 0", "true")],
     scenario: "deleted, copied and rewound",
     violation: /which is needed, was marked for removal/,
   },
   {
     name: "weakerClassWithoutDelay",
-    patches: [patchIn("master/src/domain/files/changes/chunk-classes.ts")("dueMs <= elapsedMs", "true")],
+    patches: [patchIn("domain/src/changes/content/chunk-classes.ts")("dueMs <= elapsedMs", "true")],
     scenario: "two holders",
     violation: /weakened before the delay had passed/,
   },

@@ -11,7 +11,7 @@ import {
   ListUnreadableRequestSchema,
 } from "@holdfast/proto/fsck/v1/fsck";
 import type { SimProcess } from "@holdfast/runtime/sim";
-import { collect } from "../../../../packages/gateway/src/fs/incoming-bytes.ts";
+import { collect } from "../../../../packages/gateway/src/fs/limits/incoming-bytes.ts";
 import { recoverMaster } from "../../../../packages/master/src/recovery/recover.ts";
 import { restoreMaster } from "../../../../packages/master/src/recovery/restore.ts";
 import type { SimulatedHost } from "../world/simulated-host.ts";

@@ -14,8 +14,8 @@ import {
   type Person,
   type SharingInput,
 } from "@holdfast/tests-linearizability";
-import { newLinkToken, tokenSha256 } from "../../../../packages/gateway/src/auth/token.ts";
-import { once } from "../../../../packages/gateway/src/fs/incoming-bytes.ts";
+import { newLinkToken, tokenSha256 } from "../../../../packages/gateway/src/auth/secrets/token.ts";
+import { once } from "../../../../packages/gateway/src/fs/limits/incoming-bytes.ts";
 import { Requester } from "../../../../packages/gateway/src/fs/requester.ts";
 import { apiOf } from "../../../../packages/gateway/src/testing/calls.ts";
 import { simulatedUser } from "../world/process-configs.ts";

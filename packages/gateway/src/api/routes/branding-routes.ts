@@ -1,7 +1,7 @@
 /** Serves the organisation's logo, and tells the web app about the name and the logo. */
 import { escapeHtml, HoldfastError } from "@holdfast/base";
 import type { Gateway } from "../../gateway.ts";
-import { isNotModified } from "../../http/conditional.ts";
+import { isNotModified } from "../../http/headers/conditional.ts";
 import { header, type Exchange } from "../../http/exchange.ts";
 import type { PageAdditions } from "../../http/static-route.ts";
 

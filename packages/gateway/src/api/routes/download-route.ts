@@ -4,10 +4,10 @@ import { callerAt, type Caller } from "../../fs/caller.ts";
 import type { OpenFile } from "../../fs/read-file.ts";
 import { currentVersionId, type Ref } from "../../fs/refs.ts";
 import { answerContent } from "../../http/answer-content.ts";
-import { versionEtag } from "../../http/conditional.ts";
-import { contentDisposition } from "../../http/content-disposition.ts";
-import { contentTypeOf, inlinePolicyOf } from "../../http/content-type.ts";
-import { httpDateOf } from "../../http/date-text.ts";
+import { versionEtag } from "../../http/headers/conditional.ts";
+import { contentDisposition } from "../../http/headers/content-disposition.ts";
+import { contentTypeOf, inlinePolicyOf } from "../../http/headers/content-type.ts";
+import { httpDateOf } from "../../http/headers/date-text.ts";
 import { idOf, queryText, type Exchange } from "../../http/exchange.ts";
 
 /** `GET|HEAD /api/v1/files/<entryId>/content`: downloads a file or a range of it. Source: RFC 9110. */

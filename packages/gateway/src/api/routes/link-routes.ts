@@ -8,8 +8,8 @@ import { VisitRequestSchema, VisitResponseSchema, type VisitRequest } from "@hol
 import type { Visit, VisitorRequest } from "../../auth/link-visits.ts";
 import type { Gateway } from "../../gateway.ts";
 import type { Caller } from "../../fs/caller.ts";
-import { credentialOf } from "../../http/authorization.ts";
-import { contentTypeOf } from "../../http/content-type.ts";
+import { credentialOf } from "../../http/headers/authorization.ts";
+import { contentTypeOf } from "../../http/headers/content-type.ts";
 import { sendJson } from "../../http/error-response.ts";
 import { header, readBodyText, type Exchange } from "../../http/exchange.ts";
 import { languageOf } from "../../http/language.ts";

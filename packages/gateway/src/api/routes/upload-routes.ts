@@ -3,7 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Gateway } from "../../gateway.ts";
 import { parseRequestId } from "../../fs/request-id.ts";
 import type { FileSystem } from "../../fs/file-system.ts";
-import { clusterPartOf, writeConditionOf } from "../../http/conditional.ts";
+import { clusterPartOf, writeConditionOf } from "../../http/headers/conditional.ts";
 import { sendJson } from "../../http/error-response.ts";
 import {
   bodyOf,

@@ -2,9 +2,9 @@ import { anonymousClient, systemClient } from "@holdfast/base";
 import { createNodeRandom } from "@holdfast/runtime/node";
 import { describe, expect, test } from "vitest";
 import { createArgon2PasswordHasher, deriveTag } from "./argon2-password-hasher.ts";
-import { createMemoryPasswordHasher } from "../memory-password-hasher.ts";
-import { boundedPasswordHasher } from "../password-hasher.ts";
-import { formatArgon2idHash, parseArgon2idHash } from "../phc.ts";
+import { createMemoryPasswordHasher } from "../secrets/memory-password-hasher.ts";
+import { boundedPasswordHasher } from "../secrets/password-hasher.ts";
+import { formatArgon2idHash, parseArgon2idHash } from "../secrets/phc.ts";
 
 const hasher = createArgon2PasswordHasher(createNodeRandom());
 

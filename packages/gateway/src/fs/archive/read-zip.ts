@@ -1,5 +1,5 @@
 import { handledElsewhere, HoldfastError, must } from "@holdfast/base";
-import { collect, exactly } from "../incoming-bytes.ts";
+import { collect, exactly } from "../limits/incoming-bytes.ts";
 import type { ByteRange, RequestScope } from "../ports.ts";
 import type { ZipLayout, ZipPiece } from "./zip-layout.ts";
 

@@ -7,7 +7,7 @@ import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simu
 import type { Bucket } from "../bucket.ts";
 import type { ObjectConditions } from "../bucket-types.ts";
 import type { Caller } from "../caller.ts";
-import { once, sha256Of } from "../incoming-bytes.ts";
+import { once, sha256Of } from "../limits/incoming-bytes.ts";
 import { Requester } from "../requester.ts";
 import type { MultipartUpload } from "./multipart-upload.ts";
 

@@ -22,7 +22,7 @@ import {
 } from "@holdfast/proto/model/v1/objects";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { FileSystemDeps } from "../deps.ts";
-import { peekBytes, requireSha256, sha256Of } from "../incoming-bytes.ts";
+import { peekBytes, requireSha256, sha256Of } from "../limits/incoming-bytes.ts";
 import type { ByteRange } from "../ports.ts";
 import type { OpenFile } from "../read-file.ts";
 import { derivedRequestId } from "../request-id.ts";

@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from "vitest";
 import { apiOf } from "../../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";
 import type { Caller } from "../caller.ts";
-import { once } from "../incoming-bytes.ts";
+import { once } from "../limits/incoming-bytes.ts";
 import type { WriteRules } from "../refs.ts";
 import type { JoinedFile } from "./named-upload.ts";
 

@@ -4,7 +4,7 @@ import { beforeAll, expect, test } from "vitest";
 import { storeFile } from "../../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";
 import type { Caller } from "../caller.ts";
-import { sha256Of } from "../incoming-bytes.ts";
+import { sha256Of } from "../limits/incoming-bytes.ts";
 import type { UploadStart } from "./uploads.ts";
 
 async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {

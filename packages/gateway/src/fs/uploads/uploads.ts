@@ -5,7 +5,7 @@ import type { GetUploadResponse, ListUploadsRequest, ListUploadsResponse } from 
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "../deps.ts";
 import { entryAfter } from "../entry-after.ts";
-import { atMost, requireConnected, requireSha256 } from "../incoming-bytes.ts";
+import { atMost, requireConnected, requireSha256 } from "../limits/incoming-bytes.ts";
 import { ContentHasher, type RequestScope, type WrittenBytes } from "../ports.ts";
 import { clientIdOf, writeFields, type SavingRules, type Target, type WriteRules } from "../refs.ts";
 import { derivedRequestId } from "../request-id.ts";

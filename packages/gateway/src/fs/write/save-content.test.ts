@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from "vitest";
 import { apiOf, storeFile } from "../../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";
 import type { Caller } from "../caller.ts";
-import { once } from "../incoming-bytes.ts";
+import { once } from "../limits/incoming-bytes.ts";
 import { create } from "@bufbuild/protobuf";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 

@@ -1,7 +1,7 @@
 import { HoldfastError, phrase } from "@holdfast/base";
 import { clientOf } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";
-import type { Lease, Reclaimable } from "../fair-budget.ts";
+import type { Lease, Reclaimable } from "../limits/fair-budget.ts";
 import type { Requester } from "../requester.ts";
 import type { FileBody } from "./file-commit.ts";
 

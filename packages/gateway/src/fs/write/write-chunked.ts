@@ -1,7 +1,7 @@
 import { concatBytes, formatBytes, HoldfastError, ignoringKinds, isHoldfastError, phrase, toHex } from "@holdfast/base";
 import type { CommitFile } from "@holdfast/proto/master/v1/content";
 import type { FileSystemDeps } from "../deps.ts";
-import { requireConnected, requireSha256, sha256Of } from "../incoming-bytes.ts";
+import { requireConnected, requireSha256, sha256Of } from "../limits/incoming-bytes.ts";
 import { ContentHasher, type RequestScope, type WrittenBytes } from "../ports.ts";
 import { derivedRequestId } from "../request-id.ts";
 import { ownRequestId, type Requester } from "../requester.ts";

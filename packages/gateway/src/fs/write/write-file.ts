@@ -1,6 +1,6 @@
 import { isDeepKey } from "@holdfast/base";
 import type { FileSystemDeps } from "../deps.ts";
-import { peekBytes, requireSha256, sha256Of } from "../incoming-bytes.ts";
+import { peekBytes, requireSha256, sha256Of } from "../limits/incoming-bytes.ts";
 import type { CommandOptions } from "../ports.ts";
 import type { CommandFields, Requester } from "../requester.ts";
 import { registerChunks, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";

@@ -1,6 +1,6 @@
 import { toHex } from "@holdfast/base";
 import type { FileSystemDeps } from "../deps.ts";
-import { requireConnected, requireSha256 } from "../incoming-bytes.ts";
+import { requireConnected, requireSha256 } from "../limits/incoming-bytes.ts";
 import { ContentHasher, type RequestScope, type WrittenBytes } from "../ports.ts";
 import type { Requester } from "../requester.ts";
 import { registerChunks, type StreamedBody } from "./file-commit.ts";

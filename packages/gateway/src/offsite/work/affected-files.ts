@@ -12,7 +12,7 @@ export async function nameAffectedFiles(
   { isLost }: VerifyReport,
 ): Promise<void> {
   const { repository, temporaryFolder, timers, logger, signal, result } = context;
-  const { openBackupCatalogue } = await import("@holdfast/master/catalogue");
+  const { openBackupCatalogue } = await import("@holdfast/catalogue");
   try {
     await using catalogue = await openBackupCatalogue(repository.readMetadata(snapshotId), temporaryFolder);
     const files = [];

@@ -5,7 +5,7 @@ import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import type { AppPasswordRequest } from "../../auth/app-passwords.ts";
-import { once } from "../../fs/incoming-bytes.ts";
+import { once } from "../../fs/limits/incoming-bytes.ts";
 import { Requester } from "../../fs/requester.ts";
 import type { Caller } from "../../fs/caller.ts";
 import { apiOf } from "../calls.ts";

@@ -1,16 +1,11 @@
 import { controllerActor } from "@holdfast/base";
+import { decideLeaderElected, decideRepairBegan, decideRepairEnded, isRepairAnnounced } from "@holdfast/domain/cluster";
+import type { DecideResult } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { RaftNode } from "@holdfast/raft";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
-import type { CopySetSource } from "../../application/copy-set-index.ts";
+import type { CopySetSource } from "../../indexes/copy-set-index.ts";
 import type { Submitter } from "../../application/submission.ts";
-import {
-  decideLeaderElected,
-  decideRepairBegan,
-  decideRepairEnded,
-  isRepairAnnounced,
-} from "../../domain/cluster/operations/feature.ts";
-import type { DecideResult } from "../../domain/kernel/decision.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import { countChunks } from "../../observed/count-chunks.ts";
 import type { Controller } from "../controller.ts";
 import type { RepairProgress } from "../repair/progress.ts";

@@ -1,8 +1,8 @@
+import { decideCancelMoves } from "@holdfast/domain/cluster";
+import { readHousekeeping } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideCancelMoves } from "../../domain/cluster/chunks/decide-moves.ts";
-import { readHousekeeping } from "../../domain/kernel/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import { submitEvents } from "../controller.ts";
 import { fillOf, liveNodeIds, type ReplicaNode } from "../replication/replica-node.ts";
 import type { ClusterView } from "../replication/cluster-view.ts";

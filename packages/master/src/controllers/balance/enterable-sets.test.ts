@@ -1,7 +1,6 @@
+import { placementPartners, type CountedSet } from "@holdfast/domain/cluster";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { placementPartners } from "../../domain/cluster/chunks/placement/plan.ts";
 import { replicaNode, dead } from "../testing/replica-node.ts";
 import { EnterableSets } from "./enterable-sets.ts";
 

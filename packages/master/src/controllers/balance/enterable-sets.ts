@@ -1,8 +1,10 @@
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { replicasWanted } from "../../domain/cluster/chunks/protection.ts";
-import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
-import { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
-import { scatterWidthNodesMax } from "../../domain/cluster/chunks/placement/plan.ts";
+import {
+  NodeSums,
+  PartnerOrder,
+  replicasWanted,
+  scatterWidthNodesMax,
+  type CountedSet,
+} from "@holdfast/domain/cluster";
 import { isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 
 export interface EnterableView {

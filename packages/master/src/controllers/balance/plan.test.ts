@@ -1,6 +1,6 @@
+import type { CountedSet } from "@holdfast/domain/cluster";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import { replicaNode, dead, leaving } from "../testing/replica-node.ts";
 import { planBalance, type BalanceView } from "./plan.ts";

@@ -1,9 +1,13 @@
 import { sumOf } from "@holdfast/base";
-import type { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
-import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import { isFullyProtected, nodesOf, type Reliance } from "../../domain/cluster/chunks/protection.ts";
-import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
+import {
+  isFullyProtected,
+  nodesOf,
+  NodeSums,
+  placementObstacle,
+  type CountedSet,
+  type PartnerOrder,
+  type Reliance,
+} from "@holdfast/domain/cluster";
 import { compareSpread, isReliable, relianceAmong, type ReplicaNode } from "../replication/replica-node.ts";
 import { EnterableSets } from "./enterable-sets.ts";
 

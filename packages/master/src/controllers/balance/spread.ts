@@ -1,5 +1,4 @@
-import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import { replicasWanted } from "../../domain/cluster/chunks/protection.ts";
+import { placementObstacle, replicasWanted } from "@holdfast/domain/cluster";
 import { isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 import type { BalancePlan, BalanceView, SetMove } from "./plan.ts";
 

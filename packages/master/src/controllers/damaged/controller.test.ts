@@ -1,9 +1,9 @@
+import { chunkTable, corruptTable } from "@holdfast/domain/cluster";
+import { clusterTable } from "@holdfast/domain/kernel";
+import { tableKey, type Table, type TableReader } from "@holdfast/domain/store";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import type { Submission } from "../../application/submission.ts";
-import { chunkTable, corruptTable } from "../../domain/cluster/chunks/tables.ts";
-import { clusterTable } from "../../domain/kernel/state.ts";
-import { type Table, tableKey, type TableReader } from "../../domain/store/tables.ts";
 import { createDamagedController } from "./controller.ts";
 
 const damagedCount = 700;

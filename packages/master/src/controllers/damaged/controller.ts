@@ -1,8 +1,7 @@
+import { corruptTable, decideDropDamaged } from "@holdfast/domain/cluster";
 import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideDropDamaged } from "../../domain/cluster/chunks/decide-damaged.ts";
-import { corruptTable } from "../../domain/cluster/chunks/tables.ts";
-import { tableRange } from "../../application/table-range.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import { submitEvents, type Controller } from "../controller.ts";
 
 /** The maximum number of damaged chunks checked in one step. The next step continues with the remaining chunks. */

@@ -1,7 +1,6 @@
+import { countHeldReplicas, nodeIntent, nodeTable } from "@holdfast/domain/cluster";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Submitter } from "../../application/submission.ts";
-import { countHeldReplicas } from "../../domain/cluster/chunks/node-copy-sets.ts";
-import { nodeIntent, nodeTable } from "../../domain/cluster/nodes/tables.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import { submitEvents } from "../controller.ts";
 import type { RepairPlan } from "../repair/plan.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";

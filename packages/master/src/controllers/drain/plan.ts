@@ -1,15 +1,16 @@
 import { counted, englishOf, listWords, sumOf } from "@holdfast/base";
-import { describeObstacle } from "../../domain/cluster/chunks/placement/obstacles.ts";
-import { blockedNodes, placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
 import {
+  blockedNodes,
+  countMachines,
   dependsOnStripe,
+  describeObstacle,
   isFullyProtected,
   nodesOf,
+  placementObstacle,
   withoutReplica,
+  type CountedSet,
   type Reliance,
-} from "../../domain/cluster/chunks/protection.ts";
-import { countMachines } from "../../domain/cluster/nodes/placement-nodes.ts";
+} from "@holdfast/domain/cluster";
 import { ReplicaCounter } from "../replication/replica-counter.ts";
 import { isReliable, relianceAmong, type ReplicaNode } from "../replication/replica-node.ts";
 import { spareBytesOf } from "../replication/stripe-room.ts";

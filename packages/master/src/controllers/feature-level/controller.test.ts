@@ -1,7 +1,7 @@
 import { ok } from "@holdfast/base";
+import { machineChanged } from "@holdfast/domain/cluster";
+import { checkFeatureLevel, newestFeatureLevel } from "@holdfast/domain/kernel";
 import { expect, test } from "vitest";
-import { checkFeatureLevel, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
-import { machineChanged } from "../../domain/cluster/machines/state.ts";
 import { describeFeatureLevel } from "../../services/overview/feature-level.ts";
 import { TestMaster } from "../../testing/test-master.ts";
 import { createFeatureLevelController } from "./controller.ts";

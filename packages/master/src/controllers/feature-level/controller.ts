@@ -1,8 +1,7 @@
+import { clusterTable, eventsToReach, hasLevel, newestFeatureLevel } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { eventsToReach, hasLevel, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
-import { clusterTable } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import { submitEvents, type Controller } from "../controller.ts";
 import { planFeatureLevel, type LevelReports } from "./plan.ts";
 

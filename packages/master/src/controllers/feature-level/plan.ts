@@ -1,6 +1,6 @@
-import { newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
-import { listMachines } from "../../domain/cluster/machines/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import { listMachines } from "@holdfast/domain/cluster";
+import { newestFeatureLevel } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 
 /** The feature levels that the masters and machines have reported. */
 export interface LevelReports {

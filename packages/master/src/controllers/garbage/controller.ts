@@ -1,11 +1,9 @@
+import { decideTrimGarbage, garbageTable, grantExpiryTable, listChunkHolds } from "@holdfast/domain/cluster";
+import { idFloorCounter, readCounter } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideTrimGarbage } from "../../domain/cluster/chunks/decide-replicas.ts";
-import { garbageTable, grantExpiryTable } from "../../domain/cluster/chunks/tables.ts";
-import { listChunkHolds } from "../../domain/cluster/offsite/jobs.ts";
-import { idFloorCounter, readCounter } from "../../domain/kernel/state.ts";
-import { readerOf } from "../../domain/store/tables.ts";
-import { tableRange } from "../../application/table-range.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import { submitEvents, type Controller } from "../controller.ts";
 import type { ReplicaSearch } from "../replica-search/replica-search.ts";
 import { planGarbage, rangesBetween, type GarbageView } from "./plan.ts";

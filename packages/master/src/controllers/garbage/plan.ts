@@ -1,4 +1,4 @@
-import type { ChunkHold } from "../../domain/cluster/offsite/jobs.ts";
+import type { ChunkHold } from "@holdfast/domain/cluster";
 
 /** The chunks that may be ready for deletion, and the limits of one batch. */
 export interface GarbageView {

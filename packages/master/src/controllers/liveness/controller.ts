@@ -1,10 +1,9 @@
+import { decideNodesDown, decideNodesUp, listNodes, type NodeRow } from "@holdfast/domain/cluster";
+import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { leaderTimeMs } from "../../application/fold-entry.ts";
 import type { Submitter } from "../../application/submission.ts";
-import { decideNodesDown, decideNodesUp } from "../../domain/cluster/nodes/decide.ts";
-import { listNodes, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
-import { readerOf } from "../../domain/store/tables.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import { submitEvents, type Controller } from "../controller.ts";
 import { planLiveness } from "../../observed/liveness/plan.ts";

@@ -1,10 +1,10 @@
+import { machinesTable } from "@holdfast/domain/cluster";
+import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { silentLogger } from "@holdfast/observability";
 import type { RaftNode } from "@holdfast/raft";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { machinesTable } from "../../domain/cluster/machines/state.ts";
 import { MachineObserver } from "../../observed/machine-observer.ts";
-import { DomainWorld } from "../../testing/domain-world.ts";
 import { createMastersController } from "./controller.ts";
 
 test("sleeps while the membership is correct, and otherwise checks which members respond before changing it", async () => {

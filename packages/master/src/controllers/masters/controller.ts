@@ -1,12 +1,11 @@
 import { controllerActor } from "@holdfast/base";
+import { decideAssignment, listAllMachines } from "@holdfast/domain/cluster";
+import { readLevel } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { PeerId, RaftNode } from "@holdfast/raft";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideAssignment } from "../../domain/cluster/machines/decide-commands.ts";
-import { readLevel } from "../../domain/kernel/feature-level.ts";
-import { listAllMachines } from "../../domain/cluster/machines/state.ts";
-import { readerOf } from "../../domain/store/tables.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
 import type { Controller } from "../controller.ts";
 import { areMastersSettled, planMasters, type MastersStep, type MastersView } from "./plan.ts";

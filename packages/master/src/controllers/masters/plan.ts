@@ -1,5 +1,4 @@
-import type { MasterAssignment } from "../../domain/cluster/machines/decide-commands.ts";
-import type { MachineRow } from "../../domain/cluster/machines/state.ts";
+import type { MachineRow, MasterAssignment } from "@holdfast/domain/cluster";
 
 /** A member of the Raft group, as the leader sees it. */
 export interface Member {

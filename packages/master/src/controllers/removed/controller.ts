@@ -1,11 +1,15 @@
+import {
+  copySetChunkTable,
+  copySetsOfNode,
+  decideForgetReplicas,
+  listAllNodes,
+  nodeIntent,
+  trimTable,
+} from "@holdfast/domain/cluster";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideForgetReplicas } from "../../domain/cluster/chunks/decide-forget.ts";
-import { copySetsOfNode } from "../../domain/cluster/chunks/node-copy-sets.ts";
-import { copySetChunkTable, trimTable } from "../../domain/cluster/chunks/tables.ts";
-import { listAllNodes, nodeIntent } from "../../domain/cluster/nodes/tables.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
-import { tableRange } from "../../application/table-range.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import { submitEvents, type Controller } from "../controller.ts";
 
 const replicasPerBatchMax = 256;

@@ -1,7 +1,11 @@
-import { OneMorePlan } from "../../domain/cluster/chunks/placement/one-more.ts";
-import type { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
-import type { CopySet } from "../../domain/cluster/chunks/copy-set.ts";
-import { dependsOnStripe, failuresLeft, nodesOf } from "../../domain/cluster/chunks/protection.ts";
+import {
+  dependsOnStripe,
+  failuresLeft,
+  nodesOf,
+  OneMorePlan,
+  type CopySet,
+  type PartnerOrder,
+} from "@holdfast/domain/cluster";
 import { ReplicaCounter, type ReplicaCounts } from "../replication/replica-counter.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { ActiveCopy, CopyPurpose, PlannedCopy } from "../replication/copy-command.ts";

@@ -1,10 +1,10 @@
 import { controllerActor } from "@holdfast/base";
+import { decideHousekeeping } from "@holdfast/domain/cluster";
+import { readHousekeeping } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideHousekeeping } from "../../domain/cluster/nodes/decide-settings.ts";
-import { readHousekeeping } from "../../domain/kernel/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { ClusterView } from "../replication/cluster-view.ts";
 import { openPlaces, openPlacesOfOthers, type SeenChunk } from "../replication/read-replicas.ts";

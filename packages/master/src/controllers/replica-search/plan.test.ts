@@ -1,8 +1,7 @@
+import { chunkTable, decideTrimGarbage, garbageTable } from "@holdfast/domain/cluster";
+import { DomainWorld } from "@holdfast/domain/testing/domain-world";
+import { commitPacked, packedFileBytes } from "@holdfast/domain/testing/pack-commands";
 import { expect, it } from "vitest";
-import { decideTrimGarbage } from "../../domain/cluster/chunks/decide-replicas.ts";
-import { chunkTable, garbageTable } from "../../domain/cluster/chunks/tables.ts";
-import { DomainWorld } from "../../testing/domain-world.ts";
-import { commitPacked, packedFileBytes } from "../../testing/pack-commands.ts";
 import { planAdoptPack } from "./plan.ts";
 
 const sha256 = new Uint8Array(32);

@@ -1,13 +1,9 @@
 import { equalBytes } from "@holdfast/base";
-import { chunkAvailability } from "../../domain/cluster/chunks/availability.ts";
-import type { HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
-import { isOrphan } from "../../domain/cluster/chunks/orphans.ts";
-import { chunkTable, isHeld, trimTable } from "../../domain/cluster/chunks/tables.ts";
-import { holdersOf } from "../../domain/files/changes/holders.ts";
-import { readVersion } from "../../domain/files/tree/versions.ts";
-import type { DomainEvent } from "../../domain/kernel/events.ts";
-import { nextId } from "../../domain/kernel/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import { holdersOf } from "@holdfast/domain/changes";
+import { chunkAvailability, chunkTable, isHeld, isOrphan, trimTable, type HeldReplica } from "@holdfast/domain/cluster";
+import { nextId, type DomainEvent } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { readVersion } from "@holdfast/domain/tree";
 
 /** A pack that exists on a node but is not in the log, together with the contents that the node found in it. */
 export interface FoundPack extends HeldReplica {

@@ -1,5 +1,19 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError, minuteMs } from "@holdfast/base";
+import {
+  decideReplicaReport,
+  inventoryBucketCount,
+  isAway,
+  isOrphan,
+  isSearchPending,
+  listNodes,
+  replicasCount,
+  unreadableSets,
+  type HeldReplica,
+  type NodeRow,
+} from "@holdfast/domain/cluster";
+import { clusterTable, idFloorCounter, readCounter } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import {
   ChunkRecoveryService,
@@ -11,16 +25,8 @@ import {
 } from "@holdfast/proto/chunk/v1/chunk";
 import type { Network } from "@holdfast/rpc";
 import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
-import type { CopySetSource } from "../../application/copy-set-index.ts";
+import type { CopySetSource } from "../../indexes/copy-set-index.ts";
 import type { Submitter } from "../../application/submission.ts";
-import { isAway, isSearchPending, unreadableSets } from "../../domain/cluster/chunks/availability.ts";
-import { decideReplicaReport, type HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
-import { isOrphan } from "../../domain/cluster/chunks/orphans.ts";
-import { inventoryBucketCount } from "../../domain/cluster/chunks/tables.ts";
-import { replicasCount } from "../../domain/cluster/nodes/standing.ts";
-import { listNodes, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
-import { clusterTable, idFloorCounter, readCounter } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import { submitEvents, type Controller } from "../controller.ts";
 import type { Preset } from "../presets.ts";

@@ -1,12 +1,15 @@
 /** Decides what to do with a stripe that the replica search has found on the nodes but that the tables do not know. */
 import { equalBytes, type IndexedChunk, type StripeIndex } from "@holdfast/base";
-import { chunkAvailability } from "../../domain/cluster/chunks/availability.ts";
-import { isOrphan } from "../../domain/cluster/chunks/orphans.ts";
-import { chunkTable, isFileData, type ChunkRow } from "../../domain/cluster/chunks/tables.ts";
-import { parityWantedFor } from "../../domain/cluster/stripes/decide.ts";
-import type { DomainEvent } from "../../domain/kernel/events.ts";
-import { featureLevels, hasLevel } from "../../domain/kernel/feature-level.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import {
+  chunkAvailability,
+  chunkTable,
+  isFileData,
+  isOrphan,
+  parityWantedFor,
+  type ChunkRow,
+} from "@holdfast/domain/cluster";
+import { featureLevels, hasLevel, type DomainEvent } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 
 /** A replica as its node has described it. */
 export interface FoundReplica extends IndexedChunk {

@@ -1,5 +1,18 @@
 import { decodeStripeIndex, isHoldfastError, minuteMs, must } from "@holdfast/base";
 import type { IndexedChunk, StripeIndex } from "@holdfast/base";
+import {
+  chunkTable,
+  corruptTable,
+  decideReplicaReport,
+  isTrimPending,
+  memberIdsOf,
+  nodeIntent,
+  stripeTable,
+  type HeldReplica,
+  type NodeRow,
+} from "@holdfast/domain/cluster";
+import { clusterTable } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import { ChunkRecoveryService, DescribeReplicasRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import {
@@ -11,18 +24,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { Network } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { tableRange } from "../../application/table-range.ts";
-import { decideReplicaReport, type HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
-import {
-  chunkTable,
-  corruptTable,
-  isTrimPending,
-  memberIdsOf,
-  stripeTable,
-} from "../../domain/cluster/chunks/tables.ts";
-import { nodeIntent, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
-import { clusterTable } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import { submitEvents } from "../controller.ts";
 import type { Preset } from "../presets.ts";
 import { agreesWithLog, isMissing, isSameContent, mayAdopt, planAdoptStripe } from "./stripe-plan.ts";

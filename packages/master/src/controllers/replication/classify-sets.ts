@@ -1,4 +1,4 @@
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
+import type { CountedSet } from "@holdfast/domain/cluster";
 import { ReplicaCounter } from "./replica-counter.ts";
 import { isReliable, type ReplicaNode } from "./replica-node.ts";
 

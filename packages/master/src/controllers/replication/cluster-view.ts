@@ -1,9 +1,8 @@
+import { copySetKey, PartnerOrder, type CountedSet } from "@holdfast/domain/cluster";
+import type { ClusterRecord } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import type { CopySetSource } from "../../application/copy-set-index.ts";
-import { copySetKey, type CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
-import type { ClusterRecord } from "../../domain/kernel/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import type { CopySetSource } from "../../indexes/copy-set-index.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import { classifySets, type ClassifiedSets } from "./classify-sets.ts";
 import type { ReplicaNode } from "./replica-node.ts";

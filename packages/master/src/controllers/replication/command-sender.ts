@@ -1,13 +1,10 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
+import { chunkTable, decideBeginMoves, decidePlaceReplicas, isHeld, stripeMessageOf } from "@holdfast/domain/cluster";
+import type { TableReader } from "@holdfast/domain/store";
 import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideBeginMoves } from "../../domain/cluster/chunks/decide-moves.ts";
-import { decidePlaceReplicas } from "../../domain/cluster/chunks/decide-placed.ts";
-import { chunkTable, isHeld } from "../../domain/cluster/chunks/tables.ts";
-import { stripeMessageOf } from "../../domain/cluster/stripes/stripe-message.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import { submitEvents } from "../controller.ts";
 import type { ReplicaNode } from "./replica-node.ts";
 import type { CopyMemory } from "./memory.ts";

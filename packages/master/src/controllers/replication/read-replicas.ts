@@ -1,24 +1,30 @@
-import type { KeyValueStore } from "@holdfast/runtime";
-import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
 import {
   chunkTable,
   copySetChunkTable,
+  copySetOf,
+  isExcused,
   isHeld,
   isTrimPending,
   memberIdsOf,
   moveTable,
+  nodeIntent,
+  NodeSums,
+  nodeTable,
+  placementNodes,
+  replicasCount,
+  replicasStay,
+  standingsIn,
   stripeTable,
+  successorOf,
   type ChunkRow,
+  type CopySet,
+  type CountedSet,
   type MoveRow,
-} from "../../domain/cluster/chunks/tables.ts";
-import type { DecideContext } from "../../domain/kernel/decision.ts";
-import { placementNodes } from "../../domain/cluster/nodes/placement-nodes.ts";
-import { replicasCount, replicasStay, isExcused, standingsIn } from "../../domain/cluster/nodes/standing.ts";
-import { successorOf } from "../../domain/cluster/nodes/replacements.ts";
-import { nodeIntent, nodeTable } from "../../domain/cluster/nodes/tables.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
-import { tableRange } from "../../application/table-range.ts";
-import { copySetOf, type CopySet, type CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
+} from "@holdfast/domain/cluster";
+import type { DecideContext } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import type { KeyValueStore } from "@holdfast/runtime";
+import { tableRange } from "../../indexes/table-range.ts";
 import type { ReplicaNode } from "./replica-node.ts";
 
 /**

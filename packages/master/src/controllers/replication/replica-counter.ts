@@ -1,12 +1,12 @@
-import type { CopySet } from "../../domain/cluster/chunks/copy-set.ts";
 import {
   addsSpread,
   dependsOnStripe,
   failuresLeft,
   failuresWanted,
   replicasWanted,
+  type CopySet,
   type MachineOf,
-} from "../../domain/cluster/chunks/protection.ts";
+} from "@holdfast/domain/cluster";
 import { machinesAmong, type ReplicaNode } from "./replica-node.ts";
 
 /** The replicas of a chunk, counted by the state of their nodes. */

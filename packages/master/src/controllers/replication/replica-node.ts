@@ -1,5 +1,4 @@
-import type { MachineOf, Reliance } from "../../domain/cluster/chunks/protection.ts";
-import { machineNameOf, type PlacementNode } from "../../domain/cluster/nodes/placement-nodes.ts";
+import { machineNameOf, type MachineOf, type PlacementNode, type Reliance } from "@holdfast/domain/cluster";
 
 /** A node as the replica planners see it: its location, its condition, and how its replicas are counted. */
 export interface ReplicaNode extends PlacementNode {

@@ -1,6 +1,6 @@
 /** How much of a node's disk the work on stripes may use (ADR 110). */
 import { fitsInReserve } from "@holdfast/base";
-import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
+import { placementObstacle } from "@holdfast/domain/cluster";
 import { isReliable, type ReplicaNode } from "./replica-node.ts";
 
 /** Work that can wait fills a node only to this share of its capacity, which leaves room for uploads. */

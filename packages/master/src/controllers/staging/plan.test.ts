@@ -1,5 +1,5 @@
+import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { expect, it } from "vitest";
-import { DomainWorld } from "../../testing/domain-world.ts";
 import { allowsStaging, type StagingView } from "./plan.ts";
 
 function allows(change: Partial<StagingView>): boolean {

@@ -1,8 +1,6 @@
-import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import { placementNodes } from "../../domain/cluster/nodes/placement-nodes.ts";
-import type { DecideContext } from "../../domain/kernel/decision.ts";
-import { clusterTable } from "../../domain/kernel/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import { placementNodes, placementObstacle } from "@holdfast/domain/cluster";
+import { clusterTable, type DecideContext } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 
 /**
  * No more files are staged once the Raft log exceeds this size. The limit is needed because staged content stays in the

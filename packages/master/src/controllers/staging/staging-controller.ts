@@ -1,19 +1,13 @@
 import { backOffMs, concatBytes, controllerActor, ignoreHoldfastError, must, toHex } from "@holdfast/base";
 import { chunkContentOf, isWorthFanningOut, sendChunk } from "@holdfast/client";
+import { countStaged, decideStagedPacked, planStagedPack, type StagedFile } from "@holdfast/domain/changes";
+import { decideGrantChunks, decideReleaseChunks } from "@holdfast/domain/cluster";
+import { clusterTable, readCounter, type CommandOutcome, type WrittenChunk } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
 import { untilWoken, type Clock, type KeyValueStore, type Random, type Timers } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideGrantChunks, decideReleaseChunks } from "../../domain/cluster/chunks/decide.ts";
-import {
-  countStaged,
-  decideStagedPacked,
-  planStagedPack,
-  type StagedFile,
-} from "../../domain/files/changes/staging.ts";
-import type { CommandOutcome, WrittenChunk } from "../../domain/kernel/commands.ts";
-import { clusterTable, readCounter } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import type { Controller } from "../controller.ts";
 import { allowsStaging, type StagingView } from "./plan.ts";

@@ -1,5 +1,5 @@
 import { parityCountOf, sumOf, type StorageClass } from "@holdfast/base";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
+import type { CountedSet } from "@holdfast/domain/cluster";
 
 /** Returns the sets of the chunks that have a parity class and are not in a stripe. */
 export function unstripedSets(sets: readonly CountedSet[], clusterClass: StorageClass): readonly CountedSet[] {

@@ -1,17 +1,22 @@
 import { compareStorageClasses, secondMs, sumOf } from "@holdfast/base";
-import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
-import type { CopySetSource } from "../../application/copy-set-index.ts";
-import type { Submitter } from "../../application/submission.ts";
-import { tableRange } from "../../application/table-range.ts";
-import { chunkTable, isFileData, memberIdsOf, stripeTable } from "../../domain/cluster/chunks/tables.ts";
 import {
+  chunkTable,
   decideFinishDissolving,
   decideStartDissolving,
+  dissolvingTable,
+  dueStripeTable,
+  isFileData,
+  memberIdsOf,
+  readConversion,
+  stripeTable,
   type DissolveReason,
-} from "../../domain/cluster/stripes/decide.ts";
-import { dissolvingTable, dueStripeTable, readConversion } from "../../domain/cluster/stripes/tables.ts";
-import { clusterClassOf, clusterTable, readHousekeeping } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
+} from "@holdfast/domain/cluster";
+import { clusterClassOf, clusterTable, readHousekeeping } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
+import type { CopySetSource } from "../../indexes/copy-set-index.ts";
+import type { Submitter } from "../../application/submission.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import { submitEvents, type Controller } from "../controller.ts";
 import type { FleetProgress } from "../fleet-progress.ts";

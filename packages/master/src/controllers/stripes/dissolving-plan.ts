@@ -1,10 +1,14 @@
 /** Decides which stripes must be turned back into replicas, and how many of them the disks have room for. */
 import { machinesMinOf, parityCountOf, replicaCountOf, stripeShapeOf, sumOf, type StorageClass } from "@holdfast/base";
-import type { CountedSet, Membership } from "../../domain/cluster/chunks/copy-set.ts";
-import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import { countMachines, machineNameOf } from "../../domain/cluster/nodes/placement-nodes.ts";
-import { roomForFiles } from "../../domain/cluster/nodes/room.ts";
-import type { DissolveReason } from "../../domain/cluster/stripes/decide.ts";
+import {
+  countMachines,
+  machineNameOf,
+  placementObstacle,
+  roomForFiles,
+  type CountedSet,
+  type DissolveReason,
+  type Membership,
+} from "@holdfast/domain/cluster";
 import { ReplicaCounter } from "../replication/replica-counter.ts";
 import { findAwayNode, isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 import { diskFreeBytesOf, hasReserveFor, spareBytesOf } from "../replication/stripe-room.ts";

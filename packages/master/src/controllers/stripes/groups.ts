@@ -1,4 +1,4 @@
-import { machineNameOf, type PlacementNode } from "../../domain/cluster/nodes/placement-nodes.ts";
+import { machineNameOf, type PlacementNode } from "@holdfast/domain/cluster";
 
 /**
  * Returns the groups of nodes on which new stripes may be placed. Each group has `width` nodes on different machines.

@@ -1,6 +1,6 @@
 /** Tests how the plans for repair, trimming, draining and balancing treat the members of stripes. */
+import type { CountedSet } from "@holdfast/domain/cluster";
 import { describe, expect, test } from "vitest";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
 import { planBalance } from "../balance/plan.ts";
 import { planDrains } from "../drain/plan.ts";
 import { presets } from "../presets.ts";

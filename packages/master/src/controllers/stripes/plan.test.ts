@@ -1,9 +1,8 @@
 import { mebibyte, must, stripeShapeOf, sumOf, type StorageClass } from "@holdfast/base";
+import { countMachines, planPlacement } from "@holdfast/domain/cluster";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { planPlacement } from "../../domain/cluster/chunks/placement/plan.ts";
-import { countMachines } from "../../domain/cluster/nodes/placement-nodes.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import { dead, replicaNode } from "../testing/replica-node.ts";
 import { stripeGroups } from "./groups.ts";

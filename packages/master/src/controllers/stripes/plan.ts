@@ -1,8 +1,6 @@
 /** Decides which chunks form a stripe, which replica each of them keeps, and which nodes store the parity. */
 import { stripeShapeOf, sumOf, type StorageClass, type StripeShape } from "@holdfast/base";
-import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import { countMachines } from "../../domain/cluster/nodes/placement-nodes.ts";
-import type { KeptChunk } from "../../domain/cluster/stripes/decide.ts";
+import { countMachines, placementObstacle, type KeptChunk } from "@holdfast/domain/cluster";
 import { isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 import { hasReserveFor } from "../replication/stripe-room.ts";
 import { stripeGroups } from "./groups.ts";

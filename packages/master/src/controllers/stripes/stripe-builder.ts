@@ -1,4 +1,16 @@
 import { HoldfastError, isHoldfastError, minuteMs, must, sumOf } from "@holdfast/base";
+import {
+  chunkTable,
+  decideGrantParity,
+  decideSealStripe,
+  mayJoinStripe,
+  nodeTable,
+  trimGranted,
+  type KeptChunk,
+  type WrittenParity,
+} from "@holdfast/domain/cluster";
+import { clusterTable } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import {
   ChunkParityService,
@@ -8,18 +20,6 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import type { Network } from "@holdfast/rpc";
 import type { Submitter } from "../../application/submission.ts";
-import { trimGranted } from "../../domain/cluster/chunks/decide-replicas.ts";
-import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
-import { nodeTable } from "../../domain/cluster/nodes/tables.ts";
-import {
-  decideGrantParity,
-  decideSealStripe,
-  mayJoinStripe,
-  type KeptChunk,
-  type WrittenParity,
-} from "../../domain/cluster/stripes/decide.ts";
-import { clusterTable } from "../../domain/kernel/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import { submitEvents } from "../controller.ts";
 import type { BuildFailures } from "./build-failures.ts";
 import type { PlannedStripe } from "./plan.ts";

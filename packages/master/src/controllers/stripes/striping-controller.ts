@@ -1,10 +1,9 @@
 import { secondMs, sumOf } from "@holdfast/base";
+import { placementObstacle, readConversion } from "@holdfast/domain/cluster";
+import { clusterClassOf, clusterTable } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
-import type { CopySetSource } from "../../application/copy-set-index.ts";
-import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import { readConversion } from "../../domain/cluster/stripes/tables.ts";
-import { clusterClassOf, clusterTable } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
+import type { CopySetSource } from "../../indexes/copy-set-index.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import type { Leadership } from "../../observed/leadership.ts";
 import type { Controller } from "../controller.ts";

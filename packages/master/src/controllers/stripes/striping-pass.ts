@@ -1,13 +1,17 @@
 import { stripeShapeOf } from "@holdfast/base";
+import {
+  chunkTable,
+  countMachines,
+  isFileData,
+  parityWantedFor,
+  readConversion,
+  type ChunkRow,
+} from "@holdfast/domain/cluster";
+import { clusterClassOf, clusterTable } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import { readVersion } from "@holdfast/domain/tree";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { tableRange } from "../../application/table-range.ts";
-import { chunkTable, isFileData, type ChunkRow } from "../../domain/cluster/chunks/tables.ts";
-import { countMachines } from "../../domain/cluster/nodes/placement-nodes.ts";
-import { parityWantedFor } from "../../domain/cluster/stripes/decide.ts";
-import { readConversion } from "../../domain/cluster/stripes/tables.ts";
-import { readVersion } from "../../domain/files/tree/versions.ts";
-import { clusterClassOf, clusterTable } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import { planNarrowStripes, planStripes, type Candidate, type PlannedStripe } from "./plan.ts";
 

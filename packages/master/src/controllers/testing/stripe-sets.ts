@@ -1,4 +1,4 @@
-import { copySetKey, type CopySet, type CountedSet, type Membership } from "../../domain/cluster/chunks/copy-set.ts";
+import { copySetKey, type CopySet, type CountedSet, type Membership } from "@holdfast/domain/cluster";
 
 /** Returns a set of ten chunks with 100 bytes in total. */
 export function countedSet(set: CopySet, heldBytes = 100): CountedSet {

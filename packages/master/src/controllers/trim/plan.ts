@@ -1,7 +1,11 @@
 import { parityCountOf, type StorageClass } from "@holdfast/base";
-import type { TrimReason } from "../../domain/cluster/chunks/decide-replicas.ts";
-import type { CopySet } from "../../domain/cluster/chunks/copy-set.ts";
-import { isFullyProtected, withoutReplica, type Reliance } from "../../domain/cluster/chunks/protection.ts";
+import {
+  isFullyProtected,
+  withoutReplica,
+  type CopySet,
+  type Reliance,
+  type TrimReason,
+} from "@holdfast/domain/cluster";
 import {
   compareSpread,
   fillOf,

@@ -1,9 +1,8 @@
+import { decideTrimExtra, readConversion } from "@holdfast/domain/cluster";
+import { clusterClassOf } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideTrimExtra } from "../../domain/cluster/chunks/decide-replicas.ts";
-import { readConversion } from "../../domain/cluster/stripes/tables.ts";
-import { clusterClassOf } from "../../domain/kernel/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import { submitEvents } from "../controller.ts";
 import type { ClusterView } from "../replication/cluster-view.ts";
 import type { RepairPlan } from "../repair/plan.ts";

@@ -1,6 +1,6 @@
 import { sumOf } from "@holdfast/base";
+import type { AdminCommand } from "@holdfast/domain/kernel";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
-import type { AdminCommand } from "../../domain/kernel/commands.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { Scenario } from "./forecast.ts";
 

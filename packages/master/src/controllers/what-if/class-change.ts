@@ -12,10 +12,13 @@ import {
   sumOf,
   type StorageClass,
 } from "@holdfast/base";
-import { holdsFileData, type CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { countMachines } from "../../domain/cluster/nodes/placement-nodes.ts";
-import { roomForFiles } from "../../domain/cluster/nodes/room.ts";
-import { storedBytesAmong } from "../../domain/cluster/stripes/usage.ts";
+import {
+  countMachines,
+  holdsFileData,
+  roomForFiles,
+  storedBytesAmong,
+  type CountedSet,
+} from "@holdfast/domain/cluster";
 import { spareBytesOf } from "../replication/stripe-room.ts";
 import { roomOf, type Scenario } from "./forecast.ts";
 

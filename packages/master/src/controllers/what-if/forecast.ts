@@ -1,8 +1,5 @@
 import { secondMs, sumOf } from "@holdfast/base";
-import { placementFillMax } from "../../domain/cluster/chunks/placement/plan.ts";
-import { holdsFileData, type CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { nodesOf } from "../../domain/cluster/chunks/protection.ts";
-import { countMachines } from "../../domain/cluster/nodes/placement-nodes.ts";
+import { countMachines, holdsFileData, nodesOf, placementFillMax, type CountedSet } from "@holdfast/domain/cluster";
 import { ReplicaCounter, type ReplicaCounts } from "../replication/replica-counter.ts";
 import { isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 

@@ -1,5 +1,4 @@
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { failuresLeft, nodesOf } from "../../domain/cluster/chunks/protection.ts";
+import { failuresLeft, nodesOf, type CountedSet } from "@holdfast/domain/cluster";
 
 /** The numbers of chunks that would be unreadable, and that would have no redundancy left. */
 export interface Damage {

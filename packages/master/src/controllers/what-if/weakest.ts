@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
+import type { CountedSet } from "@holdfast/domain/cluster";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import { StripeDamage, sumDamage, type Damage } from "./stripe-damage.ts";
 

@@ -1,8 +1,6 @@
+import { ChunkWorld, decideNodesStopped, listNodes } from "@holdfast/domain/cluster";
+import { featureLevels } from "@holdfast/domain/kernel";
 import { describe, expect, test } from "vitest";
-import { ChunkWorld } from "../../domain/cluster/chunks/testing/chunk-world.ts";
-import { decideNodesStopped } from "../../domain/cluster/nodes/decide.ts";
-import { featureLevels } from "../../domain/kernel/feature-level.ts";
-import { listNodes } from "../../domain/cluster/nodes/tables.ts";
 import { presets } from "../../controllers/presets.ts";
 import { planWarnings, type StreamBreaks } from "./warnings.ts";
 

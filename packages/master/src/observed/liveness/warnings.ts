@@ -1,7 +1,5 @@
-import { drillsOf } from "../../domain/cluster/nodes/drills.ts";
-import { explainFlapping, type FlapLimits } from "../../domain/cluster/nodes/flapping.ts";
-import type { NodeRow } from "../../domain/cluster/nodes/tables.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import { drillsOf, explainFlapping, type FlapLimits, type NodeRow } from "@holdfast/domain/cluster";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Slowness, SlownessLimits } from "./slowness.ts";
 
 /** A warning about a live node. A node with a warning is used only when no other node is available. */

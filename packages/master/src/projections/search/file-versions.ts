@@ -1,12 +1,10 @@
 import { HoldfastError } from "@holdfast/base";
+import { clusterTable, requestInteger } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
+import { entryTable, locate } from "@holdfast/domain/tree";
 import type { FileVersion, ListFileVersionsRequest, ListFileVersionsResponse } from "@holdfast/proto/master/v1/search";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { tableRange } from "../../application/table-range.ts";
-import { entryTable } from "../../domain/files/tree/entries.ts";
-import { locate } from "../../domain/files/tree/locate.ts";
-import { requestInteger } from "../../domain/kernel/request.ts";
-import { clusterTable } from "../../domain/kernel/state.ts";
-import { readerOf } from "../../domain/store/tables.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 
 const pageEntries = 1000;
 

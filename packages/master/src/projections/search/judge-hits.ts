@@ -1,17 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import { hitsAtOnceMax, HoldfastError } from "@holdfast/base";
+import { sortedPage, type SortedRow } from "@holdfast/domain/files";
+import { pageLimit, type Slices } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { entryDescriber, entryTable } from "@holdfast/domain/tree";
 import {
   JudgeHitsResponseSchema,
   SearchRequestSchema,
   type JudgeHitsRequest,
   type JudgeHitsResponse,
 } from "@holdfast/proto/master/v1/search";
-import { sortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
-import { entryTable } from "../../domain/files/tree/entries.ts";
-import { entryDescriber } from "../../domain/files/tree/shown.ts";
-import type { Slices } from "../../domain/kernel/feature.ts";
-import { pageLimit } from "../../domain/kernel/request.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import { LooseNames } from "./loose-names.ts";
 import { looseTerms } from "./loose-terms.ts";
 import { matches } from "./matches.ts";

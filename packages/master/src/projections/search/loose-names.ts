@@ -1,12 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { fileKinds } from "@holdfast/base";
+import type { Slices } from "@holdfast/domain/kernel";
 import {
   NamedTermSchema,
   SearchRequestSchema,
   type NamedTerm,
   type SearchRequest,
 } from "@holdfast/proto/master/v1/search";
-import type { Slices } from "../../domain/kernel/feature.ts";
 import type { LooseTerm } from "./loose-terms.ts";
 import { matches } from "./matches.ts";
 import { blockEntries, filterBitsOf, type NameBlock } from "./name-block.ts";

@@ -1,9 +1,9 @@
 import { fileKinds, HoldfastError } from "@holdfast/base";
+import type { SortedRow } from "@holdfast/domain/files";
+import { requestInteger } from "@holdfast/domain/kernel";
+import { readWireEntry } from "@holdfast/domain/tree";
 import { SortKey } from "@holdfast/proto/master/v1/entries";
 import { type SearchFilter, type SearchRequest } from "@holdfast/proto/master/v1/search";
-import { type SortedRow } from "../../domain/files/entries/sorted-page.ts";
-import { readWireEntry } from "../../domain/files/tree/entry-message.ts";
-import { requestInteger } from "../../domain/kernel/request.ts";
 import { unknownDateMs, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
 import type { NameTest } from "./name-tests.ts";

@@ -1,11 +1,9 @@
 import { fileKinds, isHoldfastError, kindOf } from "@holdfast/base";
+import { parseTableKey } from "@holdfast/domain/store";
+import { arrivalInRow, entryCodec, entryKind, entryTable, type EntryRecord } from "@holdfast/domain/tree";
 import type { Logger } from "@holdfast/observability";
 import { Semaphore, type KeyValueChange, type KeyValueStore } from "@holdfast/runtime";
-import { tableRange } from "../../application/table-range.ts";
-import { entryTable } from "../../domain/files/tree/entries.ts";
-import { arrivalInRow } from "../../domain/files/tree/entry-message.ts";
-import { entryCodec, entryKind, type EntryRecord } from "../../domain/files/tree/entry-record.ts";
-import { parseTableKey } from "../../domain/store/tables.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import { blockEntries, NameBlock, unknownDateMs } from "./name-block.ts";
 
 /** While the index is being filled, it yields to other work after this many entries. */

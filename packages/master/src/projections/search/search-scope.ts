@@ -1,11 +1,7 @@
 import { nameParts, searchForm } from "@holdfast/base";
-import { ownView, topIdOf } from "../../domain/files/tree/access.ts";
-import { memoised } from "../../domain/files/tree/ids.ts";
-import { resolveOwnerId } from "../../domain/files/tree/new-owners.ts";
-import { allPlaced } from "../../domain/files/tree/received-shares.ts";
-import type { Granted, Slices } from "../../domain/kernel/feature.ts";
-import { ownAccount } from "../../domain/kernel/resources.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import { ownAccount, type Granted, type Slices } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { allPlaced, memoised, ownView, resolveOwnerId, topIdOf } from "@holdfast/domain/tree";
 import { blockEntries, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
 

@@ -1,5 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { fileKinds, HoldfastError, phrase } from "@holdfast/base";
+import { sortedPage, type SortedPage, type SortedRow } from "@holdfast/domain/files";
+import { pageLimit, requestInteger, type Slices } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { entryDescriber } from "@holdfast/domain/tree";
 import {
   SearchFilterSchema,
   SearchResponseSchema,
@@ -7,11 +11,6 @@ import {
   type SearchRequest,
   type SearchResponse,
 } from "@holdfast/proto/master/v1/search";
-import { sortedPage, type SortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
-import { entryDescriber } from "../../domain/files/tree/shown.ts";
-import type { Slices } from "../../domain/kernel/feature.ts";
-import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import { LooseNames } from "./loose-names.ts";
 import { looseTerms } from "./loose-terms.ts";
 import { matches, sliceReadsMax } from "./matches.ts";

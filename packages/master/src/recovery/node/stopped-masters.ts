@@ -3,6 +3,8 @@ import { constants } from "node:fs";
 import { chmod, copyFile, mkdir, mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError, ignoreMissingFile, isHoldfastError, must } from "@holdfast/base";
+import { Catalogue, RowFile } from "@holdfast/catalogue";
+import { readerOf } from "@holdfast/domain/store";
 import { silentLogger } from "@holdfast/observability";
 import { findIdentity, findLostIdentity, openSurvivor } from "@holdfast/raft";
 import {
@@ -14,9 +16,6 @@ import {
   toDiskError,
 } from "@holdfast/runtime/node";
 import { readProgress } from "../../application/fold-entry.ts";
-import { Catalogue } from "../../catalogue/catalogue.ts";
-import { RowFile } from "../../catalogue/node/row-file.ts";
-import { readerOf } from "../../domain/store/tables.ts";
 import { lastChangeAtMs, openState, type RecoveryOptions, type State } from "../offline-master.ts";
 
 /** The newest state that any of several stopped masters has. */

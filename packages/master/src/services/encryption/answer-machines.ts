@@ -1,19 +1,20 @@
 /** The parts of `MachineService` that concern encryption. */
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import { DiskKeyAnswerSchema, type DiskKeyAnswer, type DiskKeyReport } from "@holdfast/proto/encryption/v1/encryption";
-import { PrepareJoinResponseSchema, type PrepareJoinResponse } from "@holdfast/proto/machines/v1/machines";
 import {
+  admitByToken,
+  backupKeyTable,
   encryptionOf,
   findMachineByToken,
   hasUnlockSecret,
   isBackupKeySaved,
   isEncryptionInUse,
-} from "../../domain/cluster/encryption/state.ts";
-import { backupKeyTable } from "../../domain/cluster/machines/state.ts";
-import { admitByToken, type JoinProof } from "../../domain/cluster/nodes/decide-admission.ts";
-import { featureLevels, hasLevel } from "../../domain/kernel/feature-level.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+  type JoinProof,
+} from "@holdfast/domain/cluster";
+import { featureLevels, hasLevel } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { DiskKeyAnswerSchema, type DiskKeyAnswer, type DiskKeyReport } from "@holdfast/proto/encryption/v1/encryption";
+import { PrepareJoinResponseSchema, type PrepareJoinResponse } from "@holdfast/proto/machines/v1/machines";
 import type { UnlockSecrets } from "./unlock-secrets.ts";
 
 const secretBytes = 32;

@@ -1,6 +1,20 @@
 /** The encryption of the cluster and of each machine, as the overview shows it. */
 import { backupKeyIdOf } from "@holdfast/base";
 import {
+  backupKeyTable,
+  encryptionOf,
+  hasUnlockSecret,
+  isBackupKeyConfirmed,
+  isEncryptionInUse,
+  listAllMachines,
+  listMachines,
+  listNodes,
+  machineOfNode,
+  readEncryptionSettings,
+  readEncryptionStatus,
+} from "@holdfast/domain/cluster";
+import type { TableReader } from "@holdfast/domain/store";
+import {
   ClusterEncryptionSchema,
   MachineEncryptionSchema,
   WaitingMachineSchema,
@@ -9,17 +23,6 @@ import {
 } from "@holdfast/proto/encryption/v1/encryption";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import { messageOf } from "@holdfast/proto/plain";
-import {
-  encryptionOf,
-  hasUnlockSecret,
-  isBackupKeyConfirmed,
-  isEncryptionInUse,
-  readEncryptionSettings,
-  readEncryptionStatus,
-} from "../../domain/cluster/encryption/state.ts";
-import { backupKeyTable, listAllMachines, listMachines, machineOfNode } from "../../domain/cluster/machines/state.ts";
-import { listNodes } from "../../domain/cluster/nodes/tables.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import type { UnlockObserver } from "../../observed/unlock-observer.ts";
 
 /** What the overview needs to know about encryption, in addition to the state of each machine. */

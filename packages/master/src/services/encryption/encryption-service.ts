@@ -1,5 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
+import { decideRefuseUnlock, decideUnattended, decideUnlockNote } from "@holdfast/domain/cluster";
+import { requestInteger } from "@holdfast/domain/kernel";
 import {
   ApproveUnlockResponseSchema,
   EncryptionService,
@@ -9,8 +11,6 @@ import {
 } from "@holdfast/proto/encryption/v1/encryption";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Submitter } from "../../application/submission.ts";
-import { decideRefuseUnlock, decideUnattended, decideUnlockNote } from "../../domain/cluster/encryption/decide.ts";
-import { requestInteger } from "../../domain/kernel/request.ts";
 import { requireLeader, type Leadership } from "../../observed/leadership.ts";
 import type { UnlockObserver } from "../../observed/unlock-observer.ts";
 import type { RevocationTracker } from "../../recovery-records/revocations.ts";

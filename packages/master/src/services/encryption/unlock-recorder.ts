@@ -1,5 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError, secondMs, taskActors } from "@holdfast/base";
+import { decideUnlockNote, type UnlockNote } from "@holdfast/domain/cluster";
+import { requestInteger } from "@holdfast/domain/kernel";
 import type { Logger } from "@holdfast/observability";
 import {
   RecordUnlockRequestSchema,
@@ -11,8 +13,6 @@ import { messageOf } from "@holdfast/proto/plain";
 import { serve, type Network, type ServedService } from "@holdfast/rpc";
 import type { Clock, Timers } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { decideUnlockNote, type UnlockNote } from "../../domain/cluster/encryption/decide.ts";
-import { requestInteger } from "../../domain/kernel/request.ts";
 import { requireLeader, type Leadership } from "../../observed/leadership.ts";
 
 const retryMs = secondMs;

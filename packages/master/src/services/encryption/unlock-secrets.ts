@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, hash } from "node:crypto";
 import { concatBytes, encodeUtf8, equalBytes, plainBytes } from "@holdfast/base";
+import type { MachineEncryptionRow } from "@holdfast/domain/cluster";
 import type { Random } from "@holdfast/runtime";
-import type { MachineEncryptionRow } from "../../domain/cluster/encryption/state.ts";
 
 const keyIdBytes = 4;
 const nonceBytes = 12;

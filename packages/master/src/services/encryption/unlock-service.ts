@@ -1,6 +1,16 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, secondMs } from "@holdfast/base";
 import {
+  encryptionOf,
+  findMachine,
+  findMachineByToken,
+  hasUnlockSecret,
+  judgeUnlock,
+  listMachines,
+  type MachineRow,
+} from "@holdfast/domain/cluster";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import {
   NotePresenceResponseSchema,
   RequestUnlockResponse_Verdict as Verdict,
   RequestUnlockResponseSchema,
@@ -11,11 +21,6 @@ import {
 } from "@holdfast/proto/encryption/v1/encryption";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import { judgeUnlock } from "../../domain/cluster/encryption/judge-unlock.ts";
-import { encryptionOf, findMachineByToken, hasUnlockSecret } from "../../domain/cluster/encryption/state.ts";
-import { findMachine } from "../../domain/cluster/machines/decide-report.ts";
-import { listMachines, type MachineRow } from "../../domain/cluster/machines/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import type { UnlockObserver } from "../../observed/unlock-observer.ts";
 import { hashSecret } from "../machines/admit-machine.ts";
 import { listWaitingMachines } from "./describe-encryption.ts";

@@ -1,5 +1,5 @@
+import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { expect, test } from "vitest";
-import { DomainWorld } from "../../testing/domain-world.ts";
 import { pathOf } from "./files-at-risk.ts";
 
 test("the path of an item in the trash begins with the name of the trashed item", () => {

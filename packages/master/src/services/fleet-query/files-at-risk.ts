@@ -1,12 +1,9 @@
+import { holdersOf } from "@holdfast/domain/changes";
+import { copySetChunkTable, type CountedSet } from "@holdfast/domain/cluster";
+import type { TableReader } from "@holdfast/domain/store";
+import { isTrashedItself, lineageOf, readVersion } from "@holdfast/domain/tree";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { tableRange } from "../../application/table-range.ts";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
-import { holdersOf } from "../../domain/files/changes/holders.ts";
-import { isTrashedItself } from "../../domain/files/tree/entry-record.ts";
-import { lineageOf } from "../../domain/files/tree/lookup.ts";
-import { readVersion } from "../../domain/files/tree/versions.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 
 /** Counting stops at this number of files. */
 const filesMax = 10_000;

@@ -1,5 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must } from "@holdfast/base";
+import { chunkTable, isFileData, memberIdsOf, stripeTable } from "@holdfast/domain/cluster";
+import { clusterClassOf, requestInteger } from "@holdfast/domain/kernel";
 import {
   GetChunkLedgerResponseSchema,
   LedgerEntrySchema,
@@ -9,7 +11,6 @@ import {
   type LedgerEntry,
   type LedgerMember,
 } from "@holdfast/proto/fleet/v1/fleet";
-import { chunkTable, isFileData, memberIdsOf, stripeTable } from "../../domain/cluster/chunks/tables.ts";
 import {
   arrivalsRing,
   ledgerKinds,
@@ -18,9 +19,7 @@ import {
   type LedgerRing,
   type LedgerRow,
 } from "../../projections/chunk-ledger.ts";
-import { tableRange } from "../../application/table-range.ts";
-import { requestInteger } from "../../domain/kernel/request.ts";
-import { clusterClassOf } from "../../domain/kernel/state.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
 /** Maximum number of entries in an answer. */

@@ -1,6 +1,19 @@
 import { create } from "@bufbuild/protobuf";
 import { dayMs } from "@holdfast/base";
 import {
+  joinTokenState,
+  listDrills,
+  listJoinTokens,
+  readRetentionLimitDays,
+  readTrashRetention,
+  readTuning,
+  tokenReplacesTable,
+  type DrillRow,
+  type JoinTokenRow,
+} from "@holdfast/domain/cluster";
+import { readHousekeeping } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import {
   BalanceStatusSchema,
   DrillSchema,
   GetFleetResponseSchema,
@@ -12,15 +25,7 @@ import {
 } from "@holdfast/proto/fleet/v1/fleet";
 import { messageOf } from "@holdfast/proto/plain";
 import type { FleetProgress } from "../../controllers/fleet-progress.ts";
-import { readRetentionLimitDays } from "../../domain/cluster/setup/retention-limit.ts";
 import { drillKindToWire } from "../fleet/drill-kind.ts";
-import { listDrills, type DrillRow } from "../../domain/cluster/nodes/drills.ts";
-import { joinTokenState, listJoinTokens, type JoinTokenRow } from "../../domain/cluster/nodes/join-tokens.ts";
-import { tokenReplacesTable } from "../../domain/cluster/nodes/replacements.ts";
-import { readTuning } from "../../domain/cluster/nodes/tuning.ts";
-import { readTrashRetention } from "../../domain/cluster/setup/trash-retention.ts";
-import { readHousekeeping } from "../../domain/kernel/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import type { FleetRead } from "./fleet-read.ts";
 import { nodeTasks } from "./node-tasks.ts";
 

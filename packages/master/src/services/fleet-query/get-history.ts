@@ -1,14 +1,14 @@
 import { create } from "@bufbuild/protobuf";
+import { requestInteger } from "@holdfast/domain/kernel";
 import {
   GetHistoryResponseSchema,
   type GetHistoryRequest,
   type GetHistoryResponse,
   type HistorySample,
 } from "@holdfast/proto/fleet/v1/fleet";
-import { requestInteger } from "../../domain/kernel/request.ts";
-import { clockToleranceMs } from "../../history/history.ts";
-import { troubledNodes } from "../../history/merge-samples.ts";
-import { resolutionFor } from "../../history/sample-store.ts";
+import { clockToleranceMs } from "../../samples/history.ts";
+import { troubledNodes } from "../../samples/merge-samples.ts";
+import { resolutionFor } from "../../samples/sample-store.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
 /** The range is extended by this margin, because a chart ends at the newest sample, which can be up to this old. */

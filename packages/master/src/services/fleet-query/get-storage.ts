@@ -9,6 +9,9 @@ import {
   sumOf,
   type StorageClass,
 } from "@holdfast/base";
+import { checkStorageClass, countMachines, measureUsage, readConversion } from "@holdfast/domain/cluster";
+import { isApplyingClasses } from "@holdfast/domain/files";
+import { clusterClassOf, clusterTable } from "@holdfast/domain/kernel";
 import {
   GetStorageResponseSchema,
   type GetStorageRequest,
@@ -17,12 +20,6 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import type { FleetProgress } from "../../controllers/fleet-progress.ts";
 import { failuresSurvived } from "../../controllers/what-if/class-change.ts";
-import { countMachines } from "../../domain/cluster/nodes/placement-nodes.ts";
-import { checkStorageClass } from "../../domain/cluster/stripes/storage-class.ts";
-import { readConversion } from "../../domain/cluster/stripes/tables.ts";
-import { measureUsage } from "../../domain/cluster/stripes/usage.ts";
-import { isApplyingClasses } from "../../domain/files/folder-classes/pass.ts";
-import { clusterClassOf, clusterTable } from "../../domain/kernel/state.ts";
 import { measureConversion } from "../storage/conversion.ts";
 import { describeProtection, findConvertingSets, readProtectionView } from "../storage/protection.ts";
 import type { FleetRead } from "./fleet-read.ts";

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { clusterUsageOf } from "@holdfast/domain/kernel";
 import {
   GetWeakestResponseSchema,
   WeakPointSchema,
@@ -9,7 +10,6 @@ import { withoutNodes } from "../../controllers/what-if/change-nodes.ts";
 import { forecast, type Scenario } from "../../controllers/what-if/forecast.ts";
 import { findWeakest, type WeakSpot } from "../../controllers/what-if/weakest.ts";
 import { diskOfMasters } from "../cluster-warnings.ts";
-import { clusterUsageOf } from "../../domain/kernel/state.ts";
 import { countFiles } from "./files-at-risk.ts";
 import type { FleetRead } from "./fleet-read.ts";
 import { inSlices } from "./in-slices.ts";

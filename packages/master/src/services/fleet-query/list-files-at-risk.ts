@@ -1,22 +1,22 @@
 import { create } from "@bufbuild/protobuf";
+import { holdersOf } from "@holdfast/domain/changes";
+import {
+  copySetChunkTable,
+  failuresLeft,
+  failuresWanted,
+  holdsFileData,
+  readStandings,
+} from "@holdfast/domain/cluster";
+import { replicationOf, userName } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { entryTable, ownerOf, readVersion } from "@holdfast/domain/tree";
 import {
   FileAtRiskSchema,
   ListFilesAtRiskResponseSchema,
   type FileAtRisk,
   type ListFilesAtRiskResponse,
 } from "@holdfast/proto/fleet/v1/fleet";
-import { tableRange } from "../../application/table-range.ts";
-import { holdsFileData } from "../../domain/cluster/chunks/copy-set.ts";
-import { failuresLeft, failuresWanted } from "../../domain/cluster/chunks/protection.ts";
-import { copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
-import { readStandings } from "../../domain/cluster/nodes/standing.ts";
-import { holdersOf } from "../../domain/files/changes/holders.ts";
-import { entryTable } from "../../domain/files/tree/entries.ts";
-import { ownerOf } from "../../domain/files/tree/new-owners.ts";
-import { readVersion } from "../../domain/files/tree/versions.ts";
-import { replicationOf } from "../../domain/kernel/state.ts";
-import { userName } from "../../domain/kernel/users.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import { pathOf } from "./files-at-risk.ts";
 import type { FleetRead } from "./fleet-read.ts";
 

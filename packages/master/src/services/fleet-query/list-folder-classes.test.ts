@@ -1,5 +1,5 @@
+import { ClassWorld } from "@holdfast/domain/testing/class-world";
 import { expect, test } from "vitest";
-import { ClassWorld } from "../../testing/class-world.ts";
 import { listFolderClasses } from "./list-folder-classes.ts";
 
 test("a folder whose class was removed is listed only while it keeps a stronger class than it inherits", () => {

@@ -1,11 +1,8 @@
+import { elapsedMsAt, folderBytesOf, isApplyingClasses } from "@holdfast/domain/files";
+import { usersTable } from "@holdfast/domain/kernel";
+import { classedFolderIds, classNeedOf, locate, ownClassOf } from "@holdfast/domain/tree";
 import { ListFolderClassesResponseSchema, type ListFolderClassesResponse } from "@holdfast/proto/fleet/v1/fleet";
 import { messageOf } from "@holdfast/proto/plain";
-import { folderBytesOf } from "../../domain/files/folder-classes/decide.ts";
-import { elapsedMsAt } from "../../domain/files/folder-classes/delay-clock.ts";
-import { isApplyingClasses } from "../../domain/files/folder-classes/pass.ts";
-import { classedFolderIds, classNeedOf, ownClassOf } from "../../domain/files/tree/folder-classes.ts";
-import { locate } from "../../domain/files/tree/locate.ts";
-import { usersTable } from "../../domain/kernel/users.ts";
 import { pathOf } from "./files-at-risk.ts";
 import type { FleetRead } from "./fleet-read.ts";
 

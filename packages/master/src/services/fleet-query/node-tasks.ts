@@ -1,14 +1,20 @@
 import { create } from "@bufbuild/protobuf";
 import { sumOf } from "@holdfast/base";
+import {
+  copySetsOfNode,
+  copySetTable,
+  countLosses,
+  intentDetailsTable,
+  listNodes,
+  nodeIntent,
+  readStandings,
+  replacementTable,
+  type NodeRow,
+  type Standings,
+} from "@holdfast/domain/cluster";
+import type { TableReader } from "@holdfast/domain/store";
 import { NodeTaskSchema, type NodeTask } from "@holdfast/proto/fleet/v1/fleet";
 import type { DrainNumbers, FleetProgress } from "../../controllers/fleet-progress.ts";
-import { copySetsOfNode } from "../../domain/cluster/chunks/node-copy-sets.ts";
-import { copySetTable } from "../../domain/cluster/chunks/tables.ts";
-import { countLosses } from "../../domain/cluster/nodes/losses.ts";
-import { replacementTable } from "../../domain/cluster/nodes/replacements.ts";
-import { readStandings, type Standings } from "../../domain/cluster/nodes/standing.ts";
-import { listNodes, nodeIntent, intentDetailsTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 
 type TaskKind = "drain" | "maintenance" | "failed";
 

@@ -1,7 +1,7 @@
 import { listFewWords } from "@holdfast/base";
+import { nodeTable } from "@holdfast/domain/cluster";
 import type { ScrubStatus } from "@holdfast/proto/model/v1/model";
 import { findBareStripeNodes, type Scenario } from "../../controllers/what-if/forecast.ts";
-import { nodeTable } from "../../domain/cluster/nodes/tables.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
 /** A scrub is paced to take about one period, so it is overdue only if more than a tenth of the replicas are late. */

@@ -1,7 +1,10 @@
 import { parityCountOf, parseStorageClass, spanText, HoldfastError } from "@holdfast/base";
+import { chunkTable, isFileData, parityWantedFor, readConversion } from "@holdfast/domain/cluster";
+import { previewFolderClass } from "@holdfast/domain/files";
+import { clusterClassOf, readCounter, type AdminCommandOf } from "@holdfast/domain/kernel";
 import { PredictResponseSchema, type PredictResponse } from "@holdfast/proto/fleet/v1/fleet";
 import { messageOf } from "@holdfast/proto/plain";
-import { tableRange } from "../../application/table-range.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import {
   estimateData,
   measureClusterData,
@@ -9,12 +12,6 @@ import {
   type ClassChange,
 } from "../../controllers/what-if/class-change.ts";
 import { forecast, type Scenario } from "../../controllers/what-if/forecast.ts";
-import { chunkTable, isFileData } from "../../domain/cluster/chunks/tables.ts";
-import { parityWantedFor } from "../../domain/cluster/stripes/decide.ts";
-import { readConversion } from "../../domain/cluster/stripes/tables.ts";
-import { previewFolderClass } from "../../domain/files/folder-classes/decide.ts";
-import type { AdminCommandOf } from "../../domain/kernel/commands.ts";
-import { clusterClassOf, readCounter } from "../../domain/kernel/state.ts";
 import type { FleetRead } from "./fleet-read.ts";
 
 /** The share of small files is estimated from this many runs of chunks, which are spread over all chunk ids. */

@@ -1,5 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, listWords, taskActors } from "@holdfast/base";
+import { decide } from "@holdfast/domain";
+import { listMachines } from "@holdfast/domain/cluster";
+import type { AdminCommand } from "@holdfast/domain/kernel";
 import {
   PredictedFillSchema,
   PredictResponseSchema,
@@ -11,9 +14,6 @@ import type { ReplicaNode } from "../../controllers/replication/replica-node.ts"
 import { withCommand, withoutNodes } from "../../controllers/what-if/change-nodes.ts";
 import { forecast, type Scenario } from "../../controllers/what-if/forecast.ts";
 import { summarise } from "../../controllers/what-if/summary.ts";
-import { listMachines } from "../../domain/cluster/machines/state.ts";
-import { decide } from "../../domain/features.ts";
-import type { AdminCommand } from "../../domain/kernel/commands.ts";
 import { fleetFromWire } from "../../wire/command.ts";
 import { prepareFleetCommand } from "../prepare-fleet-command.ts";
 import { countFiles, examplesMax, pathOf } from "./files-at-risk.ts";

@@ -1,10 +1,9 @@
 import { create } from "@bufbuild/protobuf";
+import { chunkTable, drillsOf, type DrillRow } from "@holdfast/domain/cluster";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { leaderTimeMs } from "../../application/fold-entry.ts";
-import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
-import { drillsOf, type DrillRow } from "../../domain/cluster/nodes/drills.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import { drillKindToWire } from "./drill-kind.ts";
 
 export interface DrillSenderOptions {

@@ -1,13 +1,13 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { listAllNodes } from "@holdfast/domain/cluster";
 import { silentLogger } from "@holdfast/observability";
 import { HeartbeatRequestSchema, type HeartbeatRequest } from "@holdfast/proto/master/v1/nodes";
 import type { PeerIdentity } from "@holdfast/rpc";
 import { Semaphore } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
-import { NodeDigests } from "../../application/node-digests.ts";
+import { NodeDigests } from "../../indexes/node-digests.ts";
 import { presets } from "../../controllers/presets.ts";
-import { listAllNodes } from "../../domain/cluster/nodes/tables.ts";
 import { TestMaster } from "../../testing/test-master.ts";
 import { FleetObserver } from "../../observed/fleet-observer.ts";
 import { HeartbeatSession } from "./heartbeat-session.ts";

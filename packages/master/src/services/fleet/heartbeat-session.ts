@@ -1,5 +1,16 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { AsyncQueue, isHoldfastError, must, nodeActor, type ErrorKind } from "@holdfast/base";
+import {
+  chunkTable,
+  decideIntroduction,
+  explainRemoval,
+  nodeByUuidTable,
+  nodeTable,
+  readRefusedNodes,
+  type HeldReplica,
+} from "@holdfast/domain/cluster";
+import { clusterTable } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import type { Logger } from "@holdfast/observability";
 import {
   HeartbeatResponseSchema,
@@ -8,16 +19,8 @@ import {
 } from "@holdfast/proto/master/v1/nodes";
 import { describeIdentity, errorKindToWire, type PeerIdentity } from "@holdfast/rpc";
 import type { Clock, KeyValueStore, Semaphore, Timers } from "@holdfast/runtime";
-import type { NodeDigests } from "../../application/node-digests.ts";
+import type { NodeDigests } from "../../indexes/node-digests.ts";
 import type { Submitter } from "../../application/submission.ts";
-import type { HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
-import { decideIntroduction } from "../../domain/cluster/nodes/decide.ts";
-import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
-import { readRefusedNodes } from "../../domain/cluster/nodes/refused-nodes.ts";
-import { explainRemoval } from "../../domain/cluster/nodes/replacements.ts";
-import { nodeByUuidTable, nodeTable } from "../../domain/cluster/nodes/tables.ts";
-import { clusterTable } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import { ReplicaReportBuffer } from "./replica-report-buffer.ts";
 import { DrillSender } from "./drill-sender.ts";
 import type { FleetObserver, StreamClaim } from "../../observed/fleet-observer.ts";

@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from "node:crypto";
-import type { JoinProof } from "../../domain/cluster/nodes/decide-admission.ts";
+import type { JoinProof } from "@holdfast/domain/cluster";
 
 /** Checks the secret or token of a joining node. Only hashes are compared, in constant time. */
 export type JoinGate = (credential: string) => JoinProof;

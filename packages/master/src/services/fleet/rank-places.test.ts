@@ -1,6 +1,6 @@
+import { ChunkWorld } from "@holdfast/domain/cluster";
+import type { ObservedNode } from "@holdfast/domain/kernel";
 import { expect, test } from "vitest";
-import { ChunkWorld } from "../../domain/cluster/chunks/testing/chunk-world.ts";
-import type { ObservedNode } from "../../domain/kernel/decision.ts";
 import { createPlaceRanker } from "./rank-places.ts";
 
 function ranked(world: ChunkWorld, changes: Readonly<Record<number, Partial<ObservedNode>>> = {}): readonly number[] {

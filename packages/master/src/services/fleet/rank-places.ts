@@ -1,8 +1,7 @@
+import { nodeTable, replicasCount, type NodeRow } from "@holdfast/domain/cluster";
+import type { ObservedNode } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { ChunkPlace } from "@holdfast/proto/master/v1/content";
-import { replicasCount } from "../../domain/cluster/nodes/standing.ts";
-import { nodeTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
-import type { ObservedNode } from "../../domain/kernel/decision.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 
 /** Sorts the nodes that have a replica of a chunk into the order in which a reader should try them. */
 export type PlaceRanker = (tables: TableReader, nodeIds: readonly number[]) => readonly ChunkPlace[];

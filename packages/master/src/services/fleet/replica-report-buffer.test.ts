@@ -1,11 +1,10 @@
 import { HoldfastError } from "@holdfast/base";
+import { chunkTable, MemoryTables, type ChunkRow } from "@holdfast/domain/cluster";
+import type { DomainEvent } from "@holdfast/domain/kernel";
 import { silentLogger } from "@holdfast/observability";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
 import type { Submission } from "../../application/submission.ts";
-import { MemoryTables } from "../../domain/cluster/chunks/testing/memory-tables.ts";
-import { chunkTable, type ChunkRow } from "../../domain/cluster/chunks/tables.ts";
-import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { ReplicaReportBuffer, flushReplicasMax } from "./replica-report-buffer.ts";
 
 const chunk: ChunkRow = {

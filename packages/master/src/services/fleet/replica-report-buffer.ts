@@ -1,12 +1,8 @@
 import { isHoldfastError, nodeActor, ok } from "@holdfast/base";
+import { decideReplicaReport, type HeldReplica, type ReplicaReport } from "@holdfast/domain/cluster";
 import type { Logger } from "@holdfast/observability";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import {
-  decideReplicaReport,
-  type ReplicaReport,
-  type HeldReplica,
-} from "../../domain/cluster/chunks/decide-replicas.ts";
 
 /** Reports are collected for this long, so that many small reports result in only a few events. */
 const flushDelayMs = 200;

@@ -1,10 +1,9 @@
 import { create } from "@bufbuild/protobuf";
+import { skipsTrash, trimTable } from "@holdfast/domain/cluster";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
 import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import { OnDemandWork, untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
-import { trimTable } from "../../domain/cluster/chunks/tables.ts";
-import { skipsTrash } from "../../domain/cluster/stripes/skips-trash.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
-import { tableRange } from "../../application/table-range.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 
 /** The maximum number of commands per round. The remaining commands are sent in later rounds. */
 const commandsPerRoundMax = 1000;

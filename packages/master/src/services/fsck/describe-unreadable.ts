@@ -1,21 +1,24 @@
 /** Describes the versions and uploads that an unreadable chunk belongs to. */
 import { create } from "@bufbuild/protobuf";
+import { chunkAvailability, chunkTable, worstAvailability } from "@holdfast/domain/cluster";
+import { userName } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import {
+  isCancelled,
+  lineageOf,
+  pathOf,
+  placeOfVersion,
+  readVersion,
+  resolveOwnerId,
+  unreadableToWire,
+  uploadTable,
+} from "@holdfast/domain/tree";
 import {
   UnreadableUploadSchema,
   UnreadableVersionSchema,
   type UnreadableUpload,
   type UnreadableVersion,
 } from "@holdfast/proto/fsck/v1/fsck";
-import { chunkAvailability, worstAvailability } from "../../domain/cluster/chunks/availability.ts";
-import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
-import { unreadableToWire } from "../../domain/files/tree/entry-message.ts";
-import { lineageOf } from "../../domain/files/tree/lookup.ts";
-import { resolveOwnerId } from "../../domain/files/tree/new-owners.ts";
-import { isCancelled, uploadTable } from "../../domain/files/tree/upload-tables.ts";
-import { pathOf, placeOfVersion } from "../../domain/files/tree/version-place.ts";
-import { readVersion } from "../../domain/files/tree/versions.ts";
-import { userName } from "../../domain/kernel/users.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 
 /**
  * Describes a version if `chunkId` is its first unreadable chunk, so that each version is listed only once. Otherwise,

@@ -1,4 +1,8 @@
 import { create } from "@bufbuild/protobuf";
+import { holdersFrom } from "@holdfast/domain/changes";
+import { bucketOf, copySetChunkTable } from "@holdfast/domain/cluster";
+import { requestInteger } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import {
   ListUnreadableResponseSchema,
   UnreadableCursorSchema,
@@ -6,12 +10,7 @@ import {
   type UnreadableCursor,
 } from "@holdfast/proto/fsck/v1/fsck";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { tableRange } from "../../application/table-range.ts";
-import { bucketOf } from "../../domain/cluster/chunks/inventory-digest.ts";
-import { copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
-import { holdersFrom } from "../../domain/files/changes/holders.ts";
-import { requestInteger } from "../../domain/kernel/request.ts";
-import { readerOf } from "../../domain/store/tables.ts";
+import { tableRange } from "../../indexes/table-range.ts";
 import { describeUpload, describeVersion } from "./describe-unreadable.ts";
 
 /**

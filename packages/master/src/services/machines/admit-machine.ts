@@ -1,8 +1,8 @@
 /** Authenticates machines by their secrets, and limits their long-running calls. */
 import { createHash } from "node:crypto";
 import { HoldfastError, plainBytes } from "@holdfast/base";
-import { findMachine } from "../../domain/cluster/machines/decide-report.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import { findMachine } from "@holdfast/domain/cluster";
+import type { TableReader } from "@holdfast/domain/store";
 
 /** A supervisor needs four streams. The limit leaves a margin for broken streams that have not been detected yet. */
 const streamsPerMachineMax = 6;

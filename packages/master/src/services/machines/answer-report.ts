@@ -1,6 +1,20 @@
 import { create } from "@bufbuild/protobuf";
 import { describeSuspension } from "@holdfast/base";
 import {
+  backupKeyDutyOf,
+  backupKeyTable,
+  describeRollback,
+  hasLeft,
+  isCertain,
+  isReachableUrl,
+  lacksBackupKey,
+  listAllMachines,
+  rollbackTable,
+  type MachineRow,
+} from "@holdfast/domain/cluster";
+import { clusterTable, idFloorCounter, readCounter } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import {
   BackupKeyOrder_Duty,
   BackupKeyOrderSchema,
   ReportResponseSchema,
@@ -13,18 +27,6 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../../application/fold-entry.ts";
-import { backupKeyDutyOf } from "../../domain/cluster/machines/backup-key.ts";
-import {
-  backupKeyTable,
-  hasLeft,
-  isReachableUrl,
-  listAllMachines,
-  type MachineRow,
-} from "../../domain/cluster/machines/state.ts";
-import { lacksBackupKey } from "../../domain/cluster/offsite/decide-jobs.ts";
-import { describeRollback, isCertain, rollbackTable } from "../../domain/cluster/setup/rollback.ts";
-import { clusterTable, idFloorCounter, readCounter } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
 import type { BackupSources } from "../backup-service.ts";
 

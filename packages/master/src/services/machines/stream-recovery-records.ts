@@ -1,4 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
+import { featureLevels, hasLevel, requestInteger } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import {
   FetchLabelsResponseSchema,
   type FetchLabelsRequest,
@@ -7,9 +9,6 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import type { KeyValueStore, Random, Timers } from "@holdfast/runtime";
 import type { StagingController } from "../../controllers/staging/staging-controller.ts";
-import { featureLevels, hasLevel } from "../../domain/kernel/feature-level.ts";
-import { requestInteger } from "../../domain/kernel/request.ts";
-import { readerOf } from "../../domain/store/tables.ts";
 import { listRecoveryRecords, positionAfter } from "../../recovery-records/list-records.ts";
 import type { RecentListings } from "../../recovery-records/recent-listings.ts";
 import { encryptRecoveryRecords } from "../../recovery-records/record-file.ts";

@@ -1,15 +1,8 @@
+import { isOverdue, listTargets, nextBackupAtMs, statusOf, type Settings, type Status } from "@holdfast/domain/cluster";
+import { isSuspended } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Target } from "@holdfast/proto/offsite/v1/offsite";
 import type { PlainOf } from "@holdfast/proto/plain";
-import {
-  isOverdue,
-  listTargets,
-  nextBackupAtMs,
-  statusOf,
-  type Settings,
-  type Status,
-} from "../../domain/cluster/offsite/targets.ts";
-import { isSuspended } from "../../domain/kernel/suspension.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 
 /** A target as administrators see it, without its secrets. */
 export type DescribedTarget = PlainOf<Target> & { readonly settings: Settings; readonly status: Status };

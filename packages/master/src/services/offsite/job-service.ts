@@ -1,6 +1,25 @@
 import { create } from "@bufbuild/protobuf";
 import { gatewayActor, HoldfastError, minuteMs, must, ok } from "@holdfast/base";
 import {
+  backupKeyTable,
+  decideClaim,
+  decideEndJob,
+  decideRenew,
+  defaultSettings,
+  findJob,
+  findLeased,
+  isWritable,
+  leasedJob,
+  listTargets,
+  noSuchJob,
+  readJobIds,
+  statusOf,
+  targetOfJob,
+  type JobRow,
+} from "@holdfast/domain/cluster";
+import { clusterTable, queryError, type DecideResult } from "@holdfast/domain/kernel";
+import { readerOf, type TableReader } from "@holdfast/domain/store";
+import {
   ClaimJobResponseSchema,
   EndJobRequestSchema,
   EndJobResponseSchema,
@@ -22,22 +41,6 @@ import { serve, type ServedService, type ServiceHandlers } from "@holdfast/rpc";
 import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
 import type { ReadGate } from "../../application/read-gate.ts";
 import type { Submitter } from "../../application/submission.ts";
-import { backupKeyTable } from "../../domain/cluster/machines/state.ts";
-import {
-  decideClaim,
-  decideEndJob,
-  decideRenew,
-  findLeased,
-  leasedJob,
-  noSuchJob,
-  targetOfJob,
-} from "../../domain/cluster/offsite/decide-jobs.ts";
-import { findJob, readJobIds, type JobRow } from "../../domain/cluster/offsite/jobs.ts";
-import { defaultSettings, isWritable, listTargets, statusOf } from "../../domain/cluster/offsite/targets.ts";
-import type { DecideResult } from "../../domain/kernel/decision.ts";
-import { queryError } from "../../domain/kernel/refusals.ts";
-import { clusterTable } from "../../domain/kernel/state.ts";
-import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
 import { openBackup, type BackupSources } from "../backup-service.ts";
 import { createPlaceRanker } from "../fleet/rank-places.ts";

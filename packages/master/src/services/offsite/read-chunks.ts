@@ -1,6 +1,12 @@
 /** Tells a job which chunks a snapshot refers to, and where they are. */
 import { create } from "@bufbuild/protobuf";
 import { equalBytes, HoldfastError } from "@holdfast/base";
+import { rowsIn } from "@holdfast/catalogue/format";
+import { wholeChunk } from "@holdfast/domain/changes";
+import { chunkTable, isFileData } from "@holdfast/domain/cluster";
+import { extentLayout } from "@holdfast/domain/files";
+import { clusterUsageOf, usageTable } from "@holdfast/domain/kernel";
+import { parseTableKey, readerOf, type TableReader } from "@holdfast/domain/store";
 import {
   LocateChunksResponseSchema,
   ReadSnapshotResponseSchema,
@@ -10,12 +16,6 @@ import {
 import { messageOf } from "@holdfast/proto/plain";
 import type { StateSnapshot } from "@holdfast/raft";
 import type { KeyValueChange } from "@holdfast/runtime";
-import { rowsIn } from "../../application/snapshot-rows.ts";
-import { chunkTable, isFileData } from "../../domain/cluster/chunks/tables.ts";
-import { wholeChunk } from "../../domain/files/changes/version-content.ts";
-import { extentLayout } from "../../domain/files/content/layout.ts";
-import { clusterUsageOf, usageTable } from "../../domain/kernel/state.ts";
-import { parseTableKey, readerOf, type TableReader } from "../../domain/store/tables.ts";
 import type { PlaceRanker } from "../fleet/rank-places.ts";
 
 const locatedChunksMax = 256;

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
+import type { TableReader } from "@holdfast/domain/store";
+import { DomainWorld } from "@holdfast/domain/testing/domain-world";
 import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
-import type { TableReader } from "../../domain/store/tables.ts";
-import { DomainWorld } from "../../testing/domain-world.ts";
 import { describeCapacity, readStoredBytes } from "./capacity.ts";
 
 /** A live node with 100 bytes of replicas on a disk of its own with 1,000 bytes. */

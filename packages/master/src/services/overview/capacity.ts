@@ -1,15 +1,11 @@
 import { create } from "@bufbuild/protobuf";
 import { measureDisks, sumDisks, sumOf } from "@holdfast/base";
+import { failuresLeft, holdsFileData } from "@holdfast/domain/cluster";
+import { teamsSet, usageTable, usersSet, usersTable } from "@holdfast/domain/kernel";
+import { idsIn, type TableReader } from "@holdfast/domain/store";
+import { folderSumsTable, trashSumsTable, unfinishedTable } from "@holdfast/domain/tree";
 import { CapacitySchema, type Capacity } from "@holdfast/proto/machines/v1/machines";
 import { Liveness, type Node } from "@holdfast/proto/model/v1/model";
-import { holdsFileData } from "../../domain/cluster/chunks/copy-set.ts";
-import { failuresLeft } from "../../domain/cluster/chunks/protection.ts";
-import { unfinishedTable } from "../../domain/files/tree/upload-tables.ts";
-import { folderSumsTable, trashSumsTable } from "../../domain/files/tree/usage.ts";
-import { usageTable } from "../../domain/kernel/state.ts";
-import { teamsSet, usersSet, usersTable } from "../../domain/kernel/users.ts";
-import { idsIn } from "../../domain/store/ordered-index.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import { estimateFreeSpace, type FreeSpaceInput } from "./free-space.ts";
 
 /** The total size of the data in all accounts, without replication. */

@@ -1,7 +1,7 @@
 import { listFewWords, spanText } from "@holdfast/base";
+import { isEncrypted } from "@holdfast/domain/cluster";
 import { Protection, type WaitingMachine } from "@holdfast/proto/encryption/v1/encryption";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
-import { isEncrypted } from "../../domain/cluster/encryption/state.ts";
 import type { EncryptionView } from "../encryption/describe-encryption.ts";
 import type { Finding } from "./finding.ts";
 import { namesOf, type OverviewInput } from "./machines.ts";

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { listWords } from "@holdfast/base";
+import { newestFeatureLevel as newestLevel, readLevel } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import { FeatureLevelSchema, type FeatureLevel } from "@holdfast/proto/machines/v1/machines";
 import { planFeatureLevel, type LevelReports } from "../../controllers/feature-level/plan.ts";
-import { newestFeatureLevel as newestLevel, readLevel } from "../../domain/kernel/feature-level.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 
 /** Describes the cluster's feature level, and names the masters and gateways that must be upgraded before it rises. */
 export function describeFeatureLevel(tables: TableReader, reports: LevelReports): FeatureLevel {

@@ -1,11 +1,16 @@
 import { parseStorageClass, stripeShapeOf, sumOf, type StripeShape } from "@holdfast/base";
+import {
+  failuresLeft,
+  freeBytesAmong,
+  nodesOf,
+  replicasWanted,
+  roomForFiles,
+  roomForUploads,
+  type CountedSet,
+} from "@holdfast/domain/cluster";
 import type { Capacity, Machine } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Intent, type Node } from "@holdfast/proto/model/v1/model";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { failuresLeft, nodesOf, replicasWanted } from "../../domain/cluster/chunks/protection.ts";
-import { roomForFiles, roomForUploads } from "../../domain/cluster/nodes/room.ts";
-import { freeBytesAmong } from "../../domain/cluster/nodes/shared-disks.ts";
 import { machineOfNodes } from "./machines.ts";
 import { hasDiskFailed, isDiskFull } from "./states.ts";
 

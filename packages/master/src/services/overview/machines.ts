@@ -1,13 +1,16 @@
 import { create } from "@bufbuild/protobuf";
 import { listFewWords, splitAddress } from "@holdfast/base";
+import {
+  machineOfNode,
+  type CountedSet,
+  type MachineOf,
+  type MachineRow,
+  type Rollback,
+} from "@holdfast/domain/cluster";
 import { MachineSchema, type Machine } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
 import type { ClusterRestoreProgress } from "@holdfast/proto/recovery/v1/cluster_restore";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import type { MachineOf } from "../../domain/cluster/chunks/protection.ts";
-import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/state.ts";
-import type { Rollback } from "../../domain/cluster/setup/rollback.ts";
 import type { MachineLiveness, MachineObserver } from "../../observed/machine-observer.ts";
 import type { EncryptionView } from "../encryption/describe-encryption.ts";
 import type { Finding } from "./finding.ts";

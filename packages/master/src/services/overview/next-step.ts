@@ -1,7 +1,7 @@
+import { machinesWanted } from "@holdfast/domain/cluster";
 import type { NextStepAction } from "@holdfast/proto/fleet-words";
 import type { Machine, Tolerance } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import { machinesWanted } from "../../domain/cluster/machines/decide-report.ts";
 import { isSupervised, namesOf, type OverviewInput } from "./machines.ts";
 import { servingGateways } from "./outages.ts";
 import { hasMasterRole, isOffline } from "./states.ts";

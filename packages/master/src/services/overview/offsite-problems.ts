@@ -1,9 +1,8 @@
 import { counted, spanText } from "@holdfast/base";
+import { backupKeyTable, listOpenJobs } from "@holdfast/domain/cluster";
+import { featureLevels, hasLevel } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
 import { JobKind, JobState } from "@holdfast/proto/offsite/v1/model";
-import { backupKeyTable } from "../../domain/cluster/machines/state.ts";
-import { listOpenJobs } from "../../domain/cluster/offsite/jobs.ts";
-import { featureLevels, hasLevel } from "../../domain/kernel/feature-level.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
 import { describeTargets, type DescribedTarget } from "../offsite/describe-targets.ts";
 import type { Finding } from "./finding.ts";
 

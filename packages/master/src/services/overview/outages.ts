@@ -1,8 +1,6 @@
+import { failuresLeft, holdsFileData, isReachableUrl, nodesOf } from "@holdfast/domain/cluster";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
-import { holdsFileData } from "../../domain/cluster/chunks/copy-set.ts";
-import { failuresLeft, nodesOf } from "../../domain/cluster/chunks/protection.ts";
-import { isReachableUrl } from "../../domain/cluster/machines/state.ts";
 import { isBehind } from "./machine-problems.ts";
 import type { OverviewInput } from "./machines.ts";
 import { hasDiskFailed, isDiskFull, isOffline, isResponding } from "./states.ts";

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { dayMs, describeOneDisk, describeSuspension, listFewWords, listWords } from "@holdfast/base";
+import { describeRollback, isCertain } from "@holdfast/domain/cluster";
+import type { Suspension } from "@holdfast/domain/kernel";
 import { ProblemSchema, type Problem } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import { describeRollback, isCertain } from "../../domain/cluster/setup/rollback.ts";
-import type { Suspension } from "../../domain/kernel/suspension.ts";
 import { diskOfMasters } from "../cluster-warnings.ts";
 import { checkEncryption } from "./encryption-problems.ts";
 import { incidentShownMs, recoveryHelpPage, severities, type Finding } from "./finding.ts";

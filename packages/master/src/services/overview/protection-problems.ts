@@ -1,13 +1,7 @@
 /** Finds the problems of files that are less protected than their storage class promises. */
 import { counted, listFewWords, machinesMinOf, parityCountOf, parseStorageClass, sumOf } from "@holdfast/base";
+import { addsSpread, failuresLeft, failuresWanted, machineFailuresLeft, nodesOf } from "@holdfast/domain/cluster";
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
-import {
-  addsSpread,
-  failuresLeft,
-  failuresWanted,
-  machineFailuresLeft,
-  nodesOf,
-} from "../../domain/cluster/chunks/protection.ts";
 import { recoveryHelpPage, type Finding } from "./finding.ts";
 import { machineOfNodes, type OverviewInput } from "./machines.ts";
 import { hasDiskFailed, isDiskFull } from "./states.ts";

@@ -1,7 +1,6 @@
 import { counted, minuteMs, spanText } from "@holdfast/base";
-import { statusOf } from "../../domain/files/webhooks/destinations.ts";
-import { listDestinations, type Destination } from "../../domain/files/webhooks/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+import { listDestinations, statusOf, type Destination } from "@holdfast/domain/s3";
+import type { TableReader } from "@holdfast/domain/store";
 import type { Finding } from "./finding.ts";
 
 /** A destination that is only restarting causes no warning. */

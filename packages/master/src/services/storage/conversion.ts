@@ -1,13 +1,16 @@
 import { machinesMinOf, parityCountOf, secondMs, spanText, sumOf, type StorageClass } from "@holdfast/base";
+import {
+  countMachines,
+  failuresWanted,
+  holdsFileData,
+  placementObstacle,
+  type CountedSet,
+} from "@holdfast/domain/cluster";
 import { conversionPausedReason, type StripingNumbers } from "../../controllers/fleet-progress.ts";
 import type { RepairNumbers } from "../../controllers/repair/progress.ts";
 import { explainAway, findAwayNode, isReliable, type ReplicaNode } from "../../controllers/replication/replica-node.ts";
 import { countRoomyMachines, isTooNarrow } from "../../controllers/stripes/dissolving-plan.ts";
 import { countCandidateNodes } from "../../controllers/stripes/plan.ts";
-import { holdsFileData, type CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import { failuresWanted } from "../../domain/cluster/chunks/protection.ts";
-import { countMachines } from "../../domain/cluster/nodes/placement-nodes.ts";
 
 /** The state of the cluster from which the progress of the conversion is computed. */
 export interface ConversionState {

@@ -1,20 +1,22 @@
 import { create } from "@bufbuild/protobuf";
 import { counted, describeFailuresLeft } from "@holdfast/base";
-import { ProtectionSchema, type Protection } from "@holdfast/proto/master/v1/status";
-import type { FleetProgress } from "../../controllers/fleet-progress.ts";
-import { holdsFileData, type CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
 import {
+  awaitsReplicas,
   failuresLeft,
   failuresWanted,
+  holdsFileData,
+  listNodes,
   machineFailuresLeft,
+  machinesIn,
+  readStandings,
+  type ConversionView,
+  type CountedSet,
   type MachineOf,
-} from "../../domain/cluster/chunks/protection.ts";
-import { machinesIn } from "../../domain/cluster/nodes/placement-nodes.ts";
-import { readStandings } from "../../domain/cluster/nodes/standing.ts";
-import { listNodes } from "../../domain/cluster/nodes/tables.ts";
-import { awaitsReplicas, type ConversionView } from "../../domain/cluster/stripes/usage.ts";
-import { clusterClassOf, replicationOf } from "../../domain/kernel/state.ts";
-import type { TableReader } from "../../domain/store/tables.ts";
+} from "@holdfast/domain/cluster";
+import { clusterClassOf, replicationOf } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+import { ProtectionSchema, type Protection } from "@holdfast/proto/master/v1/status";
+import type { FleetProgress } from "../../controllers/fleet-progress.ts";
 
 /** The cluster's nodes and settings, as far as they determine the protection. */
 export interface ProtectionView extends Pick<ConversionView, "clusterClass" | "isUp"> {

@@ -1,8 +1,7 @@
+import { awaitsReplicas, measureUsage, type CountedSet } from "@holdfast/domain/cluster";
 import { describe, expect, test } from "vitest";
 import { dead, replicaNode as node } from "../../controllers/testing/replica-node.ts";
 import { countedSet, stripeSets } from "../../controllers/testing/stripe-sets.ts";
-import type { CountedSet } from "../../domain/cluster/chunks/copy-set.ts";
-import { awaitsReplicas, measureUsage } from "../../domain/cluster/stripes/usage.ts";
 import { measureConversion, type ConversionState } from "./conversion.ts";
 import { countIntact, describeProtection, type ProtectionView } from "./protection.ts";
 

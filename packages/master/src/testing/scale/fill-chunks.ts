@@ -1,14 +1,14 @@
-import type { KeyValueChange } from "@holdfast/runtime";
-import { bucketOf } from "../../domain/cluster/chunks/inventory-digest.ts";
-import { noteCopySet } from "../../domain/cluster/chunks/node-copy-sets.ts";
 import {
+  bucketOf,
   chunkTable,
   copySetChunkTable,
   copySetTable,
   inventoryBucketCount,
   nodeBucketTable,
-} from "../../domain/cluster/chunks/tables.ts";
-import { tableKey, type Tables } from "../../domain/store/tables.ts";
+  noteCopySet,
+} from "@holdfast/domain/cluster";
+import { tableKey, type Tables } from "@holdfast/domain/store";
+import type { KeyValueChange } from "@holdfast/runtime";
 import type { ScaleReplicas, ScaleInventories, ScaleSets } from "./scale-replicas.ts";
 import { scaleChunkBytes, scaleSha256 } from "./scale-size.ts";
 

@@ -1,13 +1,16 @@
+import type { EvolveContext } from "@holdfast/domain/kernel";
+import { orderedInsert, tableKey, tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import {
+  childrenSet,
+  childSortKey,
+  entryKind,
+  entryTable,
+  newRecord,
+  noteFileSize,
+  versionTable,
+  type EntryRecord,
+} from "@holdfast/domain/tree";
 import type { KeyValueChange } from "@holdfast/runtime";
-import { WriteBuffer } from "../../application/write-buffer.ts";
-import { childSortKey } from "../../domain/files/tree/collation.ts";
-import { childrenSet, entryKind, entryTable, versionTable } from "../../domain/files/tree/entries.ts";
-import type { EntryRecord } from "../../domain/files/tree/entry-record.ts";
-import { newRecord } from "../../domain/files/tree/evolve-entries.ts";
-import { noteFileSize } from "../../domain/files/tree/sums.ts";
-import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
-import { orderedInsert } from "../../domain/store/ordered-index.ts";
-import { tableKey, tablesOf } from "../../domain/store/tables.ts";
 import { scaleChunkBytes, scaleFolderFiles, scaleSha256, type ScaleSize } from "./scale-size.ts";
 
 const noBytes = new Uint8Array(0);

@@ -1,8 +1,6 @@
+import { tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { entryKind, entryTable, newRecord } from "@holdfast/domain/tree";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { WriteBuffer } from "../../application/write-buffer.ts";
-import { entryKind, entryTable } from "../../domain/files/tree/entries.ts";
-import { newRecord } from "../../domain/files/tree/evolve-entries.ts";
-import { tablesOf } from "../../domain/store/tables.ts";
 
 /** This is far above the ids that a new cluster assigns. */
 const firstId = 1_000_000;

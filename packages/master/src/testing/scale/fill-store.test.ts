@@ -1,12 +1,11 @@
+import { evolve } from "@holdfast/domain";
+import { copySetTable } from "@holdfast/domain/cluster";
+import type { DomainEvent } from "@holdfast/domain/kernel";
+import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { fillSums } from "../../application/fill-sums.ts";
 import { readProgress } from "../../application/fold-entry.ts";
-import { WriteBuffer } from "../../application/write-buffer.ts";
-import { copySetTable } from "../../domain/cluster/chunks/tables.ts";
-import { evolve } from "../../domain/features.ts";
-import type { DomainEvent } from "../../domain/kernel/events.ts";
-import { readerOf, tablesOf } from "../../domain/store/tables.ts";
 import { chunkIdsOf, entryIdOf, folderIdOf, nameOf } from "./fill-files.ts";
 import { fillStore } from "./fill-store.ts";
 import { ScaleReplicas } from "./scale-replicas.ts";

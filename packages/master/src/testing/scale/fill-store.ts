@@ -1,13 +1,11 @@
 import { must } from "@holdfast/base";
+import { evolve } from "@holdfast/domain";
+import { addToUsage, nextIds, noteId, type EvolveContext } from "@holdfast/domain/kernel";
+import { readerOf, tablesOf, WriteBuffer } from "@holdfast/domain/store";
+import { entryTable } from "@holdfast/domain/tree";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import { fillSums } from "../../application/fill-sums.ts";
 import { readProgress } from "../../application/fold-entry.ts";
-import { WriteBuffer } from "../../application/write-buffer.ts";
-import { evolve } from "../../domain/features.ts";
-import { entryTable } from "../../domain/files/tree/entries.ts";
-import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
-import { addToUsage, nextIds, noteId } from "../../domain/kernel/state.ts";
-import { readerOf, tablesOf } from "../../domain/store/tables.ts";
 import { chunkRows, copySetChunkRows, setCopySets, setInventories } from "./fill-chunks.ts";
 import {
   largeFileRows,

@@ -1,9 +1,13 @@
-import { addDigests, bucketOf, replicaDigest } from "../../domain/cluster/chunks/inventory-digest.ts";
-import { mix } from "../../domain/cluster/chunks/placement/draw.ts";
-import { placementPartners } from "../../domain/cluster/chunks/placement/plan.ts";
-import { copySetKey } from "../../domain/cluster/chunks/copy-set.ts";
-import { inventoryBucketCount } from "../../domain/cluster/chunks/tables.ts";
-import type { PlacementNode } from "../../domain/cluster/nodes/placement-nodes.ts";
+import {
+  addDigests,
+  bucketOf,
+  copySetKey,
+  inventoryBucketCount,
+  mix,
+  placementPartners,
+  replicaDigest,
+  type PlacementNode,
+} from "@holdfast/domain/cluster";
 import { scaleCapacityBytes, scaleChunkBytes, scaleZone, type ScaleSize } from "./scale-size.ts";
 
 /** Inventory digests of all nodes, by bucket, which the simulated nodes report. */

@@ -1,4 +1,4 @@
-import { mix } from "../../domain/cluster/chunks/placement/draw.ts";
+import { mix } from "@holdfast/domain/cluster";
 
 export interface ScaleSize {
   readonly nodeCount: number;

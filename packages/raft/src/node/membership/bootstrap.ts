@@ -1,5 +1,5 @@
 import type { JoinState } from "../../api.ts";
-import { emptyMembership, type SnapshotMeta } from "../../core/entries.ts";
+import { emptyMembership, type SnapshotMeta } from "../../core/log/entries.ts";
 import type { LogIndex, PeerId, Term } from "../../core/types.ts";
 import type { PeerAnswer } from "../../transport/transport.ts";
 import { Admission } from "./admission.ts";

@@ -1,4 +1,4 @@
-import type { ConfigurationChange, MemberStep } from "../../core/entries.ts";
+import type { ConfigurationChange, MemberStep } from "../../core/log/entries.ts";
 import { isJoint, membersOf } from "../../core/membership.ts";
 import type { RaftView } from "../../core/raft-core.ts";
 import { nobody, type PeerId } from "../../core/types.ts";

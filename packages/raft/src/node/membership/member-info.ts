@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, toHex } from "@holdfast/base";
-import type { Entry, SnapshotMeta } from "../../core/entries.ts";
+import type { Entry, SnapshotMeta } from "../../core/log/entries.ts";
 import { nobody, type LogIndex, type PeerId } from "../../core/types.ts";
 import { readFlag, readList, readPeer } from "../../transport/entry-codec.ts";
 import { bytesOfHex } from "../../transport/hello-codec.ts";

@@ -1,4 +1,4 @@
-import type { Entry, Membership, SnapshotMeta } from "../../core/entries.ts";
+import type { Entry, Membership, SnapshotMeta } from "../../core/log/entries.ts";
 import type { Message } from "../../core/messages.ts";
 import { membersOf } from "../../core/membership.ts";
 import type { LogIndex, PeerId } from "../../core/types.ts";

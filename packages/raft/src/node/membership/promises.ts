@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, toHex } from "@holdfast/base";
-import type { EntryId } from "../../core/entries.ts";
+import type { EntryId } from "../../core/log/entries.ts";
 import type { Message } from "../../core/messages.ts";
 import type { LogIndex, PeerId } from "../../core/types.ts";
 import { readFlag, readList, readPeer } from "../../transport/entry-codec.ts";

@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import type { MembershipRequest } from "../../api.ts";
-import type { ConfigurationChange, Membership, MemberStep } from "../../core/entries.ts";
+import type { ConfigurationChange, Membership, MemberStep } from "../../core/log/entries.ts";
 import { changeMembership, isJoint, membersOf } from "../../core/membership.ts";
 import { nobody, type PeerId } from "../../core/types.ts";
 import type { MemberInfoMap, MemberInfo } from "./member-info.ts";

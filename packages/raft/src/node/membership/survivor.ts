@@ -1,6 +1,6 @@
 import { assert, HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { CommittedEntry, RaftPorts, StateMachine } from "../../api.ts";
-import { emptyMembership, type SnapshotMeta } from "../../core/entries.ts";
+import { emptyMembership, type SnapshotMeta } from "../../core/log/entries.ts";
 import type { RaftView } from "../../core/raft-core.ts";
 import { nobody, type LogIndex, type PeerId, type Term } from "../../core/types.ts";
 import type { LogPlace } from "../../log-store/identity.ts";

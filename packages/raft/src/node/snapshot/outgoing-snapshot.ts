@@ -11,7 +11,7 @@ import {
 import type { Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { StateSnapshot } from "../../api.ts";
-import type { SnapshotMeta } from "../../core/entries.ts";
+import type { SnapshotMeta } from "../../core/log/entries.ts";
 import type { PeerId, Term } from "../../core/types.ts";
 import { bytesOfHex } from "../../transport/hello-codec.ts";
 import { encodePosition } from "../../transport/position-codec.ts";

@@ -1,5 +1,5 @@
 import type { StateInstallation } from "../../api.ts";
-import type { SnapshotMeta } from "../../core/entries.ts";
+import type { SnapshotMeta } from "../../core/log/entries.ts";
 import type { PeerId, Term } from "../../core/types.ts";
 
 /** A completely received snapshot. */

@@ -1,5 +1,5 @@
 import { assert, must } from "@holdfast/base";
-import type { SnapshotMeta } from "../../core/entries.ts";
+import type { SnapshotMeta } from "../../core/log/entries.ts";
 import type { LogIndex, PeerId } from "../../core/types.ts";
 import type { LogStore } from "../../log-store/log-store.ts";
 import type { Applier } from "../applier.ts";

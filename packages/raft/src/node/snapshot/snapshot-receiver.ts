@@ -12,7 +12,7 @@ import {
 } from "@holdfast/proto/raft/v1/raft";
 import { Semaphore, type Timer, type Timers } from "@holdfast/runtime";
 import type { StateInstallation, StateMachine } from "../../api.ts";
-import type { SnapshotMeta } from "../../core/entries.ts";
+import type { SnapshotMeta } from "../../core/log/entries.ts";
 import type { LogIndex, PeerId, Term } from "../../core/types.ts";
 import { decodePosition } from "../../transport/position-codec.ts";
 import { transferPercent } from "./outgoing-snapshot.ts";

@@ -2,7 +2,7 @@ import { errorMessageOf, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
 import type { SnapshotTransfer, StateMachine, StateSnapshot } from "../../api.ts";
-import type { SnapshotMeta } from "../../core/entries.ts";
+import type { SnapshotMeta } from "../../core/log/entries.ts";
 import type { LogIndex, PeerId, Term } from "../../core/types.ts";
 import type { Post } from "../node-input.ts";
 import { OutgoingSnapshot, type SnapshotStreamOptions } from "./outgoing-snapshot.ts";

@@ -1,4 +1,4 @@
-import { emptyMembership, type Membership, type MemberStep } from "../../core/entries.ts";
+import { emptyMembership, type Membership, type MemberStep } from "../../core/log/entries.ts";
 import { changeSimply, enterJoint, leaveJoint, membersOf, type ChangedMembership } from "../../core/membership.ts";
 import { refused, type Result } from "@holdfast/base";
 import type { PeerId } from "../../core/types.ts";

@@ -1,4 +1,4 @@
-import type { Entry, HardState, MemberStep, Membership, SnapshotMeta } from "../../core/entries.ts";
+import type { Entry, HardState, MemberStep, Membership, SnapshotMeta } from "../../core/log/entries.ts";
 import type { Message } from "../../core/messages.ts";
 import type { PeerView } from "../../core/raft-core.ts";
 import type { Role } from "../../core/role.ts";

@@ -1,4 +1,4 @@
-import type { ConfigurationChange, Transition } from "../../core/entries.ts";
+import type { ConfigurationChange, Transition } from "../../core/log/entries.ts";
 import { isVoter } from "../../core/quorum.ts";
 import type { LogIndex, PeerId } from "../../core/types.ts";
 import { CommandError } from "./command-error.ts";

@@ -1,7 +1,13 @@
 import { productSwitches, type Config, type DurableState } from "../../core/config.ts";
 import { defaultConfig } from "../default-config.ts";
 import { createRaft } from "../../core/create-raft.ts";
-import { emptyMembership, type Entry, type HardState, type Membership, type SnapshotMeta } from "../../core/entries.ts";
+import {
+  emptyMembership,
+  type Entry,
+  type HardState,
+  type Membership,
+  type SnapshotMeta,
+} from "../../core/log/entries.ts";
 import type { Message } from "../../core/messages.ts";
 import type { Output, PersistRequest } from "../../core/output.ts";
 import type { RaftCore } from "../../core/raft-core.ts";

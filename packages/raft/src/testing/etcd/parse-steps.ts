@@ -1,4 +1,4 @@
-import type { MemberAction, MemberStep } from "../../core/entries.ts";
+import type { MemberAction, MemberStep } from "../../core/log/entries.ts";
 import type { PeerId } from "../../core/types.ts";
 import { CommandError } from "./command-error.ts";
 

@@ -1,7 +1,7 @@
 import { assert } from "@holdfast/base";
 import { isVoter } from "../../core/quorum.ts";
 import { changeMembership } from "../../core/membership.ts";
-import type { Membership } from "../../core/entries.ts";
+import type { Membership } from "../../core/log/entries.ts";
 import type { PeerId } from "../../core/types.ts";
 import type { ClusterChecker } from "../checker.ts";
 import type { TestCluster } from "../cluster.ts";

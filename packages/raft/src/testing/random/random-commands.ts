@@ -1,4 +1,4 @@
-import type { ConfigurationChange, MemberAction, MemberStep } from "../../core/entries.ts";
+import type { ConfigurationChange, MemberAction, MemberStep } from "../../core/log/entries.ts";
 import type { LogIndex, PeerId } from "../../core/types.ts";
 import type { ClusterChecker } from "../checker.ts";
 import type { TestCluster } from "../cluster.ts";

@@ -6,7 +6,7 @@ import { formText, submitHandler } from "../../lib/form-text.ts";
 import { t } from "../../lib/i18n.ts";
 import { problemOf, useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
-import { isComposing } from "../../ui/use-window-event.ts";
+import { isComposing } from "../../ui/hooks/use-window-event.ts";
 import { sendVisit, useVisit } from "../link/visit.ts";
 import { reloadComments } from "./comment-client.ts";
 import styles from "./comment-form.module.css";

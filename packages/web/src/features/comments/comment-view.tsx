@@ -10,7 +10,7 @@ import { Avatar } from "../../ui/avatar.tsx";
 import { IconButton } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
-import { useNow } from "../../ui/use-now.ts";
+import { useNow } from "../../ui/hooks/use-now.ts";
 import { commentClient, reloadComments } from "./comment-client.ts";
 import { CommentForm, openForm } from "./comment-form.tsx";
 import styles from "./comments-panel.module.css";

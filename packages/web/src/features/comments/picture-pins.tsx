@@ -11,7 +11,7 @@ import {
   type RefObject,
 } from "react";
 import { t } from "../../lib/i18n.ts";
-import { isWithin } from "../../ui/use-window-event.ts";
+import { isWithin } from "../../ui/hooks/use-window-event.ts";
 import type { DriveEntry } from "../files/model/entry.ts";
 import { useMay } from "../files/permissions.ts";
 import { changeDraft, useDraft, type Draft } from "./drafts.ts";

@@ -10,7 +10,7 @@ import { drive } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { showToast } from "../../ui/toast-store.ts";
-import { isWithin } from "../../ui/use-window-event.ts";
+import { isWithin } from "../../ui/hooks/use-window-event.ts";
 import type { DriveEntry } from "../files/model/entry.ts";
 import { asOfVersion } from "../files/versions/file-versions.ts";
 import { commentClient, reloadComments } from "./comment-client.ts";

@@ -33,12 +33,12 @@ import { isGuest } from "../auth/session.ts";
 import { paste, putOnClipboard, useClipboard } from "./clipboard.ts";
 import { downloadEntries } from "./download.ts";
 import { areStarred, entriesOf, folderName, useDrive } from "./drive-store.ts";
-import { entryAddress } from "./entry-link.tsx";
+import { entryAddress } from "./navigation/entry-link.tsx";
 import { revealInNextFolder } from "./grid/use-list-place.ts";
 import { noParentId, type DriveEntry } from "./model/entry.ts";
 import { clear } from "./model/selection.ts";
 import { may } from "./permissions.ts";
-import type { EntryAction } from "./row-source.ts";
+import type { EntryAction } from "./list/row-source.ts";
 import { changeSelection, showVersions, toggleDetails, useSelection } from "./selection-store.ts";
 import { noThreadId } from "./use-preview-address.ts";
 

@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import type { DriveEntry } from "./model/entry.ts";
 import { formatPlayingTime } from "./model/playing-time.ts";
 import styles from "./picture.module.css";
-import { useTags } from "./preview/use-tags.ts";
+import { useTags } from "./preview/media/use-tags.ts";
 import { TextPage } from "./text-page.tsx";
 import { PlayMark, ThumbnailImage, useThumbnail } from "../../ui/thumbnail.tsx";
 import { TypeTile } from "../../ui/type-tile.tsx";

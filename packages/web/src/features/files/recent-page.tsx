@@ -4,7 +4,7 @@ import { formatFolderPath } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
-import { ListingSheet, useListing, type ListingPage } from "./listing.tsx";
+import { ListingSheet, useListing, type ListingPage } from "./list/listing.tsx";
 import { usePreviewAddress } from "./use-preview-address.ts";
 
 /** `/recent`: the files that the user has uploaded, changed or opened, newest first. */

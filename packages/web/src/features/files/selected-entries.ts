@@ -6,7 +6,7 @@ import { showToast } from "../../ui/toast-store.ts";
 import { entriesOf } from "./drive-store.ts";
 import { idsInRange } from "./model/rows.ts";
 import { may } from "./permissions.ts";
-import type { EntryAction, List, RowSource } from "./row-source.ts";
+import type { EntryAction, List, RowSource } from "./list/row-source.ts";
 import { useSelection } from "./selection-store.ts";
 
 /** The actions of a source that apply to these entries. */

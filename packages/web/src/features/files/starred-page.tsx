@@ -3,7 +3,7 @@ import { formatFolderPath } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
 import { drive } from "../../lib/rpc.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
-import { ListingSheet, useListing, type ListingPage } from "./listing.tsx";
+import { ListingSheet, useListing, type ListingPage } from "./list/listing.tsx";
 
 /** The page at `/starred`. It lists starred files and folders, most recently starred first. */
 export function StarredPage(): ReactNode {

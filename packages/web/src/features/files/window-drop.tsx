@@ -3,7 +3,7 @@ import { t, tRich } from "../../lib/i18n.ts";
 import { nowMs } from "../../lib/time.ts";
 import { contentsOfDrop, offerUpload } from "../../lib/upload-port.ts";
 import { showToast } from "../../ui/toast-store.ts";
-import { fields, isWithin, popups, useWindowEvent } from "../../ui/use-window-event.ts";
+import { fields, isWithin, popups, useWindowEvent } from "../../ui/hooks/use-window-event.ts";
 import { paste } from "./clipboard.ts";
 import { entriesType, noDrag, useDrag } from "./drag.ts";
 import { folderName } from "./drive-store.ts";

@@ -8,7 +8,7 @@ import { t } from "../../lib/i18n.ts";
 import { chooseFiles, defaultPartSizeBytes, onUploadOffered } from "../../lib/upload-port.ts";
 import { Button } from "../../ui/button.tsx";
 import { showToast } from "../../ui/toast-store.ts";
-import { useMedia } from "../../ui/use-media.ts";
+import { useMedia } from "../../ui/hooks/use-media.ts";
 import form from "../auth/auth.module.css";
 import { storeEntries } from "../files/drive-store.ts";
 import { entryFromWire } from "../files/model/entry.ts";

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { CommentedFile } from "../comments/commented-file.tsx";
 import { CommentsButton } from "../comments/comments-button.tsx";
-import { ListFailure } from "../files/list-states.tsx";
+import { ListFailure } from "../files/list/list-states.tsx";
 import { Content } from "../files/preview/preview.tsx";
 import { useEntry } from "../files/preview/use-entry.ts";
 import { isMedia, viewerOf } from "../files/preview/viewer.ts";

@@ -1,10 +1,10 @@
 import { useParams } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
-import { Breadcrumbs } from "../files/breadcrumbs.tsx";
+import { Breadcrumbs } from "../files/navigation/breadcrumbs.tsx";
 import { FolderList, useShownFolder } from "../files/drive-page.tsx";
 import { useDrive } from "../files/drive-store.ts";
-import { ViewButtons } from "../files/file-list.tsx";
+import { ViewButtons } from "../files/list/file-list.tsx";
 import { DownloadButton, LinkHeading, sizeWords } from "./link-heading.tsx";
 import styles from "./link.module.css";
 import type { OpenLink } from "./visit.ts";

@@ -11,7 +11,7 @@ import { randomHex } from "../../lib/random.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { IconButton } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
-import { useNow } from "../../ui/use-now.ts";
+import { useNow } from "../../ui/hooks/use-now.ts";
 import styles from "./notification-bell.module.css";
 import { openShareDialog } from "./share-search.ts";
 import { useNotifications } from "./use-notifications.ts";

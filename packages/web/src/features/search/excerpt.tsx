@@ -4,7 +4,7 @@ import { MessageSquare } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatFolderPath } from "../../lib/format.ts";
 import { t } from "../../lib/i18n.ts";
-import type { RowInfo } from "../files/row-source.ts";
+import type { RowInfo } from "../files/list/row-source.ts";
 import styles from "./search-page.module.css";
 import { soughtIn } from "./sought-text.ts";
 

@@ -10,7 +10,7 @@ import { useSession } from "../auth/session.ts";
 import { devices } from "../devices/device-client.ts";
 import { s3OffMessage, s3Variables, type S3Login } from "../devices/model/s3-snippets.ts";
 import { folderName } from "../files/drive-store.ts";
-import { FolderTree } from "../files/folder-tree.tsx";
+import { FolderTree } from "../files/navigation/folder-tree.tsx";
 import { Field } from "./field.tsx";
 import styles from "./dialogs.module.css";
 import { SecretDialog } from "./secret-dialog.tsx";

@@ -8,7 +8,7 @@ import { problemOf, useMutation, useQuery, useRefetchOnChange } from "../../lib/
 import { randomHex } from "../../lib/random.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Button } from "../../ui/button.tsx";
-import { useNow } from "../../ui/use-now.ts";
+import { useNow } from "../../ui/hooks/use-now.ts";
 import { useDrive } from "../files/drive-store.ts";
 import { accessRequests } from "./access-request-client.ts";
 import styles from "./access-requests.module.css";

@@ -4,7 +4,7 @@ import { useId, useState, type ClipboardEvent, type KeyboardEvent, type ReactNod
 import { t } from "../../lib/i18n.ts";
 import { nameOf } from "../../lib/profile-words.ts";
 import { Avatar } from "../../ui/avatar.tsx";
-import { isComposing } from "../../ui/use-window-event.ts";
+import { isComposing } from "../../ui/hooks/use-window-event.ts";
 import { addressesIn, describeProfile } from "./model/access.ts";
 import styles from "./share-dialog.module.css";
 import { useGranteeSearch } from "./use-grantee-search.ts";

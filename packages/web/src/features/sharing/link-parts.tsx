@@ -6,7 +6,7 @@ import { usageOf } from "../../lib/link-words.ts";
 import { nameOf } from "../../lib/profile-words.ts";
 import { problemOf } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
-import { useNow } from "../../ui/use-now.ts";
+import { useNow } from "../../ui/hooks/use-now.ts";
 import { links, useLinkChange } from "./link-client.ts";
 import styles from "./link-section.module.css";
 

@@ -14,7 +14,7 @@ import { openDialog } from "../../ui/overlay-store.ts";
 import { Sheet, SheetTitle } from "../../ui/sheet.tsx";
 import { isGuest } from "../auth/session.ts";
 import { useDrive } from "../files/drive-store.ts";
-import { ListFailure } from "../files/list-states.tsx";
+import { ListFailure } from "../files/list/list-states.tsx";
 import { entryFromWire, isTrashed, type DriveEntry } from "../files/model/entry.ts";
 import { accessRequests } from "./access-request-client.ts";
 import styles from "./access-requests.module.css";

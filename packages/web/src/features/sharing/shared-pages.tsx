@@ -11,10 +11,10 @@ import { EmptyNote } from "../../ui/empty-note.tsx";
 import { isGuest } from "../auth/session.ts";
 import { entryActions, openActions } from "../files/actions.ts";
 import { folderName } from "../files/drive-store.ts";
-import { ListingSheet, useListing, type ListingPage } from "../files/listing.tsx";
+import { ListingSheet, useListing, type ListingPage } from "../files/list/listing.tsx";
 import { serverOrder } from "../files/model/entry-order.ts";
 import { setHidden } from "../files/received-shares.ts";
-import type { EntryAction } from "../files/row-source.ts";
+import type { EntryAction } from "../files/list/row-source.ts";
 import { formatNames } from "./model/names.ts";
 import { OffersButton } from "./offers-button.tsx";
 

@@ -2,7 +2,7 @@ import { createClient } from "@connectrpc/connect";
 import { TeamService } from "@holdfast/proto/sharing/v1/teams";
 import { useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { translated, transport } from "../../lib/rpc.ts";
-import { useThrottled } from "../../ui/use-throttled.ts";
+import { useThrottled } from "../../ui/hooks/use-throttled.ts";
 import { useDrive } from "../files/drive-store.ts";
 
 export const teams = translated(createClient(TeamService, transport));

@@ -1,7 +1,7 @@
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import { queryClient, useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { shares } from "../../lib/share-client.ts";
-import { useThrottled } from "../../ui/use-throttled.ts";
+import { useThrottled } from "../../ui/hooks/use-throttled.ts";
 import { useDrive } from "../files/drive-store.ts";
 import { accessOf, type Access } from "./model/access.ts";
 

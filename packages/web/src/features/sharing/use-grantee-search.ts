@@ -1,6 +1,6 @@
 import { useQuery } from "../../lib/query.ts";
 import { shares } from "../../lib/share-client.ts";
-import { useThrottled } from "../../ui/use-throttled.ts";
+import { useThrottled } from "../../ui/hooks/use-throttled.ts";
 
 const typingMs = 80;
 

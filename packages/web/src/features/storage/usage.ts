@@ -3,7 +3,7 @@ import type { GetUsageBreakdownResponse, GetUsageResponse } from "@holdfast/prot
 import type { UseQueryResult } from "@tanstack/react-query";
 import { queryClient, useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { drive } from "../../lib/rpc.ts";
-import { useThrottled } from "../../ui/use-throttled.ts";
+import { useThrottled } from "../../ui/hooks/use-throttled.ts";
 import { useDrive } from "../files/drive-store.ts";
 
 export interface Usage {

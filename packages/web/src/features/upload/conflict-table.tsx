@@ -6,7 +6,7 @@ import { Button } from "../../ui/button.tsx";
 import { openMenu } from "../../ui/overlay-store.ts";
 import { Switch } from "../../ui/switch.tsx";
 import { SmallThumbnail } from "../../ui/thumbnail.tsx";
-import { useNow } from "../../ui/use-now.ts";
+import { useNow } from "../../ui/hooks/use-now.ts";
 import styles from "./conflict-table.module.css";
 import type { ExistingFile } from "./existing-files.ts";
 import { LocalThumbnail } from "./local-thumbnail.tsx";

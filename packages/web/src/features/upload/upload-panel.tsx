@@ -7,7 +7,7 @@ import { t } from "../../lib/i18n.ts";
 import { after } from "../../lib/time.ts";
 import type { UploadOffer } from "../../lib/upload-port.ts";
 import { IconButton } from "../../ui/button.tsx";
-import { useVisibleLines } from "../../ui/use-visible-lines.ts";
+import { useVisibleLines } from "../../ui/hooks/use-visible-lines.ts";
 import { takeOffer } from "./add-uploads.ts";
 import { ConflictTable } from "./conflict-table.tsx";
 import { InterruptedUploads } from "./interrupted-uploads.tsx";

@@ -1,7 +1,7 @@
 /** The jobs that list the contents of a snapshot, and that restore a folder from it (ADR 100). */
 import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { HoldfastError, ignoringKinds, isHoldfastError, must, utf8Length } from "@holdfast/base";
-import { openBackupCatalogue, type Catalogue, type CatalogueItem } from "@holdfast/master/catalogue";
+import { openBackupCatalogue, type Catalogue, type CatalogueItem } from "@holdfast/catalogue";
 import { selectSnapshot, type Snapshot } from "@holdfast/offsite";
 import { CommandSchema, type CommandOutcome } from "@holdfast/proto/master/v1/commands";
 import { ListTeamFoldersRequestSchema } from "@holdfast/proto/master/v1/teams";

@@ -1,10 +1,14 @@
+import {
+  chunkTable,
+  copySetChunkTable,
+  copySetsOfNode,
+  type CopySetChunkRow,
+  type HeldReplica,
+} from "@holdfast/domain/cluster";
+import { readerOf } from "@holdfast/domain/store";
 import type { KeyValueStore, Semaphore } from "@holdfast/runtime";
-import type { NodeDigests } from "../../../application/node-digests.ts";
-import type { HeldReplica } from "../../../domain/cluster/chunks/decide-replicas.ts";
-import { copySetsOfNode } from "../../../domain/cluster/chunks/node-copy-sets.ts";
-import { chunkTable, copySetChunkTable, type CopySetChunkRow } from "../../../domain/cluster/chunks/tables.ts";
-import { readerOf } from "../../../domain/store/tables.ts";
-import { tableRange } from "../../../application/table-range.ts";
+import type { NodeDigests } from "../../../indexes/node-digests.ts";
+import { tableRange } from "../../../indexes/table-range.ts";
 import { bucketRuns, planBucketChecks, reconcileBucket, stateAfterListing, type BucketState } from "./plan.ts";
 
 /** The maximum number of buckets in one request to a node. */

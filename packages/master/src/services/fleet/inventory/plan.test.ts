@@ -1,6 +1,6 @@
+import { addDigests, replicaDigest } from "@holdfast/domain/cluster";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { addDigests, replicaDigest } from "../../../domain/cluster/chunks/inventory-digest.ts";
 import { bucketRuns, planBucketChecks, reconcileBucket, stateAfterListing, type BucketState } from "./plan.ts";
 
 const none: ReadonlyMap<number, BucketState> = new Map();

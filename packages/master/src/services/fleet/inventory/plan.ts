@@ -1,5 +1,4 @@
-import type { HeldReplica } from "../../../domain/cluster/chunks/decide-replicas.ts";
-import { addDigests, replicaDigest } from "../../../domain/cluster/chunks/inventory-digest.ts";
+import { addDigests, replicaDigest, type HeldReplica } from "@holdfast/domain/cluster";
 
 /** The state of a bucket when its digest was last compared. */
 export interface BucketState {

@@ -1,5 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
+import { listAllMachines, nodeByUuidTable, type CountedSet } from "@holdfast/domain/cluster";
+import { clusterTable, nextId, readHousekeeping } from "@holdfast/domain/kernel";
+import { readerOf } from "@holdfast/domain/store";
 import {
   ReadinessVerdictSchema,
   type ReadinessQuestion,
@@ -7,15 +10,10 @@ import {
 } from "@holdfast/proto/machines/v1/machines";
 import type { RaftNode } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
-import type { CopySetSource } from "../../../application/copy-set-index.ts";
+import type { CopySetSource } from "../../../indexes/copy-set-index.ts";
 import type { MastersView } from "../../../controllers/masters/plan.ts";
 import type { RepairProgress } from "../../../controllers/repair/progress.ts";
 import { listChunksOf, readReplicaNodes } from "../../../controllers/replication/read-replicas.ts";
-import type { CountedSet } from "../../../domain/cluster/chunks/copy-set.ts";
-import { listAllMachines } from "../../../domain/cluster/machines/state.ts";
-import { nodeByUuidTable } from "../../../domain/cluster/nodes/tables.ts";
-import { clusterTable, nextId, readHousekeeping } from "../../../domain/kernel/state.ts";
-import { readerOf } from "../../../domain/store/tables.ts";
 import type { FleetObserver } from "../../../observed/fleet-observer.ts";
 import type { MachineObserver } from "../../../observed/machine-observer.ts";
 import type { MasterList } from "../../master-list.ts";

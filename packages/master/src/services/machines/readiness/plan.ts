@@ -3,17 +3,17 @@
  * for its own absence, so that the next machine can be stopped. It never waits for a machine that is offline, or for
  * work that cannot be done, because an unready machine also gets no requests from the load balancer.
  */
-import { planMasters, type MastersView } from "../../../controllers/masters/plan.ts";
-import { machinesAmong, type ReplicaNode } from "../../../controllers/replication/replica-node.ts";
-import type { CountedSet } from "../../../domain/cluster/chunks/copy-set.ts";
-import { placementObstacle } from "../../../domain/cluster/chunks/placement/plan.ts";
 import {
   addsSpread,
   failuresLeft,
   nodesOf,
+  placementObstacle,
   replicasWanted,
+  type CountedSet,
   type MachineOf,
-} from "../../../domain/cluster/chunks/protection.ts";
+} from "@holdfast/domain/cluster";
+import { planMasters, type MastersView } from "../../../controllers/masters/plan.ts";
+import { machinesAmong, type ReplicaNode } from "../../../controllers/replication/replica-node.ts";
 
 /** The masters and nodes of the cluster, as the leader sees them. */
 export interface RolesView {

@@ -1,6 +1,6 @@
 import { ChevronRight } from "lucide-react";
 import { useRef, useState, type KeyboardEvent, type ReactNode } from "react";
-import { isComposing } from "../../../ui/use-window-event.ts";
+import { isComposing } from "../../../ui/hooks/use-window-event.ts";
 import { firstSentence } from "../model/prediction.ts";
 import { useAdmin } from "../use-admin.ts";
 import { ActionForm } from "./action-form.tsx";

@@ -1,6 +1,6 @@
 import type { Failure } from "../../../lib/failure.ts";
 import { failureOf, useQuery, useRefetchOnChange } from "../../../lib/query.ts";
-import { useThrottled } from "../../../ui/use-throttled.ts";
+import { useThrottled } from "../../../ui/hooks/use-throttled.ts";
 import { fleetQueries, type FleetCommand, type FleetQuestion } from "../admin-client.ts";
 import { predictionFromWire, type Prediction } from "../model/prediction.ts";
 import { useAdmin } from "../use-admin.ts";

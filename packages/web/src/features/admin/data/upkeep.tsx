@@ -2,7 +2,7 @@ import { minuteMs } from "@holdfast/base";
 import type { ReactNode } from "react";
 import { formatCount, formatDuration, formatItems, formatRate } from "../../../lib/format.ts";
 import { Button } from "../../../ui/button.tsx";
-import { useNow } from "../../../ui/use-now.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import { openAdminDialog, type HousekeepingChange } from "../admin-store.ts";
 import { isPlainlyReplicated } from "../model/protection.ts";
 import { scrubOf, scrubText } from "../model/scrub.ts";

@@ -2,7 +2,7 @@ import { Link } from "@tanstack/react-router";
 import { Layers, SlidersHorizontal, Star, User } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatClock, formatMoment, formatWhen } from "../../../lib/format.ts";
-import { useNow } from "../../../ui/use-now.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import parts from "../parts/parts.module.css";
 import { Shape } from "../parts/state-mark.tsx";

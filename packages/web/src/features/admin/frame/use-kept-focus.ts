@@ -1,5 +1,5 @@
 import { useEffect, useRef } from "react";
-import { isWithin, popups, useWindowEvent } from "../../../ui/use-window-event.ts";
+import { isWithin, popups, useWindowEvent } from "../../../ui/hooks/use-window-event.ts";
 
 /** The containers that can receive the focus when a control inside them disappears. */
 const surroundings = "section, [role=region]";

@@ -9,7 +9,7 @@ import { randomHex } from "../../../lib/random.ts";
 import { Button } from "../../../ui/button.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
-import { useNow } from "../../../ui/use-now.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import form from "../actions/form.module.css";
 import { linkAdmin } from "../admin-client.ts";
 import { showAdminToast } from "../admin-toast.ts";

@@ -4,7 +4,7 @@ import { formatDuration, formatMoment, formatWhen } from "../../../lib/format.ts
 import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
-import { useNow } from "../../../ui/use-now.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import { Problem } from "../actions/problem.tsx";
 import { admin } from "../admin-client.ts";
 import { Section } from "../parts/admin-sheet.tsx";

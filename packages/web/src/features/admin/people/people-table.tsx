@@ -5,7 +5,7 @@ import { formatDuration, formatItems, formatMoment, formatWhen } from "../../../
 import { IconButton } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import { openMenu } from "../../../ui/overlay-store.ts";
-import { useNow } from "../../../ui/use-now.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import { personActions } from "./people-actions.ts";
 import styles from "./people-page.module.css";
 import { shownName, type Person } from "./person.ts";

@@ -3,7 +3,7 @@ import { useState, type ReactNode } from "react";
 import { problemOf } from "../../../lib/query.ts";
 import { useSession } from "../../auth/session.ts";
 import { useDrive } from "../../files/drive-store.ts";
-import { FolderTree } from "../../files/folder-tree.tsx";
+import { FolderTree } from "../../files/navigation/folder-tree.tsx";
 import { CommandForm } from "../actions/command-form.tsx";
 import { TextField } from "../actions/fields.tsx";
 import form from "../actions/form.module.css";

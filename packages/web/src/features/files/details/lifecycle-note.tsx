@@ -9,7 +9,7 @@ import { Button } from "../../../ui/button.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
-import { useNow } from "../../../ui/use-now.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import styles from "../locks/lock-note.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 import { lifecycleClient } from "./lifecycle-client.ts";

@@ -7,7 +7,7 @@ import { useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { delay } from "../../../lib/time.ts";
 import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
-import { useNow } from "../../../ui/use-now.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import styles from "./details-panel.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 

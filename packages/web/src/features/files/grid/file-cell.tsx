@@ -1,9 +1,9 @@
 import { Check } from "lucide-react";
 import { memo, useState, type ReactNode } from "react";
 import { formatWhen } from "../../../lib/format.ts";
-import { useMedia } from "../../../ui/use-media.ts";
-import { useNow } from "../../../ui/use-now.ts";
-import { EntryLink } from "../entry-link.tsx";
+import { useMedia } from "../../../ui/hooks/use-media.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
+import { EntryLink } from "../navigation/entry-link.tsx";
 import { formatItemCount } from "../model/item-text.ts";
 import styles from "./file-cell.module.css";
 import { MoreButton, sizeText, useItemState, type GridItem } from "./grid-item.tsx";

@@ -1,14 +1,14 @@
 import { lazy, Suspense, useEffect, useRef, type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
-import { useIsNarrow } from "../../../ui/use-media.ts";
-import { useVisibleLines } from "../../../ui/use-visible-lines.ts";
+import { useIsNarrow } from "../../../ui/hooks/use-media.ts";
+import { useVisibleLines } from "../../../ui/hooks/use-visible-lines.ts";
 import { ColumnHeaders } from "./column-headers.tsx";
 import { useDrive } from "../drive-store.ts";
 import styles from "./file-grid.module.css";
 import { FileRow } from "./file-row.tsx";
 import { cellLayout, listLayout } from "../model/grid-layout.ts";
 import { focusOn, isSelected, withoutVanished } from "../model/selection.ts";
-import type { List, RowSource } from "../row-source.ts";
+import type { List, RowSource } from "../list/row-source.ts";
 import { changeSelection, useSelection } from "../selection-store.ts";
 import { useElementWidth } from "./use-element-width.ts";
 import { useGridKeyboard } from "./use-grid-keyboard.ts";

@@ -3,19 +3,19 @@ import { Check } from "lucide-react";
 import { lazy, memo, Suspense, type ReactNode } from "react";
 import { formatMoment, formatWhen } from "../../../lib/format.ts";
 import { kindColour } from "../../../ui/type-tile.tsx";
-import { useNow } from "../../../ui/use-now.ts";
-import { EntryLink } from "../entry-link.tsx";
+import { useNow } from "../../../ui/hooks/use-now.ts";
+import { EntryLink } from "../navigation/entry-link.tsx";
 import styles from "./file-grid.module.css";
 import { formatEntrySize, type DriveEntry } from "../model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
-import type { EntryAction } from "../row-source.ts";
+import type { EntryAction } from "../list/row-source.ts";
 import { EntryMarks } from "./entry-marks.tsx";
 import { may } from "../permissions.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
 import { MoreButton, sizeText, useItemState, type GridItem } from "./grid-item.tsx";
 
-const AuthorName = lazy(() => import("../authors.tsx").then((module) => ({ default: module.AuthorName })));
+const AuthorName = lazy(() => import("../list/authors.tsx").then((module) => ({ default: module.AuthorName })));
 
 interface FileRowProps extends GridItem {
   /** The distance from the top of the list in pixels. */

@@ -9,7 +9,7 @@ import { useDropTarget } from "../drag.ts";
 import { useDrive } from "../drive-store.ts";
 import styles from "./file-grid.module.css";
 import { formatEntrySize, isTrashed, type DriveEntry } from "../model/entry.ts";
-import type { RowInfo } from "../row-source.ts";
+import type { RowInfo } from "../list/row-source.ts";
 import { useSelection } from "../selection-store.ts";
 import { useMay } from "../permissions.ts";
 

@@ -1,6 +1,6 @@
 import { t } from "../../../lib/i18n.ts";
 import { showToast } from "../../../ui/toast-store.ts";
-import type { RowSource } from "../row-source.ts";
+import type { RowSource } from "../list/row-source.ts";
 
 /**
  * Returns the ids of all rows in an inclusive range. If some cannot be loaded, it shows an error and returns undefined.

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { stemLength } from "../../../lib/stem-length.ts";
 import { t } from "../../../lib/i18n.ts";
-import { isComposing } from "../../../ui/use-window-event.ts";
+import { isComposing } from "../../../ui/hooks/use-window-event.ts";
 import { nameProblem, normalizeName } from "../model/entry-name.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import styles from "./rename-field.module.css";

@@ -1,12 +1,12 @@
 import { useRef } from "react";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { undo } from "../../../ui/toast-store.ts";
-import { fields, isWithin, popups, useWindowEvent } from "../../../ui/use-window-event.ts";
+import { fields, isWithin, popups, useWindowEvent } from "../../../ui/hooks/use-window-event.ts";
 import { useDrive } from "../drive-store.ts";
 import { openFolderMenu } from "../folder-menu.ts";
 import { clear, focusOn, selectAll, selectedCount, selectOnly, selectRange, toggle } from "../model/selection.ts";
 import { emptyTypeAhead, findTyped, withLetter } from "../model/type-ahead.ts";
-import type { EntryAction, List, RowSource } from "../row-source.ts";
+import type { EntryAction, List, RowSource } from "../list/row-source.ts";
 import { actionsFor, openSelectionMenu, withSelected } from "../selected-entries.ts";
 import { changeSelection, toggleDetails, useSelection } from "../selection-store.ts";
 import { loadWholeRange } from "./load-whole-range.ts";

@@ -1,8 +1,8 @@
 import type { DragEvent, HTMLAttributes, MouseEvent } from "react";
-import { fields, isWithin, popups, useWindowEvent } from "../../../ui/use-window-event.ts";
+import { fields, isWithin, popups, useWindowEvent } from "../../../ui/hooks/use-window-event.ts";
 import { startDrag } from "../drag.ts";
 import { entriesOf } from "../drive-store.ts";
-import { entryAddress } from "../entry-link.tsx";
+import { entryAddress } from "../navigation/entry-link.tsx";
 import { openFolderMenu } from "../folder-menu.ts";
 import type { GridLayout } from "../model/grid-layout.ts";
 import {
@@ -14,7 +14,7 @@ import {
   selectOnly,
   toggle,
 } from "../model/selection.ts";
-import type { List } from "../row-source.ts";
+import type { List } from "../list/row-source.ts";
 import { openSelectionMenu } from "../selected-entries.ts";
 import { changeSelection, useSelection } from "../selection-store.ts";
 import { extendTo } from "./use-grid-keyboard.ts";

@@ -2,7 +2,7 @@ import { useEffect, useRef, type MouseEvent } from "react";
 import styles from "./file-grid.module.css";
 import { rowsInBox, type Box, type GridLayout } from "../model/grid-layout.ts";
 import { emptySelection, selectMore } from "../model/selection.ts";
-import type { RowSource } from "../row-source.ts";
+import type { RowSource } from "../list/row-source.ts";
 import { changeSelection, useSelection } from "../selection-store.ts";
 import { loadWholeRange } from "./load-whole-range.ts";
 import { scrollingArea } from "./use-list-place.ts";

@@ -2,7 +2,7 @@ import { dayMs, minuteMs, secondMs } from "@holdfast/base";
 import { lazy, Suspense, useState, type PointerEvent, type ReactNode } from "react";
 import { formatClock, formatDay, formatExactDate, formatTimeOfDay } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
-import { useIsNarrow } from "../../../ui/use-media.ts";
+import { useIsNarrow } from "../../../ui/hooks/use-media.ts";
 import { formatCounts } from "./change-words.tsx";
 import { noChanges, rangeOf, totalOf, type CountedPeriods } from "./model/change-counts.ts";
 import { clampTime, percentOf, ticksOf, type TimeRange } from "./model/time-range.ts";

@@ -2,8 +2,8 @@ import { Link } from "@tanstack/react-router";
 import { ArrowLeft, ChevronRight } from "lucide-react";
 import type { ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
-import { useIsNarrow } from "../../../ui/use-media.ts";
-import styles from "../breadcrumbs.module.css";
+import { useIsNarrow } from "../../../ui/hooks/use-media.ts";
+import styles from "../navigation/breadcrumbs.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 import type { historyRoute } from "./history-address.ts";
 

@@ -14,7 +14,7 @@ import { entriesOf, noteChange } from "../drive-store.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { subjectOf } from "../model/item-text.ts";
 import { reportRenamed } from "../operations.ts";
-import type { EntryAction } from "../row-source.ts";
+import type { EntryAction } from "../list/row-source.ts";
 import { isRestorable, restoreSteps } from "./model/restore-steps.ts";
 
 /** The Restore action for the rows of History. */

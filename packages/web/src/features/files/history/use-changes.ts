@@ -1,7 +1,7 @@
 import { minuteMs, safeInteger } from "@holdfast/base";
 import { isRetryable } from "../../../lib/failure.ts";
 import { useQuery, useRefetchOnChange } from "../../../lib/query.ts";
-import { useThrottled } from "../../../ui/use-throttled.ts";
+import { useThrottled } from "../../../ui/hooks/use-throttled.ts";
 import { useDrive } from "../drive-store.ts";
 import { changerField, keyOf, type ChosenChanger } from "./model/changers.ts";
 import { boundsOf } from "./model/time-range.ts";

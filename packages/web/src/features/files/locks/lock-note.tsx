@@ -5,7 +5,7 @@ import type { ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
 import { t, tRich } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
-import { useNow } from "../../../ui/use-now.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import { folderName, useDrive } from "../drive-store.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
 import { askToBreakLocks, isOwn, locksOf, mayBreak } from "./break-locks.ts";

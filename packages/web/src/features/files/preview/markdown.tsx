@@ -7,7 +7,7 @@ import { explainFailure } from "../../../lib/failure.ts";
 import { t } from "../../../lib/i18n.ts";
 import { useOverlays } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
-import { entryAddress } from "../entry-link.tsx";
+import { entryAddress } from "../navigation/entry-link.tsx";
 import { historyRoute } from "../history/history-address.ts";
 import { createFileFinder, type FindFile } from "./files-beside.ts";
 import styles from "./markdown-view.module.css";

@@ -2,7 +2,7 @@ import { useEffect, useRef } from "react";
 import { contentUrl } from "../../../lib/addresses.ts";
 import { useDrive } from "../drive-store.ts";
 import type { Rows } from "../model/rows.ts";
-import type { RowSource } from "../row-source.ts";
+import type { RowSource } from "../list/row-source.ts";
 import { viewerOf } from "./viewer.ts";
 
 /** The files next to the open one, in display order. */

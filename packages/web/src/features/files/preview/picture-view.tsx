@@ -9,7 +9,7 @@ import { useThumbnail, useThumbnailState } from "../../../ui/thumbnail.tsx";
 import { TypeTile } from "../../../ui/type-tile.tsx";
 import { NotDecoded } from "./not-decoded.tsx";
 import styles from "./picture-view.module.css";
-import { useTags } from "./use-tags.ts";
+import { useTags } from "./media/use-tags.ts";
 import { useZoom, zoomStep } from "./use-zoom.ts";
 
 const PicturePins = lazy(() =>

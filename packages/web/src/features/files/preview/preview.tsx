@@ -10,16 +10,16 @@ import { commentsPanel } from "../../comments/focus.ts";
 import { recordOpening } from "../start-download.ts";
 import { useDrive } from "../drive-store.ts";
 import { PastLabel } from "../history/past-marks.tsx";
-import { ListFailure } from "../list-states.tsx";
+import { ListFailure } from "../list/list-states.tsx";
 import { isTrashed, type DriveEntry } from "../model/entry.ts";
 import { missingContentText } from "../model/past-entry.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
 import { isSelected } from "../model/selection.ts";
-import type { List } from "../row-source.ts";
+import type { List } from "../list/row-source.ts";
 import { revealEntry, useSelection } from "../selection-store.ts";
 import { focusTarget } from "../grid/use-list-focus.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
-import { AudioView } from "./audio-view.tsx";
+import { AudioView } from "./media/audio-view.tsx";
 import type { Sought } from "./documents/messages.ts";
 import { useNeighbours, useSuccessor } from "./neighbours.ts";
 import { NotShown } from "./not-shown.tsx";
@@ -32,7 +32,7 @@ import { useEntry } from "./use-entry.ts";
 import { useSidePanels } from "./use-side-panels.ts";
 import { useSignature } from "./use-signature.ts";
 import { useSwipe } from "./use-swipe.ts";
-import { useTags } from "./use-tags.ts";
+import { useTags } from "./media/use-tags.ts";
 import { isMedia, viewerOf } from "./viewer.ts";
 import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
 
@@ -42,9 +42,9 @@ const DocumentView = lazy(() =>
 const ZipView = lazy(() => import("./documents/zip-view.tsx").then((module) => ({ default: module.ZipView })));
 const TextView = lazy(() => import("./text-view.tsx").then((module) => ({ default: module.TextView })));
 const MarkdownView = lazy(() => import("./markdown-view.tsx").then((module) => ({ default: module.MarkdownView })));
-const TableView = lazy(() => import("./table-view.tsx").then((module) => ({ default: module.TableView })));
-const VideoView = lazy(() => import("./video-view.tsx").then((module) => ({ default: module.VideoView })));
-const VideoOrCode = lazy(() => import("./video-or-code.tsx").then((module) => ({ default: module.VideoOrCode })));
+const TableView = lazy(() => import("./table/table-view.tsx").then((module) => ({ default: module.TableView })));
+const VideoView = lazy(() => import("./media/video-view.tsx").then((module) => ({ default: module.VideoView })));
+const VideoOrCode = lazy(() => import("./media/video-or-code.tsx").then((module) => ({ default: module.VideoOrCode })));
 const FontView = lazy(() => import("./font-view.tsx").then((module) => ({ default: module.FontView })));
 
 const DetailsPanel = lazy(() =>

@@ -5,7 +5,7 @@ import { isLinkPage } from "../../../lib/base-path.ts";
 import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { openDialog, useOverlays } from "../../../ui/overlay-store.ts";
-import { fields, isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
+import { fields, isWithin, useWindowEvent } from "../../../ui/hooks/use-window-event.ts";
 import { isTrashed, type DriveEntry } from "../model/entry.ts";
 import { useMay } from "../permissions.ts";
 import { shortcutOf } from "../grid/use-grid-keyboard.ts";

@@ -1,7 +1,7 @@
 import { ignoringInstancesOf } from "@holdfast/base";
 import { useOverlays } from "../../../ui/overlay-store.ts";
 import { undo } from "../../../ui/toast-store.ts";
-import { fields, isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
+import { fields, isWithin, useCapturedKeys } from "../../../ui/hooks/use-window-event.ts";
 import { commentsPanel, draftPin, focusNewComment } from "../../comments/focus.ts";
 import { shortcutOf } from "../grid/use-grid-keyboard.ts";
 import type { Neighbours } from "./neighbours.ts";

@@ -1,5 +1,5 @@
 import { useRef, useState, type MouseEvent, type PointerEvent, type TouchEvent, type WheelEvent } from "react";
-import { fields, isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
+import { fields, isWithin, useCapturedKeys } from "../../../ui/hooks/use-window-event.ts";
 import { draftPin } from "../../comments/focus.ts";
 import { centreOf, fitted, movedBy, revealed, zoomedBy, type Fit, type Zoom } from "./zoom.ts";
 

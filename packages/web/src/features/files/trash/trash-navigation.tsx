@@ -5,9 +5,9 @@ import type { ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { openMenu } from "../../../ui/overlay-store.ts";
-import { useIsNarrow } from "../../../ui/use-media.ts";
+import { useIsNarrow } from "../../../ui/hooks/use-media.ts";
 import teamStyles from "../../sharing/teams.module.css";
-import crumbStyles from "../breadcrumbs.module.css";
+import crumbStyles from "../navigation/breadcrumbs.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 
 interface TrashChoiceProps {

@@ -6,7 +6,7 @@ import { t } from "../../../lib/i18n.ts";
 import { nameOf } from "../../../lib/profile-words.ts";
 import { nowMs } from "../../../lib/time.ts";
 import { useChrome } from "../../../ui/chrome-store.ts";
-import type { ListingPage } from "../listing.tsx";
+import type { ListingPage } from "../list/listing.tsx";
 
 /**
  * Converts a page of the trash to rows. Each row's note says who deleted the item, when it expires and where it came

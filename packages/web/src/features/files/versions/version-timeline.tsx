@@ -12,7 +12,7 @@ import { showFailure } from "../../../ui/failure-toast.ts";
 import { openDialog, openMenu, type MenuItem } from "../../../ui/overlay-store.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
-import { useNow } from "../../../ui/use-now.ts";
+import { useNow } from "../../../ui/hooks/use-now.ts";
 import panelStyles from "../details/details-panel.module.css";
 import { save } from "../start-download.ts";
 import type { DriveEntry } from "../model/entry.ts";

@@ -9,7 +9,7 @@ import { problemOf } from "../../../lib/query.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { closeDialog, useOverlays } from "../../../ui/overlay-store.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
-import { fields, isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
+import { fields, isWithin, useCapturedKeys } from "../../../ui/hooks/use-window-event.ts";
 import { save } from "../start-download.ts";
 import { useDrive } from "../drive-store.ts";
 import type { DriveEntry } from "../model/entry.ts";

@@ -8288,7 +8288,7 @@ export const RewindAdvancedSchema: GenMessage<RewindAdvanced> = /*@__PURE__*/
  */
 export type RewindCursor = Message<"holdfast.events.v1.RewindCursor"> & {
   /**
-   * A value of `rewindTask` in packages/master/src/domain/files/rewind/state.ts.
+   * A value of `rewindTask` in packages/domain/src/history/rewind/state.ts.
    *
    * @generated from field: uint32 task = 1;
    */

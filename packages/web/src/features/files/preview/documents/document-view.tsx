@@ -7,7 +7,7 @@ import { useState, type ReactNode } from "react";
 import { contentUrl } from "../../../../lib/addresses.ts";
 import { explainFailure } from "../../../../lib/failure.ts";
 import { t } from "../../../../lib/i18n.ts";
-import { ListFailure } from "../../list-states.tsx";
+import { ListFailure } from "../../list/list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { NotShown } from "../not-shown.tsx";
 import type { Signature } from "../signature.ts";

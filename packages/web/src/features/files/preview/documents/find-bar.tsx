@@ -2,7 +2,7 @@ import { ChevronDown, ChevronUp, X } from "lucide-react";
 import { useEffect, useEffectEvent, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { t } from "../../../../lib/i18n.ts";
 import { IconButton } from "../../../../ui/button.tsx";
-import { isComposing } from "../../../../ui/use-window-event.ts";
+import { isComposing } from "../../../../ui/hooks/use-window-event.ts";
 import styles from "./documents.module.css";
 import type { Found, PageMessage, Sought } from "./messages.ts";
 

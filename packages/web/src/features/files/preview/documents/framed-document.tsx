@@ -2,9 +2,9 @@ import { useEffect, useEffectEvent, useLayoutEffect, useRef, useState, type Reac
 import { explainFailure, type Failure } from "../../../../lib/failure.ts";
 import { useOverlays } from "../../../../ui/overlay-store.ts";
 import { useTheme } from "../../../../ui/theme.ts";
-import { fields, isWithin, useCapturedKeys } from "../../../../ui/use-window-event.ts";
+import { fields, isWithin, useCapturedKeys } from "../../../../ui/hooks/use-window-event.ts";
 import { usePlace } from "../../../comments/stage.ts";
-import { ListFailure } from "../../list-states.tsx";
+import { ListFailure } from "../../list/list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { Controls, LinkQuestion, Opening, PasswordForm } from "./document-controls.tsx";
 import styles from "./documents.module.css";

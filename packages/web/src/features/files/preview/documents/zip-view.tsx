@@ -9,7 +9,7 @@ import { Button } from "../../../../ui/button.tsx";
 import { openDialog } from "../../../../ui/overlay-store.ts";
 import { isGuest } from "../../../auth/session.ts";
 import { useDrive } from "../../drive-store.ts";
-import { ListFailure } from "../../list-states.tsx";
+import { ListFailure } from "../../list/list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { NotShown } from "../not-shown.tsx";
 import { Opening } from "./document-controls.tsx";

@@ -1,0 +1,4 @@
+import { minuteMs } from "../durations.ts";
+
+/** How long a code that is sent by e-mail or text message is valid. */
+export const codeLifetimeMs = 5 * minuteMs;

@@ -1,0 +1,24 @@
+import { nameBytesMax } from "./name.ts";
+import { utf8Length } from "../bytes/utf8.ts";
+
+/** If the text after the last dot is longer than this, it is treated as part of the name and not as an extension. */
+const extensionBytesMax = 32;
+
+/** Returns "name (label).ext", shortened if necessary. Folders have no extension, so "v1.2" becomes "v1.2 (label)". */
+export function labelledName(name: string, label: number | string, kind: { readonly isFolder: boolean }): string {
+  return shortenedName(name, kind, ` (${label})`);
+}
+
+/** Shortens a name to the longest that can be stored. It keeps a file's extension, and inserts `suffix` before it. */
+export function shortenedName(name: string, { isFolder }: { readonly isFolder: boolean }, suffix = ""): string {
+  const dot = name.lastIndexOf(".");
+  const hasExtension = !isFolder && dot > 0 && utf8Length(name.slice(dot)) <= extensionBytesMax;
+  const end = suffix + (hasExtension ? name.slice(dot) : "");
+  let [stem, leftBytes] = ["", nameBytesMax - utf8Length(end)];
+  for (const symbol of hasExtension ? name.slice(0, dot) : name) {
+    leftBytes -= utf8Length(symbol);
+    if (leftBytes < 0) break;
+    stem += symbol;
+  }
+  return (stem + end).normalize("NFC");
+}

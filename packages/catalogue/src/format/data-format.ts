@@ -1,0 +1,44 @@
+import { HoldfastError } from "@holdfast/base";
+import { clusterTable, featureLevels, hasLevel, oldestFeatureLevel } from "@holdfast/domain/kernel";
+import type { TableReader } from "@holdfast/domain/store";
+
+/**
+ * The newest data format that this build supports. The data format is the schema version of the tables and events. Any
+ * release that adds to the tables or events must increase this number.
+ */
+export const dataFormat = 13;
+
+/**
+ * The data format of the oldest supported feature level. New tables are created in this format, so that older builds
+ * refuse to open them.
+ */
+export const oldestDataFormat = 12;
+
+/** The data format that each later feature level requires. */
+const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
+  isolation: 13,
+};
+
+/** Returns the oldest data format that supports the feature level of these tables. */
+export function formatOfLevel(tables: TableReader): number {
+  const names = Object.keys(featureLevels) as (keyof typeof featureLevels)[];
+  const reached = names.filter((name) => hasLevel(tables, featureLevels[name]));
+  return Math.max(oldestDataFormat, ...reached.map((name) => formatsOfLevels[name]));
+}
+
+/**
+ * Throws `invalidArgument` if the tables belong to a cluster whose feature level is no longer supported, because this
+ * build would apply that cluster's events incorrectly. Tables that contain no cluster yet have no feature level and are
+ * accepted. The error message uses `source` to say where the tables came from.
+ */
+export function requireSupportedLevel(tables: TableReader, source: string): void {
+  if (!hasLevel(tables, oldestFeatureLevel) && tables.get(clusterTable, []) !== undefined) throw tooOldError(source);
+}
+
+/** Returns the error for data from before version 0.1.0. `source` names the data, such as "This backup". */
+export function tooOldError(source: string): HoldfastError {
+  return new HoldfastError(
+    "invalidArgument",
+    `${source} is from a version of Holdfast before 0.1.0, which this version can't read. Nothing was changed. Start or restore it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level ${oldestFeatureLevel}, and then upgrade (see /help/administration/upgrade in the web app)`,
+  );
+}

@@ -1,0 +1,4 @@
+export { dataFormat, formatOfLevel, oldestDataFormat, requireSupportedLevel, tooOldError } from "./data-format.ts";
+export { checksumOfRow, RowChecksums } from "./row-checksums.ts";
+export { rowsIn, RowWriter } from "./snapshot-rows.ts";
+export { digestKey, isDigestKey, TableDigest } from "./table-digest.ts";

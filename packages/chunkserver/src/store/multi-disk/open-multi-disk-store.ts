@@ -1,0 +1,43 @@
+import { isHoldfastError } from "@holdfast/base";
+import { openFileChunkStore } from "../file-chunk-store.ts";
+import type { FileChunkStoreOptions } from "../file-chunk-store-options.ts";
+import { MultiDiskStore, type StoreDisk } from "./multi-disk-store.ts";
+
+export interface OpenMultiDiskStoreOptions extends Omit<FileChunkStoreOptions, "dataDirectory"> {
+  readonly dataDirectories: readonly string[];
+}
+
+/**
+ * Opens the stores on all disks. A disk that cannot be opened counts as failed. Throws a disk error if no disk can be
+ * opened.
+ */
+export async function openMultiDiskStore(options: OpenMultiDiskStoreOptions): Promise<MultiDiskStore> {
+  const multi = new MultiDiskStore(options);
+  const disks: StoreDisk[] = [];
+  const failures: unknown[] = [];
+  // Failures during the start are handled after all disks are open.
+  const failedEarly = new Set<string>();
+  let reportFailure = (path: string): void => void failedEarly.add(path);
+  for (const path of options.dataDirectories) {
+    try {
+      const onFailed = (): void => reportFailure(path);
+      const listener = multi.listenerFor(path);
+      const store = await openFileChunkStore({ ...options, dataDirectory: path, listener, onFailed });
+      disks.push({ path, store });
+    } catch (error) {
+      if (!isHoldfastError(error, "diskFailed", "notFound")) {
+        // The node restarts inside the same process, so the stores that are already open must stop their timers.
+        await Promise.allSettled(disks.map(async ({ store }) => store?.close()));
+        throw error;
+      }
+      failures.push(error);
+      options.logger.error("chunkserver.disk_failed", { directory: path, step: "open", reason: String(error) });
+      disks.push({ path, store: undefined });
+    }
+  }
+  if (failures.length === disks.length) throw failures[0];
+  multi.attach(disks);
+  reportFailure = (path) => multi.noteFailed(path);
+  for (const path of failedEarly) multi.noteFailed(path);
+  return multi;
+}

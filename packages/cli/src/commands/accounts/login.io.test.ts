@@ -1,0 +1,42 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { startHttpGateway, type HttpGateway } from "../../../../gateway/src/testing/http-gateway.ts";
+import { recordedContext } from "../../testing/recorded-context.ts";
+import { login } from "./login.ts";
+import { apiOf } from "../../../../gateway/src/testing/calls.ts";
+
+const account = { email: "kim@example.org", password: "a long passphrase" };
+const texts: string[] = [];
+
+let edge: HttpGateway;
+let folder: string;
+beforeEach(async () => {
+  folder = await mkdtemp(path.join(tmpdir(), "holdfast-login-"));
+  vi.stubEnv("XDG_CONFIG_HOME", folder);
+  const transport = { send: async ({ text }: { text: string }) => void texts.push(text), close: () => undefined };
+  edge = await startHttpGateway({ messageTransports: { email: transport, sms: transport } });
+  const contact = { isAdmin: false, phone: "+4915112345678", channels: ["email", "sms"], isForced: false };
+  await apiOf(edge.gateway, edge.caller, edge.scope()).createUser({ ...account, ...contact });
+});
+afterEach(async () => {
+  vi.unstubAllEnvs();
+  await edge.stop();
+  await rm(folder, { recursive: true });
+});
+
+test("on a terminal, login asks again after a wrong code, and can send a new code", async () => {
+  const context = recordedContext({ answer: "" });
+  const answers = [() => account.password, () => "12", () => "sms", () => texts.at(-1)?.slice(0, 7) ?? ""];
+  const ask = async () => answers.shift()?.() ?? "";
+  const terminal = { ...context.terminal, ask, askSecret: ask };
+  await login.run(["--server", edge.origin, "--email", account.email], { ...context, terminal });
+  expect(context.notes).toEqual([
+    "A code was sent to k•••@example.org.",
+    "To get a new code, type email or sms.",
+    "The code must have six digits. Check the code and try again.",
+    "A code was sent to +49•••78.",
+  ]);
+  expect(context.lines).toEqual([`Signed in to ${edge.origin} as ${account.email}.`]);
+});

@@ -1,0 +1,88 @@
+import { counted, isHoldfastError, suspendedKindOf, type SuspendedKind } from "@holdfast/base";
+import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
+import { isUnknownRequest } from "../../call-errors.ts";
+import { defineCommand } from "../../command.ts";
+import { UsageError } from "../../exit-code.ts";
+import { formatTable, formatTime, withOwnCommands } from "../../output.ts";
+import type { Session } from "../../session.ts";
+import { openSession } from "../../session.ts";
+import { withRetries } from "../../transfer/retry.ts";
+import { anyText } from "../../values.ts";
+
+const kindNames: Readonly<Record<SuspendedKind, string>> = {
+  appPassword: "app password",
+  s3Key: "S3 key",
+  link: "public link",
+  otherLink: "someone else's link",
+  share: "share",
+  otherShare: "someone else's share",
+  lifecycle: "lifecycle rules",
+  account: "account",
+};
+
+/** Tells users how to reconnect a sync client, which stays paused after its app password has been confirmed. */
+const syncWarning =
+  "If a desktop sync client then reports that it is paused, or keeps reporting errors, remove its account and add it again. " +
+  "For a command-line client, delete .sync_*.db in the synced folder, and use a new app password.";
+
+/** The label for a suspended item in a listing. */
+export const suspendedLabel = withOwnCommands("suspended (see holdfast suspended ls)");
+
+/** Returns the ids of the items that were suspended after a restore and that this user can confirm. */
+export async function readSuspendedIds(session: Session): Promise<ReadonlySet<string>> {
+  try {
+    const { credentials } = await withRetries(() => session.security.listSuspended({}));
+    return new Set(credentials.map(({ credentialId }) => credentialId));
+  } catch (error) {
+    // Two failures are expected. An older master or gateway does not support this request, but it never suspends
+    // anything either. An app password is denied this request, but must still be able to list shares.
+    if (isHoldfastError(error, "precondition", "denied") || isUnknownRequest(error)) return new Set();
+    throw error;
+  }
+}
+export const suspendedLs = defineCommand({
+  name: "suspended ls",
+  summary: "list your shares, links and keys that a restore has suspended",
+  details:
+    "A restore suspends these items if it cannot tell whether they had been revoked. Administrators also see suspended accounts and other users' shares. See /help/administration/recover-from-a-failure in the web app.",
+  examples: ["holdfast suspended ls"],
+  async run(_given, { output }) {
+    const session = await openSession();
+    const { credentials } = await withRetries(() => session.security.listSuspended({}));
+    output.document({
+      suspended: credentials.map(({ credentialId: id, kind, name, createdAtMs, detail }) => ({
+        id,
+        kind,
+        name,
+        createdAtMs,
+        detail,
+      })),
+    });
+    if (credentials.length === 0) return output.line("Nothing is suspended.");
+    output.line(formatTable(["ID", "KIND", "NAME", "CREATED", "ACCESS"], credentials.map(rowOf)));
+    if (credentials.some((credential) => suspendedKindOf(credential) === "appPassword")) output.line(syncWarning);
+  },
+});
+
+export const suspendedConfirm = defineCommand({
+  name: "suspended confirm",
+  summary: "reactivate suspended accounts, shares, links and keys",
+  details: `Do not confirm an item that you had revoked before the restore. Revoke it again instead. ${syncWarning}`,
+  arguments: { id: { value: anyText("ID"), isRepeated: true, isOptional: true, help: "ids from suspended ls" } },
+  options: { all: { help: "confirm everything that suspended ls lists, except other people's shares and links" } },
+  examples: ["holdfast suspended confirm link-12 3f9a1c0b7d2e4a56", "holdfast suspended confirm --all"],
+  async run({ id: credentialIds, all }, { output }) {
+    const hasIds = credentialIds.length > 0;
+    if (all === hasIds) throw new UsageError("Specify either ids from `holdfast suspended ls` or --all.");
+    const session = await openSession();
+    const { count } = await session.security.confirmSuspended({ credentialIds: [...credentialIds], all });
+    output.document({ confirmedCount: count });
+    output.line(`Reactivated ${counted(count, "item")}.`);
+  },
+});
+
+function rowOf(credential: SuspendedCredential): string[] {
+  const { credentialId, name, createdAtMs, detail } = credential;
+  const kind = suspendedKindOf(credential);
+  return [credentialId, kind === undefined ? credential.kind : kindNames[kind], name, formatTime(createdAtMs), detail];
+}

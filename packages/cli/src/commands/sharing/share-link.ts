@@ -1,0 +1,277 @@
+import { counted, formatBytes, HoldfastError, includesRole, isLoopbackUrl, must } from "@holdfast/base";
+import { PublicSource, type Link, type LinkVisit } from "@holdfast/proto/model/v1/link";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { defineCommand } from "../../command.ts";
+import { UsageError } from "../../exit-code.ts";
+import { formatTable, formatTime, isoTime } from "../../output.ts";
+import { entryAt, remoteEntry } from "../../remote-path.ts";
+import { openSession, type Session } from "../../session.ts";
+import { readPassword } from "../../terminal.ts";
+import { pagesOf, sendChange, withRetries } from "../../transfer/retry.ts";
+import { anyText, duration, optionalBigInt, orZero, size, wholeNumber, type Value } from "../../values.ts";
+import { linkDocument, linkTable, settingsLabel, stateLabel, withServerPath } from "./link-words.ts";
+
+/**
+ * Parses an expiry time to milliseconds since 1970. A duration such as "7d" counts from now, and a date such as
+ * "2027-01-31" means the end of that day in the local time zone.
+ */
+const endTime: Value<number> = {
+  name: "DURATION|DATE",
+  parse(text) {
+    const [, year, month, day] = (/^(\d{4})-(\d\d)-(\d\d)$/.exec(text) ?? []).map(Number);
+    if (year === undefined || month === undefined) return Date.now() + duration.parse(text);
+    const end = new Date(year, month - 1, day, 23, 59, 59, 999);
+    if (end.getMonth() !== month - 1 || end.getTime() < Date.now())
+      throw new UsageError(`"${text}" is not a valid date, or is in the past.`);
+    return end.getTime();
+  },
+};
+
+const settingOptions = {
+  passwordStdin: { help: "require a password, and read it from standard input" },
+  expires: {
+    value: orZero("never", endTime),
+    help: "expire after a time such as 7d, or at the end of a day such as 2027-01-31",
+  },
+  count: { value: orZero("any", wholeNumber(1000)), help: "the maximum number of visitors who can download or upload" },
+  maxSize: { value: size, help: "the total size that an upload-only link accepts (10GB for a new link)" },
+  allowComments: { help: "let visitors who give a name comment; they see only the threads that visitors started" },
+} as const;
+
+/** The argument of every command that acts on a single link. */
+export const linkArgument = { value: anyText("LINK"), help: "the number or URL of a public link" } as const;
+
+/** Returns the id if the LINK argument is a number, or undefined if it is a URL. */
+export function typedLinkId(typed: string): bigint | undefined {
+  return /^[0-9]{1,15}$/.test(typed) ? BigInt(typed) : undefined;
+}
+
+export const shareLink = defineCommand({
+  name: "share link",
+  summary: "create a public link and print its URL",
+  details:
+    "Anyone with the link can open it without an account. URL/download downloads the file, or the folder as a zip. Each run creates a new link.",
+  arguments: { path: { value: remoteEntry, help: "a file or a folder" } },
+  options: {
+    uploadOnly: { help: "let visitors upload files to the folder without seeing its contents" },
+    ...settingOptions,
+  },
+  examples: [
+    "holdfast share link /Trips --expires 7d",
+    "holdfast share link /Contract.pdf --count 1 --password-stdin < password.txt",
+    "holdfast share link /Inbox --upload-only --max-size 2GB",
+  ],
+  async run(
+    { path, uploadOnly, allowComments, passwordStdin, expires = 0, count = 0, maxSize = 0 },
+    { output, terminal, signal },
+  ) {
+    const session = await openSession();
+    const request = {
+      entryId: (await entryAt(session, path)).entryId,
+      isUploadOnly: uploadOnly,
+      allowsComments: allowComments,
+      password: passwordStdin ? await readPassword(terminal) : "",
+      expiresAtMs: BigInt(expires),
+      visitorsMax: count,
+      uploadBytesMax: BigInt(maxSize),
+    };
+    const answer = await sendChange(session.links.createLink, request, signal);
+    const link = withServerPath(session, must(answer.link, "a new link is in the answer"));
+    output.document({ path, ...linkDocument(link) });
+    output.line(link.address);
+    if (!terminal.isInteractive || output.isJson) return;
+    output.note(`Link ${link.linkId}: ${settingsLabel(link)}.`);
+    if (isLoopbackUrl(link.address))
+      output.note(
+        "This URL only works on this computer. To get a URL that others can open, sign in using the server's network address.",
+      );
+  },
+});
+
+export const shareLinksLs = defineCommand({
+  name: "share links ls",
+  summary: "list all your public links, or the links to one item",
+  arguments: { path: { value: remoteEntry, isOptional: true, help: "a file or a folder" } },
+  examples: ["holdfast share links ls", "holdfast share links ls /Trips"],
+  async run({ path }, { output }) {
+    const session = await openSession();
+    const links = await (path === undefined
+      ? ownLinks(session)
+      : linksReaching(session, (await entryAt(session, path)).entryId));
+    output.document({ links: links.map(linkDocument) });
+    output.line(links.length === 0 ? "There are no public links." : linkTable(links));
+  },
+});
+
+export const shareLinksSet = defineCommand({
+  name: "share links set",
+  summary: "change a public link's settings without changing its URL",
+  details:
+    "If you change the password, current visitors must enter the new password. To reactivate a link, extend its expiry date or raise its visitor limit.",
+  arguments: { link: linkArgument },
+  options: {
+    ...settingOptions,
+    noPassword: { help: "remove the password" },
+    noComments: { help: "stop visitors from reading and writing comments" },
+  },
+  examples: ["holdfast share links set 12 --expires 30d", "holdfast share links set 12 --no-password --count any"],
+  async run(given, { output, terminal, signal }) {
+    const { link: typed, passwordStdin, noPassword, allowComments, noComments, expires, count, maxSize } = given;
+    if (allowComments && noComments) throw new UsageError("--allow-comments cannot be combined with --no-comments.");
+    const allowsComments = allowComments || noComments ? allowComments : undefined;
+    if (passwordStdin && noPassword) throw new UsageError("--password-stdin cannot be combined with --no-password.");
+    if (!passwordStdin && !noPassword && (expires ?? count ?? maxSize ?? allowsComments) === undefined)
+      throw new UsageError(
+        "Specify a setting to change: --expires, --count, --max-size, --allow-comments, --no-comments, --password-stdin or --no-password.",
+      );
+    const session = await openSession();
+    const request = {
+      linkId: await findLinkId(session, typed),
+      ...(noPassword && { password: "" }),
+      ...(passwordStdin && { password: await readPassword(terminal) }),
+      expiresAtMs: optionalBigInt(expires),
+      visitorsMax: count,
+      uploadBytesMax: optionalBigInt(maxSize),
+      allowsComments,
+    };
+    const answer = await sendChange(session.links.updateLink, request, signal);
+    const link = withServerPath(session, must(answer.link, "a changed link is in the answer"));
+    output.document(linkDocument(link));
+    output.line(`Link ${link.linkId} (${stateLabel(link)}): ${settingsLabel(link)}.`);
+  },
+});
+
+export const shareLinksTakeOver = defineCommand({
+  name: "share links take-over",
+  summary: "take over a stopped public link so that it works again",
+  details:
+    "A link stops working when its creator loses permission to share the item, or when the app password that created it is revoked. Taking over a link makes you its creator. The URL does not change, so the former creator can still open it.",
+  arguments: { link: linkArgument },
+  examples: ["holdfast share links take-over 12"],
+  async run({ link: typed }, { output, signal }) {
+    const session = await openSession();
+    const linkId = await findLinkId(session, typed);
+    const answer = await sendChange(session.links.takeOverLink, { linkId }, signal);
+    const link = withServerPath(session, must(answer.link, "a link that was taken over is in the answer"));
+    output.document(linkDocument(link));
+    output.line(`You have taken over link ${link.linkId} (${stateLabel(link)}).`);
+  },
+});
+
+export const shareLinksRevoke = defineCommand({
+  name: "share links revoke",
+  aliases: ["share links rm"],
+  summary: "permanently revoke a public link",
+  arguments: { link: linkArgument },
+  examples: ["holdfast share links revoke 12"],
+  async run({ link }, { output, signal }) {
+    const session = await openSession();
+    const linkId = await findLinkId(session, link);
+    await sendChange(session.links.removeLink, { linkId }, signal);
+    output.document({ linkId: String(linkId), ended: true });
+    output.line(`Link ${linkId} was revoked.`);
+  },
+});
+
+export const sharePrivate = defineCommand({
+  name: "share private",
+  summary: "end the public access to an S3 bucket, or to a file with the ACL public-read",
+  details: "For a bucket, this removes its public policy and all public ACLs. Ordinary public links are not revoked.",
+  arguments: { path: { value: remoteEntry, help: "a bucket's folder, or a file in it" } },
+  examples: ["holdfast share private /website", "holdfast share private /uploads/scan.pdf"],
+  async run({ path }, { output, signal }) {
+    const session = await openSession();
+    const { entryId } = await entryAt(session, path);
+    const links = (await linksReaching(session, entryId)).filter(({ bucket }) => bucket !== undefined);
+    for (const { linkId } of links.filter((link) => link.entryId === entryId))
+      await sendChange(session.links.removeLink, { linkId }, signal);
+    await sendChange(session.links.makeFilePrivate, { entryId }, signal);
+    const policy = links.find((link) => link.entryId !== entryId && link.bucket?.source === PublicSource.POLICY);
+    if (policy !== undefined)
+      throw new HoldfastError(
+        "precondition",
+        `${path} is still public, because the policy of the bucket "${policy.bucket?.name}" covers it. Move it, or delete the policy with: holdfast share links revoke ${policy.linkId}`,
+      );
+    output.document({ path, entryId: String(entryId), isPublic: false });
+    output.line(`${path} is not public through S3.`);
+  },
+});
+
+export const shareLinksVisits = defineCommand({
+  name: "share links visits",
+  summary: "list the visits to a public link",
+  details: "The last 50 visits are kept. Visitors who upload files enter their own names, which are not verified.",
+  arguments: { link: linkArgument },
+  examples: ["holdfast share links visits 12"],
+  async run({ link }, { output }) {
+    const session = await openSession();
+    const linkId = await findLinkId(session, link);
+    const { visits } = await withRetries(() => session.links.listLinkVisits({ linkId }));
+    output.document({ visits: visits.map(visitDocument) });
+    const table = formatTable(["TIME", "IP ADDRESS", "NAME", "ACTION", "CLIENT"], visits.map(visitRow));
+    output.line(visits.length === 0 ? "Nobody has used this link." : table);
+  },
+});
+
+function visitDocument(visit: LinkVisit): Record<string, unknown> {
+  const { ip, client, senderName, hasDownloaded, uploadedFileCount, uploadedBytes } = visit;
+  const at = isoTime(visit.atMs);
+  return { at, ip: ip || null, client, senderName, hasDownloaded, uploadedFileCount, uploadedBytes };
+}
+
+function visitRow(visit: LinkVisit): readonly string[] {
+  const { uploadedFileCount: count } = visit;
+  const uploaded = `uploaded ${counted(count, "file")}, ${formatBytes(Number(visit.uploadedBytes))}`;
+  const viewed = visit.hasDownloaded ? "downloaded" : "opened";
+  return [formatTime(visit.atMs), visit.ip || "unknown", visit.senderName, count > 0 ? uploaded : viewed, visit.client];
+}
+
+/**
+ * Lists an entry's links, followed by the links of its parent folders. Throws `denied` if the caller may not see them.
+ */
+export async function linksReaching(session: Session, entryId: bigint): Promise<readonly Link[]> {
+  const { links, inheritedLinks } = await withRetries(() => session.links.listLinks({ entryId }));
+  return [...links, ...inheritedLinks].map((link) => withServerPath(session, link));
+}
+
+/** Lists the links to the items in "Shared by me". */
+async function ownLinks(session: Session): Promise<readonly Link[]> {
+  const all: Link[] = [];
+  for await (const page of pagesOf((paging) => session.shares.listSharedByMe(paging))) {
+    for (const { entry, linkCount } of page.entries)
+      if (entry !== undefined && linkCount > 0)
+        all.push(...(await linksReaching(session, entry.entryId)).filter(({ entryId }) => entryId === entry.entryId));
+  }
+  return all;
+}
+
+/**
+ * Lists the links of all entries that have a stopped link. Only the team folders and shares that the caller manages are
+ * searched.
+ */
+async function linksOfStoppedEntries(session: Session): Promise<readonly Link[]> {
+  const all: Link[] = [];
+  for (const { entry } of (await withRetries(() => session.shares.listSharedWithMe({}))).shares) {
+    if (entry?.role === undefined || !includesRole(entry.role, Role.MANAGER)) continue;
+    // The result of `reviewAccess` does not contain URLs, so request the links of each entry separately.
+    const review = await withRetries(() => session.links.reviewAccess({ entryId: entry.entryId }));
+    for (const entryId of new Set(review.links.map((link) => link.entryId)))
+      all.push(...(await linksReaching(session, entryId)));
+  }
+  return all;
+}
+
+/** Resolves a link's number or URL to its id. Errors: `notFound`. */
+async function findLinkId(session: Session, typed: string): Promise<bigint> {
+  const hasToken = ({ address, bucket }: Link) =>
+    bucket === undefined && address !== "" && typed.split("/").includes(address.split("/").at(-1) ?? "");
+  const linkId =
+    typedLinkId(typed) ??
+    (await ownLinks(session)).find(hasToken)?.linkId ??
+    (await linksOfStoppedEntries(session)).find(hasToken)?.linkId;
+  if (linkId !== undefined) return linkId;
+  throw new HoldfastError(
+    "notFound",
+    "This link does not point to any of your own files. If the item is in a team folder or shared with you, specify the link's number instead. To find it, run `holdfast share links ls PATH`.",
+  );
+}

@@ -1,0 +1,170 @@
+import { destination } from "../../tree/access/access.ts";
+import { isTeamFoldersNameFree } from "../../tree/places/team-folders.ts";
+import { appPasswordsSet, appPasswordTable, s3KeysSet, s3KeyTable } from "../../kernel/app-passwords.ts";
+import { rememberDevice } from "../../kernel/device-names.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
+import { currentEpoch } from "../../kernel/suspension.ts";
+import { userName } from "../../kernel/users.ts";
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { Tables } from "../../store/tables.ts";
+import { newestFirstKey } from "../../store/time-key.ts";
+import { lastRecoveryIdFloor } from "../suspension/suspend.ts";
+import { accountCommand } from "../users/declarations.ts";
+import { getAppPassword, listAllS3Keys, listAppPasswords } from "./queries.ts";
+import {
+  decideCreateAppPassword,
+  decideCreateS3Key,
+  decideEndAppPassword,
+  decideResealS3Key,
+  isS3Key,
+} from "./decide.ts";
+import { decideRecordFirstSync, evolveFirstSyncRecorded } from "./first-sync.ts";
+import { pinMoment, unpinMoment } from "./pinned-moments.ts";
+
+/** App passwords and S3 keys. Apps use them to sign in without the account's password. */
+export const appPasswordsFeature = [
+  defineCommand("createAppPassword", {
+    ...accountCommand,
+    since: "first",
+    access: accountAndFolder,
+    decide: decideCreateAppPassword,
+  }),
+  defineCommand("createS3Key", {
+    ...accountCommand,
+    since: "first",
+    access: accountAndFolder,
+    decide: decideCreateS3Key,
+  }),
+  defineCommand("resealS3Key", { ...accountCommand, since: "first", decide: decideResealS3Key }),
+  defineCommand("endAppPassword", { ...accountCommand, since: "first", decide: decideEndAppPassword }),
+  defineCommand("recordFirstSync", { ...accountCommand, since: "isolation", decide: decideRecordFirstSync }),
+
+  defineEvent("appPasswordCreated", {
+    ...unannounced,
+    since: "first",
+    evolve: addAppPassword,
+    describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} created`,
+    incident: ({ userId, name }) => ({ userId, subject: name }),
+    timeline: accountEvent,
+  }),
+  defineEvent("appPasswordUsed", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { tokenSha256, address }, context) => {
+      const present = tables.get(appPasswordTable, [tokenSha256]);
+      if (present === undefined) return;
+      tables.set(appPasswordTable, [tokenSha256], { ...present, lastUsedAtMs: dateOf(context), lastAddress: address });
+    },
+    describe: ({ tokenSha256 }, tables) => {
+      const name = tables.get(appPasswordTable, [tokenSha256])?.name ?? "";
+      return `${isS3Key(tables, tokenSha256) ? "S3 key" : "App password"} "${name}" used`;
+    },
+    changes: ({ tokenSha256 }, tables) => {
+      const userId = tables.get(appPasswordTable, [tokenSha256])?.userId;
+      return userId === undefined ? [] : [{ kind: "personalList", userId, list: "appPasswords" }];
+    },
+    timeline: accountEvent,
+  }),
+  defineEvent("firstSyncRecorded", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveFirstSyncRecorded,
+    describe: () => "The progress of a desktop client's first sync was recorded",
+  }),
+  defineEvent("appPasswordEnded", {
+    ...unannounced,
+    since: "first",
+    evolve: removeAppPassword,
+    describe: (event, tables) => `App password "${event.name}" of ${userName(tables, event.userId)} revoked`,
+    changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
+    incident: ({ userId, name }) => ({ userId, subject: name }),
+    timeline: accountEvent,
+    changesAccess: true,
+  }),
+
+  defineEvent("s3KeyCreated", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, event, context) => {
+      const { tokenSha256, accessKeyId, sealedSecret } = event;
+      addAppPassword(tables, event, context);
+      tables.set(s3KeyTable, [tokenSha256], { accessKeyId, sealedSecret });
+      orderedInsert(tables, s3KeysSet, tokenSha256);
+    },
+    describe: (event, tables) => `S3 key "${event.name}" of ${userName(tables, event.userId)} created`,
+    incident: ({ userId, name }) => ({ userId, subject: name }),
+    timeline: accountEvent,
+  }),
+  defineEvent("s3KeyResealed", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { tokenSha256, sealedSecret }) => {
+      const present = tables.get(s3KeyTable, [tokenSha256]);
+      if (present !== undefined) tables.set(s3KeyTable, [tokenSha256], { ...present, sealedSecret });
+    },
+    describe: () => "Secret of an S3 key re-encrypted",
+  }),
+  defineEvent("s3KeyEnded", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, event, context) => {
+      removeAppPassword(tables, event, context);
+      tables.delete(s3KeyTable, [event.tokenSha256]);
+      orderedRemove(tables, s3KeysSet, event.tokenSha256);
+    },
+    describe: (event, tables) => `S3 key "${event.name}" of ${userName(tables, event.userId)} revoked`,
+    changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
+    incident: ({ userId, name }) => ({ userId, subject: name }),
+    timeline: accountEvent,
+  }),
+
+  defineQuery("listAllS3Keys", { access: permittedByGateway, answer: listAllS3Keys, files: "none" }),
+  defineQuery("getAppPassword", { access: permittedByGateway, answer: getAppPassword, files: "none" }),
+  defineQuery("listAppPasswords", { access: permittedByGateway, answer: listAppPasswords, files: "none" }),
+];
+
+/** Requires access to the folder to which the app password will be limited. The folder id 0 means the root folder. */
+function accountAndFolder({ folderId }: { readonly folderId: number }) {
+  return { account: wholeAccount, folder: destination(folderId || { path: "/" }) };
+}
+
+function addAppPassword(
+  tables: Tables,
+  event: EventOf<"appPasswordCreated" | "s3KeyCreated">,
+  context: EvolveContext,
+): void {
+  const { tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs, mayDeletePermanently = false } = event;
+  const createdAtMs = dateOf(context);
+  const mayLockObjects = event.kind === "s3KeyCreated" && event.mayLockObjects === true;
+  const limits = { isReadOnly, folderId, expiresAtMs, mayDeletePermanently, mayLockObjects };
+  tables.set(appPasswordTable, [tokenSha256], {
+    userId,
+    name,
+    ...limits,
+    createdAtMs,
+    lastUsedAtMs: 0,
+    lastAddress: "",
+    bypassesTrash: event.kind === "appPasswordCreated" ? event.bypassesTrash : undefined,
+    accessEpoch: currentEpoch(tables),
+    idFloor: lastRecoveryIdFloor(tables),
+    seesTeamFolders: isTeamFoldersNameFree(tables, userId) || undefined,
+    ...pinMoment(tables, event, context),
+  });
+  orderedInsert(tables, appPasswordsSet(userId), newestFirstKey(createdAtMs, tokenSha256));
+}
+
+function removeAppPassword(
+  tables: Tables,
+  { tokenSha256 }: { readonly tokenSha256: Uint8Array },
+  { atMs }: EvolveContext,
+): void {
+  const present = tables.get(appPasswordTable, [tokenSha256]);
+  if (present === undefined) return;
+  rememberDevice(tables, tokenSha256, atMs);
+  tables.delete(appPasswordTable, [tokenSha256]);
+  unpinMoment(tables, tokenSha256, present);
+  orderedRemove(tables, appPasswordsSet(present.userId), newestFirstKey(present.createdAtMs, tokenSha256));
+}

@@ -1,0 +1,11 @@
+export {
+  ancestryTable,
+  compareRecords,
+  isLater,
+  revokeJoinTokens,
+  suspendAccess,
+  type LogPosition,
+} from "./suspension/suspend.ts";
+export { outstandingAttempts } from "./users/attempts.ts";
+export { hasFiles } from "./users/decide-people.ts";
+export { decideAdoptTrash } from "./users/remove-user.ts";

@@ -1,0 +1,152 @@
+import { normaliseEmail, ok, type Result } from "@holdfast/base";
+import { trashCount } from "../../changes/deletion/purge.ts";
+import { entryTable } from "../../tree/entries/entries.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { isGuest } from "../../kernel/guests.ts";
+import { invalid, notFound, notInitialised, refuse, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
+import { clusterTable, nextId } from "../../kernel/state.ts";
+import { accountsByEmail, personOf, usersSet, usersTable, type Account, type UserRecord } from "../../kernel/users.ts";
+import { orderedIds } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { checkEmail, checkPersonName } from "./checks.ts";
+import { endSessions } from "./decide-sessions.ts";
+import { checkLink } from "./links.ts";
+
+/**
+ * Creates an account without a password, and an invitation link that lets the user set a password. If the account
+ * already has an unused invitation, that invitation is renewed. Errors: `invalidArgument`, `nameTaken`, `unavailable`.
+ */
+export function decideInviteUser(
+  tables: TableReader,
+  command: CommandOf<"inviteUser">,
+  context: DecideContext,
+): DecideResult {
+  if (tables.get(clusterTable, []) === undefined) return notInitialised();
+  const email = normaliseEmail(command.email);
+  const name = command.name.trim();
+  const problem = checkEmail(email) ?? checkPersonName(name) ?? checkLink(command);
+  if (problem !== undefined) return invalid(problem);
+  const [present, another] = accountsByEmail(tables, email);
+  const conversion = another === undefined ? convertGuest(tables, present, command) : undefined;
+  if (conversion?.ok === false) return conversion;
+  const isTaken = present !== undefined && (another !== undefined || isInUse(tables, present.userId, present.user));
+  if (isTaken && conversion === undefined)
+    return refuse("nameTaken", "There is already an account with this e-mail address.");
+  const userId = present?.userId ?? nextId(tables, "user");
+  const { isAdmin, quotaBytes, tokenSha256, lifetimeMs } = command;
+  const expiresAtMs = context.atMs + lifetimeMs;
+  return ok({
+    events: [
+      ...(present === undefined ? [withoutPassword(tables, { userId, email, isAdmin })] : []),
+      ...(conversion?.value ?? []),
+      { kind: "userChanged", userId, name, isAdmin, isDisabled: false, quotaBytes },
+      { kind: "accountLinkIssued", userId, linkKind: "invitation", tokenSha256, expiresAtMs },
+    ],
+    outcome: { userId },
+  });
+}
+
+/**
+ * Returns the events that turn a guest into a full account, or undefined if the account is not a guest. The guest's
+ * sessions end, because a code alone must not give access to a full account. Errors: `nameTaken`, unless the command
+ * asks for the conversion.
+ */
+export function convertGuest(
+  tables: TableReader,
+  account: Account | undefined,
+  { convertsGuest }: Pick<CommandOf<"inviteUser">, "convertsGuest">,
+): Result<readonly DomainEvent[], Refusal> | undefined {
+  if (account === undefined || !isGuest(account.user)) return undefined;
+  const { userId, user } = account;
+  if (convertsGuest === true) return ok([{ kind: "guestConverted", userId }, ...endSessions(tables, userId)]);
+  return refuse(
+    "nameTaken",
+    `${user.email} is a guest. To give them a full account that keeps their shares, convert the guest on the Guests page or with \`holdfast guest convert\`.`,
+  );
+}
+
+/**
+ * Whether an account is in use, as opposed to being an invitation that was never accepted. An account can be in use
+ * without having a password. For example, the user may use single sign-on, or the account may have been restored from
+ * recovery records alone.
+ */
+export function isInUse(tables: TableReader, userId: number, user: UserRecord): boolean {
+  return user.passwordHash !== "" || user.lastSignInAtMs > 0 || hasFiles(tables, userId, user);
+}
+
+/** Whether an account has anything in its root folder or its trash. */
+export function hasFiles(tables: TableReader, userId: number, user: UserRecord): boolean {
+  return tables.get(entryTable, [user.rootEntryId])?.childCount !== 0 || trashCount(tables, userId) > 0;
+}
+
+function withoutPassword(
+  tables: TableReader,
+  account: Pick<EventOf<"userCreated">, "userId" | "email" | "isAdmin">,
+): DomainEvent {
+  const rootEntryId = nextId(tables, "entry");
+  return { kind: "userCreated", ...account, passwordHash: "", rootEntryId, phone: "", channels: [] };
+}
+
+/** Changes an account's name, role, state, quota or limits. A change of role or state signs the account out. */
+export function decideChangeUser(tables: TableReader, command: CommandOf<"changeUser">): DecideResult {
+  const { userId } = command;
+  const user = personOf(tables, userId);
+  if (user === undefined) return notFound("account");
+  const name = command.name?.trim() ?? user.name;
+  const problem = checkPersonName(name);
+  if (problem !== undefined) return invalid(problem);
+  const { isAdmin = user.isAdmin, isDisabled = user.isDisabled, quotaBytes = user.quotaBytes } = command;
+  const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin, isDisabled });
+  if (lastAdminRefusal !== undefined) return lastAdminRefusal;
+  const changesRights = isAdmin !== user.isAdmin || isDisabled !== user.isDisabled;
+  const events: DomainEvent[] = [];
+  const { entriesMax = user.entriesMax, uploadsMax = user.uploadsMax } = command;
+  if (entriesMax !== user.entriesMax || uploadsMax !== user.uploadsMax)
+    events.push({ kind: "userLimitsChanged", userId, entriesMax, uploadsMax });
+  if (changesRights || name !== user.name || quotaBytes !== user.quotaBytes)
+    events.push({ kind: "userChanged", userId, name, isAdmin, isDisabled, quotaBytes });
+  if (changesRights) events.push(...endSessions(tables, userId));
+  return ok({ events, outcome: { userId } });
+}
+
+/** Disables an account and ends its sessions. */
+export function decideDisableUser(tables: TableReader, { userId }: CommandOf<"disableUser">): DecideResult {
+  return decideChangeUser(tables, { kind: "changeUser", userId, isDisabled: true });
+}
+
+/** Signs an account out everywhere. */
+export function decideEndUserSessions(tables: TableReader, { userId }: CommandOf<"endUserSessions">): DecideResult {
+  if (personOf(tables, userId) === undefined) return notFound("account");
+  return ok({ events: endSessions(tables, userId), outcome: { userId } });
+}
+
+/** Refuses a change that would leave the cluster without an administrator. Returns undefined otherwise. */
+export function checkLastAdministrator(
+  tables: TableReader,
+  userId: number,
+  change: Pick<UserRecord, "isAdmin" | "isDisabled">,
+): Refused | undefined {
+  const user = personOf(tables, userId);
+  const isAdministrator = user !== undefined && canAdminister(user);
+  if (!isAdministrator || canAdminister({ ...user, ...change }) || hasOtherAdministrator(tables, userId))
+    return undefined;
+  return refuseVerbatim(
+    "precondition",
+    "This is the only administrator who can sign in with a password. Nothing was changed. First make another user who has a password an administrator.",
+    "LastAdministrator",
+  );
+}
+
+/** An administrator without a password does not count, because single sign-on may fail or be turned off. */
+function canAdminister(user: UserRecord): boolean {
+  return user.isAdmin && !user.isDisabled && user.passwordHash !== "";
+}
+
+function hasOtherAdministrator(tables: TableReader, userId: number): boolean {
+  return orderedIds(tables, usersSet, { offset: 0, limit: Infinity }).some((otherId) => {
+    const other = tables.get(usersTable, [otherId]);
+    return otherId !== userId && other !== undefined && canAdminister(other);
+  });
+}

@@ -1,0 +1,92 @@
+/** Counts the old files that each changer replaces, renames or deletes. It never refuses a change. */
+import { compareBytes, dayMs, hourMs, userIdOfActor } from "@holdfast/base";
+import { entryKind, entryTable } from "../../tree/entries/entries.ts";
+import type { EntryRecord } from "../../tree/entries/entry-record.ts";
+import { locate } from "../../tree/places/locate.ts";
+import { isRecordingPast } from "../../tree/places/moments.ts";
+import { changerOf, isRewindDevice } from "../../kernel/changer.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { usageTable } from "../../kernel/state.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { isRecentImport, oldFilesIn } from "./old-files.ts";
+import { actsForOwner } from "./readers.ts";
+import { changeTally, tallyOf, warningTable, writeWarning, type Period, type Source, type Tally } from "./state.ts";
+import { addDamage, countedForMs, findMassChange, withChange } from "./thresholds.ts";
+
+/** An owner who deletes a folder in the web app means to do so, so the folder weighs no more than this many files. */
+const ownFolderWeightMax = 5;
+/** A warning names a folder that is at most this deep. */
+const folderDepthMax = 8;
+/** An open warning includes further changes until they pause for this long, and for at most a day. */
+const incidentPauseMs = hourMs;
+
+const kinds = ["versionCommitted", "versionPurged", "entryMoved", "entryTrashed", "fileHidden"] as const;
+const countedKinds: ReadonlySet<string> = new Set(kinds);
+type CountedEvent = EventOf<(typeof kinds)[number]>;
+
+/** Counts an event if it changes old files. Call it before the event is applied. A new file costs one read. */
+export function countChange(tables: Tables, event: DomainEvent, context: EvolveContext): void {
+  // Drafts, restores and background work have no user as their actor.
+  if (!isCounted(event) || userIdOfActor(context.actor) === undefined) return;
+  const entry = tables.get(entryTable, [event.entryId]);
+  if (entry === undefined || !isHarmful(event, entry) || !isRecordingPast(tables)) return;
+  const changer = changerOf(context);
+  const { userId, deviceId } = changer;
+  if (isRewindDevice(deviceId)) return;
+  const dateMs = dateOf(context);
+  const isImport = "originalAtMs" in event && event.originalAtMs !== undefined;
+  if (isImport && isRecentImport(tables, entry, { ...changer, dateMs })) return;
+  const { fileCount, storedDateMs } = oldFilesIn(tables, event.entryId, entry, { ...changer, dateMs });
+  const found = fileCount === 0 ? undefined : locate(tables, event.entryId);
+  if (found === undefined || found.isInTrash) return;
+  const source = { ownerId: found.ownerId, userId, deviceId };
+  const isByHand = fileCount > ownFolderWeightMax && deviceId === 0 && actsForOwner(tables, userId, found.ownerId);
+  addChange(tables, source, {
+    atMs: context.atMs,
+    weight: isByHand ? ownFolderWeightMax : fileCount,
+    fileCount,
+    firstDateMs: dateMs,
+    lastDateMs: dateMs,
+    storedDateMs,
+    folderIds: found.ancestorIds.slice(-folderDepthMax).reverse(),
+    sharedIds: found.sharedIds.slice(-folderDepthMax).reverse(),
+  });
+}
+
+function isCounted(event: DomainEvent): event is CountedEvent {
+  return countedKinds.has(event.kind);
+}
+
+/**
+ * New files, unchanged content, deleted older versions, moves that keep the name and renamed folders are not counted.
+ */
+function isHarmful(event: CountedEvent, entry: EntryRecord): boolean {
+  if (event.kind === "entryMoved") return entry.kind === entryKind.file && event.targetName !== entry.name;
+  if (event.kind === "versionPurged") return event.versionId === entry.versionId;
+  if (event.kind !== "versionCommitted") return true;
+  return entry.versionId !== 0 && (event.sha256.length === 0 || compareBytes(event.sha256, entry.sha256) !== 0);
+}
+
+function addChange(tables: Tables, source: Source, change: Period): void {
+  const { atMs } = change;
+  const tally = tallyOf(tables, source);
+  if (tally.mutedUntilMs > atMs) return;
+  const warning = tally.warningId === 0 ? undefined : tables.get(warningTable, [tally.warningId]);
+  const isOpen = warning !== undefined && warning.recipientIds.length > 0;
+  if (isOpen && atMs - warning.lastAtMs < incidentPauseMs && atMs - warning.atMs < dayMs)
+    return writeWarning(tables, tally.warningId, { ...warning, ...addDamage(warning, change), lastAtMs: atMs });
+  const periods = withChange(tally.periods, change);
+  const dueAtMs = tally.dueAtMs || atMs + countedForMs;
+  const isMassChange = massChangeOf(tables, source, { periods }) !== undefined;
+  changeTally(tables, source, { periods, dueAtMs: isMassChange ? Math.min(dueAtMs, atMs) : dueAtMs });
+}
+
+/** Returns the changes in a tally that deserve a warning, if there are any. */
+export function massChangeOf(
+  tables: TableReader,
+  { ownerId }: Source,
+  { periods }: Pick<Tally, "periods">,
+): Period | undefined {
+  return findMassChange(periods, tables.get(usageTable, [ownerId])?.fileCount ?? 0);
+}

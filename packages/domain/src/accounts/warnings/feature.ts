@@ -1,0 +1,115 @@
+import { ListWarningsResponseSchema } from "@holdfast/proto/master/v1/warnings";
+import { messageOf } from "@holdfast/proto/plain";
+import { inboxChanged } from "../../activity/notifications/recipients.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import {
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+  type FeedChange,
+} from "../../kernel/feature.ts";
+import { groupTable } from "../../kernel/groups.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { wholeAccount } from "../../kernel/resources.ts";
+import { teamOf, userName } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import {
+  decideDisconnectDevice,
+  decideDismissWarning,
+  evolveWarningClosed,
+  getWarningTerms,
+  ownSession,
+  ownWarning,
+} from "./answers.ts";
+import { decideWarnings, evolveTallyReviewed, evolveWarningRaised, warningsDueAtMs } from "./raise.ts";
+import { massChange, openWarningsFor, warningMessage } from "./readers.ts";
+import { audienceOf, writeWarning } from "./state.ts";
+
+/** The warning about mass changes (ADR 108). `countChange` does the counting. */
+export const warningsFeature = [
+  defineCommand("disconnectDevice", {
+    since: "isolation",
+    onFullDisk: "allow",
+    identify: ({ warningId }) => [warningId],
+    access: ({ warningId }) => ({ session: ownSession, addressed: ownWarning(warningId) }),
+    decide: (tables, _command, { addressed }) => decideDisconnectDevice(tables, addressed),
+  }),
+  defineCommand("dismissWarning", {
+    since: "isolation",
+    onFullDisk: "allow",
+    identify: ({ warningId, mutes }) => [warningId, mutes],
+    access: ({ warningId }) => ({ session: ownSession, addressed: ownWarning(warningId) }),
+    decide: (tables, command, { addressed, atMs }) => decideDismissWarning(tables, command, { ...addressed, atMs }),
+  }),
+
+  defineEvent("warningRaised", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveWarningRaised,
+    describe: ({ userId, ownerId }, tables) =>
+      `Warning sent because ${userName(tables, userId)} changed many files of ${userName(tables, ownerId)}`,
+    changes: (event, tables) => reloads(tables, notifiedBy(event, tables)),
+    timeline: () => ({ kind: "account", severity: "warning" }),
+    notifications: [
+      {
+        kind: massChange,
+        notice: (event, tables) => ({
+          recipientIds: notifiedBy(event, tables),
+          entryId: 0,
+          sender: String(event.warningId),
+        }),
+      },
+    ],
+  }),
+  defineEvent("warningClosed", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveWarningClosed,
+    describe: ({ warningId }) => `Warning ${warningId} about mass changes closed`,
+    changes: ({ audienceIds }, tables) => reloads(tables, audienceIds),
+  }),
+  defineEvent("warningExpired", {
+    ...unannounced,
+    since: "isolation",
+    evolve: (tables, { warningId }) => writeWarning(tables, warningId, undefined),
+    describe: ({ warningId }) => `Warning ${warningId} about mass changes expired`,
+  }),
+  defineEvent("tallyReviewed", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveTallyReviewed,
+    describe: ({ userId }, tables) => `The count of the files that ${userName(tables, userId)} changed was reviewed`,
+  }),
+
+  defineQuery("listWarnings", {
+    access: () => ({ account: wholeAccount }),
+    answer: (tables, _request, { account: { userId } }) =>
+      messageOf(ListWarningsResponseSchema, {
+        warnings: openWarningsFor(tables, userId).map((warning) => warningMessage(tables, warning, userId)),
+      }),
+    files: "none",
+  }),
+  defineQuery("getWarningTerms", {
+    access: ({ warningId }) => ({ addressed: ownWarning(requestInteger(warningId, "warning_id")) }),
+    answer: (tables, _request, { addressed, nowMs }) => getWarningTerms(tables, addressed, nowMs),
+    files: "none",
+  }),
+
+  defineController("warnings", {
+    interval: "purgeIntervalMs",
+    dueAtMs: warningsDueAtMs,
+    decide: (tables, { atMs }) => decideWarnings(tables, atMs),
+  }),
+];
+
+/** Returns the people and groups that a new warning notifies. A team folder has no inbox. */
+function notifiedBy(event: EventOf<"warningRaised">, tables: TableReader): readonly number[] {
+  return audienceOf({ ...event, isOpenForChanger: event.warnsChanger }).filter((id) => !teamOf(tables, id));
+}
+
+/** Returns the feed changes that make the web app reload the notifications of people, and of the members of groups. */
+function reloads(tables: TableReader, ids: readonly number[]): readonly FeedChange[] {
+  return ids.map((id) => (tables.get(groupTable, [id]) ? { kind: "access", granteeId: id } : inboxChanged(id)));
+}

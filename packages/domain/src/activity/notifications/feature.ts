@@ -1,0 +1,121 @@
+import { counted } from "@holdfast/base";
+import { ListNotificationsResponseSchema } from "@holdfast/proto/master/v1/activity";
+import { messageOf } from "@holdfast/proto/plain";
+import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import type { NotificationKinds } from "../../kernel/notifications.ts";
+import { profileName } from "../../kernel/profiles.ts";
+import { decided, unchanged } from "../../kernel/refusals.ts";
+import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
+import { userName, usersTable } from "../../kernel/users.ts";
+import { earliestTimeMs } from "../../store/time-key.ts";
+import { changeRecipient, recipientOf, waitingEmailsSet } from "../../tree/notifications.ts";
+import {
+  decideClaimEmails,
+  decideDueEmails,
+  evolveEmailsClaimed,
+  evolveEmailsFellDue,
+  evolveGroupEmailsQueued,
+  listDueEmails,
+} from "./emails.ts";
+import { notificationsFor, newestNumberOf } from "./inbox.ts";
+import { inboxChanged } from "./recipients.ts";
+
+/** The notifications in the web app (ADR 49). `kinds` are the kinds of notification that the other features declare. */
+export const notificationsFeature = (kinds: NotificationKinds) => [
+  defineCommand("markNotificationsRead", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ throughNumber }) => [throughNumber],
+    access: () => ({ account: wholeAccount }),
+    decide(tables, command, { account: { userId } }) {
+      // `throughNumber` is limited to the newest notification's number, because a higher value would also mark future
+      // notifications as read.
+      const throughNumber = Math.min(command.throughNumber, newestNumberOf(tables, kinds, userId));
+      if (throughNumber <= recipientOf(tables, userId).readThroughNumber) return unchanged;
+      return decided({ kind: "notificationsRead", userId, throughNumber });
+    },
+  }),
+
+  defineEvent("notificationsRead", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { userId, throughNumber }) =>
+      changeRecipient(tables, userId, { readThroughNumber: throughNumber }),
+    describe: ({ userId }, tables) => `${userName(tables, userId)} read their notifications`,
+    changes: ({ userId }) => [inboxChanged(userId)],
+  }),
+
+  defineQuery("listNotifications", {
+    access: () => ({ account: wholeAccount }),
+    answer: (tables, _request, { account: { userId } }) =>
+      messageOf(ListNotificationsResponseSchema, {
+        notifications: notificationsFor(tables, kinds, userId),
+        wantsEmails: !recipientOf(tables, userId).refusesEmails,
+      }),
+    files: "none",
+  }),
+];
+
+/** The e-mails that report unread notifications. */
+export const notificationEmailsFeature = (kinds: NotificationKinds) => [
+  defineCommand("setNotificationEmails", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ wantsEmails }) => [wantsEmails],
+    access: () => ({ account: wholeAccount }),
+    decide(tables, { wantsEmails }, { account: { userId } }) {
+      const isRemoved = tables.get(usersTable, [userId]) === undefined;
+      const wantedEmails = !recipientOf(tables, userId).refusesEmails;
+      if (isRemoved || wantsEmails === wantedEmails) return unchanged;
+      return decided({ kind: "notificationEmailsSet", userId, wantsEmails });
+    },
+  }),
+  defineCommand("claimEmails", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ userIds, throughNumber }) => [userIds, throughNumber],
+    access: permittedByGateway,
+    decide: (tables, command) => decideClaimEmails(tables, kinds, command),
+  }),
+
+  defineEvent("notificationEmailsSet", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { userId, wantsEmails }) => changeRecipient(tables, userId, { refusesEmails: !wantsEmails }),
+    describe: ({ userId, wantsEmails }, tables) =>
+      `${userName(tables, userId)} turned notifications by e-mail ${wantsEmails ? "on" : "off"}`,
+    changes: ({ userId }) => [inboxChanged(userId)],
+  }),
+  defineEvent("groupEmailsQueued", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, event, context) => evolveGroupEmailsQueued(tables, kinds, event, context),
+    describe: ({ groupId, userIds }, tables) =>
+      `E-mails queued for ${counted(userIds.length, "member")} of ${profileName(tables, groupId)}`,
+  }),
+  defineEvent("emailsFellDue", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveEmailsFellDue,
+    describe: ({ userIds }) => `${counted(userIds.length, "e-mail")} with notifications became due`,
+    changes: () => [{ kind: "personalList", userId: 0, list: "dueEmails" }],
+  }),
+  defineEvent("emailsClaimed", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, event, context) => evolveEmailsClaimed(tables, kinds, event, context),
+    describe: ({ userIds }) => `A gateway claimed ${counted(userIds.length, "e-mail")} with notifications for sending`,
+  }),
+
+  defineQuery("listDueEmails", {
+    access: permittedByGateway,
+    answer: (tables) => listDueEmails(tables, kinds),
+    files: "none",
+  }),
+
+  defineController("notification-emails", {
+    interval: "purgeIntervalMs",
+    dueAtMs: (tables) => earliestTimeMs(tables, waitingEmailsSet),
+    decide: (tables, { atMs }) => decideDueEmails(tables, atMs),
+  }),
+];

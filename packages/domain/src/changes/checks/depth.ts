@@ -1,0 +1,86 @@
+/**
+ * The limit on folder nesting. The depth of an entry is the number of folders above it, so a root folder has depth 0.
+ * Every change to an entry also updates its ancestors, and the limit keeps that work bounded.
+ */
+import { phrase, type AccessTarget } from "@holdfast/base";
+import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { entryKind } from "../../tree/entries/entries.ts";
+import { heightOf } from "../../tree/entries/heights.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { folderSumsTable } from "../../tree/usage/usage.ts";
+
+/** The greatest depth at which a folder can be created or placed. A folder at this depth can hold files. */
+export const folderDepthMax = 255;
+
+/**
+ * The maximum folder depth after an administrator has removed an account, which moves all of the account's files one
+ * level deeper. This limit is higher than the usual one, because users could otherwise prevent the removal of their
+ * accounts by nesting folders up to the limit.
+ */
+export const inheritedDepthMax = folderDepthMax + 8;
+
+type Target = Pick<AccessTarget, "ancestorIds">;
+type Subtree = Pick<LocatedEntry, "entryId" | "entry" | "ancestorIds">;
+
+/**
+ * Returns a refusal unless `levelCount` nested folders can be created in `target`. Pass 0 for a file. A file is refused
+ * only if an earlier release allowed `target` to be nested too deeply.
+ */
+export function checkDepth(target: Target, levelCount: number): Refused | undefined {
+  const depthMax = levelCount === 0 ? inheritedDepthMax : folderDepthMax;
+  if (target.ancestorIds.length + levelCount <= depthMax) return undefined;
+  return invalid(
+    phrase("Folders can be nested at most {limit} levels deep. Choose a folder that is higher up.", {
+      limit: folderDepthMax,
+    }),
+  );
+}
+
+/**
+ * Returns a refusal unless an entry and all of its contents can be moved or restored into `target`. The check reads
+ * only a few rows, however large the subtree is. A move that does not increase the depth is always allowed, so that
+ * users can break up a tree that is already too deep.
+ */
+export function checkSubtreeFits(tables: TableReader, subtree: Subtree, target: Target): Refused | undefined {
+  // A trashed entry has no ancestors, but may always be restored into a root folder.
+  if (target.ancestorIds.length < Math.max(1, subtree.ancestorIds.length)) return undefined;
+  const levelCount = levelsOf(tables, subtree, folderDepthMax - target.ancestorIds.length);
+  return levelCount === undefined ? notMeasuredYet : checkDepth(target, levelCount);
+}
+
+/**
+ * Returns a refusal if moving the root folder of a removed account or team folder into the new owner's files would make
+ * the tree deeper than `inheritedDepthMax`. A tree that is already deeper than that limit, because an earlier release
+ * allowed it, does not prevent the removal.
+ */
+export function checkInheritedDepth(tables: TableReader, root: Subtree): Refused | undefined {
+  const levelCount = levelsOf(tables, root, inheritedDepthMax);
+  if (levelCount === undefined) return notMeasuredYet;
+  if (levelCount !== inheritedDepthMax + 1) return undefined;
+  return refuse(
+    "precondition",
+    phrase(
+      "Some of these folders are nested {limit} levels deep, and transferring them would add another level. Ask their owner to move them higher up first.",
+      { limit: inheritedDepthMax },
+    ),
+  );
+}
+
+/**
+ * Returns the number of folder levels in a subtree, or undefined if the subtree has not been measured yet. If the
+ * subtree contains at most `enough` folders, the folder count is returned instead, as an upper bound on the number of
+ * levels.
+ */
+function levelsOf(tables: TableReader, { entryId, entry }: Subtree, enough: number): number | undefined {
+  if (entry.kind !== entryKind.folder) return 0;
+  const folderCount = 1 + (tables.get(folderSumsTable, [entryId])?.folderCount ?? 0);
+  return folderCount <= Math.max(1, enough) ? folderCount : heightOf(tables, entryId);
+}
+
+const notMeasuredYet = refuse(
+  "precondition",
+  phrase(
+    "A folder with this many subfolders can't be moved deeper until every machine has been upgraded and the cluster has measured its folders. Try again later.",
+  ),
+);

@@ -1,0 +1,125 @@
+import { must } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { expect, it } from "vitest";
+import { checkAgreement } from "../../testing/check-agreement.ts";
+import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
+import { evolve, rulesOfEvent } from "../../features.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import { decideContinueCopy } from "../../files/copy/decide.ts";
+import { stepEntriesMax } from "../../files/copy/step.ts";
+import { versionTable } from "../../tree/entries/entries.ts";
+import { readVersion } from "../../tree/versions/versions.ts";
+import { countStaged, decideStagedPacked, planStagedPack, stagedUploadsMax } from "./staging.ts";
+
+const fileBytes = 5000;
+
+class StagingWorld extends DomainWorld {
+  mayStage = true;
+  readonly account = this.user();
+
+  constructor() {
+    super();
+    const cluster = must(this.tables.get(clusterTable, []), "the cluster");
+    this.tables.set(clusterTable, [], { ...cluster, chunkSizeBytes: 3.5 * fileBytes });
+  }
+
+  override get context() {
+    return { ...super.context, mayStage: this.mayStage };
+  }
+
+  get stagedCount(): number {
+    return countStaged(this.tables, 1e6);
+  }
+
+  upload(name: string, fill: number, sizeBytes = fileBytes) {
+    const { userId, rootId: parentId } = this.account;
+    const content = { inlineContent: new Uint8Array(sizeBytes).fill(fill), sha256: new Uint8Array(32).fill(fill) };
+    return commitFile({ userId, parentId, name, conflict: ConflictPolicy.REPLACE, sizeBytes, ...content });
+  }
+
+  /** Plans and writes the next pack, and returns a function that commits it. */
+  writePack(): () => number {
+    const files = planStagedPack(this.tables);
+    const pack = { ...must(this.written(1)[0], "a chunk"), lengthBytes: files.length * fileBytes };
+    return () => {
+      const decided = decideStagedPacked(this.tables, { files, pack }, this.context);
+      return this.apply(must(decided.ok ? decided.value : undefined, "the pack is accepted"));
+    };
+  }
+}
+
+it("moves versions to packs, oldest first, and changes nothing else about them", () => {
+  const world = new StagingWorld();
+  const ids = ["a", "b", "b", "c"].map((name, fill) => world.must(world.upload(name, fill)).versionId);
+  const versions = () => ids.map((versionId) => readVersion(world.tables, versionId));
+  const before = versions();
+  world.writePack()();
+  expect(world.stagedCount).toBe(1);
+  world.writePack()();
+  const places = [0, 1, 2, 3].map((at) => ({ chunkIds: [at < 3 ? 1 : 2], offsetBytes: (at % 3) * fileBytes }));
+  expect(versions()).toEqual(before.map((one, at) => ({ ...one, ...places[at], inlineContent: new Uint8Array(0) })));
+  // A file with one version ends up with as few rows as if it had been uploaded in a pack.
+  expect(ids.map((id) => world.tables.get(versionTable, [id]) !== undefined)).toEqual([false, true, true, false]);
+  checkAgreement(world);
+});
+
+it.each([1, 2])("skips %i of 2 files that are deleted while their pack is being written", (deletedCount) => {
+  const world = new StagingWorld();
+  const entryIds = ["a", "b"].map((name, fill) => world.must(world.upload(name, fill)).entryId);
+  const commitPack = world.writePack();
+  for (const entryId of entryIds.slice(0, deletedCount))
+    world.must({ kind: "purgeEntry", userId: world.account.userId, entryId });
+  commitPack();
+  expect(world.history.at(-1)).toMatchObject(
+    deletedCount === 1 ? { extents: [{ versionId: entryIds[1], offsetBytes: fileBytes }] } : { kind: "trimOrdered" },
+  );
+  expect(world.stagedCount).toBe(0);
+  checkAgreement(world);
+});
+
+it("sends uploads to the nodes when staging is closed or its backlog is large, and limits copies", () => {
+  const world = new StagingWorld();
+  expect(world.run(world.upload("large", 0, 4 * fileBytes))).toBe("invalidArgument");
+  world.mayStage = false;
+  expect(world.run(world.upload("a", 0))).toBe("precondition");
+  world.mayStage = true;
+  const { entryId } = world.must(world.upload("a", 0));
+  const { userId, rootId: targetParentId } = world.account;
+  const copy = (targetName: string) =>
+    world.run({ kind: "copyEntry", userId, entryId, targetParentId, targetName, conflict: ConflictPolicy.FAIL });
+  for (let count = 1; count < stagedUploadsMax; count++) copy(`${count}`);
+  expect(world.run(world.upload("b", 1))).toBe("precondition");
+  for (let count = stagedUploadsMax; count < 1024; count++) copy(`${count}`);
+  expect(copy("last")).toBe("tooBusy");
+});
+
+it("explains why a folder copy stops when the backlog is full", () => {
+  const world = new StagingWorld();
+  const { userId, rootId } = world.account;
+  const copy = (entryId: number, targetParentId: number, targetName: string) =>
+    world.must({ kind: "copyEntry", userId, entryId, targetParentId, targetName, conflict: ConflictPolicy.FAIL });
+  const fileId = world.must(world.upload("file", 0)).entryId;
+  const folderId = world.folder(userId, rootId, "folder");
+  // The last copy has room for its first step only.
+  for (let count = 0; count < 2.2 * stepEntriesMax; count++) copy(fileId, folderId, `${count}`);
+  for (const name of ["a", "b", "c", "d"]) {
+    copy(folderId, rootId, name);
+    while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
+  }
+  expect(world.history.at(-1)).toMatchObject({ kind: "copyEnded", failure: "too many new files wait for the nodes" });
+});
+
+it("asks for the bytes of a part that is copied from a staged file", () => {
+  const world = new StagingWorld();
+  const { userId, rootId } = world.account;
+  const { entryId, versionId } = world.must(world.upload("file", 0));
+  world.folder(userId, rootId, "bucket");
+  const upload = { bucket: "bucket", key: "key", uploadId: "a".repeat(32) };
+  const none = new Uint8Array(0);
+  const object = { ...upload, etag: "", metadata: none };
+  world.must({ kind: "createMultipartUpload", userId, uploadId: upload.uploadId, object, modifiedAtMs: 0 });
+  const part = { userId, upload, number: 1, writeId: 1, segment: 0, lengthBytes: fileBytes, etag: "e" };
+  const shared = { entryId, versionId, first: 0, count: 1 };
+  const content = { chunks: [], inlineContent: none, inlineSha256: none, shared };
+  expect(world.run({ kind: "storeMultipartSegment", ...part, ...content })).toBe("precondition");
+});

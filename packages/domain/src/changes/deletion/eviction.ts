@@ -1,0 +1,181 @@
+/** Eviction deletes older versions when an upload would otherwise exceed the quota. */
+import { concatBytes, must, ok, type Result } from "@holdfast/base";
+import type { Decision, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { orderedFamily, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { findFor } from "../../tree/access/access.ts";
+import { entryTable, versionTable } from "../../tree/entries/entries.ts";
+import { evictableByAppSet, evictableSet, indexedVersionIds } from "../../tree/versions/eviction-index.ts";
+import { memoised } from "../../tree/entries/ids.ts";
+import { recentPeriod } from "../../tree/buckets/lifecycle-clock.ts";
+import { ownersOf } from "../../tree/entries/new-owners.ts";
+import { isDispensable, protectedMs, rankOf, versionRank, type Writer } from "../../tree/versions/version-retention.ts";
+import { versionsOf, type Version } from "../../tree/versions/versions.ts";
+import { purgeBatchCostMax, purgesOfOneBatch } from "./purge.ts";
+import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "../checks/quota.ts";
+
+/** A request to store more data in an account, which may require deleting older versions. */
+export interface RoomRequest {
+  readonly ownerId: number;
+  readonly writer: Writer;
+  readonly dateMs: number;
+  /** Set if the data is a new version of an existing file. */
+  readonly save?: Save | undefined;
+}
+
+/** A file as it will be after a save. */
+export interface Save {
+  readonly entryId: number;
+  /**
+   * The file's versions, oldest first. The list includes the new version, but not the versions that this save would
+   * delete anyway.
+   */
+  readonly versions: readonly Version[];
+}
+
+/**
+ * A group of versions with shared content. Space is freed only when every version in the group is deleted. Most groups
+ * contain a single version.
+ */
+interface Candidate {
+  readonly versions: readonly Version[];
+  readonly sizeBytes: number;
+}
+
+/** The most versions that one decision examines. An upload is refused if these do not free enough space. */
+const examinedMax = 20_000;
+
+/** The accounts that are over their quota until the controller has deleted more versions; keys by `evictingKey`. */
+export const evictingSet: OrderedSet = { family: orderedFamily.evicting, group: 0 };
+
+/**
+ * Returns the events that free enough of the quota for `moreBytes`. Put them after the events that store the data. If
+ * one batch cannot delete all the versions, `decideContinueEviction` deletes the rest. Refuses with `quotaExceeded` if
+ * deleting every evictable version would not be enough.
+ */
+export function decideRoom(
+  tables: TableReader,
+  request: RoomRequest,
+  moreBytes: number,
+): Result<readonly DomainEvent[], Refusal> {
+  const { ownerId, writer } = request;
+  if (fitsQuota(tables, ownerId, moreBytes)) return ok([]);
+  const neededBytes = bytesOverQuota(tables, ownerId) + moreBytes;
+  const freeableBytesMax = olderVersionBytes(tables, ownerId) + (request.save?.versions.at(-2)?.sizeBytes ?? 0);
+  const chosen = neededBytes > freeableBytesMax ? [] : choose(candidates(tables, request), neededBytes);
+  if (bytesOf(chosen) < neededBytes) return quotaRefusal(tables, { ownerId, moreBytes, writer });
+  const versions = chosen.flatMap((candidate) => candidate.versions);
+  const purges = purgesOfOneBatch(versions);
+  const started = {
+    kind: "evictionStarted",
+    ownerId,
+    folderId: writer.folderId,
+    appPasswordId: writer.appPasswordId,
+  } as const;
+  return ok(purges.length === versions.length ? purges : [...purges, started]);
+}
+
+/**
+ * Decides the controller's next step in an eviction that needs more than one batch. The decision has no events if no
+ * eviction is in progress.
+ */
+export function decideContinueEviction(tables: TableReader, dateMs: number): Decision {
+  const [key] = orderedPage(tables, evictingSet, { offset: 0, limit: 1 });
+  if (key === undefined) return { events: [], outcome: {} };
+  const { ownerId, ...writer } = parseEvictingKey(key);
+  const neededBytes = bytesOverQuota(tables, ownerId);
+  const chosen = choose(candidates(tables, { ownerId, writer, dateMs }), neededBytes, purgeBatchCostMax);
+  const purges = purgesOfOneBatch(chosen.flatMap((candidate) => candidate.versions));
+  return { events: purges.length > 0 ? purges : [{ kind: "evictionEnded", ownerId, ...writer }], outcome: {} };
+}
+
+/**
+ * Chooses the candidates to delete. Candidates are taken in order until they free enough space. A candidate is then
+ * dropped again if the others free enough space without it.
+ */
+function choose(inOrder: Iterable<Candidate>, neededBytes: number, countMax = Infinity): readonly Candidate[] {
+  if (neededBytes <= 0) return [];
+  const taken: Candidate[] = [];
+  let spareBytes = -neededBytes;
+  for (const candidate of inOrder) {
+    taken.push(candidate);
+    spareBytes += candidate.sizeBytes;
+    if (spareBytes >= 0 || taken.length >= countMax) break;
+  }
+  const chosen: Candidate[] = [];
+  for (const candidate of taken.toReversed()) {
+    if (candidate.sizeBytes > Math.max(0, spareBytes)) chosen.push(candidate);
+    else spareBytes -= candidate.sizeBytes;
+  }
+  return chosen.reverse();
+}
+
+function bytesOf(chosen: readonly Candidate[]): number {
+  return chosen.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}
+
+/** Yields the versions that may be evicted and that the writer has access to, least valuable first. */
+function* candidates(tables: TableReader, request: RoomRequest): Generator<Candidate, void, undefined> {
+  const { save } = request;
+  const writer = { userId: request.ownerId, folderId: request.writer.folderId };
+  const isInReach = memoised((entryId) => findFor(tables, writer, "change", entryId)?.ownerId === request.ownerId);
+  const versionsOfFile = memoised((entryId) =>
+    entryId === save?.entryId
+      ? save.versions
+      : [...versionsOf(tables, must(tables.get(entryTable, [entryId]), "a version's file exists"))],
+  );
+  const remainingIds = new Set(save?.versions.map(({ versionId }) => versionId));
+  const evictableIds = new Set<number>();
+  let examinedCount = 0;
+  for (const version of evictable(tables, request)) {
+    if (++examinedCount > examinedMax) return;
+    const { entryId, versionId, contentId, sizeBytes } = version;
+    const isEligible = entryId === save?.entryId ? remainingIds.has(versionId) : isInReach(entryId);
+    if (!isEligible) continue;
+    evictableIds.add(versionId);
+    const versions =
+      contentId === undefined ? [version] : versionsOfFile(entryId).filter((one) => one.contentId === contentId);
+    if (sizeBytes > 0 && versions.every((one) => evictableIds.has(one.versionId))) yield { versions, sizeBytes };
+  }
+}
+
+/**
+ * Yields versions in eviction order. Versions that were replaced within the hour of their creation come first. Next
+ * comes the last version of each day, if it is no longer protected, and finally the last version of each hour.
+ */
+function* evictable(tables: TableReader, request: RoomRequest): Generator<Version, void, undefined> {
+  const { appPasswordId } = request.writer;
+  const isRestricted = appPasswordId !== undefined;
+  const sets = isRestricted
+    ? [evictableByAppSet(appPasswordId)]
+    : Array.from(ownersOf(tables, request.ownerId), evictableSet);
+  const { withinHour, lastOfHour, lastOfDay } = versionRank;
+  const [replaced, saved] = request.save?.versions.slice(-2) ?? [];
+  for (const rank of isRestricted ? [withinHour] : [withinHour, lastOfDay, lastOfHour]) {
+    const replacedBeforeMs = rank === lastOfDay ? recentPeriod(tables, request.dateMs, protectedMs).startMs : Infinity;
+    for (const set of sets)
+      for (const versionId of indexedVersionIds(tables, set, { rank, replacedBeforeMs }))
+        yield { ...must(tables.get(versionTable, [versionId]), "an indexed version exists"), versionId };
+    // The version being replaced by this save is not in the index yet. It is yielded last because it is the newest
+    // version of its rank. It is missing from the list if the save deletes it anyway.
+    if (replaced?.newerVersionId !== 0 || saved === undefined || !isDispensable(replaced)) continue;
+    if (isRestricted && replaced.appPasswordId !== appPasswordId) continue;
+    if (rank !== lastOfDay && rank === rankOf(replaced, saved)) yield replaced;
+  }
+}
+
+/** Returns the key in `evictingSet` for an account and the restrictions of the writer who started the eviction. */
+export function evictingKey({
+  ownerId,
+  folderId,
+  appPasswordId = 0,
+}: Writer & { readonly ownerId: number }): Uint8Array {
+  return concatBytes([ownerId, folderId, appPasswordId].map(idKey));
+}
+
+function parseEvictingKey(key: Uint8Array): Writer & { readonly ownerId: number } {
+  const idAt = (position: number) => idAtEnd(key.subarray(0, 8 * (position + 1)));
+  return { ownerId: idAt(0), folderId: idAt(1), appPasswordId: idAt(2) || undefined };
+}

@@ -1,0 +1,15 @@
+export { folderDepthMax } from "./checks/depth.ts";
+export { usedBytes } from "./checks/quota.ts";
+export { compactedTable } from "./content/content-tables.ts";
+export { holdersFrom, holdersOf } from "./content/holders.ts";
+export { countStaged, decideStagedPacked, planStagedPack, type StagedFile } from "./content/staging.ts";
+export { contentOf, extentsOf, wholeChunk, type Extent } from "./content/version-content.ts";
+export { decideContinuePurge, freedAtOnceMax, purgeEvents, trashCount, versionPurged } from "./deletion/purge.ts";
+export { chooseName } from "./entries/new-entries.ts";
+export { runningCopies } from "./entries/running-copies.ts";
+export { historyOf, idText, keyIn } from "./objects/object-history.ts";
+export { metadataOf } from "./objects/object-metadata.ts";
+export { decideFileOfFolderCopy } from "./saving/commit.ts";
+export { encodeRecordedRow, recordedFields } from "./saving/evolve-versions.ts";
+export { isSponsor } from "./sharing/carried-shares.ts";
+export { decideRemoveOrphans } from "./sharing/sharing.ts";

@@ -1,0 +1,162 @@
+/**
+ * Decides moves into another owner's folder. Such a move transfers ownership if the mover may give the entry away (ADR
+ * 82).
+ */
+import {
+  asAccount,
+  featureLevels,
+  judgeAccess,
+  ok,
+  phrase,
+  roles,
+  type AccountPrincipal,
+  type Result,
+} from "@holdfast/base";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { hasLevel } from "../../kernel/feature-level.ts";
+import { batchCostMax } from "../../kernel/feature.ts";
+import { refuse, type Refused } from "../../kernel/refusals.ts";
+import { teamOf } from "../../kernel/users.ts";
+import { idsIn, orderedCount } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
+import { holdsAnything } from "../../tree/places/children.ts";
+import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
+import { holderOf, sharesReaching } from "../../tree/access/held-shares.ts";
+import { firstIds } from "../../tree/entries/ids.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { ownersOf } from "../../tree/entries/new-owners.ts";
+import { granteesSet, sharedBySet, shareTable } from "../../tree/access/shares.ts";
+import { sumsOf } from "../../tree/usage/sums.ts";
+import { checkQuota } from "../checks/quota.ts";
+import { sharedEntriesMax } from "../sharing/sharing.ts";
+
+/** The most rows that a move reads to find the shares and links inside a folder. */
+const searchedRowsMax = 20_000;
+
+/** An entry and its destination folder. Both include the shares that give the mover access. */
+export interface Move {
+  readonly source: LocatedEntry;
+  readonly parent: LocatedEntry;
+}
+
+/**
+ * Returns true if moving an entry into another owner's folder transfers its ownership. Otherwise, the entry is copied
+ * and the original goes to its owner's trash. A transfer requires permission to delete permanently, so that editors
+ * cannot take other people's files or version history. A restricted app password cannot transfer an entry, because a
+ * thief with that password could move the entry to another account and delete it there.
+ */
+export function isTransfer(tables: TableReader, { source, parent }: Move, mover: AccountPrincipal): boolean {
+  const mayGiveAway = judgeAccess(asAccount(mover.userId, mover.folderId), "purge", source) === "allowed";
+  if (!mayGiveAway || !hasLevel(tables, featureLevels.isolation)) return false;
+  const isToOtherPerson = parent.ownerId !== mover.userId && teamOf(tables, parent.ownerId) === undefined;
+  return mover.appPasswordId === undefined || !isToOtherPerson;
+}
+
+/**
+ * Returns whether the mover may share the target folder. If so, the shares and links on the moved entry stay
+ * permanently, and need no sponsor.
+ */
+export function managesTarget(tables: TableReader, parent: LocatedEntry, mover: AccountPrincipal): boolean {
+  const shares = sharesReaching(tables, holderOf(tables, mover.userId), parent);
+  return judgeAccess(mover, "share", { ...parent, shares }) === "allowed";
+}
+
+/**
+ * Decides a move that transfers ownership. `name` must be free. Errors: `quotaExceeded`, `precondition` (too many
+ * shares and links).
+ */
+export function decideTransferringMove(
+  tables: TableReader,
+  { source, parent }: Move,
+  { name, mover }: { readonly name: string; readonly mover: AccountPrincipal },
+): DecideResult {
+  const { entryId, entry } = source;
+  const { ownerId } = parent;
+  const { bytes, oldBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
+  const carried =
+    checkQuota(tables, ownerId, bytes + oldBytes) ??
+    checkEntryLimit(tables, ownerId, fileCount + folderCount) ??
+    checkSharedLimit(tables, { source, parent }) ??
+    (managesTarget(tables, parent, mover) ? ok([]) : carrying(tables, { source, parent }, mover.userId));
+  if (!carried.ok) return carried;
+  const owners = { formerOwnerId: source.ownerId, ownerId };
+  const places = { sourceParentId: entry.parentId, targetParentId: parent.entryId, targetName: name };
+  const marks = { isMove: true, ...(carried.value.length > 0 && { carriesAccess: true }) };
+  const events: DomainEvent[] = [{ kind: "entryTransferred", entryId, ...owners, ...places, ...marks }];
+  if (tables.get(shareTable, [entryId, ownerId]) !== undefined)
+    events.push({ kind: "shareRemoved", entryId, granteeId: ownerId, userId: mover.userId });
+  return ok({ events: [...events, ...carried.value], outcome: { entryId, name } });
+}
+
+/** Returns a refusal if the move would give the new owner too many entries with shares or links. */
+function checkSharedLimit(tables: TableReader, { source, parent }: Move): Refused | undefined {
+  const leftCount = Math.max(0, sharedEntriesMax - orderedCount(tables, sharedBySet(parent.ownerId)));
+  if (orderedCount(tables, sharedBySet(source.ownerId)) <= leftCount) return undefined;
+  if ((sharedWithin(tables, source)?.length ?? Infinity) <= leftCount) return undefined;
+  return refuse(
+    "precondition",
+    phrase(
+      '"{name}" can\'t be moved there, because its new owner would have more than {limit} files and folders with shares or public links. Remove its shares and revoke its links first.',
+      { name: source.entry.name, limit: sharedEntriesMax },
+    ),
+  );
+}
+
+/**
+ * Returns the events that make the mover the sponsor of an entry's shares and links. Managers become editors, so that
+ * nobody keeps a stronger role than the mover has.
+ */
+function carrying(
+  tables: TableReader,
+  { source, parent }: Move,
+  userId: number,
+): Result<readonly DomainEvent[], Refusal> {
+  const tooMany = refuse(
+    "precondition",
+    phrase(
+      '"{name}" can\'t be moved there, because too many shares and public links would have to be checked. Move it in smaller parts, or use "Transfer ownership".',
+      { name: source.entry.name },
+    ),
+  );
+  const entryIds = sharedWithin(tables, source);
+  if (entryIds === undefined) return tooMany;
+  const events: DomainEvent[] = [];
+  let count = 0;
+  for (const entryId of entryIds) {
+    const granteeIds = idsIn(tables, granteesSet(entryId)).filter((id) => id !== parent.ownerId);
+    if (granteeIds.length === 0 && tables.get(entryTable, [entryId])?.linkCount === undefined) continue;
+    count += 1 + granteeIds.length;
+    if (count > batchCostMax) return tooMany;
+    const lowered = { kind: "shareSet", entryId, userId, alias: "", role: roles.editor } as const;
+    for (const granteeId of granteeIds)
+      if (tables.get(shareTable, [entryId, granteeId])?.role === roles.manager)
+        events.push({ ...lowered, granteeId, formerRole: roles.manager });
+    events.push({ kind: "carriedAccessSet", entryId, sponsorId: userId, granteeIds });
+  }
+  return ok(events);
+}
+
+/** Returns the entries with shares or links in a subtree, or undefined if finding them would take too many reads. */
+function sharedWithin(tables: TableReader, { entryId, entry, ownerId }: LocatedEntry): readonly number[] | undefined {
+  if (!holdsAnything(entry)) return hasSharesOrLinks(entry) ? [entryId] : [];
+  // The map remembers whether each visited folder is inside the subtree. Each walk up the tree stops at a known folder,
+  // at the latest at the top of the subtree or at the parent of a root folder (id 0).
+  const isWithin = new Map([
+    [0, false],
+    [entryId, true],
+  ]);
+  const foundIds: number[] = [];
+  for (const storedId of ownersOf(tables, ownerId))
+    for (const sharedId of firstIds(tables, sharedBySet(storedId), searchedRowsMax)) {
+      const visitedIds: number[] = [];
+      let id = sharedId;
+      for (; !isWithin.has(id); id = tables.get(entryTable, [id])?.parentId ?? 0) visitedIds.push(id);
+      const verdict = isWithin.get(id) === true;
+      for (const visitedId of visitedIds) isWithin.set(visitedId, verdict);
+      if (isWithin.size >= searchedRowsMax) return undefined;
+      if (verdict) foundIds.push(sharedId);
+    }
+  return foundIds;
+}

@@ -1,0 +1,307 @@
+/** The decisions that create, change, hide and remove shares. */
+import {
+  granteesAtOnceMax,
+  includesRole,
+  isGrantableRole,
+  normaliseGranteeName,
+  ok,
+  phrase,
+  roles,
+  type AccountPrincipal,
+  type Result,
+} from "@holdfast/base";
+import { ProfileKind, Role } from "@holdfast/proto/model/v1/model";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { groupIdsByName } from "../../kernel/groups.ts";
+import { isLockedOutGuest } from "../../kernel/guests.ts";
+import { profileName, profileOf } from "../../kernel/profiles.ts";
+import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { hasSharesOrLinks } from "../../tree/entries/entries.ts";
+import { accountByEmail, usersTable } from "../../kernel/users.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { hiddenFor, isShareSuspended, mayShare } from "../../tree/access/held-shares.ts";
+import { firstIds } from "../../tree/entries/ids.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { aliasFor } from "../../tree/access/share-names.ts";
+import {
+  goneEntriesSet,
+  goneGranteesSet,
+  granteesSet,
+  receivedSet,
+  sharedBySet,
+  shareTable,
+  type ShareRecord,
+} from "../../tree/access/shares.ts";
+import { confirmingShares } from "./carried-shares.ts";
+import { checkManagerLeft } from "./managers.ts";
+
+/**
+ * The maximum length of a grantee's name in a request. No e-mail address or group name is longer than this, so longer
+ * input is truncated.
+ */
+export const granteeNameLengthMax = 300;
+/** The most shares that one entry can have. Larger audiences should use a group. */
+export const sharesOfEntryMax = 2000;
+/** The most shares that a person or a group can receive, because listing "Shared with me" reads them all. */
+export const sharesOfGranteeMax = 5000;
+
+/**
+ * An owner with fewer than this many shared entries may still share with a grantee who has reached
+ * `sharesOfGranteeMax`, until the grantee has twice that many shares. One account therefore cannot use up a grantee's
+ * limit and block shares from everybody else.
+ */
+const fewSharedEntries = 1000;
+/**
+ * The maximum number of shared entries per owner. This limit bounds the size of the row that lists all shared entries
+ * with the same name.
+ */
+export const sharedEntriesMax = 20_000;
+
+/** An entry, and the account that changes its shares. */
+export interface Sharing {
+  readonly account: AccountPrincipal;
+  readonly found: LocatedEntry;
+}
+
+/** Returns a refusal if an entry cannot have shares or links, which is the case for a person's root folder. */
+export function checkShareable(tables: TableReader, { entry, ownerId }: LocatedEntry): Refused | undefined {
+  if (entry.parentId !== 0 || tables.get(usersTable, [ownerId])?.isTeam === true) return undefined;
+  return invalid(phrase("You can't share all of “My files”. Share a folder instead."));
+}
+
+/**
+ * Gives a role to all the grantees. If any grantee is refused, the whole request is refused. Errors: `invalidArgument`,
+ * `notFound`, `denied`, `precondition`.
+ */
+export function decideSetShares(tables: TableReader, request: ShareRequest, sharing: Sharing): DecideResult {
+  const problem = checkShareRequest(tables, request, sharing);
+  if (problem !== undefined) return problem;
+  const { role } = request;
+  const { account, found } = sharing;
+  const { entryId, entry } = found;
+  const events: DomainEvent[] = [];
+  const namedIds = new Set<number>();
+  const changedIds = new Set<number>();
+  let shareCount = entry.shareCount ?? 0;
+  for (const idOrName of [...request.granteeIds, ...request.granteeNames]) {
+    const grantee = findGrantee(tables, idOrName);
+    if (!grantee.ok) return grantee;
+    const granteeId = grantee.value;
+    if (granteeId === found.ownerId)
+      return invalid(
+        phrase('{owner} owns "{name}" and already has full access.', {
+          owner: profileName(tables, granteeId),
+          name: entry.name,
+        }),
+      );
+    namedIds.add(granteeId);
+    const present = tables.get(shareTable, [entryId, granteeId]);
+    if (changedIds.has(granteeId) || (present?.role === role && !needsConfirmation(tables, found, present))) continue;
+    changedIds.add(granteeId);
+    if (present === undefined && isLockedOutGuest(tables, granteeId))
+      return guestsAreOff(profileName(tables, granteeId));
+    const tooMany = present === undefined ? checkNewShare(tables, found, granteeId, ++shareCount) : undefined;
+    if (tooMany !== undefined) return tooMany;
+    const alias = present === undefined ? aliasFor(tables, granteeId, entryId, entry) : "";
+    const formerRole = present?.role ?? Role.UNSPECIFIED;
+    events.push({ kind: "shareSet", entryId, granteeId, role, userId: account.userId, alias, formerRole });
+  }
+  const unmanaged = role === roles.manager ? undefined : checkManagerLeft(tables, found, changedIds);
+  return unmanaged ?? ok({ events: [...events, ...confirmingShares(tables, entryId, namedIds)], outcome: {} });
+}
+
+/** Refuses to share with a person outside the organisation while guest access is turned off. */
+export function guestsAreOff(email: string): Refused {
+  return refuse(
+    "precondition",
+    phrase("An administrator has turned off guest access. Send a public link to {email} instead.", {
+      email: email.slice(0, granteeNameLengthMax),
+    }),
+  );
+}
+
+type ShareRequest = Pick<CommandOf<"setShares">, "granteeIds" | "granteeNames" | "role">;
+
+/** Runs the checks that do not depend on who the grantees are. */
+function checkShareRequest(
+  tables: TableReader,
+  { granteeIds, granteeNames, role }: ShareRequest,
+  { account, found }: Sharing,
+): Refused | undefined {
+  const granteeCount = granteeIds.length + granteeNames.length;
+  if (granteeCount === 0 || granteeCount > granteesAtOnceMax)
+    return invalid(phrase("Choose between 1 and {limit} people or groups.", { limit: granteesAtOnceMax }));
+  if (!isGrantableRole(role)) return invalid("The role must be viewer, commenter, editor or manager");
+  const unshareable = checkRoleSupported(tables, role) ?? checkShareable(tables, found);
+  if (unshareable !== undefined) return unshareable;
+  // A restricted app password may not appoint a manager for a team folder, because managers can empty the folder's
+  // trash, which would get around the ban on deleting permanently.
+  if (role === roles.manager && found.entry.parentId === 0 && account.appPasswordId !== undefined)
+    return refuse(
+      "denied",
+      "This app password is not allowed to delete files permanently, so it can't add managers to a team folder. Sign in with your password to do this.",
+    );
+  return checkSharedEntryLimit(tables, found);
+}
+
+/** Refuses the commenter role while the cluster may still have masters that do not know it. */
+export function checkRoleSupported(tables: TableReader, role: number): Refused | undefined {
+  return role === roles.commenter ? checkFeatureLevel(tables, featureLevels.isolation) : undefined;
+}
+
+/** Refuses the first share or link of an entry if its owner already has `sharedEntriesMax` shared entries. */
+export function checkSharedEntryLimit(tables: TableReader, { entry, ownerId }: Sharing["found"]): Refused | undefined {
+  if (hasSharesOrLinks(entry) || orderedCount(tables, sharedBySet(ownerId)) < sharedEntriesMax) return undefined;
+  return refuse(
+    "precondition",
+    phrase(
+      "The owner already has {limit} files and folders with shares or public links. Share a folder that contains several of them instead.",
+      { limit: sharedEntriesMax },
+    ),
+  );
+}
+
+/**
+ * Returns whether a share needs to be confirmed, because it was granted by a former manager or suspended by a restore.
+ * Granting the same share again confirms it.
+ */
+function needsConfirmation(tables: TableReader, found: LocatedEntry, share: ShareRecord): boolean {
+  if (!hasLevel(tables, featureLevels.isolation)) return false;
+  return !mayShare(tables, share.grantedById, found) || isShareSuspended(tables, found.entryId, share);
+}
+
+/** Returns a refusal if a new share exceeds the entry's or the grantee's limit. `shareCount` includes the new share. */
+function checkNewShare(
+  tables: TableReader,
+  { ownerId }: LocatedEntry,
+  granteeId: number,
+  shareCount: number,
+): Refused | undefined {
+  if (shareCount > sharesOfEntryMax)
+    return refuse(
+      "precondition",
+      phrase("A file or folder can have at most {limit} shares. Share it with a group instead.", {
+        limit: sharesOfEntryMax,
+      }),
+    );
+  const sharesFew = orderedCount(tables, sharedBySet(ownerId)) < fewSharedEntries;
+  const limit = sharesFew ? 2 * sharesOfGranteeMax : sharesOfGranteeMax;
+  if (orderedCount(tables, receivedSet(granteeId)) < limit) return undefined;
+  return refuse(
+    "precondition",
+    phrase("{name} already has {limit} shares and can't receive additional ones.", {
+      name: profileName(tables, granteeId),
+      limit,
+    }),
+  );
+}
+
+/**
+ * Decides a user's request to share an entry. Managers cannot give themselves a new share or a stronger role, because
+ * they would keep that access after losing the share or group membership that made them a manager.
+ */
+export function decideShareWithOthers(
+  tables: TableReader,
+  command: CommandOf<"setShares">,
+  sharing: Sharing,
+): DecideResult {
+  const decision = decideSetShares(tables, command, sharing);
+  const isOwnGain = (event: DomainEvent) =>
+    event.kind === "shareSet" && event.granteeId === event.userId && includesRole(event.role, event.formerRole);
+  if (!decision.ok || !decision.value.events.some(isOwnGain)) return decision;
+  return refuse("denied", phrase("You can't share with yourself. Ask the owner or another manager."));
+}
+
+/** Returns whether a command grants nothing new, because every grantee already has this role or a stronger one. */
+export function isLowering(
+  tables: TableReader,
+  { entryId, granteeIds, granteeNames, role }: CommandOf<"setShares">,
+): boolean {
+  return [...granteeIds, ...granteeNames].slice(0, granteesAtOnceMax).every((idOrName) => {
+    const grantee = findGrantee(tables, idOrName);
+    return grantee.ok && includesRole(tables.get(shareTable, [entryId, grantee.value])?.role ?? 0, role);
+  });
+}
+
+/**
+ * Removes a share from an entry. Errors: `notFound`, `precondition` (the share is on a folder above the entry, or
+ * belongs to the last manager of a team folder).
+ */
+export function decideRemoveShare(
+  tables: TableReader,
+  command: Pick<CommandOf<"removeShare">, "granteeId" | "granteeName">,
+  { account: { userId }, found }: Sharing,
+): DecideResult {
+  const { entryId, entry, sharedIds } = found;
+  const grantee = findGrantee(tables, command.granteeId || command.granteeName);
+  if (!grantee.ok) return grantee;
+  const granteeId = grantee.value;
+  const sharedId = sharedIds.find((id) => tables.get(shareTable, [id, granteeId]) !== undefined);
+  if (sharedId === entryId) {
+    const unmanaged = checkManagerLeft(tables, found, new Set([granteeId]));
+    return unmanaged ?? decided({ kind: "shareRemoved", entryId, granteeId, userId });
+  }
+  const names = { grantee: profileName(tables, granteeId), name: entry.name };
+  if (sharedId === undefined) return refuse("notFound", phrase('"{name}" is not shared with {grantee}.', names));
+  return refuse(
+    "precondition",
+    phrase('{grantee} has access to "{name}" through a folder above it. Remove them from that folder instead.', names),
+  );
+}
+
+/** Finds a person or a group by id, e-mail address or group name, ignoring case. Errors: `notFound`. */
+export function findGrantee(tables: TableReader, idOrName: number | string): Result<number, Refusal> {
+  if (typeof idOrName === "number") {
+    const kind = profileOf(tables, idOrName)?.kind;
+    if (kind === ProfileKind.PERSON || kind === ProfileKind.GROUP) return ok(idOrName);
+    return refuse("notFound", phrase("One of the people or groups does not exist."));
+  }
+  const name = normaliseGranteeName(idOrName).toLowerCase();
+  const person = accountByEmail(tables, idOrName.trim().slice(0, granteeNameLengthMax));
+  const id = person?.userId ?? groupIdsByName(tables).get(name);
+  if (id !== undefined) return ok(id);
+  return refuse(
+    "notFound",
+    phrase('No account has the e-mail address "{name}", and no group has that name.', {
+      name: idOrName.slice(0, granteeNameLengthMax),
+    }),
+  );
+}
+
+/** Hides a received share from one person's "Shared with me", or shows it again. */
+export function decideSetShareHidden(
+  tables: TableReader,
+  isHidden: boolean,
+  { account, found }: Sharing,
+): DecideResult {
+  const { userId } = account;
+  const { entryId, entry, shares } = found;
+  if (shares?.[0]?.entryId !== entryId)
+    return invalid(
+      phrase('"{name}" is not shared with you directly, so it can only be hidden with the folder that contains it.', {
+        name: entry.name,
+      }),
+    );
+  if (hiddenFor(tables, userId)(entryId) === isHidden) return unchanged;
+  return decided({ kind: "shareHidden", userId, entryId, isHidden });
+}
+
+/** Decides the controller's next step in removing the shares of deleted entries and removed grantees. */
+export function decideRemoveOrphans(tables: TableReader, eventsMax: number): Decision {
+  const events: DomainEvent[] = [];
+  const remove = (entryId: number, granteeId: number) =>
+    events.push({ kind: "shareRemoved", entryId, granteeId, userId: 0 });
+  for (const entryId of firstIds(tables, goneEntriesSet, eventsMax))
+    for (const granteeId of firstIds(tables, granteesSet(entryId), eventsMax - events.length))
+      remove(entryId, granteeId);
+  // Removed grantees are handled in separate steps, because one step could otherwise remove the same share twice.
+  if (events.length > 0) return { events, outcome: {} };
+  for (const granteeId of firstIds(tables, goneGranteesSet, eventsMax))
+    for (const entryId of firstIds(tables, receivedSet(granteeId), eventsMax - events.length))
+      remove(entryId, granteeId);
+  return { events, outcome: {} };
+}

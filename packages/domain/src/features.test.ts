@@ -1,0 +1,69 @@
+import { asAccount, ok } from "@holdfast/base";
+import { expect, it } from "vitest";
+import { DomainWorld } from "./testing/domain-world.ts";
+import { applyEventRules, decide } from "./features.ts";
+import { decideTrashEntry } from "./changes/moving/trash.ts";
+import { destination } from "./tree/access/access.ts";
+import { featureLevels, oldestFeatureLevel } from "./kernel/feature-level.ts";
+import { aboutFiles, complete, defineCommand, defineEvent } from "./kernel/feature.ts";
+import { unchanged } from "./kernel/refusals.ts";
+
+const rules = { since: "first", identify: () => [], decide: () => unchanged } as const;
+const event = { ...aboutFiles, since: "first", evolve() {}, describe: () => "", journal: "none" } as const;
+
+// `npm run check` compiles this file, and fails if one of these errors is gone.
+it("wrong declarations do not compile", () => {
+  const wrong = [
+    // @ts-expect-error -- the command lacks `onFullDisk`.
+    defineCommand("emptyTrash", { ...rules, access: () => ({}) }),
+    // @ts-expect-error -- the event lacks `changes`.
+    defineEvent("trashEmptied", { ...event, activity: [] }),
+    // @ts-expect-error -- the event lacks `activity`.
+    defineEvent("trashEmptied", { ...event, changes: "none" }),
+    // @ts-expect-error -- the protocol has no such command.
+    defineCommand("polishEntry", { ...rules, onFullDisk: "allow", access: () => ({}) }),
+    defineCommand("trashEntry", {
+      ...rules,
+      onFullDisk: "allow",
+      access: ({ entryId }) => ({ folder: destination(entryId) }),
+      // @ts-expect-error -- the decision uses an entry that `access` does not name.
+      decide: decideTrashEntry,
+    }),
+    defineCommand("emptyTrash", {
+      ...rules,
+      onFullDisk: "allow",
+      access: () => ({}),
+      // @ts-expect-error -- a decision cannot read the principal.
+      decide: (_tables, _command, context) => ok({ events: [], outcome: { userId: context.principal.userId } }),
+    }),
+  ];
+  // @ts-expect-error -- most commands and events of the protocol have no declaration here.
+  expect(complete(wrong)).toHaveLength(6);
+});
+
+it("an event waits for its feature level, whichever command leads to it", () => {
+  const events = [{ kind: "versionHashed", versionId: 1, sha256: new Uint8Array(32) }] as const;
+  const refusals = [oldestFeatureLevel, featureLevels.isolation].map((level) => {
+    const result = applyEventRules(new DomainWorld(level).tables, { events, outcome: {} });
+    return result.ok ? undefined : result.error.kind;
+  });
+  expect(refusals).toEqual(["precondition", undefined]);
+});
+
+it("permissions depend on the principal, not on the account that a command names", () => {
+  const world = new DomainWorld();
+  const [ann, bob] = [world.user(), world.user("bob@example.org")];
+  const entryId = world.file(ann.userId, ann.rootId, "secret");
+  const trash = { kind: "trashEntry", userId: ann.userId, entryId, onlyIfEmpty: false } as const;
+  const visitor = {
+    kind: "link",
+    role: "viewer",
+    linkId: 9,
+    visitorId: 1,
+    passwordRevision: 0,
+    senderName: "",
+  } as const;
+  const principals = [asAccount(ann.userId), asAccount(bob.userId), { ...visitor, entryId }];
+  const results = principals.map((principal) => decide(world.tables, trash, principal, world.context));
+  expect(results.map((result) => result.ok || result.error.kind)).toEqual([true, "notFound", "denied"]);
+});

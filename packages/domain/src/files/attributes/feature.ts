@@ -1,0 +1,87 @@
+import { must } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { aboutFiles, defineCommand, defineEvent } from "../../kernel/feature.ts";
+import type { Tables } from "../../store/tables.ts";
+import { decideSetAttributes } from "../../changes/entries/set-attributes.ts";
+import { aliveEntry, idOrPath } from "../../tree/access/access.ts";
+import { propertiesOf, propertiesTable, propertyBytes, withChanges } from "../../tree/entries/dead-properties.ts";
+import { entryKind, entryTable } from "../../tree/entries/entries.ts";
+import { entryName } from "../../tree/entries/entry-names.ts";
+import { touchFolders } from "../../tree/entries/etags.ts";
+import { entryOf } from "../../tree/evolve-entries.ts";
+import { addMetadata } from "../../tree/usage/sums.ts";
+import { readVersion, writeVersion } from "../../tree/versions/versions.ts";
+
+type AttributesSet = EventOf<"attributesSet">;
+
+/** Returns whether sync clients and the web app need to learn of a change. Neither of them reads dead properties. */
+function isVisible({ modifiedAtMs, birthAtMs, clientChecksums }: AttributesSet): boolean {
+  return (modifiedAtMs ?? birthAtMs ?? clientChecksums) !== undefined;
+}
+
+/**
+ * Sets times and checksums. A file keeps its ETag, because a new ETag would make sync clients download the file again.
+ * Clients notice the change through the ETags of the parent folders instead.
+ */
+function evolveVisible(tables: Tables, event: AttributesSet, context: EvolveContext): void {
+  const { entryId } = event;
+  const entry = entryOf(tables, entryId);
+  const { modifiedAtMs = entry.modifiedAtMs, birthAtMs = entry.birthAtMs } = event;
+  const change = { modifiedAtMs, clientChecksums: event.clientChecksums ?? entry.clientChecksums };
+  tables.set(entryTable, [entryId], { ...entry, ...change, birthAtMs, revision: context.index });
+  const isFile = entry.kind === entryKind.file;
+  if (isFile && entry.onlyVersion === undefined) {
+    const version = must(readVersion(tables, entry.versionId), "a file has a version");
+    writeVersion(tables, entry.versionId, { ...version, ...change });
+  }
+  touchFolders(tables, isFile ? entry.parentId : entryId, context);
+}
+
+function evolveProperties(tables: Tables, { entryId, propertiesSourceId, propertyChanges }: AttributesSet): void {
+  // The changes apply to the properties of the source entry, which defaults to the entry itself. A source id of 0 means
+  // that the changes apply to an empty list.
+  const sourceId = propertiesSourceId ?? entryId;
+  const before = sourceId === 0 ? [] : propertiesOf(tables, sourceId, entryOf(tables, sourceId));
+  const properties = withChanges(before, propertyChanges);
+  const replaced = propertiesOf(tables, entryId, entryOf(tables, entryId));
+  addMetadata(tables, entryId, propertyBytes(properties) - propertyBytes(replaced));
+  const hasProperties = properties.length > 0 || undefined;
+  if (hasProperties) tables.set(propertiesTable, [entryId], { properties });
+  else tables.delete(propertiesTable, [entryId]);
+  const entry = entryOf(tables, entryId);
+  if (entry.hasProperties !== hasProperties) tables.set(entryTable, [entryId], { ...entry, hasProperties });
+}
+
+/** The attributes that clients can set on an entry: times, checksums and dead properties (ADR 57). */
+export const attributesFeature = [
+  defineCommand("setAttributes", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ entryId, path, ifTag, modifiedAtMs, birthAtMs, clientChecksums, propertyChanges }) => [
+      entryId,
+      path,
+      ifTag,
+      modifiedAtMs,
+      birthAtMs,
+      clientChecksums,
+      propertyChanges,
+    ],
+    access: ({ entryId, path }) => ({ found: aliveEntry("edit", idOrPath(entryId, path)) }),
+    decide: (tables, set, { found }) => decideSetAttributes(tables, set, found),
+  }),
+
+  defineEvent("attributesSet", {
+    ...aboutFiles,
+    since: "first",
+    evolve: (tables, event, context) => {
+      if (isVisible(event)) evolveVisible(tables, event, context);
+      if (event.propertiesSourceId !== undefined || event.propertyChanges.length > 0) evolveProperties(tables, event);
+    },
+    describe: (event, tables) => `Attributes of ${entryName(tables, event.entryId)} set`,
+    changes: (event) => (isVisible(event) ? [{ kind: "entry", entryId: event.entryId }] : []),
+    journal: ({ entryId, modifiedAtMs }) => ({ entryId: modifiedAtMs === undefined ? 0 : entryId }),
+    activity: [],
+    addsMetadata: true,
+  }),
+];

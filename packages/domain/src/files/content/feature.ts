@@ -1,0 +1,60 @@
+import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { permittedByGateway } from "../../kernel/resources.ts";
+import { decideSaveVersionHash, evolveVersionHashed } from "../../changes/content/checksums.ts";
+import { evolveChunksFreed } from "../../changes/deletion/evolve-purge.ts";
+import { releaseForVersions } from "../../changes/content/holders.ts";
+import { anyEntry, idOrPath, ownView } from "../../tree/access/access.ts";
+import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
+import { countFileReplicas } from "./file-replicas.ts";
+import { fileToRead, getFileLayout } from "./layout.ts";
+
+/** Tracks where the content of each version is stored: in its own chunks, or in a pack that small files share. */
+export const contentFeature = [
+  defineCommand("compactPacks", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: () => [],
+    access: permittedByGateway,
+    decide: decideCompactPacks,
+  }),
+  defineCommand("saveVersionHash", {
+    since: "isolation",
+    onFullDisk: "refuse",
+    identify: () => [],
+    access: permittedByGateway,
+    decide: decideSaveVersionHash,
+  }),
+
+  defineEvent("versionHashed", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveVersionHashed,
+    describe: () => "The checksum of a file was computed",
+  }),
+  defineEvent("extentsMoved", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveExtentsMoved,
+    describe: () => "Files were moved to a new pack",
+  }),
+  defineEvent("chunksFreed", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, event, context) => releaseForVersions(tables, evolveChunksFreed(tables, event), context),
+    describe: (event) => `${event.chunkCount} chunks of a deleted file were released`,
+  }),
+
+  defineQuery("getFileLayout", {
+    access: (request) => ({
+      found: fileToRead(idOrPath(request.entryId, request.path), request),
+      view: ownView,
+    }),
+    answer: getFileLayout,
+    files: "none",
+  }),
+  defineQuery("getFileReplicas", {
+    access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)) }),
+    answer: (tables, _request, { found }) => countFileReplicas(tables, found.entry),
+    files: "none",
+  }),
+];

@@ -1,0 +1,136 @@
+import { HoldfastError, ok, phrase } from "@holdfast/base";
+import type { ChunkLayout, GetFileLayoutRequest, GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { chunkAvailability } from "../../cluster/chunks/availability.ts";
+import { standingsIn } from "../../cluster/nodes/standing.ts";
+import type { QueryContext, RankPlaces, Resource, Slices } from "../../kernel/feature.ts";
+import { absent, notFound } from "../../kernel/refusals.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { extentsOf, type Extent } from "../../changes/content/version-content.ts";
+import { aliveEntry, anyEntry, mayReadHistory, type EntryRef, type View } from "../../tree/access/access.ts";
+import { entryTable } from "../../tree/entries/entries.ts";
+import { unreadableToWire } from "../../tree/listings/entry-message.ts";
+import { entryKind, type VersionRecord } from "../../tree/entries/entry-record.ts";
+import { hiddenIn, type LocatedEntry } from "../../tree/places/locate.ts";
+import { shownEntry, type SeenEntry } from "../../tree/listings/shown.ts";
+import { modificationTimeOf, readVersion } from "../../tree/versions/versions.ts";
+
+/**
+ * Resolves a file for downloading. Only editors may read an older version, unless the request continues a download that
+ * started with that version. An account can also request a file that a delete marker hides, by giving its entry id and
+ * version id. This is needed because an S3 download may have to ask for the file's layout again.
+ */
+export function fileToRead(
+  ref: EntryRef,
+  { versionId, isContinuing }: Pick<GetFileLayoutRequest, "versionId" | "isContinuing">,
+): Resource<LocatedEntry> {
+  return (tables, principal) => {
+    const found = anyEntry("read", ref)(tables, principal);
+    if (versionId === 0n) return found;
+    if (found.ok) {
+      const isCurrent = versionId === BigInt(found.value.entry.versionId);
+      return isCurrent || isContinuing === true || mayReadHistory(principal, found.value) ? found : notFound("version");
+    }
+    const canReachHidden = typeof ref === "number" && principal.kind === "account";
+    const entry = canReachHidden ? tables.get(entryTable, [ref]) : undefined;
+    if (!canReachHidden || entry?.hiddenKey === undefined) return found;
+    const bucket = aliveEntry(isContinuing === true ? "read" : "readHistory", entry.parentId)(tables, principal);
+    return bucket.ok ? ok(hiddenIn(bucket.value, { entryId: ref, entry })) : found;
+  };
+}
+
+/** The query yields to other work after this many versions. */
+const sliceVersions = 500;
+
+/** Checks that the principal may still read these versions. See `GetTreeRequest.version_ids`. Errors: `notFound`. */
+export function* requireReadable(
+  tables: TableReader,
+  versionIds: readonly bigint[],
+  { principal }: Pick<View, "principal">,
+): Slices<void> {
+  for (const [position, versionId] of versionIds.entries()) {
+    if (position > 0 && position % sliceVersions === 0) yield;
+    const version = readVersion(tables, requestInteger(versionId, "version_ids"));
+    if (version === undefined || fileToRead(version.entryId, { versionId })(tables, principal).ok) continue;
+    throw new HoldfastError(
+      "notFound",
+      phrase("A file in this download has changed or is no longer shared. Start the download again."),
+    );
+  }
+}
+
+/** Returns the chunks of a version and the nodes that store them. */
+export function getFileLayout(
+  tables: TableReader,
+  request: Pick<GetFileLayoutRequest, "versionId" | "readsExtents">,
+  options: QueryContext & SeenEntry,
+): GetFileLayoutResponse {
+  const { entryId, entry } = options.found;
+  if (entry.kind !== entryKind.file) throw absent("file");
+  const wanted = requestInteger(request.versionId, "version_id");
+  const versionId = wanted === 0 ? entry.versionId : wanted;
+  const version = readVersion(tables, versionId);
+  if (version === undefined || version.entryId !== entryId) throw absent("version");
+  const shown = shownEntry(tables, options.view, options.found);
+  return layoutOf(tables, request, { shown, versionId, version }, options);
+}
+
+/** Returns the layout of a version that the principal may read. `shown` is the message of its file. */
+export function layoutOf(
+  tables: TableReader,
+  request: Pick<GetFileLayoutRequest, "readsExtents">,
+  { shown, versionId, version }: { readonly shown: Entry; readonly versionId: number; readonly version: VersionRecord },
+  options: QueryContext,
+): GetFileLayoutResponse {
+  // A gateway that does not know about packs would send the wrong bytes without noticing.
+  if (version.offsetBytes !== undefined && !request.readsExtents)
+    throw new HoldfastError(
+      "unavailable",
+      "This gateway is too old to read the file. The file is safe; upgrade the gateway.",
+    );
+  // This code runs for every download, so it builds the message as an object literal, which is several times faster
+  // than calling `create`.
+  return {
+    $typeName: "holdfast.master.v1.GetFileLayoutResponse",
+    entry: shown,
+    chunks: extentsOf(tables, version).map((extent) => extentLayout(tables, extent, options.rankPlaces)),
+    inlineContent: version.inlineContent,
+    inlineSha256: version.chunkIds.length === 0 ? version.sha256 : new Uint8Array(),
+    index: options.index,
+    clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
+    modifiedAtMs: BigInt(modificationTimeOf(version)),
+    versionId: BigInt(versionId),
+  };
+}
+
+/** Returns the message for an extent, with the nodes to read it from. */
+export function extentLayout(
+  tables: TableReader,
+  { chunkId, chunk, offsetBytes, lengthBytes, sha256, crc32 }: Extent,
+  rankPlaces: RankPlaces,
+): ChunkLayout {
+  const availability = chunkAvailability(tables, chunkId, chunk);
+  const isStriped = chunk.stripeId !== undefined || undefined;
+  // Decoding a chunk is faster than waiting for an offline node.
+  const skipsOffline = isStriped === true && availability === "readable";
+  const nodeIds = skipsOffline ? chunk.confirmedNodeIds.filter(standingsIn(tables).counts) : chunk.confirmedNodeIds;
+  return {
+    $typeName: "holdfast.master.v1.ChunkLayout",
+    chunkId: BigInt(chunkId),
+    generation: chunk.generation,
+    offsetBytes,
+    lengthBytes,
+    sha256,
+    crc32,
+    places: rankPlaces(tables, nodeIds).map(({ nodeId, address }) => ({
+      $typeName: "holdfast.master.v1.ChunkPlace",
+      nodeId,
+      address,
+    })),
+    oldestVersionId: 0n,
+    unreadable: unreadableToWire[availability],
+    isStriped,
+  };
+}

@@ -1,0 +1,195 @@
+import { asAccount, must, ok, phrase, refused, type Result } from "@holdfast/base";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { createDraft } from "../../kernel/draft.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import type { ControllerContext, MayDraft } from "../../kernel/feature.ts";
+import { invalid, refuse } from "../../kernel/refusals.ts";
+import { isEnabledPerson } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { decideContent, type Content, type ContentContext } from "../../changes/saving/commit.ts";
+import { checkDepth } from "../../changes/checks/depth.ts";
+import { checkEtag } from "../../changes/checks/etag-conditions.ts";
+import { judgeMetadata } from "../../changes/checks/judge-metadata.ts";
+import { checkNotLost } from "../../changes/content/lost-content.ts";
+import { checkMovable } from "../../changes/moving/move.ts";
+import { checkQuota } from "../../changes/checks/quota.ts";
+import { runningCopies } from "../../changes/entries/running-copies.ts";
+import type { SaveContext } from "../../changes/saving/save-space.ts";
+import { starHandedOver } from "../../changes/entries/stars.ts";
+import { trashing } from "../../changes/deletion/trashing.ts";
+import { findFor } from "../../tree/access/access.ts";
+import { checkEntryLimit } from "../../tree/usage/account-limits.ts";
+import { entryKind } from "../../tree/entries/entries.ts";
+import { heightOf } from "../../tree/entries/heights.ts";
+import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
+import { sumsOf } from "../../tree/usage/sums.ts";
+import { copyEnded, type CopyFailure } from "./failures.ts";
+import { copyStep, decideCopyOne, firstCursor, keepingEtag, mayFill, predates, sourceIdOf } from "./step.ts";
+
+/** The most folder copies that one account may have running at the same time. */
+const runningCopiesMax = 16;
+
+interface Copy {
+  readonly source: LocatedEntry;
+  readonly parent: LocatedEntry;
+  /** Set for a move: the source folder goes to the trash when the copy is complete. */
+  readonly trashesSource?: true;
+}
+
+/** Copies a file or a small folder immediately. `decideContinueCopy` copies the rest of a large folder in steps. */
+export function decideCopyEntry(
+  tables: TableReader,
+  command: CommandOf<"copyEntry" | "moveEntry">,
+  { source, parent, trashesSource }: Copy,
+  context: ContentContext & MayDraft,
+): DecideResult {
+  const { targetName, conflict, ifTag, ifVersionId, clientId } = command;
+  const { entryId, entry } = source;
+  const isShallow = command.kind === "copyEntry" && command.isShallow === true;
+  if (entry.name === "") return invalid(phrase("The root folder can't be copied."));
+  if (isWithin(tables, parent.entryId, entryId))
+    return refuse("wouldCycle", phrase("A folder can't be copied into itself or into one of its subfolders."));
+  const name = targetName === "" ? entry.name : targetName;
+  const storeFile = (file: Content) => decideContent(tables, file, context);
+  const top =
+    checkEtag(tables, source, ifTag) ??
+    checkNotLost(tables, entry) ??
+    decideCopyOne(tables, { ...entry, entryId }, { parent, name, conflict, ifVersionId, clientId }, storeFile);
+  if (!top.ok) return top;
+  if (top.value.outcome.entryId === entryId) return invalid(phrase("A file can't be copied onto itself."));
+  if (entry.kind === entryKind.file) return trashesSource === true ? ok(keepingEtag(tables, top.value, entry)) : top;
+  if (isShallow) return top;
+  const unmet = checkFolder(tables, { source, parent }, context.writer.userId);
+  return unmet ?? decideFirstStep(tables, { sourceId: entryId, trashesSource }, top.value, context);
+}
+
+/**
+ * Decides a move into another owner's folder when the mover is not allowed to transfer ownership. The entry is copied,
+ * and the original goes to its owner's trash together with its older versions, shares and links.
+ */
+export function decideMoveByCopy(
+  tables: TableReader,
+  move: CommandOf<"moveEntry">,
+  { source, parent }: Copy,
+  context: ContentContext & MayDraft,
+): DecideResult {
+  const { entryId, entry } = source;
+  const unmovable = checkMovable(entry, move);
+  if (unmovable !== undefined) return unmovable;
+  const copied = decideCopyEntry(tables, move, { source, parent, trashesSource: true }, context);
+  if (!copied.ok || copied.value.outcome.comparison !== undefined) return copied;
+  const { events, outcome } = copied.value;
+  const { userId } = context.writer;
+  const stars = starHandedOver(tables, userId, { fromId: entryId, toId: must(outcome.entryId, "a copy has an id") });
+  const removal = entry.kind === entryKind.file ? [trashing(source, userId)] : [];
+  return ok({ events: [...events, ...stars, ...removal], outcome });
+}
+
+function checkFolder(tables: TableReader, { source, parent }: Copy, userId: number): DecideResult | undefined {
+  const { entryId, entry } = source;
+  const { ownerId } = parent;
+  const running = runningCopies(tables);
+  if (running.some(({ cursors }) => cursors.some(({ targetId }) => overlap(tables, entryId, targetId))))
+    return refuse(
+      "precondition",
+      phrase(
+        'Files are still being copied into "{name}". Wait until that copy is complete, or delete the copy to stop it.',
+        { name: entry.name },
+      ),
+    );
+  if (running.filter((copy) => copy.userId === userId).length >= runningCopiesMax)
+    return refuse(
+      "precondition",
+      phrase(
+        "This account is already copying {limit} folders. Wait until one copy is complete, or delete a copy to stop it.",
+        { limit: runningCopiesMax },
+      ),
+    );
+  const { bytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
+  // If the folder's height is not known yet, the copy starts and then stops at the first folder that would be too deep.
+  const height = heightOf(tables, entryId) ?? 1;
+  return (
+    checkQuota(tables, ownerId, bytes) ??
+    checkEntryLimit(tables, ownerId, fileCount + folderCount) ??
+    checkDepth(parent, height)
+  );
+}
+
+function decideFirstStep(
+  tables: TableReader,
+  { sourceId, trashesSource }: { readonly sourceId: number; readonly trashesSource: true | undefined },
+  top: Decision,
+  context: SaveContext & MayDraft,
+): DecideResult {
+  const entryId = must(top.outcome.entryId, "a copy has an id");
+  const draft = createDraft(tables, context);
+  draft.add(top.events);
+  const refusal = copyStep(draft, {
+    entryId,
+    userId: context.writer.userId,
+    deviceId: hasLevel(tables, featureLevels.isolation) ? context.writer.deviceId : undefined,
+    cursors: [firstCursor(sourceId, entryId)],
+    trashesSource,
+  });
+  if (refusal !== undefined) return refused(refusal);
+  const isCopying = draft.events.at(-1)?.kind === "copyAdvanced";
+  return ok({ events: draft.events, outcome: { ...top.outcome, isCopying } });
+}
+
+/** Decides the controller's next step for one running copy. The decision has no events if no copy is running. */
+export function decideContinueCopy(tables: TableReader, context: Omit<ControllerContext, "atMs">): Decision {
+  const [copy] = runningCopies(tables);
+  if (copy === undefined) return { events: [], outcome: {} };
+  const stopped = (failure: CopyFailure): Decision => ({ events: [copyEnded(copy, failure)], outcome: {} });
+  // If the disk is nearly full, the copy stops instead of waiting for free space, because the owner cannot delete the
+  // source folder while the copy is running.
+  if (context.isDiskLow) return stopped("diskFull");
+  if (!isEnabledPerson(tables, copy.userId)) return stopped("accountDisabled");
+  if (findFor(tables, asAccount(copy.userId), "read", sourceIdOf(copy)) === undefined) return stopped("sourceUnshared");
+  if (!mayFill(tables, copy, copy.entryId)) return stopped("copyDeleted");
+  const draft = createDraft(tables, context);
+  const refusal = copyStep(draft, copy);
+  if (judgeMetadata(tables, draft.events, context) !== undefined) return stopped("metadataLimit");
+  if (refusal !== undefined) draft.add([copyEnded(copy, failureOf(refusal))]);
+  const { userId, deviceId = 0, actionId } = copy;
+  const changer = hasLevel(tables, featureLevels.isolation) ? { userId, deviceId, actionId } : undefined;
+  return { events: draft.events, outcome: {}, changer };
+}
+
+/**
+ * Converts a refusal into the reason shown for a stopped copy. The refusal's own message cannot be used, because it
+ * says that nothing was changed, whereas part of the folder has already been copied.
+ */
+function failureOf({ kind }: Refusal): CopyFailure {
+  if (kind === "quotaExceeded") return "quota";
+  if (kind === "tooBusy") return "tooBusy";
+  return kind === "notFound" ? "copyDeleted" : "tooDeep";
+}
+
+/**
+ * Decides what happens if an entry is about to be moved or deleted while it is part of the source of a running copy.
+ * Without this check, the copy would silently skip the entry. If a collaborator started the copy, the copy is stopped,
+ * so that a viewer can never block the owner. If the owner started the copy, the move or deletion is refused instead.
+ */
+export function decideLeaving(tables: TableReader, entryId: number): Result<readonly EventOf<"copyEnded">[], Refusal> {
+  const affected = runningCopies(tables).filter(
+    (copy) => predates(entryId, copy) && overlap(tables, entryId, sourceIdOf(copy)),
+  );
+  if (affected.some((copy) => locate(tables, sourceIdOf(copy))?.ownerId === copy.userId))
+    return refuse(
+      "precondition",
+      phrase("This item is being copied. Wait until the copy is complete, or delete the copy to stop it."),
+    );
+  return ok(affected.map((copy) => copyEnded(copy, "sourceChanged")));
+}
+
+function isWithin(tables: TableReader, entryId: number, folderId: number): boolean {
+  const found = locate(tables, entryId);
+  return found?.isInTrash === false && (entryId === folderId || found.ancestorIds.includes(folderId));
+}
+
+function overlap(tables: TableReader, oneId: number, otherId: number): boolean {
+  return isWithin(tables, oneId, otherId) || isWithin(tables, otherId, oneId);
+}

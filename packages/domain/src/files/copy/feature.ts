@@ -1,0 +1,99 @@
+import { HoldfastError } from "@holdfast/base";
+import { GetCopyResponseSchema, type GetCopyResponse } from "@holdfast/proto/master/v1/entries";
+import { messageOf } from "@holdfast/proto/plain";
+import type { Action } from "../../kernel/activity.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { orderedInsert } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idKey } from "../../store/time-key.ts";
+import { decideMoveOrCopy } from "../../changes/moving/move.ts";
+import { identifyMoveOrCopy } from "../../changes/objects/request-identity.ts";
+import { folderCopyTable, forgetCopy, runningSet } from "../../changes/entries/running-copies.ts";
+import { accessToMoveOrCopy, anyEntry, idOrPath } from "../../tree/access/access.ts";
+import { entryName } from "../../tree/entries/entry-names.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { sumsOf } from "../../tree/usage/sums.ts";
+import { decideContinueCopy, decideCopyEntry } from "./decide.ts";
+import { explainFailure } from "./failures.ts";
+
+/** Copies files and folders. A copy shares the chunks of its original. */
+export const copyFeature = [
+  defineCommand("copyEntry", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: identifyMoveOrCopy,
+    access: (copy) => accessToMoveOrCopy("read", copy),
+    decide: (tables, copy, context) =>
+      decideMoveOrCopy(tables, copy, context, (now, rest, parent) =>
+        decideCopyEntry(now, rest, { source: context.source, parent }, context),
+      ),
+  }),
+
+  defineEvent("copyAdvanced", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { entryId, userId, deviceId, cursors, trashesSource }, { index, changer }) => {
+      const before = tables.get(folderCopyTable, [entryId]);
+      const stepCount = (before?.stepCount ?? 0) + 1;
+      const startIndex = trashesSource === true ? (before?.startIndex ?? index) : undefined;
+      tables.set(folderCopyTable, [entryId], {
+        userId,
+        cursors,
+        stepCount,
+        failure: "",
+        trashesSource,
+        startIndex,
+        deviceId,
+        actionId: changer?.actionId,
+      });
+      orderedInsert(tables, runningSet, idKey(entryId));
+    },
+    describe: (event, tables) => `Copying of ${entryName(tables, event.entryId)} continues`,
+  }),
+  defineEvent("copyEnded", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { entryId, failure }) => {
+      forgetCopy(tables, entryId);
+      if (failure !== "") tables.set(folderCopyTable, [entryId], { userId: 0, cursors: [], stepCount: 0, failure });
+    },
+    describe: (event, tables) =>
+      `The copy ${entryName(tables, event.entryId)} is ${event.failure === "" ? "complete" : "incomplete"}`,
+  }),
+
+  defineQuery("getCopy", {
+    access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)) }),
+    answer: (tables, _request, { found }) => getCopy(tables, found),
+    files: "none",
+  }),
+
+  defineController("folder-copy", {
+    interval: "purgeIntervalMs",
+    dueAtMs: "never",
+    decide: decideContinueCopy,
+    actsFor: requesterOf,
+  }),
+];
+
+/**
+ * Returns the user who started the copy that caused an event. Moving the source to the trash at the end of a move also
+ * counts as part of the copy.
+ */
+function requesterOf(tables: TableReader, event: DomainEvent, { ownerId, folder }: Action): number | undefined {
+  if (event.kind === "entryTrashed") return event.guestId ?? ownerId;
+  for (const folderId of folder === undefined ? [] : [folder.entryId, ...folder.ancestorIds]) {
+    const userId = tables.get(folderCopyTable, [folderId])?.userId ?? 0;
+    if (userId !== 0) return userId;
+  }
+  return undefined;
+}
+
+/** Returns the progress of the copy that created a folder. Errors: `precondition` if the copy stopped early. */
+function getCopy(tables: TableReader, { entryId, entry }: LocatedEntry): GetCopyResponse {
+  const copy = tables.get(folderCopyTable, [entryId]);
+  if (copy !== undefined && copy.failure !== "")
+    throw new HoldfastError("precondition", explainFailure(entry.name, copy.failure));
+  const { fileCount } = sumsOf(tables, entryId, entry);
+  return messageOf(GetCopyResponseSchema, { isCopying: copy !== undefined, fileCount });
+}

@@ -1,0 +1,279 @@
+import { create } from "@bufbuild/protobuf";
+import { GetEntryResponseSchema, ResolvePathResponseSchema } from "@holdfast/proto/master/v1/entries";
+import {
+  aboutFiles,
+  batchCostMax,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+} from "../../kernel/feature.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { optional, ownAccount, ownWriter, purgingAccount, wholeAccount } from "../../kernel/resources.ts";
+import { userName } from "../../kernel/users.ts";
+import { decideCommitFile } from "../../changes/saving/commit.ts";
+import { evolveEntryPurged, evolveTrashEmptied } from "../../changes/deletion/evolve-purge.ts";
+import { retainArrived } from "../../changes/objects/evolve-versioning.ts";
+import { releaseForVersions } from "../../changes/content/holders.ts";
+import { decideMoveEntry, decideMoveOrCopy } from "../../changes/moving/move.ts";
+import { decideCreateFolder, decideIn, named } from "../../changes/entries/new-entries.ts";
+import { accessToPut } from "../../changes/objects/object-access.ts";
+import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "../../changes/deletion/purge.ts";
+import {
+  identifyContent,
+  identifyMoveOrCopy,
+  identifyObjectContent,
+  identifyPlace,
+} from "../../changes/objects/request-identity.ts";
+import { decideRestoredFolder } from "../../changes/saving/restored.ts";
+import { decideStoreObject } from "../../changes/saving/store-object.ts";
+import { isTransfer } from "../../changes/moving/transferring-move.ts";
+import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "../../changes/moving/trash.ts";
+import { decideMoveByCopy } from "../copy/decide.ts";
+import {
+  accessToMoveOrCopy,
+  accessToStore,
+  anyEntry,
+  destination,
+  idOrPath,
+  listedEntry,
+  ownView,
+  trashableEntry,
+  trashOwner,
+} from "../../tree/access/access.ts";
+import { propertiesOf } from "../../tree/entries/dead-properties.ts";
+import { entryName } from "../../tree/entries/entry-names.ts";
+import {
+  entryOf,
+  evolveEntryMoved,
+  evolveEntryRestored,
+  evolveEntryTrashed,
+  evolveFileCreated,
+  evolveFolderCreated,
+} from "../../tree/evolve-entries.ts";
+import { evolveFoldersMeasured } from "../../tree/entries/heights.ts";
+import { locate } from "../../tree/places/locate.ts";
+import {
+  creationActivity,
+  emptyTrashActivity,
+  moveActivity,
+  purgeActivity,
+  restoreActivity,
+  trashActivity,
+} from "./activity.ts";
+import { listTrash } from "./list-trash.ts";
+import { listingPage } from "./listing.ts";
+import { getEntry, listFolder } from "./queries.ts";
+
+/** Creates, moves, trashes, restores, deletes and lists files and folders. */
+export const entriesFeature = [
+  defineCommand("createFolder", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ parentId, name, keepExisting, parentPath }) => [parentId, name, keepExisting, parentPath],
+    access: ({ parentId, parentPath, createParents }) => ({
+      writer: ownWriter,
+      target: destination(idOrPath(parentId, parentPath), createParents),
+    }),
+    decide: (tables, folder, context) =>
+      decideIn(tables, context, (now, parent) =>
+        folder.restored === undefined
+          ? decideCreateFolder(now, parent, folder)
+          : decideRestoredFolder(now, parent, { ...folder, restored: folder.restored }, context.writer),
+      ),
+  }),
+  defineCommand("commitFile", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify(file) {
+      const aspects = [identifyPlace(file), identifyContent(file, file.object)];
+      return { aspects: file.object === undefined ? aspects : [...aspects, identifyObjectContent(file.object)] };
+    },
+    access: (file) => (file.object === undefined ? accessToStore(file) : accessToPut(file.object)),
+    decide: (tables, file, context) =>
+      file.object === undefined
+        ? decideIn(tables, context, (now, parent) =>
+            decideCommitFile(now, named(file, context.target), parent, context),
+          )
+        : decideStoreObject(tables, { ...file.object, sizeBytes: file.sizeBytes }, context, (now, place) =>
+            decideCommitFile(now, { ...file, ...place }, place.parent, context),
+          ),
+  }),
+  defineCommand("moveEntry", {
+    since: "first",
+    onFullDisk: ({ createParents }) => (createParents === true ? "refuse" : "allow"),
+    alwaysStoresOutcome: true,
+    identify: (move) => [move.ifRevision, ...identifyMoveOrCopy(move)],
+    access: (move) => accessToMoveOrCopy("change", move),
+    decide: (tables, move, context) =>
+      decideMoveOrCopy(tables, move, context, (now, rest, parent) => {
+        const ends = { source: context.source, parent };
+        const keepsId = ends.source.ownerId === parent.ownerId || isTransfer(now, ends, context.writer);
+        return (keepsId ? decideMoveEntry : decideMoveByCopy)(now, rest, ends, context);
+      }),
+  }),
+  defineCommand("trashEntry", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, onlyIfEmpty, ifTag, path }) => [entryId, onlyIfEmpty, ifTag, path],
+    access: ({ entryId, path }) => ({ writer: ownAccount, found: trashableEntry(idOrPath(entryId, path)) }),
+    decide: decideTrashEntry,
+  }),
+  defineCommand("restoreEntry", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, targetParentId }) => [entryId, targetParentId],
+    access: ({ entryId, targetParentId }, tables) => ({
+      account: wholeAccount,
+      found: anyEntry("change", entryId),
+      target: destination(targetParentId || restoreTargetOf(tables, entryId)),
+    }),
+    decide: decideRestoreEntry,
+  }),
+  defineCommand("purgeEntry", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, ifTag, path, onlyIfTrashed }) => [entryId, ifTag, path, onlyIfTrashed],
+    access: ({ entryId, path }) => ({ found: anyEntry("purge", idOrPath(entryId, path)) }),
+    decide: decidePurgeEntry,
+  }),
+  defineCommand("emptyTrash", {
+    since: "first",
+    onFullDisk: "allow",
+    alwaysStoresOutcome: true,
+    identify: ({ teamFolderId }) => (teamFolderId === undefined ? [] : [teamFolderId]),
+    access: ({ teamFolderId = 0 }) => ({ account: purgingAccount, ownerId: trashOwner(teamFolderId) }),
+    decide: (tables, _empty, { ownerId }) => decideEmptyTrash(tables, ownerId),
+  }),
+
+  defineEvent("folderCreated", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveFolderCreated,
+    describe: (event) => `Folder "${event.name}" created`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
+    journal: ({ entryId }) => ({ entryId }),
+    activity: [creationActivity],
+  }),
+  // This event is not recorded in the change journal, because machines discover new files by their version ids.
+  defineEvent("fileCreated", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveFileCreated,
+    describe: (event) => `File "${event.name}" created`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
+    journal: "none",
+    activity: [creationActivity],
+  }),
+  defineEvent("entryMoved", {
+    ...aboutFiles,
+    since: "first",
+    evolve: (tables, event, context) => {
+      const wasTransient = entryOf(tables, event.entryId).isTransient === true;
+      evolveEntryMoved(tables, event, context);
+      retainArrived(tables, event.entryId, wasTransient ? 0 : event.sourceParentId, context);
+    },
+    describe: (event, tables) =>
+      event.sourceParentId === event.targetParentId
+        ? `"${event.sourceName}" renamed to "${event.targetName}"`
+        : `"${event.sourceName}" moved to ${entryName(tables, event.targetParentId)} as "${event.targetName}"`,
+    changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
+    journal: ({ entryId }) => ({ entryId }),
+    activity: moveActivity,
+    changesAccess({ sourceParentId, targetParentId }, tables) {
+      const sharedAbove = (folderId: number) => locate(tables, folderId)?.sharedIds.join();
+      return sourceParentId !== targetParentId && sharedAbove(sourceParentId) !== sharedAbove(targetParentId);
+    },
+  }),
+  defineEvent("entryTrashed", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveEntryTrashed,
+    describe: (event, tables) => `${entryName(tables, event.entryId)} moved to the trash`,
+    changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
+    journal: ({ entryId }) => ({ entryId }),
+    activity: [trashActivity],
+  }),
+  defineEvent("entryRestored", {
+    ...aboutFiles,
+    since: "first",
+    evolve: (tables, event, context) => {
+      const { originParentId } = entryOf(tables, event.entryId);
+      evolveEntryRestored(tables, event, context);
+      retainArrived(tables, event.entryId, originParentId, context);
+    },
+    describe: (event) => `"${event.targetName}" restored from the trash`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
+    journal: ({ entryId }) => ({ entryId }),
+    activity: [restoreActivity],
+    changesAccess: true,
+  }),
+  // If `ownerId` is 0, the event is background cleanup inside a deleted folder or an emptied trash. Clients are not
+  // notified of it, because they have already been told about the deletion.
+  defineEvent("entryPurged", {
+    ...aboutFiles,
+    since: "first",
+    evolve: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event, context), context),
+    describe: (event) => `Item ${event.entryId} deleted permanently`,
+    changes: ({ entryId, ownerId }) => (ownerId === 0 ? [] : [{ kind: "entryGone", entryId, ownerId }]),
+    journal: ({ entryId, ownerId }) => ({ entryId: ownerId === 0 ? 0 : entryId }),
+    activity: [purgeActivity],
+  }),
+  defineEvent("trashEmptied", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveTrashEmptied,
+    describe: (event, tables) => `Trash of ${userName(tables, event.ownerId)} emptied`,
+    changes: ({ ownerId }) => [{ kind: "trashGone", ownerId }],
+    journal: ({ ownerId }) => ({ emptiedOwnerId: ownerId }),
+    activity: [emptyTrashActivity],
+  }),
+
+  defineEvent("foldersMeasured", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveFoldersMeasured,
+    describe: ({ folderIds }) => `The heights of ${folderIds.length} folders were measured`,
+  }),
+
+  defineQuery("getEntry", {
+    access: ({ entryId }) => ({ found: listedEntry(idOrPath(entryId)), view: ownView }),
+    *answer(tables, { withProperties }, context) {
+      const place = yield* getEntry(tables, context);
+      const { entry } = place;
+      const properties = withProperties === true ? [...propertiesOf(tables, Number(entry.entryId), entry)] : [];
+      return create(GetEntryResponseSchema, { ...place, properties, index: context.index });
+    },
+    files: ({ entry }) => [entry],
+  }),
+  defineQuery("resolvePath", {
+    access: ({ path }) => ({ found: listedEntry({ path }), view: ownView }),
+    *answer(tables, _request, context) {
+      return create(ResolvePathResponseSchema, { ...(yield* getEntry(tables, context)), index: context.index });
+    },
+    files: ({ entry }) => [entry],
+  }),
+  defineQuery("listFolder", {
+    access: ({ folderId, path }) => ({ found: listedEntry(idOrPath(folderId, path)), view: ownView }),
+    answer: (tables, request, context) =>
+      (request.isListing === true ? listingPage : listFolder)(tables, request, context),
+    files: ({ entries }) => entries,
+  }),
+  defineQuery("listTrash", {
+    access: ({ folderId, teamFolderId }) => ({
+      account: wholeAccount,
+      ownerId: trashOwner(requestInteger(teamFolderId, "team_folder_id")),
+      view: ownView,
+      folder: optional(anyEntry("read", idOrPath(folderId))),
+    }),
+    answer: listTrash,
+    files: ({ entries }) => entries,
+  }),
+
+  defineController("purge", {
+    interval: "purgeIntervalMs",
+    dueAtMs: "never",
+    decide: (tables) => decideContinuePurge(tables, batchCostMax),
+  }),
+];

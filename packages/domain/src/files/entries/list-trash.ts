@@ -1,0 +1,155 @@
+import { create } from "@bufbuild/protobuf";
+import { kindOf, must, roleOf, type AccountPrincipal } from "@holdfast/base";
+import {
+  ListOrderSchema,
+  ListTrashResponseSchema,
+  SortKey,
+  TrashOriginSchema,
+  type ListTrashRequest,
+  type ListTrashResponse,
+  type TrashOrigin,
+} from "@holdfast/proto/master/v1/entries";
+import { messageOf } from "@holdfast/proto/plain";
+import { readTrashRetention } from "../../cluster/setup/trash-retention.ts";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { profileOf } from "../../kernel/profiles.ts";
+import { absent } from "../../kernel/refusals.ts";
+import { pageLimit } from "../../kernel/request.ts";
+import { idsIn, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { trashCount } from "../../changes/deletion/purge.ts";
+import { findFor, type View } from "../../tree/access/access.ts";
+import { childrenSet, entryKind, entryTable, trashedByCollaboratorSet, trashSet } from "../../tree/entries/entries.ts";
+import { readWireEntry } from "../../tree/listings/entry-message.ts";
+import type { EntryRecord } from "../../tree/entries/entry-record.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { originalLocation } from "../../tree/places/lookup.ts";
+import { entryWithAncestors, shownFormerPath } from "../../tree/listings/shown.ts";
+import { sumsOf } from "../../tree/usage/sums.ts";
+import { readPage } from "./queries.ts";
+import { sortedPage, type SortedRow } from "./sorted-page.ts";
+import { expiryOf } from "./trash-expiry.ts";
+
+const pageLimits = { whenZero: 200, max: 1000 } as const;
+/** The query yields to other work after this many entries and versions. */
+const sliceRows = 1000;
+
+interface TrashContext extends QueryContext {
+  readonly account: AccountPrincipal;
+  /** The owner of the trash: the account itself, or a team folder. */
+  readonly ownerId: number;
+  readonly view: View;
+  /** The folder that the request names, if the account may read it. */
+  readonly folder: LocatedEntry | undefined;
+}
+
+/** Returns a page of the entries in a trash, or in a trashed folder. */
+export function* listTrash(
+  tables: TableReader,
+  request: ListTrashRequest,
+  { account, ownerId, view, folder, index, nowMs }: TrashContext,
+): Slices<ListTrashResponse> {
+  if (request.folderId !== 0n && (folder?.isInTrash !== true || folder.entry.kind !== entryKind.folder))
+    throw absent("trashedFolder");
+  const set = folder === undefined ? trashSet(ownerId) : childrenSet(folder.entryId);
+  const keyCount = folder?.entry.childCount ?? trashCount(tables, ownerId);
+  const collaboratorIds =
+    folder === undefined && ownerId === account.userId ? yield* trashedAsCollaborator(tables, account) : [];
+  const totalCount = keyCount + collaboratorIds.length;
+  const place = folder && entryWithAncestors(tables, { found: folder, view });
+  const folders = place === undefined ? [] : [...place.ancestors, place.entry];
+  const page = yield* readOrdered(tables, request, { set, keyCount, collaboratorIds });
+  const retention = readTrashRetention(tables, nowMs);
+  const answer = create(ListTrashResponseSchema, { cursor: page.cursor, folders, totalCount, index });
+  answer.retentionDays = retention.days;
+  // The original folders are cached, because most entries on a page come from the same few folders.
+  const origins = new Map<string, Pick<TrashOrigin, "path" | "isThere">>();
+  let rowCount = 0;
+  for (const message of page.entries) {
+    const entry = rowOf(tables, Number(message.entryId));
+    const trashedAtMs = folders[0]?.trashedAtMs ?? message.trashedAtMs;
+    // The owner is part of the key, because a folder that has changed owners counts as deleted for its former owner.
+    const originKey = `${message.ownerId} ${entry.originParentId || entry.parentId}`;
+    const origin = origins.get(originKey) ?? originOf(tables, view, entry);
+    origins.set(originKey, origin);
+    const isOwn = Number(message.ownerId) === account.userId;
+    const found = isOwn ? undefined : findFor(tables, account, "read", Number(message.entryId));
+    const owner = isOwn ? undefined : profileOf(tables, Number(message.ownerId));
+    const trashedBy = entry.guestId === undefined ? undefined : profileOf(tables, entry.guestId);
+    answer.entries.push({ ...message, trashedAtMs, role: found && roleOf(account.userId, found) });
+    answer.origins.push(messageOf(TrashOriginSchema, { ...origin, owner, trashedBy }));
+    answer.expiresAtMs.push(BigInt(expiryOf(tables, entry, Number(trashedAtMs), retention) ?? 0));
+    rowCount += entry.versionCount;
+    if (rowCount < sliceRows) continue;
+    rowCount = 0;
+    yield;
+  }
+  return answer;
+}
+
+/**
+ * Describes the folder that a trashed entry came from. If that folder now has another owner, it is reported as deleted,
+ * because entries are never restored into another owner's folder.
+ */
+function originOf(tables: TableReader, view: View, entry: EntryRecord): Pick<TrashOrigin, "path" | "isThere"> {
+  const folderId = entry.originParentId || entry.parentId;
+  const formerId = originalLocation(tables, { originParentId: folderId, parentId: 0 }).folderId;
+  if (originalLocation(tables, entry).folderId !== formerId) return { path: "", isThere: false };
+  return { path: shownFormerPath(tables, view, folderId), isThere: view.find(folderId) !== undefined };
+}
+
+/** Returns the entries that an account has moved to other owners' trashes and may still restore. */
+function* trashedAsCollaborator(tables: TableReader, account: AccountPrincipal): Slices<readonly number[]> {
+  const entryIds: number[] = [];
+  for (const [position, entryId] of idsIn(tables, trashedByCollaboratorSet(account.userId)).entries()) {
+    if (position > 0 && position % (sliceRows / 10) === 0) yield;
+    const found = findFor(tables, account, "change", entryId);
+    if (found !== undefined && found.ownerId !== account.userId) entryIds.push(entryId);
+  }
+  return entryIds;
+}
+
+/**
+ * The entries to list. They are the first `keyCount` keys of `set`, followed by `collaboratorIds`, which the account
+ * has moved to other owners' trashes. Any later keys in `set` are left over from emptying the trash.
+ */
+interface Listed {
+  readonly set: OrderedSet;
+  readonly keyCount: number;
+  readonly collaboratorIds: readonly number[];
+}
+
+const newestFirst = create(ListOrderSchema, { by: SortKey.DATE, isDescending: true });
+
+function* readOrdered(tables: TableReader, request: ListTrashRequest, listed: Listed): ReturnType<typeof readPage> {
+  const { order = listed.collaboratorIds.length > 0 ? newestFirst : undefined, cursor } = request;
+  const limit = pageLimit(request.limit, pageLimits);
+  if (order === undefined) return yield* readPage(tables, listed.set, { cursor, offset: 0 }, limit);
+  const sorted = yield* sortedPage(allRows(tables, listed), { order, cursor, limit });
+  return { cursor: sorted.cursor, entries: sorted.entryIds.flatMap((id) => readWireEntry(tables, id) ?? []) };
+}
+
+function* allRows(tables: TableReader, { set, keyCount, collaboratorIds }: Listed): Generator<SortedRow | undefined> {
+  for (let offset = 0; offset < keyCount; offset += sliceRows) {
+    if (offset > 0) yield;
+    for (const key of orderedPage(tables, set, { offset, limit: Math.min(sliceRows, keyCount - offset) }))
+      yield sortedRow(tables, idAtEnd(key));
+  }
+  for (const [position, entryId] of collaboratorIds.entries()) {
+    if (position > 0 && position % sliceRows === 0) yield;
+    yield sortedRow(tables, entryId);
+  }
+}
+
+function sortedRow(tables: TableReader, entryId: number): SortedRow {
+  const entry = rowOf(tables, entryId);
+  const { name, trashedAtMs: dateMs } = entry;
+  const isFolder = entry.kind === entryKind.folder;
+  const sizeBytes = isFolder ? sumsOf(tables, entryId, entry).bytes : entry.sizeBytes;
+  return { entryId, name, kind: kindOf({ kind: isFolder ? "folder" : "file", name }), dateMs, sizeBytes };
+}
+
+function rowOf(tables: TableReader, entryId: number): EntryRecord {
+  return must(tables.get(entryTable, [entryId]), "a listed entry exists");
+}

@@ -1,0 +1,170 @@
+import { create } from "@bufbuild/protobuf";
+import { compareBytes, HoldfastError, sharedWithMeId, teamFoldersId } from "@holdfast/base";
+import {
+  ListFolderResponseSchema,
+  type ListFolderRequest,
+  type ListFolderResponse,
+} from "@holdfast/proto/master/v1/entries";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { absent } from "../../kernel/refusals.ts";
+import { pageLimit } from "../../kernel/request.ts";
+import { orderedIds, orderedOffsetAfter, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { View } from "../../tree/access/access.ts";
+import { childrenSet, entryKind, entryTable } from "../../tree/entries/entries.ts";
+import { showAuthors } from "../../tree/listings/authors.ts";
+import { readWireEntry } from "../../tree/listings/entry-message.ts";
+import { clusterEtagSuffix } from "../../tree/entries/etags.ts";
+import { holderOf } from "../../tree/access/held-shares.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { placeInPublicBucket } from "../../tree/access/public-buckets.ts";
+import { isNamed, listReceived, virtualEntry, type ListedReceived } from "../../tree/listings/received-listing.ts";
+import type { VirtualFolder } from "../../tree/access/received-shares.ts";
+import { absentFolderNames, hasEverReceived } from "../../tree/access/share-names.ts";
+import { entryWithAncestors, receivedEntries, rootOf, showChildren } from "../../tree/listings/shown.ts";
+import { hasTeamFolders, isTeamFolder } from "../../tree/places/team-folders.ts";
+
+const cursorBytesMax = 2048;
+
+/**
+ * The default and maximum number of entries in a page. The maximum ensures that a page fits into one message, even if
+ * every entry has the longest possible name.
+ */
+export const folderPageLimits = { whenZero: 200, max: 16_000 } as const;
+/** A query yields to other work after this many entries. */
+export const sliceEntries = 1000;
+
+/** The entry that `listedEntry` has resolved, and the view of the principal who made the request. */
+export interface Listed extends Pick<QueryContext, "derive"> {
+  readonly found: LocatedEntry | VirtualFolder;
+  readonly view: View;
+}
+
+/**
+ * An entry and its ancestors. If the entry is the root folder of an account that has ever received a share,
+ * `virtualFolders` holds the account's virtual folders, even if they are empty.
+ */
+export interface Place {
+  readonly entry: Entry;
+  readonly ancestors: Entry[];
+  readonly virtualFolders?: readonly Entry[];
+}
+
+/**
+ * Returns an entry and its ancestors. The ETag of an account's root folder also covers its virtual folders, so that a
+ * sync client that polls only the root learns of changes in shared folders.
+ */
+export function* getEntry(tables: TableReader, context: Listed): Slices<Place> {
+  const { found, view } = context;
+  if ("account" in found) {
+    const all = yield* listReceived(tables, found.account, context);
+    return { entry: virtualEntry(tables, found, all), ancestors: [rootOf(tables, found.account.userId)] };
+  }
+  const place = entryWithAncestors(tables, { found, view });
+  showAuthors(tables, view.principal, found, [place.entry]);
+  const { principal } = view;
+  const isRoot = found.entry.parentId === 0 && !found.isInTrash;
+  if (!isRoot || principal.kind !== "account" || principal.userId !== found.ownerId) return place;
+  if (!hasEverReceived(tables, holderOf(tables, principal.userId))) return place;
+  const all = yield* listReceived(tables, principal, context);
+  const folderIds = hasTeamFolders(tables, principal) ? [sharedWithMeId, teamFoldersId] : [sharedWithMeId];
+  const virtualFolders = folderIds.map((folderId) => virtualEntry(tables, { account: principal, folderId }, all));
+  for (const { entryId, childCount, tag } of virtualFolders)
+    if (childCount > 0) place.entry.tag += `-${Number(entryId) === teamFoldersId ? "t" : ""}${tag}`;
+  return { ...place, virtualFolders };
+}
+
+/** Returns a page of a folder, by offset or after a cursor. The cost does not depend on the size of the folder. */
+export function* listFolder(
+  tables: TableReader,
+  request: ListFolderRequest,
+  context: QueryContext & Listed,
+): Slices<ListFolderResponse> {
+  const { found, view, index } = context;
+  const limit = pageLimit(request.limit, folderPageLimits);
+  if ("account" in found)
+    return create(ListFolderResponseSchema, {
+      ...(yield* listVirtualFolder(tables, { ...context, found }, request, limit)),
+      index,
+    });
+  const { entryId, entry } = found;
+  if (entry.kind !== entryKind.folder) throw absent("folder");
+  const { entry: folder, ancestors } = yield* getEntry(tables, context);
+  const page = yield* readPage(tables, childrenSet(entryId), { ...request, markAbove: found.restoreMark }, limit);
+  showChildren(tables, { found, view, inBucket: placeInPublicBucket(tables, found) }, page.entries);
+  showAuthors(tables, view.principal, found, page.entries);
+  return create(ListFolderResponseSchema, { ...page, totalCount: entry.childCount, folder, ancestors, index });
+}
+
+function* listVirtualFolder(
+  tables: TableReader,
+  context: Listed & { readonly found: VirtualFolder },
+  request: ListFolderRequest,
+  limit: number,
+) {
+  const { offset, cursor, withAbsentFolders = false } = request;
+  const { found: folder } = context;
+  const { account, folderId } = folder;
+  const all = yield* listReceived(tables, account, context);
+  const listed = all.filter(isNamed).filter((one) => one.folderId === folderId && one.isVisible);
+  const rest = cursor.length > 0 ? listed.filter(({ key }) => compareBytes(key, cursor) > 0) : listed.slice(offset);
+  return {
+    entries: rest.slice(0, limit).map(receivedEntries(tables, account.userId)),
+    cursor: (rest.length > limit ? rest[limit - 1]?.key : undefined) ?? new Uint8Array(0),
+    totalCount: listed.length,
+    absentFolderNames: withAbsentFolders && cursor.length === 0 ? yield* absentIn(tables, folder, all) : [],
+    folder: virtualEntry(tables, folder, all),
+    ancestors: [rootOf(tables, account.userId)],
+  };
+}
+
+/** Returns the names of the folders that a client may still have in its copy of a virtual folder. */
+function absentIn(tables: TableReader, { account, folderId }: VirtualFolder, all: readonly ListedReceived[]) {
+  const isOfTeam = (entryId: number) => isTeamFolder(tables.get(entryTable, [entryId]));
+  // A shared entry inside another shared folder is not listed. It is not reported as absent either, because clients
+  // can still reach it through the outer folder.
+  const reachableIds = new Set(
+    all
+      .filter(({ isVisible }) => isVisible)
+      .filter((one) => one.folderId === folderId || (one.name === undefined && folderId === sharedWithMeId))
+      .map(({ found }) => found.entryId),
+  );
+  // In an upgraded cluster, a client that gets a new app password may still have its team folders in "Shared with me".
+  const isUpgraded = clusterEtagSuffix(tables) === "";
+  const skipsTeams = folderId === sharedWithMeId && hasTeamFolders(tables, account) && !isUpgraded;
+  const isListed = (entryId: number) => reachableIds.has(entryId) || (skipsTeams && isOfTeam(entryId));
+  return absentFolderNames(tables, holderOf(tables, account.userId), folderId, isListed);
+}
+
+/** Throws `invalidArgument` if a cursor is longer than any sort key. */
+export function checkCursor(cursor: Uint8Array): void {
+  if (cursor.length > cursorBytesMax)
+    throw new HoldfastError("invalidArgument", "The cursor does not belong to this list.");
+}
+
+/** Returns a page of the entries in a set, by offset or after a cursor. */
+export function* readPage(
+  tables: TableReader,
+  set: OrderedSet,
+  request: { readonly offset: number; readonly cursor: Uint8Array; readonly markAbove?: number | undefined },
+  limit: number,
+): Slices<{ readonly entries: Entry[]; readonly cursor: Uint8Array }> {
+  checkCursor(request.cursor);
+  const offset = request.cursor.length > 0 ? orderedOffsetAfter(tables, set, request.cursor) : request.offset;
+  // Reading one extra id shows whether there is another page.
+  const ids = orderedIds(tables, set, { offset, limit: limit + 1 });
+  const entries: Entry[] = [];
+  for (const [position, entryId] of ids.slice(0, limit).entries()) {
+    if (position > 0 && position % sliceEntries === 0) yield;
+    const entry = readWireEntry(tables, entryId, request.markAbove);
+    if (entry !== undefined) entries.push(entry);
+  }
+  const nextId = ids[limit];
+  // After the trash is emptied, its entries stay at the end of the set until they are freed. They are not listed.
+  const isLastPage = nextId === undefined || readWireEntry(tables, nextId) === undefined;
+  const [cursor = new Uint8Array(0)] = isLastPage
+    ? []
+    : orderedPage(tables, set, { offset: offset + limit - 1, limit: 1 });
+  return { entries, cursor };
+}

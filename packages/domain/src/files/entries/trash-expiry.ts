@@ -1,0 +1,148 @@
+import { dayMs, hourMs } from "@holdfast/base";
+import { readTrashRetention, type TrashRetention } from "../../cluster/setup/trash-retention.ts";
+import type { Decision } from "../../kernel/decision.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { batchCostMax } from "../../kernel/feature.ts";
+import { orderedPage, orderedPageAfter, orderedRank, type OrderedSet } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
+import { freedAtOnceMax, purgeEvents, trashCount } from "../../changes/deletion/purge.ts";
+import { childrenSet, entryKind, entryTable, trashSet } from "../../tree/entries/entries.ts";
+import { isTrashedItself, type EntryRecord } from "../../tree/entries/entry-record.ts";
+import { locate } from "../../tree/places/locate.ts";
+import { isGone } from "../../tree/places/lookup.ts";
+import { versionsOf } from "../../tree/versions/versions.ts";
+
+const noteEveryMs = hourMs;
+/** The search yields to other work after this many entries and versions. */
+const sliceRowsMax = 200;
+
+/**
+ * Returns the leader time at which a trashed entry will be deleted automatically, or undefined if it never will. For an
+ * entry inside a trashed folder, pass that folder's `trashedAtMs`.
+ */
+export function expiryOf(
+  tables: TableReader,
+  entry: EntryRecord,
+  trashedAtMs: number,
+  retention: TrashRetention,
+): number | undefined {
+  if (retention.days === 0 || hasPinnedVersion(tables, entry)) return undefined;
+  return Math.max(trashedAtMs, retention.sinceMs) + retention.days * dayMs;
+}
+
+function hasPinnedVersion(tables: TableReader, entry: EntryRecord): boolean {
+  return entry.onlyVersion === undefined && [...versionsOf(tables, entry)].some(({ isKept }) => isKept);
+}
+
+/**
+ * Records the passage of time once an hour, as long as a trash holds an entry that is at least an hour old. These
+ * events prove that the retention period has really elapsed and that the clock did not simply jump forward.
+ */
+export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: number): Decision {
+  const retention = readTrashRetention(tables, atMs);
+  if (retention.days === 0 || atMs < noteDueAtMs(tables, ownerId, retention)) return { events: [], outcome: {} };
+  const { days, sinceMs } = retention;
+  return { events: [{ kind: "trashTimeNoted", days, sinceMs }], outcome: {} };
+}
+
+/**
+ * Returns the next leader time at which an entry in an owner's trash expires, or at which `decideNoteTrashTime` has to
+ * record the time. Returns Infinity if neither will happen.
+ */
+export function trashDueAtMs(tables: TableReader, ownerId: number, nowMs: number): number {
+  const retention = readTrashRetention(tables, nowMs);
+  if (retention.days === 0) return Infinity;
+  const keptMs = retention.days * dayMs;
+  const isTooEarly = nowMs - keptMs < retention.sinceMs;
+  const youngerCount = orderedRank(tables, trashSet(ownerId), newestFirstKey(nowMs - keptMs, 0));
+  const beganAtMs = isTooEarly ? retention.sinceMs : trashedAtMsOf(tables, ownerId, youngerCount - 1);
+  return Math.min(beganAtMs + keptMs, noteDueAtMs(tables, ownerId, retention));
+}
+
+function noteDueAtMs(tables: TableReader, ownerId: number, { notedAtMs }: TrashRetention): number {
+  return Math.max(trashedAtMsOf(tables, ownerId, trashCount(tables, ownerId) - 1), notedAtMs) + noteEveryMs;
+}
+
+/**
+ * Returns when an entry was moved to the trash. `offset` is its position in the trash, where 0 is the newest entry.
+ * Returns Infinity if there is no such entry.
+ */
+function trashedAtMsOf(tables: TableReader, ownerId: number, offset: number): number {
+  const [key] = offset < 0 ? [] : orderedPage(tables, trashSet(ownerId), { offset, limit: 1 });
+  return (key && tables.get(entryTable, [idAtEnd(key)]))?.trashedAtMs ?? Infinity;
+}
+
+/**
+ * Yields batches of ids for `decideExpireTrash`. A batch may be empty. If an expired folder contains files with pinned
+ * versions, these files are listed before the folder. The tables may change between batches.
+ */
+export function* findExpired(tables: TableReader, ownerId: number, nowMs: number): Generator<readonly number[]> {
+  const retention = readTrashRetention(tables, nowMs);
+  const throughMs = nowMs - retention.days * dayMs;
+  const slice: number[] = [];
+  let rowCount = 0;
+  if (retention.days > 0 && retention.sinceMs <= throughMs)
+    for (const { entryId, entry } of bottomUp(tables, ownerId, throughMs)) {
+      if (isTrashedItself(entry) || hasPinnedVersion(tables, entry)) slice.push(entryId);
+      rowCount += Math.max(1, entry.versionCount);
+      if (rowCount < sliceRowsMax) continue;
+      rowCount = 0;
+      yield slice.splice(0);
+    }
+  yield slice;
+}
+
+interface Row {
+  readonly entryId: number;
+  readonly entry: EntryRecord;
+}
+
+/** Yields the entries that were trashed at or before `throughMs`. The contents of a folder come before the folder. */
+function* bottomUp(tables: TableReader, ownerId: number, throughMs: number): Generator<Row> {
+  for (const top of rowsAfter(tables, trashSet(ownerId), newestFirstKey(throughMs, 0))) {
+    // If this entry was removed by emptying the trash, so were all older entries, and the walk can stop.
+    if (isGone(tables, top.entry)) return;
+    const folderIds = top.entry.kind === entryKind.folder ? [top.entryId] : [];
+    for (let folderId = folderIds.pop(); folderId !== undefined; folderId = folderIds.pop())
+      for (const row of rowsAfter(tables, childrenSet(folderId), new Uint8Array(0))) {
+        if (row.entry.childCount > 0) folderIds.push(row.entryId);
+        yield row;
+      }
+    yield top;
+  }
+}
+
+function* rowsAfter(tables: TableReader, set: OrderedSet, start: Uint8Array): Generator<Row> {
+  for (let key: Uint8Array | undefined = start; key !== undefined;) {
+    const keys = orderedPageAfter(tables, set, { key, limit: sliceRowsMax });
+    for (const entryId of keys.map(idAtEnd)) {
+      const entry = tables.get(entryTable, [entryId]);
+      if (entry !== undefined) yield { entryId, entry };
+    }
+    key = keys[sliceRowsMax - 1];
+  }
+}
+
+/**
+ * Decides one step for a batch from `findExpired`. The decision has no events once the batch is done. Expired entries
+ * are deleted permanently. A file with a pinned version is first taken out of its folder, so that it stays in the
+ * trash.
+ */
+export function decideExpireTrash(tables: TableReader, entryIds: readonly number[], atMs: number): Decision {
+  const retention = readTrashRetention(tables, atMs);
+  const events: DomainEvent[] = [];
+  let left = batchCostMax;
+  for (const entryId of entryIds) {
+    const found = locate(tables, entryId);
+    if (found?.isInTrash !== true) continue;
+    const { entry } = found;
+    if (!isTrashedItself(entry)) events.push({ kind: "entryTrashed", entryId, sourceParentId: entry.parentId });
+    else if ((expiryOf(tables, entry, entry.trashedAtMs, retention) ?? Infinity) <= atMs)
+      events.push(...purgeEvents(tables, entryId, entry));
+    else continue;
+    left -= entry.versionCount + freedAtOnceMax;
+    if (left <= 0) break;
+  }
+  return { events, outcome: {} };
+}

@@ -1,0 +1,14 @@
+export { heldExtentsOf, isDamagedPack, needsOwnNodes, planCompaction, type HeldExtent } from "./content/compaction.ts";
+export { planInPlace, type InPlacePlan, type PackWithDeadBytes } from "./content/in-place.ts";
+export { extentLayout } from "./content/layout.ts";
+export { markUnreadable } from "./content/mark-unreadable.ts";
+export { decideContinueCopy } from "./copy/decide.ts";
+export { sortedPage, type SortedPage, type SortedRow } from "./entries/sorted-page.ts";
+export { decideExpireTrash, decideNoteTrashTime, findExpired, trashDueAtMs } from "./entries/trash-expiry.ts";
+export { folderBytesOf, previewFolderClass } from "./folder-classes/decide.ts";
+export { elapsedMsAt } from "./folder-classes/delay-clock.ts";
+export { isApplyingClasses } from "./folder-classes/pass.ts";
+export { decideExpireUploads } from "./uploads/discard.ts";
+export { updateUploadTotals } from "./uploads/totals.ts";
+export { decideGiveUp } from "./versions/give-up.ts";
+export { decideThinVersions } from "./versions/thinning.ts";

@@ -1,0 +1,140 @@
+import { create } from "@bufbuild/protobuf";
+import { ok, phrase } from "@holdfast/base";
+import { ListLockedResponseSchema } from "@holdfast/proto/master/v1/locks";
+import {
+  aboutEntry,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+} from "../../kernel/feature.ts";
+import { ownAccount } from "../../kernel/resources.ts";
+import { userName } from "../../kernel/users.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import { earliestTimeMs } from "../../store/time-key.ts";
+import { actionOn } from "../../activity/log/actions.ts";
+import { aliveEntry, idOrPath, ownView } from "../../tree/access/access.ts";
+import { entryName } from "../../tree/entries/entry-names.ts";
+import { lockedBelowSet, lockExpirySet, ownLocks, writeLocks } from "../../tree/access/locks.ts";
+import { entryWithFolderPath } from "../../tree/listings/shown.ts";
+import {
+  breakableLocks,
+  decideBreakLocks,
+  decideLockEntry,
+  decideRefreshLock,
+  decideUnlockEntry,
+  lockTarget,
+} from "./decide.ts";
+import { lockedBelow } from "./judge.ts";
+import { decideExpireLocks, decideReviewLocks, evolveLockReviewAdvanced } from "./upkeep.ts";
+const listedLockedMax = 200;
+
+/** A lock changes neither the ETag of its entry nor its revision. */
+const aboutLocks = { ...aboutEntry, since: "first", passesLocks: true } as const;
+
+/** WebDAV write locks (ADR 58). */
+export const locksFeature = [
+  defineCommand("lockEntry", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ entryId, path, isShared, isDeep }) => [entryId, path, isShared, isDeep],
+    access: (lock) => ({ account: ownAccount, found: lockTarget(lock) }),
+    decide: decideLockEntry,
+  }),
+  // A refresh is allowed on a full disk, because LibreOffice stops refreshing a lock after a single refusal.
+  defineCommand("refreshLock", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, path }) => [entryId, path],
+    access: ({ entryId, path }) => ({ account: ownAccount, found: aliveEntry("edit", idOrPath(entryId, path)) }),
+    decide: decideRefreshLock,
+  }),
+  defineCommand("unlockEntry", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, path, token }) => [entryId, path, token],
+    access: ({ entryId, path }) => ({ account: ownAccount, found: aliveEntry("read", idOrPath(entryId, path)) }),
+    decide: decideUnlockEntry,
+  }),
+  defineCommand("breakLocks", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId }) => [entryId],
+    access: ({ entryId }) => ({ account: ownAccount, locks: breakableLocks(entryId) }),
+    decide: (_tables, { entryId }, { locks }) => ok(decideBreakLocks(entryId, locks)),
+  }),
+
+  defineEvent("lockSet", {
+    ...aboutLocks,
+    evolve: (tables, lock) => {
+      const locks = ownLocks(tables, lock.entryId);
+      const position = locks.findIndex(({ token }) => token === lock.token);
+      const set = { ...lock, isLapsed: false };
+      writeLocks(tables, lock.entryId, position < 0 ? [...locks, set] : locks.with(position, set));
+    },
+    describe: ({ entryId, holderId }, tables) => `${userName(tables, holderId)} locked ${entryName(tables, entryId)}`,
+    activity: [],
+  }),
+  defineEvent("locksLapsed", {
+    ...aboutLocks,
+    evolve: (tables, { entryId, tokens }) => {
+      const locks = ownLocks(tables, entryId).map((one) =>
+        tokens.includes(one.token) ? { ...one, isLapsed: true } : one,
+      );
+      writeLocks(tables, entryId, locks);
+    },
+    describe: ({ entryId }, tables) => `Lock on ${entryName(tables, entryId)} expired`,
+    activity: [],
+  }),
+  defineEvent("locksEnded", {
+    ...aboutLocks,
+    evolve: (tables, { entryId, tokens }) => {
+      const locks = ownLocks(tables, entryId).filter(({ token }) => !tokens.includes(token));
+      writeLocks(tables, entryId, locks);
+    },
+    describe: ({ entryId, brokenHolderId }, tables) =>
+      `Lock on ${entryName(tables, entryId)} ${brokenHolderId === undefined ? "released" : "broken"}`,
+    activity: [
+      {
+        kind: {
+          name: "lockBroken",
+          grouping: "separate",
+          hasPeopleAsSubject: true,
+          sentence: ({ items, people }) => phrase("broke the lock that {people} held on {items}", { items, people }),
+        },
+        action: ({ entryId, brokenHolderId }, tables) =>
+          brokenHolderId === undefined ? undefined : actionOn(tables, entryId, { granteeId: brokenHolderId }),
+      },
+    ],
+  }),
+  defineEvent("lockReviewAdvanced", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveLockReviewAdvanced,
+    describe: ({ nextEntryId }) => `Locks ${nextEntryId === 0 ? "were" : "are being"} checked after a change of access`,
+  }),
+
+  defineQuery("listLocked", {
+    access: ({ folderId }) => ({ account: ownAccount, view: ownView, found: aliveEntry("read", idOrPath(folderId)) }),
+    answer: (tables, _request, { view, found }) =>
+      create(ListLockedResponseSchema, {
+        entries: lockedBelow(tables, found.entryId)
+          .slice(0, listedLockedMax)
+          .flatMap((entryId) => entryWithFolderPath(tables, view, entryId) ?? []),
+        totalCount: orderedCount(tables, lockedBelowSet(found.entryId)),
+      }),
+    files: "none",
+  }),
+
+  defineController("lock-expiry", {
+    interval: "purgeIntervalMs",
+    dueAtMs: (tables) => earliestTimeMs(tables, lockExpirySet),
+    decide: (tables, { atMs }) => decideExpireLocks(tables, atMs),
+  }),
+  defineController("lock-review", {
+    interval: "purgeIntervalMs",
+    dueAtMs: "never",
+    decide: (tables, { atMs }) => decideReviewLocks(tables, atMs),
+  }),
+];

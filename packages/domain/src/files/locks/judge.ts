@@ -1,0 +1,208 @@
+/**
+ * Enforces WebDAV locks. The dispatcher passes the events of every command through this module, so no decision can
+ * bypass a lock. A lock protects an entry's content. A lock on a folder also protects the names of the items in the
+ * folder (RFC 4918, section 7).
+ */
+import { asAccount, ok, phrase, type Principal } from "@holdfast/base";
+import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
+import type { DecideResult, Decision } from "../../kernel/decision.ts";
+import type { DomainEvent, EventKind, EventOf } from "../../kernel/events.ts";
+import type { FeedChange, ReadsDeclarations } from "../../kernel/feature.ts";
+import { refuse, type Refused } from "../../kernel/refusals.ts";
+import { readCounter } from "../../kernel/state.ts";
+import { isEnabledPerson } from "../../kernel/users.ts";
+import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { replacedBy, type WriteTarget } from "../../changes/checks/write-target.ts";
+import { sourceIdOf } from "../copy/step.ts";
+import { findFor } from "../../tree/access/access.ts";
+import { isProtectedProperty } from "../../tree/entries/dead-properties.ts";
+import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
+import {
+  aboveAllFoldersId,
+  deepLocks,
+  lockedBelowSet,
+  ownLocks,
+  reviewCounter,
+  type PlacedLock,
+} from "../../tree/access/locks.ts";
+import { hasDestination } from "../../tree/usage/upload-tables.ts";
+import { lockedRefusal, type Asker } from "./refusal.ts";
+
+/** The maximum number of locked entries below a folder that one command examines. */
+const lockedBelowMax = 200;
+/** The maximum number of locked entries that one step of the review examines. */
+const reviewedMax = 100;
+
+/** Events that can remove a lock holder's access even though they do not declare an access change. */
+const endsAccess: ReadonlySet<EventKind> = new Set(["userDisabled", "userChanged", "userRemoved", "appPasswordEnded"]);
+
+/**
+ * An entry that is changed by a decision. `isLeaving` is set if the entry is being moved or deleted, in which case all
+ * its descendants are affected too.
+ */
+interface Touch {
+  readonly entryId: number;
+  readonly isLeaving?: true;
+}
+
+/**
+ * Refuses any decision that would change a locked entry, unless the request presents the lock's token. If the decision
+ * is accepted, events are added to remove the locks on moved or deleted entries. An expired lock is also removed if the
+ * entry is changed by someone other than the lock's holder.
+ */
+export function judgeLocks(tables: TableReader, decision: Decision, context: Asker & ReadsDeclarations): DecideResult {
+  const touches: Touch[] = [];
+  let needsReview = false;
+  for (const event of decision.events) {
+    const rules = context.rulesOfEvent(event);
+    const changes = rules.changes === "none" ? [] : rules.changes(event, tables);
+    needsReview ||= endsAccess.has(event.kind) || changes.some(({ kind }) => kind === "access");
+    if (rules.passesLocks !== true) touches.push(...touchesOf(tables, event, changes));
+  }
+  // If a lock's holder has lost access to the entry, the lock is removed now. Otherwise, the lock would take effect
+  // again if this decision restored the holder's access.
+  const ended = needsReview ? [...(reviewStep(tables, context.atMs)?.lost ?? [])] : [];
+  for (const touch of touches) {
+    const refusal = judgeTouch(tables, touch, context, ended);
+    if (refusal !== undefined) return refusal;
+  }
+  const review = needsReview ? [{ kind: "lockReviewAdvanced", nextEntryId: 1 } as const] : [];
+  // The added events come last, because the change feed finds an entry's former folder in the entry's first event.
+  return ok({ ...decision, events: [...decision.events, ...endEvents(ended), ...review] });
+}
+
+/** Returns the refusal that locks would cause if this file were stored now. */
+export function checkPlannedFile(tables: TableReader, file: WriteTarget, asker: Asker): Refused | undefined {
+  return judgeTouch(tables, touchOfFile(tables, file), asker, []);
+}
+
+function touchOfFile(tables: TableReader, file: WriteTarget): Touch {
+  return { entryId: replacedBy(tables, file)?.entryId ?? file.parentId };
+}
+
+function touchesOf(tables: TableReader, event: DomainEvent, changes: readonly FeedChange[]): readonly Touch[] {
+  // Changes to dead properties are not in the change feed, so they are checked separately.
+  if (event.kind === "attributesSet") return isProtected(event) ? [{ entryId: event.entryId }] : [];
+  // Starting an upload or a long-running move does not change the entry yet. Locks are checked now anyway, so that the
+  // operation does not fail only after all its work has been done.
+  if (event.kind === "uploadStarted") return hasDestination(event) ? [touchOfFile(tables, event)] : [];
+  if (event.kind === "copyAdvanced" && event.trashesSource === true) return leaving(tables, sourceIdOf(event));
+  return changes.flatMap((change): readonly Touch[] => {
+    if (change.kind !== "entry") return [];
+    const { entryId, sourceParentId } = change;
+    if (sourceParentId === undefined) return [{ entryId }];
+    const source = sourceParentId === 0 ? [] : leaving(tables, entryId);
+    if ("targetParentId" in event) return [...source, { entryId: event.targetParentId }];
+    return "parentId" in event ? [...source, { entryId: event.parentId }] : source;
+  });
+}
+
+/**
+ * Returns whether locks apply to an attribute change. Timestamps and Windows attributes are exempt, because Microsoft
+ * Office omits the lock token when it sets them on a locked document.
+ */
+function isProtected({ propertyChanges, propertiesSourceId, clientChecksums }: EventOf<"attributesSet">): boolean {
+  return (propertiesSourceId ?? clientChecksums) !== undefined || propertyChanges.some(isProtectedProperty);
+}
+
+function leaving(tables: TableReader, entryId: number): readonly Touch[] {
+  return [{ entryId, isLeaving: true }, { entryId: locate(tables, entryId)?.entry.parentId ?? 0 }];
+}
+
+/** Returns a refusal if a lock forbids a change. Otherwise it appends the locks that the change removes to `ended`. */
+function judgeTouch(tables: TableReader, touch: Touch, asker: Asker, ended: PlacedLock[]): Refused | undefined {
+  const belowIds = touch.isLeaving === true ? lockedBelow(tables, touch.entryId) : [];
+  // An entry that this decision creates does not exist yet. Its parent folder is checked separately.
+  const examined = [...new Set([touch.entryId, ...belowIds])]
+    .flatMap((entryId) => locate(tables, entryId) ?? [])
+    .filter(({ isInTrash }) => !isInTrash);
+  const examinedByParent = Map.groupBy(examined, ({ entry }) => entry.parentId);
+  // If there are several shared locks, the token of any one of them is enough.
+  const firstUnlessPresented = (locks: readonly PlacedLock[]) =>
+    locks.some((lock) => isPresented(lock, asker.principal)) ? undefined : locks[0];
+  for (const found of examined) {
+    const { entryId, entry } = found;
+    const locks = locksCovering(tables, found);
+    const active = locks.filter((lock) => isActive(tables, lock, asker.atMs));
+    // Children without locks of their own leave with the folder, and only its deep locks cover them.
+    const takesOthers = touch.isLeaving === true && entry.childCount > (examinedByParent.get(entryId)?.length ?? 0);
+    const onOthers = takesOthers ? active.filter(({ isDeep }) => isDeep) : [];
+    const obstacle = firstUnlessPresented(active) ?? firstUnlessPresented(onOthers);
+    if (obstacle !== undefined) return lockedRefusal(tables, obstacle, { ...asker, entryId });
+    const isOver = (lock: PlacedLock) => !active.includes(lock) && !isPresented(lock, asker.principal);
+    ended.push(...locks.filter((lock) => isOver(lock) || (touch.isLeaving === true && lock.entryId === entryId)));
+  }
+  return checkAllSeen(belowIds);
+}
+
+/**
+ * Returns the locked entries below a folder, up to a limit. If none of their locks conflicts, pass the result to
+ * `checkAllSeen`, because there may be more.
+ */
+export function lockedBelow(tables: TableReader, folderId: number): readonly number[] {
+  return orderedPage(tables, lockedBelowSet(folderId), { offset: 0, limit: lockedBelowMax + 1 }).map(idAtEnd);
+}
+
+/** Returns a refusal if the result of `lockedBelow` reached its limit, which means that some locks were not checked. */
+export function checkAllSeen(belowIds: readonly number[]): Refused | undefined {
+  if (belowIds.length <= lockedBelowMax) return undefined;
+  return refuse(
+    "locked",
+    phrase("More than {limit} files in this folder are locked. Close some of them first.", { limit: lockedBelowMax }),
+  );
+}
+
+/** Returns an entry's own locks followed by the deep locks above it, including expired locks. */
+export function locksCovering(tables: TableReader, { entryId, ancestorIds }: LocatedEntry): readonly PlacedLock[] {
+  return [...ownLocks(tables, entryId), ...deepLocks(tables, ancestorIds)];
+}
+
+/**
+ * Returns whether a lock is in force. The lock's expiry time and its holder's access are checked here, so the result is
+ * correct even before a controller has removed the lock.
+ */
+export function isActive(tables: TableReader, lock: PlacedLock, atMs: number): boolean {
+  return !lock.isLapsed && lock.expiresAtMs > atMs && hasAccess(tables, lock, atMs);
+}
+
+/** Returns whether a lock's holder may still edit the entry, with an account and app password that are still valid. */
+export function hasAccess(tables: TableReader, lock: PlacedLock, atMs: number): boolean {
+  const { holderId: userId, appPasswordSha256 } = lock;
+  if (!isEnabledPerson(tables, userId)) return false;
+  if (appPasswordSha256.length > 0 && !isAppPasswordValid(tables, appPasswordSha256, atMs)) return false;
+  return findFor(tables, asAccount(userId), "edit", lock.entryId)?.isInTrash === false;
+}
+
+/**
+ * Performs one step of the lock review. Returns the locks whose holders have lost access, and the entry at which the
+ * next step continues. Returns undefined if no review is running.
+ */
+export function reviewStep(
+  tables: TableReader,
+  atMs: number,
+): { readonly lost: readonly PlacedLock[]; readonly nextEntryId: number } | undefined {
+  const fromEntryId = readCounter(tables, reviewCounter);
+  if (fromEntryId === 0) return undefined;
+  const page = { key: idKey(fromEntryId - 1), limit: reviewedMax + 1 };
+  const entryIds = orderedPageAfter(tables, lockedBelowSet(aboveAllFoldersId), page).map(idAtEnd);
+  const locks = entryIds.slice(0, reviewedMax).flatMap((entryId) => ownLocks(tables, entryId));
+  return { lost: locks.filter((lock) => !hasAccess(tables, lock, atMs)), nextEntryId: entryIds[reviewedMax] ?? 0 };
+}
+
+/** Returns whether a request comes from a lock's holder and includes its token. */
+export function isPresented({ holderId, token }: PlacedLock, principal: Principal): boolean {
+  return (
+    principal.kind === "account" && principal.userId === holderId && principal.lockTokens?.includes(token) === true
+  );
+}
+
+/** Returns the events that remove locks, one event per entry. */
+export function endEvents(locks: readonly PlacedLock[]): readonly EventOf<"locksEnded">[] {
+  return [...Map.groupBy(locks, ({ entryId }) => entryId)].map(([entryId, ofEntry]) => ({
+    kind: "locksEnded",
+    entryId,
+    tokens: [...new Set(ofEntry.map(({ token }) => token))],
+  }));
+}

@@ -1,0 +1,99 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, must, phrase } from "@holdfast/base";
+import {
+  GetTreeResponseSchema,
+  TreeEntrySchema,
+  type GetTreeRequest,
+  type GetTreeResponse,
+  type TreeEntry,
+} from "@holdfast/proto/master/v1/archives";
+import { EntryKind } from "@holdfast/proto/model/v1/model";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { absent } from "../../kernel/refusals.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { orderedIds } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { View } from "../../tree/access/access.ts";
+import { childrenSet, entryKind, entryTable } from "../../tree/entries/entries.ts";
+import type { EntryRecord } from "../../tree/entries/entry-record.ts";
+import { shownEntry } from "../../tree/listings/shown.ts";
+import { modificationTime, readVersion } from "../../tree/versions/versions.ts";
+
+/** The maximum number of entries in one answer. It is limited because the answer must fit into one message. */
+const entriesMax = 200_000;
+/** The query yields to other work after this many entries. */
+const sliceEntries = 500;
+const pageEntries = 1000;
+
+/** Returns the requested files and folders with everything below them. */
+export function* getTree(
+  tables: TableReader,
+  request: GetTreeRequest,
+  { index, view }: QueryContext & { readonly view: View },
+): Slices<GetTreeResponse> {
+  const entries: TreeEntry[] = [];
+  const guestEntryIds: bigint[] = [];
+  const { principal } = view;
+  for (const [position, wanted] of request.entryIds.entries()) {
+    if (position > 0 && position % sliceEntries === 0) yield;
+    const entryId = requestInteger(wanted, "entry_ids");
+    const found = view.find(entryId);
+    if (found === undefined) throw absent("oneOfItems");
+    if (principal.kind !== "account" || principal.userId !== found.ownerId) guestEntryIds.push(wanted);
+    if (request.isCheck === true) continue;
+    for (const entry of walk(tables, entryId)) {
+      if (entry.depth === 0) entry.name = shownEntry(tables, view, found).name;
+      addToTree(entries, entry);
+      if (entries.length % sliceEntries === 0) yield;
+    }
+  }
+  return create(GetTreeResponseSchema, { entries, index, guestEntryIds });
+}
+
+/** Appends an entry to the answer of `getTree`. Errors: `tooLarge`. */
+export function addToTree(entries: TreeEntry[], entry: TreeEntry): void {
+  if (entries.length === entriesMax)
+    throw new HoldfastError(
+      "tooLarge",
+      phrase("You can download at most {limit} files and folders at a time. Select fewer items.", {
+        limit: entriesMax,
+      }),
+    );
+  entries.push(entry);
+}
+
+/** Yields a subtree depth first, keeping one iterator for each open folder. */
+function* walk(tables: TableReader, topId: number): Generator<TreeEntry, void, undefined> {
+  const open: Iterator<number, undefined>[] = [[topId].values()];
+  for (let siblings = open.at(-1); siblings !== undefined; siblings = open.at(-1)) {
+    const { value: entryId } = siblings.next();
+    if (entryId === undefined) {
+      open.pop();
+      continue;
+    }
+    const entry = must(tables.get(entryTable, [entryId]), "a folder's child exists");
+    yield treeEntry(tables, entryId, entry, open.length - 1);
+    if (entry.childCount > 0) open.push(childIds(tables, entryId, entry.childCount));
+  }
+}
+
+function* childIds(tables: TableReader, folderId: number, childCount: number): Generator<number, undefined> {
+  for (let offset = 0; offset < childCount; offset += pageEntries)
+    yield* orderedIds(tables, childrenSet(folderId), { offset, limit: pageEntries });
+}
+
+function treeEntry(tables: TableReader, entryId: number, entry: EntryRecord, depth: number): TreeEntry {
+  const isFolder = entry.kind === entryKind.folder;
+  const version = isFolder ? undefined : readVersion(tables, entry.versionId);
+  const modifiedAtMs = modificationTime(entry, (version ?? entry).createdAtMs);
+  return create(TreeEntrySchema, {
+    entryId: BigInt(entryId),
+    depth,
+    name: entry.name,
+    kind: isFolder ? EntryKind.FOLDER : EntryKind.FILE,
+    versionId: BigInt(entry.versionId),
+    sizeBytes: BigInt(entry.sizeBytes),
+    modifiedAtMs: BigInt(modifiedAtMs),
+    ...(version?.crc32 === undefined ? {} : { crc32: version.crc32 }),
+  });
+}

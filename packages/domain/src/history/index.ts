@@ -1,0 +1,1 @@
+export { confirmedDateMs } from "./expiry/expiry.ts";

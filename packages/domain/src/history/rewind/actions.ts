@@ -1,0 +1,238 @@
+/** The changes that a rewind makes to one entry. Each function returns the reason if it can't make its change. */
+import { checkKey, must, type Result } from "@holdfast/base";
+import { RewindAction, SkipReason } from "@holdfast/proto/rewind/v1/model";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { checkSubtreeFits } from "../../changes/checks/depth.ts";
+import { isLost } from "../../changes/content/lost-content.ts";
+import { checkStagingRoom } from "../../changes/content/staging.ts";
+import { isTransientName } from "../../changes/entries/transient-entries.ts";
+import { trashing } from "../../changes/deletion/trashing.ts";
+import { contentOf } from "../../changes/content/version-content.ts";
+import { fileVersionsMax } from "../../changes/checks/version-limit.ts";
+import { isReserved } from "../../changes/entries/new-entries.ts";
+import { isVersioningEnabled, versioningIn } from "../../tree/buckets/bucket-versioning.ts";
+import { entryKind } from "../../tree/entries/entries.ts";
+import { isTrashedItself, type EntryRecord } from "../../tree/entries/entry-record.ts";
+import { keepBothName } from "../../tree/entries/keep-both.ts";
+import { hiddenIn, type LocatedEntry } from "../../tree/places/locate.ts";
+import type { IdentifiedEntry } from "../../tree/past/past.ts";
+import { placement, presentPlace, type Place } from "../../tree/places/places.ts";
+import { currentVersionOf, modificationTimeOf, type Version } from "../../tree/versions/versions.ts";
+import { fateOf, type Fate } from "./fate.ts";
+import { rewindTask } from "./state.ts";
+import {
+  abandonChecks,
+  couldSee,
+  eventCost,
+  isAllowed,
+  isInScope,
+  locateIn,
+  noteChange,
+  type Outcome,
+  type Step,
+} from "./step.ts";
+import { isSamePlace, readNumbered, type NumberedPlace } from "./trails.ts";
+
+/** Locates an entry even if a delete marker hides it. Returns undefined if it has been deleted permanently. */
+export function locateAnywhere(step: Step, found: IdentifiedEntry): LocatedEntry | undefined {
+  if (found.entry.hiddenKey === undefined) return locateIn(step, found.entryId);
+  const bucket = locateIn(step, found.entry.parentId);
+  return bucket && hiddenIn(bucket, found);
+}
+
+/** Moves an entry back to a folder and a name. The entry may be in the trash, or hidden by a delete marker. */
+export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fate): SkipReason | undefined {
+  const { entryId, entry } = source;
+  const isHidden = entry.hiddenKey !== undefined;
+  if (entry.kind === entryKind.folder) step.draft.flush();
+  const folder = locateIn(step, home.folderId);
+  if (folder?.isInTrash !== false || folder.ownerId !== step.rewind.ownerId || (isHidden && source.isInTrash))
+    return SkipReason.FOLDER_GONE;
+  if (entryId === step.scope.entryId || step.scope.ancestorIds.includes(entryId)) return SkipReason.CONTAINS_FOLDER;
+  if (entryId === folder.entryId || folder.ancestorIds.includes(entryId)) return SkipReason.CHANGED_LATER;
+  if (!isAllowed(step, "change", source) || !isAllowed(step, "add", folder)) return SkipReason.DENIED;
+  if (fate.home !== undefined && !couldSee(step, fate.home)) return SkipReason.DENIED;
+  if (checkSubtreeFits(step.draft.tables, source, folder) !== undefined) return SkipReason.LIMIT;
+  const judged = step.draft.judge(movingEvents(step, source, home));
+  if (!judged.ok) return judged.error;
+  const eventCount = step.draft.events.length;
+  const isFree = freeName(step, folder, home.name, fate);
+  const name = isFree ? home.name : numberedName(step, source, home);
+  if (name === undefined) return SkipReason.LIMIT;
+  if (!source.isInTrash && isSamePlace(presentPlace(entry), { ...home, name })) return undefined;
+  const action = source.isInTrash || isHidden ? RewindAction.RESTORE : RewindAction.MOVE;
+  const outcome = { action, entryId, move: { source, folder, name } };
+  const target = isFree ? home : { placement: home.placement, folderId: home.folderId, name };
+  // Freeing the name may have removed expired locks, which must not be removed twice.
+  const isSame = isFree && step.draft.events.length === eventCount;
+  const failure = commit(step, source, isSame ? judged : step.draft.judge(movingEvents(step, source, target)), outcome);
+  if (failure !== undefined) return failure;
+  abandonChecks(step, (id) => id === folder.entryId || folder.ancestorIds.includes(id));
+  if (isHidden && fate.content?.isOutdated !== true) supersedeMarker(step, entryId);
+  return undefined;
+}
+
+function movingEvents(step: Step, source: LocatedEntry, { folderId, name, spelling }: Place): readonly DomainEvent[] {
+  const { entryId, entry } = source;
+  const target = { entryId, targetParentId: folderId, targetName: name, spelling };
+  const restored = { kind: "entryRestored", ...target } as const;
+  if (isTrashedItself(entry)) return [restored];
+  if (entry.hiddenKey !== undefined && entry.name === name)
+    return [{ kind: "fileRevealed", entryId, targetParentId: folderId }];
+  // Only an entry that was trashed directly can be restored, so any other entry is first trashed on its own.
+  if (source.isInTrash || entry.hiddenKey !== undefined) return [trashing(source, step.rewind.userId), restored];
+  const isQuiet = (entry.isTransient === true && isTransientName(name)) || undefined;
+  return [{ kind: "entryMoved", ...target, sourceParentId: entry.parentId, sourceName: entry.name, isQuiet }];
+}
+
+/**
+ * Frees a name if the entry that has it must leave anyway, and returns whether the name is free. An entry that is
+ * somebody's later work keeps its name, and so does an entry outside the rewind's folder. `claimant` is the fate of the
+ * entry that needs the name.
+ */
+function freeName(step: Step, folder: LocatedEntry, name: string, claimant: Fate): boolean {
+  const { draft } = step;
+  const child = draft.childNamed(folder.entryId, name);
+  if (child === undefined) return !isReserved(draft.tables, folder.entryId, name);
+  const occupant = isInScope(step, folder) ? locateIn(step, child.entryId) : undefined;
+  if (occupant === undefined || !isAllowed(step, "change", occupant)) return false;
+  const present = presentPlace(child.entry);
+  // An entry whose fate is not known yet has a long series of selected moves.
+  const fate = fateOf(step, child);
+  const isAtHome = fate !== undefined && isSamePlace(fate.home ?? present, present);
+  if (isAtHome && !fate.isUnwanted) return false;
+  // Two entries can have the same home. The first one to get there stays, or they would displace each other forever.
+  if ((fate === undefined || (isAtHome && claimant.isUnwanted)) && placeBeforeOwnMove(step, child.entry) !== undefined)
+    return false;
+  const isFile = child.entry.kind === entryKind.file;
+  if (fate?.isUnwanted === true && isFile && fate.content?.isOutdated !== true && !step.rewind.keepsNew)
+    return discard(step, occupant, fate) === undefined;
+  const aside = numberedName(step, occupant, present);
+  if (aside === undefined) return false;
+  const events = movingEvents(step, occupant, { ...present, name: aside, spelling: undefined });
+  if (commit(step, occupant, draft.judge(events)) !== undefined) return false;
+  // The new name may sort before the position that the last pass has reached in this folder.
+  for (const cursor of step.cursors)
+    if (
+      cursor.folderId === folder.entryId &&
+      (cursor.task === rewindTask.children || cursor.task === rewindTask.emptying)
+    )
+      cursor.afterKey = new Uint8Array(0);
+  return true;
+}
+
+/** Returns an entry's previous place if this rewind made its last move. */
+function placeBeforeOwnMove(step: Step, { placeId = 0 }: EntryRecord): NumberedPlace | undefined {
+  const former = placeId > step.selection.started.place ? readNumbered(step, placeId) : undefined;
+  return former?.deviceId === step.selection.deviceId ? former : undefined;
+}
+
+/** Returns a name with a number that is free in a folder, or that the entry already has there. */
+function numberedName(step: Step, { entryId, entry }: LocatedEntry, { folderId, name }: Place): string | undefined {
+  const isTaken = (one: string) => {
+    step.cost += 3;
+    return (step.draft.childNamed(folderId, one)?.entryId ?? entryId) !== entryId;
+  };
+  return keepBothName(name, { isFolder: entry.kind === entryKind.folder, isTaken });
+}
+
+/** Moves an unwanted entry to the trash. In a versioned bucket, a file gets a delete marker instead. */
+export function discard(step: Step, found: LocatedEntry, fate: Fate): SkipReason | undefined {
+  if (!isAllowed(step, "change", found)) return SkipReason.DENIED;
+  if (found.entry.kind === entryKind.folder) step.draft.flush();
+  // The locks that prevent a deletion also prevent a delete marker, but Object Lock does not.
+  const events = hidingEvents(step, found, fate) ?? [trashing(found, step.rewind.userId)];
+  return commit(step, found, step.draft.judge(events), { action: RewindAction.TRASH, entryId: found.entryId });
+}
+
+function hidingEvents(step: Step, found: LocatedEntry, { origin }: Fate): readonly DomainEvent[] | undefined {
+  const { entryId, entry, ownerId, ancestorIds } = found;
+  const isVersioned = entry.kind === entryKind.file && entry.isTransient !== true;
+  const versioning = isVersioned ? versioningIn(step.draft.tables, entry.parentId) : undefined;
+  const wasHidden = origin?.placement === placement.hidden;
+  if (versioning === undefined || origin?.placement === placement.trashed) return undefined;
+  if (versioning.isSuspended === true && !wasHidden) return undefined;
+  const bucketId = wasHidden && ancestorIds.includes(origin.folderId) ? origin.folderId : versioning.entryId;
+  const pathIds = [entryId, ...ancestorIds.slice(0, ancestorIds.indexOf(bucketId))].reverse();
+  const key = pathIds.map((id) => keyNameOf(step, id)).join("/");
+  if (checkKey(key) !== undefined) return undefined;
+  const marker = { bucketId, key, markerId: step.draft.nextVersionId() };
+  return [
+    { kind: "deleteMarkerAdded", ...marker, isNull: false },
+    { kind: "fileHidden", ...marker, entryId, sourceParentId: entry.parentId, ownerId },
+  ];
+}
+
+/** Returns an entry's part of an S3 key. A name that `freeName` has given to an unwanted entry does not count. */
+function keyNameOf(step: Step, entryId: number): string {
+  const entry = must(step.draft.entry(entryId), "the entries on a path exist");
+  const former = placeBeforeOwnMove(step, entry);
+  const isRenamed = former?.folderId === entry.parentId;
+  const { name, spelling = name } = isRenamed && fateOf(step, { entryId, entry })?.isUnwanted === true ? former : entry;
+  return spelling;
+}
+
+/**
+ * Makes a folder implied again after its objects have come back. S3 moved the folder to the trash together with its
+ * last object, and an ordinary folder would appear in listings as an additional key.
+ */
+export function restoreImplied(step: Step, { entryId, entry }: LocatedEntry, { home, isMovedAlready }: Fate): void {
+  const isCandidate = entry.isFromS3 === true && entry.isImplied !== true && entry.objectMetadata === undefined;
+  if (!isCandidate || !isMovedAlready || home === undefined || entry.childCount === 0) return;
+  const lastChild = readNumbered(step, home.placeId - 1);
+  if (lastChild?.folderId !== entryId || lastChild.dateMs !== home.dateMs) return;
+  step.cost += eventCost;
+  step.draft.add([{ kind: "folderMarked", entryId, isImplied: true, objectMetadata: new Uint8Array(0) }], {
+    isFolder: true,
+  });
+}
+
+/** Gives a file the content and the modification time of one of its older versions. No version is deleted. */
+export function revert(step: Step, found: LocatedEntry, version: Version, isInexact: boolean): SkipReason | undefined {
+  if (!isAllowed(step, "edit", found)) return SkipReason.DENIED;
+  return addVersion(step, found, version, { action: RewindAction.REVERT, entryId: found.entryId, isInexact });
+}
+
+/** Repeats the version of a file that has returned from behind a delete marker, so that it is newer than the marker. */
+function supersedeMarker(step: Step, entryId: number): void {
+  const { draft } = step;
+  draft.flush();
+  const found = locateIn(step, entryId);
+  if (found !== undefined && isVersioningEnabled(draft.tables, found.entry.parentId))
+    addVersion(step, found, currentVersionOf(draft.tables, found.entry));
+}
+
+function addVersion(step: Step, found: LocatedEntry, version: Version, outcome?: Outcome): SkipReason | undefined {
+  const { draft } = step;
+  step.cost += 3 * version.chunkIds.length + version.inlineContent.length / 256;
+  if (isLost(draft.tables, version.chunkIds)) return SkipReason.CONTENT_MISSING;
+  // A collaborator must leave room for the version with which the owner undoes the collaborator's changes.
+  const versionsMax = step.isByOwner ? fileVersionsMax : fileVersionsMax / 2;
+  const isFull = found.entry.versionCount >= versionsMax || !step.mayAddVersions;
+  if (isFull || checkStagingRoom(draft.tables, version) !== undefined) return SkipReason.LIMIT;
+  const event: DomainEvent = {
+    kind: "versionCommitted",
+    entryId: found.entryId,
+    versionId: draft.nextVersionId(),
+    ...contentOf(version),
+    modifiedAtMs: modificationTimeOf(version),
+    authorId: step.rewind.userId,
+    appPasswordId: step.selection.deviceId,
+    restoredVersionId: version.versionId,
+    skipsRecent: true,
+  };
+  return commit(step, found, draft.judge([event]), outcome);
+}
+
+function commit(
+  step: Step,
+  { entry, ancestorIds }: LocatedEntry,
+  judged: Result<readonly DomainEvent[], SkipReason>,
+  outcome?: Outcome,
+): SkipReason | undefined {
+  if (!judged.ok) return judged.error;
+  if (outcome !== undefined) noteChange(step, outcome);
+  step.cost += judged.value.length * (eventCost + ancestorIds.length / 4) + entry.versionCount;
+  step.draft.add(judged.value, { isFolder: entry.kind === entryKind.folder });
+  return undefined;
+}

@@ -1,0 +1,21 @@
+export { decodeBatch, encodeBatch } from "./event-codec/event-codec.ts";
+export {
+  alwaysStoresOutcome,
+  answerQuery,
+  applyEventRules,
+  changesAccess,
+  changesOfEvent,
+  controllerRules,
+  decide,
+  decideStep,
+  evolve,
+  evolveBatch,
+  isRefusedOnFullDisk,
+  judgeDecision,
+  queryRules,
+  rulesOfCommand,
+  rulesOfEvent,
+  type DeclaredQuery,
+} from "./features.ts";
+export { foldersInUse } from "./folders-in-use.ts";
+export { copiedPrefixes, recordedPrefixes, watchedPrefixes } from "./recorded-rows.ts";

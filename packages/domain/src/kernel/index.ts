@@ -1,0 +1,71 @@
+export { lifecycleControllerName } from "./changer.ts";
+export type {
+  AdminCommand,
+  AdminCommandOf,
+  CommandOutcome,
+  DomainCommand,
+  FleetCommand,
+  WrittenChunk,
+} from "./commands.ts";
+export type { DecideContext, DecideResult, Decision, ObservedNode, Refusal } from "./decision.ts";
+export { findOutcome } from "./dedup.ts";
+export { DerivedValues } from "./derived-values.ts";
+export type { DomainEvent, EventBatch } from "./events.ts";
+export { dateOf, type BatchTime, type EvolveContext } from "./evolve-context.ts";
+export {
+  checkFeatureLevel,
+  eventsToReach,
+  featureLevels,
+  hasLevel,
+  newestFeatureLevel,
+  oldestFeatureLevel,
+  readLevel,
+} from "./feature-level.ts";
+export {
+  batchCostMax,
+  timelineKinds,
+  type FeedChange,
+  type FileMessage,
+  type Granted,
+  type QueryContext,
+  type RankPlaces,
+  type Resources,
+  type Slices,
+  type TimelineInfo,
+} from "./feature.ts";
+export { groupTable } from "./groups.ts";
+export { areGuestsOff, isGuestId } from "./guests.ts";
+export { profileOf } from "./profiles.ts";
+export { decided, queryError, refuse, refuseVerbatim } from "./refusals.ts";
+export { pageLimit, requestInteger } from "./request.ts";
+export { grant, isPermittedByGateway, needsPresent, ownAccount, readsPast } from "./resources.ts";
+export {
+  addToUsage,
+  clusterClassOf,
+  clusterTable,
+  clusterUsageOf,
+  counterTable,
+  idFloorCounter,
+  nextId,
+  nextIds,
+  noteId,
+  progressTable,
+  readCounter,
+  readHousekeeping,
+  replicationOf,
+  usageTable,
+  type ClusterRecord,
+  type ProgressRecord,
+} from "./state.ts";
+export { isSuspended, suspensionTable, type Suspension } from "./suspension.ts";
+export {
+  accountByEmail,
+  personOf,
+  teamIdNamed,
+  teamsSet,
+  userByEmailTable,
+  userName,
+  usersSet,
+  usersTable,
+  type UserRecord,
+} from "./users.ts";

@@ -1,0 +1,5 @@
+export { firstCursor, type Cursor } from "./lifecycle/find-expired.ts";
+export { bucketStep, uploadsStep, type Step } from "./lifecycle/step.ts";
+export { statusOf } from "./webhooks/destinations.ts";
+export { listDestinations, queuedEventTable, queueOf, type Destination } from "./webhooks/state.ts";
+export { hasCrowdedBacklog } from "./webhooks/subscriptions.ts";

@@ -1,0 +1,68 @@
+import { GetBucketLifecycleResponseSchema, GetLifecycleResponseSchema } from "@holdfast/proto/master/v1/lifecycle";
+import { messageOf } from "@holdfast/proto/plain";
+import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { ownAccount } from "../../kernel/resources.ts";
+import { bucketNamed } from "../../changes/objects/object-access.ts";
+import { inboxChanged, ownersOfEntry } from "../../activity/notifications/recipients.ts";
+import { aliveEntry, idOrPath } from "../../tree/access/access.ts";
+import { entryName } from "../../tree/entries/entry-names.ts";
+import { noteDate, noteDueAtMs } from "../../tree/buckets/lifecycle-clock.ts";
+import { oldVersionsActivity, ruleActivity, ruleNotification } from "./activity.ts";
+import { decideSetLifecycle, evolveLifecycleSet } from "./decide.ts";
+import { describeLifecycles, reportedConfiguration } from "./queries.ts";
+
+/** Lifecycle rules (ADR 112). `controllers/lifecycle-controller.ts` applies them. */
+export const lifecycleFeature = [
+  defineCommand("setLifecycle", {
+    since: "isolation",
+    // Rules free up space, and a harmful rule must always be removable.
+    onFullDisk: "allow",
+    alwaysStoresOutcome: true,
+    identify: ({ entryId, bucket, configuration }) => [entryId, bucket, configuration?.rules.length ?? 0],
+    access: ({ entryId, bucket }) => ({
+      writer: ownAccount,
+      bucket: bucket === undefined ? aliveEntry("read", entryId) : bucketNamed("read", bucket),
+    }),
+    decide: decideSetLifecycle,
+  }),
+
+  defineEvent("lifecycleSet", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveLifecycleSet,
+    describe: ({ entryId, configuration }, tables) =>
+      `Lifecycle rules of ${entryName(tables, entryId)} ${configuration.length > 0 ? "set" : "removed"}`,
+    changes: ({ entryId }, tables) => ownersOfEntry(tables, entryId).map(inboxChanged),
+    addsMetadata: true,
+    activity: ruleActivity,
+    notifications: [ruleNotification],
+  }),
+  defineEvent("lifecycleTimeNoted", {
+    ...unannounced,
+    since: "isolation",
+    evolve(tables, _event, context) {
+      if (noteDueAtMs(tables) < Infinity) noteDate(tables, context);
+    },
+    describe: () => "The date was recorded, so that a jump of the clock can be detected",
+  }),
+  defineEvent("oldVersionsExpired", {
+    ...unannounced,
+    since: "isolation",
+    evolve: () => undefined,
+    describe: ({ entryId }, tables) => `A lifecycle rule deleted old versions in ${entryName(tables, entryId)}`,
+    activity: [oldVersionsActivity],
+  }),
+
+  defineQuery("getBucketLifecycle", {
+    access: ({ bucket }) => ({ account: ownAccount, bucket: bucketNamed("read", bucket) }),
+    answer: (tables, _request, { bucket }) =>
+      messageOf(GetBucketLifecycleResponseSchema, { configuration: reportedConfiguration(tables, bucket) }),
+    files: "none",
+  }),
+  defineQuery("getLifecycle", {
+    access: ({ entryId }) => ({ account: ownAccount, found: aliveEntry("read", idOrPath(entryId)) }),
+    answer: (tables, _request, { account, found }) =>
+      messageOf(GetLifecycleResponseSchema, describeLifecycles(tables, found, account)),
+    files: "none",
+  }),
+];

@@ -1,0 +1,169 @@
+import { compareBytes, encodeUtf8, pageKeysMax } from "@holdfast/base";
+import {
+  ListObjectVersionsResponseSchema,
+  type ListObjectVersionsRequest,
+  type ListObjectVersionsResponse,
+} from "@holdfast/proto/master/v1/s3";
+import { Unreadable } from "@holdfast/proto/model/v1/model";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { FileMessage, Slices } from "../../kernel/feature.ts";
+import { takeFirst } from "../../kernel/sequences.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { originOf } from "../../changes/objects/imported-objects.ts";
+import type { BucketFolder, Child } from "../../changes/objects/object-access.ts";
+import {
+  historyBelow,
+  historyOf,
+  idText,
+  keyIn,
+  summaryOfItem,
+  type Item,
+} from "../../changes/objects/object-history.ts";
+import { hiddenAfter } from "../../tree/entries/hidden-set.ts";
+import type { PastView } from "../../tree/past/past-view.ts";
+import { KeyWalk } from "./key-order.ts";
+import { beyond, commonPrefixOf, startOf } from "./list-objects.ts";
+import { keyInPast } from "./past-objects.ts";
+
+/** The query yields to other work after this many items. */
+const sliceItems = 500;
+
+/**
+ * One line of the listing. If `item` is set, the line is a version or a delete marker. Otherwise it is a common prefix.
+ */
+interface Line {
+  readonly key: string;
+  readonly item?: Item;
+  readonly isLatest?: boolean;
+}
+
+interface Source {
+  readonly bucket: BucketFolder;
+  /** Whether the principal may see older versions and delete markers. Viewers get only the current versions. */
+  readonly hasHistory: boolean;
+  /** Set if the bucket is listed as it was at a moment. */
+  readonly past?: PastView;
+}
+
+/** Returns the imported versions of a page as file messages, so that an import learns which of them are lost. */
+export function importedVersionsIn({ versions }: ListObjectVersionsResponse): readonly FileMessage[] {
+  return versions
+    .filter(({ origin, isDeleteMarker }) => origin !== undefined && !isDeleteMarker)
+    .map((version) => ({
+      versionId: version.itemId ?? 0n,
+      get unreadable() {
+        return version.unreadable;
+      },
+      set unreadable(value) {
+        version.unreadable = value;
+      },
+    }));
+}
+
+/** Returns a page of a bucket's versions and delete markers. */
+export function* listObjectVersions(
+  tables: TableReader,
+  request: ListObjectVersionsRequest,
+  source: Source,
+): Slices<ListObjectVersionsResponse> {
+  const limit = Math.min(request.limit, pageKeysMax);
+  const walk = new KeyWalk(tables, source.bucket, source.past);
+  const lines: Line[] = [];
+  for (const line of limit === 0 ? [] : linesOf(tables, request, { ...source, walk })) {
+    if (line !== undefined && lines.push(line) > limit) break;
+    if (line === undefined || lines.length % sliceItems === 0) yield;
+  }
+  const last = lines.splice(limit).length > 0 ? lines.at(-1) : undefined;
+  const hasOrigins = (request.withOrigins === true && hasLevel(tables, featureLevels.isolation)) || undefined;
+  const page: PlainOf<ListObjectVersionsResponse> = {
+    versions: lines.flatMap(({ key, item, isLatest = false }) =>
+      item === undefined
+        ? []
+        : {
+            key,
+            versionId: idText(item),
+            isLatest,
+            unreadable: Unreadable.UNSPECIFIED,
+            isDeleteMarker: item.entry === undefined,
+            ...summaryOfItem(tables, item),
+            ...(hasOrigins && { itemId: item.id, ...originOf(item) }),
+          },
+    ),
+    commonPrefixes: lines.filter(({ item }) => item === undefined).map(({ key }) => key),
+    nextAfter: last?.key,
+    // The numeric id is used even for a "null" version, so that the listing can still resume if that version is
+    // deleted.
+    nextAfterVersionId: last?.item && String(last.item.id),
+    ownerId: source.bucket.ownerId,
+    unindexedFolderId: walk.unindexedFolderId,
+    hasOrigins,
+  };
+  return messageOf(ListObjectVersionsResponseSchema, page);
+}
+
+/**
+ * Yields the lines for the keys in the folder tree and the keys with delete markers, merged in key order. It yields
+ * undefined whenever the caller should let other work run.
+ */
+export function* linesOf(
+  tables: TableReader,
+  request: Pick<ListObjectVersionsRequest, "prefix" | "delimiter" | "after" | "afterVersionId">,
+  { bucket, walk, hasHistory, past }: Source & { readonly walk: KeyWalk },
+): Generator<Line | undefined, undefined> {
+  const { prefix, after, afterVersionId } = request;
+  const resumesWithinKey =
+    afterVersionId !== undefined && after.startsWith(prefix) && commonPrefixOf(after, request) === undefined;
+  if (hasHistory && resumesWithinKey) {
+    const place = past === undefined ? keyIn(tables, bucket, after) : keyInPast(past, bucket, after);
+    for (const item of historyBelow(tables, place, afterVersionId)) yield { key: after, item };
+  }
+  const hiddenFrom = (from: Uint8Array) =>
+    hasHistory ? hiddenAfter(tables, bucket.entryId, from).next().value?.key : undefined;
+  walk.seek(startOf(request));
+  let present = walk.next();
+  let hiddenKey = hiddenFrom(startOf(request));
+  while (walk.unindexedFolderId === undefined) {
+    if (walk.endsSlice()) yield;
+    const isHiddenFirst =
+      hiddenKey !== undefined &&
+      (present === undefined || compareBytes(encodeUtf8(hiddenKey), encodeUtf8(present.key)) < 0);
+    const key = isHiddenFirst ? hiddenKey : present?.key;
+    if (key?.startsWith(prefix) !== true) return;
+    if (!isHiddenFirst && present?.entry === undefined) {
+      present = walk.next();
+      continue;
+    }
+    const object =
+      isHiddenFirst || present?.entry === undefined || present.entry.isImplied === true ? undefined : present;
+    const place = { bucket: key === hiddenKey ? bucket : withoutHidden(bucket), key, object, moment: past?.moment };
+    // A key whose delete markers are all newer than the moment must not appear as a common prefix.
+    const isTooNew = past !== undefined && isHiddenFirst && historyOf(tables, place).next().done === true;
+    if (isTooNew) walk.noteSkippedKey();
+    const commonPrefix = isTooNew ? undefined : commonPrefixOf(key, request);
+    if (commonPrefix !== undefined) {
+      yield { key: commonPrefix };
+      walk.seek(beyond(commonPrefix));
+      present = walk.next();
+      hiddenKey = hiddenFrom(beyond(commonPrefix));
+      continue;
+    }
+    let count = 0;
+    for (const item of hasHistory ? historyOf(tables, place) : takeFirst(historyOf(tables, place), 1))
+      yield { key, item, isLatest: count++ === 0 && item.entry?.hiddenKey === undefined };
+    if (key === hiddenKey) hiddenKey = hiddenFrom(encodeUtf8(`${key}\u0001`));
+    if (isHiddenFirst || present?.entry === undefined) continue;
+    walk.enter(present);
+    present = walk.next();
+  }
+}
+
+/**
+ * Returns a copy of the bucket that claims to have no delete markers. Use it for a key that is known to have none, to
+ * save `historyOf` a lookup.
+ */
+function withoutHidden({ entryId, entry }: Child): Child {
+  return entry.hiddenCount === undefined
+    ? { entryId, entry }
+    : { entryId, entry: { ...entry, hiddenCount: undefined } };
+}

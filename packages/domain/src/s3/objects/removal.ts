@@ -1,0 +1,100 @@
+/** Chooses between permanent deletion and the trash for S3 deletions, and removes implied folders that become empty. */
+import { must, type AccountPrincipal } from "@holdfast/base";
+import type { Draft } from "../../kernel/draft.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { purgeEvents } from "../../changes/deletion/purge.ts";
+import { isDeletableByS3, mayDiscardObjects } from "../../changes/objects/replaced-objects.ts";
+import { trashing } from "../../changes/deletion/trashing.ts";
+import { entryTable, hasSharesOrLinks } from "../../tree/entries/entries.ts";
+import { entryKind, hasComments, type EntryRecord } from "../../tree/entries/entry-record.ts";
+import { locateFolder, type LocatedEntry } from "../../tree/places/locate.ts";
+import { departuresSet } from "../../tree/places/places.ts";
+import { versionsOf } from "../../tree/versions/versions.ts";
+
+/** If deleting an object empties up to this many implied folders, they are removed one by one. */
+const singleRemovalsMax = 8;
+
+/** The state of a command that removes objects from a bucket. */
+export interface Removal {
+  readonly draft: Draft;
+  readonly writer: AccountPrincipal;
+  readonly bucket: LocatedEntry;
+  /** Returns whether an app password or an upload refers to a folder. */
+  readonly isInUse: (folderId: number) => boolean;
+}
+
+/**
+ * Removes an object, along with any implied folders that become empty as a result. An implied folder is kept if it is
+ * shared or otherwise in use. If `events` is given, those events are used to remove the object.
+ */
+export function removeWithImplied(removal: Removal, object: LocatedEntry, events?: readonly DomainEvent[]): void {
+  const { draft, writer, isInUse } = removal;
+  const { tables } = draft;
+  const emptiedIds = emptiedWith(removal, object);
+  const isUsed = object.entry.kind === entryKind.folder && isInUse(object.entryId);
+  draft.add(events ?? removalEvents(tables, object, { writer, isUsed }));
+  // Each removal updates every ancestor folder. To limit that cost, a long chain of empty folders is removed in one
+  // step by removing the outermost folder.
+  const isWhole = emptiedIds.length > singleRemovalsMax;
+  const isPathNeeded = isWhole && !emptiedIds.every((id) => isDispensableFolder(tables, id));
+  for (const folderId of isWhole ? emptiedIds.slice(-1) : emptiedIds)
+    draft.add(removalEvents(tables, locateFolder(tables, folderId), { writer, isUsed: isPathNeeded }));
+}
+
+/** Returns the implied folders that contain nothing but this object and are not otherwise needed, innermost first. */
+function emptiedWith({ draft, bucket, isInUse }: Removal, object: LocatedEntry): readonly number[] {
+  const folderIds: number[] = [];
+  for (let id = object.entry.parentId; ;) {
+    const folder = rowOf(draft.tables, id);
+    const isEmptied = folder.isImplied === true && folder.childCount === 1 && id !== bucket.entryId;
+    const isNeeded = [folder.hasLocks, folder.hasVersioning, folder.hasBucketSettings, folder.hasLifecycle].includes(
+      true,
+    );
+    if (!isEmptied || hasAdditions(folder) || isNeeded || isInUse(id)) return folderIds;
+    folderIds.push(id);
+    id = folder.parentId;
+  }
+}
+
+function rowOf(tables: TableReader, folderId: number): EntryRecord {
+  return must(tables.get(entryTable, [folderId]), "an object is in a folder");
+}
+
+/**
+ * Returns the events that remove an entry. S3 permanently deletes only entries that were stored through S3, and moves
+ * everything else to the trash, as well as the files in a folder that keeps replaced objects.
+ *
+ * A folder also goes to the trash if an item that still exists came from it, because
+ * restoring that item or reading the past needs the folder. Even a collaborator may permanently delete any other empty
+ * folder that S3 created, because nothing is lost.
+ */
+export function removalEvents(
+  tables: TableReader,
+  found: LocatedEntry,
+  { writer, isUsed }: { readonly writer: AccountPrincipal; readonly isUsed: boolean },
+): readonly DomainEvent[] {
+  const { entryId, entry } = found;
+  const isDispensable =
+    entry.kind === entryKind.folder
+      ? isDispensableFolder(tables, entryId)
+      : mayDiscardObjects(tables, writer, entryId) && [...versionsOf(tables, entry)].every(isDeletableByS3);
+  const isPermanent = isDispensable && !isUsed && !hasAdditions(entry);
+  return isPermanent ? purgeEvents(tables, entryId, entry) : [trashing(found, writer.userId)];
+}
+
+function isDispensableFolder(tables: TableReader, folderId: number): boolean {
+  const { isFromS3, trashedChildCount } = rowOf(tables, folderId);
+  return isFromS3 === true && trashedChildCount === undefined && orderedCount(tables, departuresSet(folderId)) === 0;
+}
+
+/** Returns whether an entry has shares, links, comments, properties or delete markers, which a permanent deletion would lose. */
+function hasAdditions(entry: EntryRecord): boolean {
+  return (
+    hasSharesOrLinks(entry) ||
+    hasComments(entry) ||
+    entry.hasProperties !== undefined ||
+    entry.hiddenCount !== undefined
+  );
+}

@@ -1,0 +1,76 @@
+import { aboutEntry, aboutFiles, defineEvent, unannounced } from "../../kernel/feature.ts";
+import {
+  evolveFileHidden,
+  evolveFileRevealed,
+  evolveMarkerAdded,
+  evolveMarkerRemoved,
+  evolveVersioningSet,
+  setLock,
+} from "../../changes/objects/evolve-versioning.ts";
+import { inboxChanged, ownersOfEntry } from "../../activity/notifications/recipients.ts";
+import { entryName } from "../../tree/entries/entry-names.ts";
+import {
+  hideActivity,
+  lockActivity,
+  lockNotification,
+  lockSettingsActivity,
+  lockSettingsNotification,
+  revealActivity,
+} from "../../activity/object-activity.ts";
+
+/** The events of S3 versioning and Object Lock (ADR 66). `objectsFeature` defines the commands that produce them. */
+export const versioningFeature = [
+  defineEvent("versioningSet", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveVersioningSet,
+    describe: ({ entryId }, tables) => `Versioning or Object Lock of ${entryName(tables, entryId)} changed`,
+    changes: ({ entryId, hasObjectLock }, tables) =>
+      hasObjectLock === true ? ownersOfEntry(tables, entryId).map(inboxChanged) : [],
+    activity: lockSettingsActivity,
+    notifications: [lockSettingsNotification],
+  }),
+  defineEvent("versionLockSet", {
+    ...aboutEntry,
+    since: "first",
+    passesLocks: true,
+    evolve: (tables, event) => setLock(tables, event.versionId, event),
+    describe: ({ entryId, isBypassed }, tables) =>
+      `Object Lock of a version of ${entryName(tables, entryId)} ${isBypassed === true ? "bypassed" : "changed"}`,
+    activity: [lockActivity],
+    notifications: [lockNotification],
+  }),
+  defineEvent("deleteMarkerAdded", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveMarkerAdded,
+    describe: ({ bucketId }, tables) => `Delete marker added in ${entryName(tables, bucketId)}`,
+  }),
+  defineEvent("deleteMarkerRemoved", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveMarkerRemoved,
+    describe: ({ bucketId }, tables) => `Delete marker removed from ${entryName(tables, bucketId)}`,
+  }),
+  defineEvent("fileHidden", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveFileHidden,
+    describe: ({ entryId }, tables) => `${entryName(tables, entryId)} hidden by a delete marker`,
+    changes: ({ entryId, sourceParentId, ownerId }) => [
+      { kind: "entry", entryId, sourceParentId },
+      { kind: "entryGone", entryId, ownerId },
+    ],
+    journal: ({ entryId }) => ({ entryId }),
+    activity: [hideActivity],
+  }),
+  defineEvent("fileRevealed", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveFileRevealed,
+    describe: ({ entryId }, tables) => `${entryName(tables, entryId)} is no longer hidden by a delete marker`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
+    journal: ({ entryId }) => ({ entryId }),
+    activity: [revealActivity],
+  }),
+];

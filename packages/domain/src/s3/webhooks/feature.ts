@@ -1,0 +1,132 @@
+import {
+  GetSubscriptionsResponseSchema,
+  ListWebhookDestinationsResponseSchema,
+  type ListWebhookDestinationsResponse,
+} from "@holdfast/proto/master/v1/webhooks";
+import { messageOf } from "@holdfast/proto/plain";
+import {
+  clusterChange,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+} from "../../kernel/feature.ts";
+import { ownAccount, permittedByGateway } from "../../kernel/resources.ts";
+import { personOf } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { bucketNamed } from "../../changes/objects/object-access.ts";
+import { decideClaim, decideReport, deleteOldRows, evolveDeliveryReported, nextStep } from "./delivery.ts";
+import {
+  actionTexts,
+  decideControl,
+  decideRemove,
+  decideReseal,
+  decideSetDestination,
+  evolveDestinationSet,
+  evolveQueueControlled,
+  statusOf,
+  writeDestination,
+} from "./destinations.ts";
+import { listWebhookEvents } from "./list-events.ts";
+import { changeQueue, findDestination, listDestinations, queueOf, withoutLease } from "./state.ts";
+import { activeSubscriptions, decideSetSubscriptions } from "./subscriptions.ts";
+
+const command = { since: "isolation", onFullDisk: "allow", access: permittedByGateway } as const;
+const onDestination = { ...command, identify: ({ name }: { readonly name: string }) => [name] };
+const onLease = { ...command, identify: ({ leaseId }: { readonly leaseId: string }) => [leaseId] };
+const event = { ...unannounced, since: "isolation" } as const;
+
+/** The longest time that a new event waits before the leader offers it to the gateways. */
+const controllerIntervalMs = 100;
+
+/** Webhooks report created and removed objects to destinations that an administrator has allowed (ADR 114). */
+export const webhooksFeature = [
+  defineCommand("setWebhookDestination", { ...onDestination, decide: decideSetDestination }),
+  defineCommand("resealWebhookDestination", { ...onDestination, decide: decideReseal }),
+  defineCommand("removeWebhookDestination", { ...onDestination, decide: decideRemove }),
+  defineCommand("controlWebhookQueue", { ...onDestination, decide: decideControl }),
+  defineCommand("claimWebhookQueue", { ...onLease, decide: decideClaim }),
+  defineCommand("reportWebhookDelivery", { ...onLease, decide: decideReport }),
+  defineCommand("setSubscriptions", {
+    since: "isolation",
+    onFullDisk: ({ subscriptions }) => (subscriptions.length === 0 ? "allow" : "refuse"),
+    identify: ({ bucket, subscriptions }) => [bucket, ...subscriptions.map(({ arn }) => arn)],
+    access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("share", bucket) }),
+    decide: decideSetSubscriptions,
+  }),
+
+  defineEvent("webhookDestinationSet", {
+    ...event,
+    evolve: evolveDestinationSet,
+    describe: ({ destination, change }) => `Webhook destination ${destination?.name} was ${change || "re-encrypted"}`,
+    timeline: ({ change }) => (change === "" ? undefined : clusterChange()),
+  }),
+  defineEvent("webhookDestinationRemoved", {
+    ...event,
+    evolve: (tables, { destinationId }) => writeDestination(tables, destinationId, undefined),
+    describe: ({ name }) => `Webhook destination ${name} was removed`,
+    timeline: clusterChange,
+  }),
+  defineEvent("webhookQueueControlled", {
+    ...event,
+    evolve: evolveQueueControlled,
+    describe: (controlled, tables) => `${titleOf(tables, controlled)}: ${actionTexts.get(controlled.queueAction)}`,
+    timeline: clusterChange,
+  }),
+  defineEvent("webhookQueueFellDue", {
+    ...event,
+    evolve: (tables, { destinationId }) => changeQueue(tables, destinationId, { ...withoutLease, isDue: true }),
+    describe: (due, tables) => `${titleOf(tables, due)}: events are waiting for a gateway`,
+    changes: () => [{ kind: "webhooks" }],
+  }),
+  defineEvent("webhookQueueClaimed", {
+    ...event,
+    evolve: (tables, { destinationId, leaseId, leaseEndsAtMs }) =>
+      changeQueue(tables, destinationId, { isDue: false, leaseId, dueAtMs: leaseEndsAtMs }),
+    describe: (claimed, tables) => `${titleOf(tables, claimed)}: a gateway began to send events`,
+  }),
+  defineEvent("webhookDeliveryReported", {
+    ...event,
+    evolve: evolveDeliveryReported,
+    describe: (report, tables) =>
+      `${titleOf(tables, report)}: ${report.error ? "delivery failed" : "events were sent"}`,
+  }),
+  defineEvent("webhookQueueTidied", {
+    ...event,
+    evolve: (tables, { destinationId }) => deleteOldRows(tables, destinationId),
+    describe: () => "Discarded webhook events were deleted",
+  }),
+
+  defineQuery("getSubscriptions", {
+    access: ({ bucket }) => ({ bucket: bucketNamed("share", bucket) }),
+    answer: (tables, _request, { bucket }) =>
+      messageOf(GetSubscriptionsResponseSchema, { subscriptions: activeSubscriptions(tables, bucket.entryId) }),
+    files: "none",
+  }),
+  defineQuery("listWebhookDestinations", { access: permittedByGateway, answer: describeDestinations, files: "none" }),
+  defineQuery("listWebhookEvents", { access: permittedByGateway, answer: listWebhookEvents, files: "none" }),
+
+  defineController("webhooks", {
+    interval: controllerIntervalMs,
+    decide: (tables, { atMs }) => {
+      const step = nextStep(tables);
+      return { events: step !== undefined && step.dueAtMs <= atMs ? [step.event] : [], outcome: {} };
+    },
+    dueAtMs: (tables) => nextStep(tables)?.dueAtMs ?? Infinity,
+  }),
+];
+
+function titleOf(tables: TableReader, { destinationId }: { readonly destinationId: number }): string {
+  return `Webhook destination ${findDestination(tables, destinationId)?.name ?? destinationId}`;
+}
+
+function describeDestinations(tables: TableReader): ListWebhookDestinationsResponse {
+  const destinations = listDestinations(tables).map((stored) => ({
+    stored,
+    allowedEmails: stored.allowedUserIds.flatMap((userId) => personOf(tables, userId)?.email ?? []),
+    status: statusOf(tables, stored),
+    isDue: queueOf(tables, stored.destinationId).isDue,
+  }));
+  return messageOf(ListWebhookDestinationsResponseSchema, { destinations });
+}

@@ -1,0 +1,88 @@
+import { roleName } from "@holdfast/base";
+import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { wholeAccount } from "../../kernel/resources.ts";
+import { userName } from "../../kernel/users.ts";
+import { earliestTimeMs } from "../../store/time-key.ts";
+import { aliveEntry, idOrPath, ownView } from "../../tree/access/access.ts";
+import {
+  decideDeclineAccessRequest,
+  decideExpireRequests,
+  decideGrantAccessRequest,
+  decideRequestAccess,
+} from "./decide.ts";
+import { changesForApprovers, raisedRoleNotification, requestNotification } from "./notifications.ts";
+import { listAccessRequests } from "./pending.ts";
+import {
+  allRequestsSet,
+  evolveAccessRequestDeclined,
+  evolveAccessRequested,
+  evolveAccessRequestRemoved,
+} from "./state.ts";
+
+/** Lets users request access to a file or folder, and lets its owner and managers answer (ADR 105). */
+export const accessRequestsFeature = [
+  defineCommand("requestAccess", {
+    since: "isolation",
+    onFullDisk: "refuse",
+    identify: ({ entryId, role, message }) => [entryId, role, message],
+    access: () => ({ account: wholeAccount }),
+    decide: decideRequestAccess,
+  }),
+  defineCommand("grantAccessRequest", {
+    since: "isolation",
+    onFullDisk: "refuse",
+    identify: ({ entryId, requesterId, role }) => [entryId, requesterId, role],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
+    decide: decideGrantAccessRequest,
+  }),
+  defineCommand("declineAccessRequest", {
+    since: "isolation",
+    onFullDisk: "allow",
+    identify: ({ entryId, requesterId }) => [entryId, requesterId],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
+    decide: decideDeclineAccessRequest,
+  }),
+
+  defineEvent("accessRequested", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveAccessRequested,
+    describe: ({ requesterId, entryId, role }, tables) =>
+      `${userName(tables, requesterId)} requested access to item ${entryId} as ${roleName(role)}`,
+    changes: (event, tables) => (event.isPending ? changesForApprovers(event, tables) : []),
+    notifications: [requestNotification],
+  }),
+  defineEvent("accessRequestDeclined", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveAccessRequestDeclined,
+    describe: ({ requesterId, entryId }, tables) =>
+      `The request of ${userName(tables, requesterId)} for access to item ${entryId} was declined`,
+    changes: changesForApprovers,
+  }),
+  defineEvent("accessRequestRemoved", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveAccessRequestRemoved,
+    describe: ({ requesterId, entryId }, tables) =>
+      `The request of ${userName(tables, requesterId)} for access to item ${entryId} was closed`,
+    changes: changesForApprovers,
+    notifications: [raisedRoleNotification],
+  }),
+
+  defineQuery("listAccessRequests", {
+    access: ({ entryId }) => ({
+      account: wholeAccount,
+      view: ownView,
+      ...(entryId === 0n ? {} : { found: aliveEntry("share", idOrPath(entryId)) }),
+    }),
+    answer: (tables, { entryId }, { view }) => listAccessRequests(tables, view, Number(entryId)),
+    files: "none",
+  }),
+
+  defineController("access-request-expiry", {
+    interval: "expiryIntervalMs",
+    dueAtMs: (tables) => earliestTimeMs(tables, allRequestsSet),
+    decide: (tables, { atMs }) => decideExpireRequests(tables, atMs),
+  }),
+];

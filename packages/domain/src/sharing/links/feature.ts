@@ -1,0 +1,261 @@
+import { counted, ok, phrase } from "@holdfast/base";
+import type { CommandOf } from "../../kernel/commands.ts";
+import {
+  aboutEntry,
+  batchCostMax,
+  clusterChange,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  unannounced,
+} from "../../kernel/feature.ts";
+import { decided, notFound, unchanged } from "../../kernel/refusals.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
+import { entryWithLinks, managedLink, ownVisit, readLink, revocableLink } from "../../changes/sharing/link-access.ts";
+import { releasePublicName } from "../../changes/objects/public-names.ts";
+import { inboxChanged, ownersOfEntry } from "../../activity/notifications/recipients.ts";
+import { aliveEntry, idOrPath, ownView } from "../../tree/access/access.ts";
+import { entryName } from "../../tree/entries/entry-names.ts";
+import { linkPolicyTable, type LinkPolicy } from "../../tree/access/links.ts";
+import {
+  createActivities,
+  linkActivity,
+  revokeActivities,
+  stopActivity,
+  stopNotification,
+  uploadActivity,
+  uploadNotification,
+  uploadRecipients,
+} from "./activity.ts";
+import {
+  decideCreateLink,
+  decideRemoveLink,
+  decideRemoveOrphanedLinks,
+  decideSetLinkPolicy,
+  decideTakeOverLink,
+  decideUpdateLink,
+} from "./decide.ts";
+import {
+  evolveLinkCreated,
+  evolveLinkRemoved,
+  evolveLinkResealed,
+  evolveLinkStopped,
+  evolveLinkTakenOver,
+  evolveLinkUpdated,
+  evolveLinkUploaded,
+  evolveLinkVisited,
+} from "./evolve.ts";
+import { findShare } from "./find-share.ts";
+import { getLink, listAllLinks, listLinks, resolveLink } from "./queries.ts";
+import { reviewAccess } from "./review-access.ts";
+import { decideReviewLinks, evolveLinkReviewAdvanced } from "./review.ts";
+import { decideRecordLinkVisit } from "./visits.ts";
+
+/**
+ * The maximum number of events in one step that removes links. It is half the usual limit, because removing a link
+ * changes more rows than most events do.
+ */
+const removedAtOnceMax = batchCostMax / 2;
+
+const aboutLink = { ...aboutEntry, since: "first", passesLocks: true } as const;
+
+/** Public links, which give access to people without an account (ADR 47). */
+export const linksFeature = [
+  // `identify` omits the token and the password hash, because a retry generates new values for both.
+  defineCommand("createLink", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: (link) => [
+      link.entryId,
+      link.isUploadOnly,
+      link.passwordHash === "",
+      ...limitsOf(link),
+      ...(link.allowsComments === true ? [true] : []),
+    ],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("link", entryId) }),
+    decide: decideCreateLink,
+  }),
+  defineCommand("updateLink", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: (link) => [
+      link.linkId,
+      link.passwordHash?.length,
+      ...limitsOf(link),
+      ...(link.becomesUploadOnly === true ? [true] : []),
+      ...(link.allowsComments === undefined ? [] : ["allowsComments", link.allowsComments]),
+    ],
+    access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
+    decide: decideUpdateLink,
+  }),
+  defineCommand("removeLink", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ linkId }) => [linkId],
+    access: ({ linkId }) => ({ account: wholeAccount, link: revocableLink(linkId) }),
+    decide: (tables, _command, { account, link }) => decideRemoveLink(tables, link, account.userId),
+  }),
+  defineCommand("takeOverLink", {
+    since: "isolation",
+    onFullDisk: "allow",
+    identify: ({ linkId }) => [linkId],
+    access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
+    decide: decideTakeOverLink,
+  }),
+  defineCommand("removeAnyLink", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ linkId, bucketName }) => (bucketName === undefined ? [linkId] : [linkId, bucketName]),
+    access: () => ({ account: wholeAccount }),
+    decide(tables, { linkId, bucketName }, { account }) {
+      if (bucketName !== undefined) {
+        const released = releasePublicName(tables, bucketName, account.userId);
+        return released.ok ? ok({ events: released.value, outcome: {} }) : released;
+      }
+      const link = readLink(tables, linkId);
+      return link === undefined ? notFound("link") : decideRemoveLink(tables, link, account.userId);
+    },
+  }),
+  defineCommand("setLinkPolicy", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ policy }) => Object.values(policy ?? {}),
+    access: permittedByGateway,
+    decide: (_tables, command) => decideSetLinkPolicy(command),
+  }),
+  // Downloads need this command, and they must keep working when the disk is full.
+  defineCommand("recordLinkVisit", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ isTransfer }) => [isTransfer],
+    access: () => ({ visitor: ownVisit }),
+    decide: decideRecordLinkVisit,
+  }),
+  defineCommand("resealLink", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ linkId }) => [linkId],
+    access: permittedByGateway,
+    decide: (tables, { linkId, sealedToken }) =>
+      readLink(tables, linkId) === undefined ? unchanged : decided({ kind: "linkResealed", linkId, sealedToken }),
+  }),
+
+  defineEvent("linkCreated", {
+    ...aboutLink,
+    evolve: evolveLinkCreated,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} created`,
+    activity: createActivities,
+    addsMetadata: true,
+  }),
+  defineEvent("linkUpdated", {
+    ...aboutLink,
+    evolve: evolveLinkUpdated,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} changed`,
+    activity: [linkActivity("linkChanged", ({ items }) => phrase("changed a link to {items}", { items }))],
+  }),
+  defineEvent("linkRemoved", {
+    ...aboutLink,
+    evolve: evolveLinkRemoved,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} revoked`,
+    activity: revokeActivities,
+  }),
+  defineEvent("linkStopped", {
+    ...aboutLink,
+    since: "isolation",
+    evolve: evolveLinkStopped,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} stopped`,
+    changes: ({ entryId }, tables) => [{ kind: "entry", entryId }, ...ownersOfEntry(tables, entryId).map(inboxChanged)],
+    activity: [stopActivity],
+    notifications: [stopNotification],
+  }),
+  defineEvent("linkTakenOver", {
+    ...aboutLink,
+    since: "isolation",
+    evolve: evolveLinkTakenOver,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} taken over`,
+    activity: [linkActivity("linkTakenOver", ({ items }) => phrase("took over a link to {items}", { items }))],
+  }),
+  defineEvent("linkReviewAdvanced", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveLinkReviewAdvanced,
+    describe: ({ nextLinkId }) => `Links ${nextLinkId === 0 ? "were" : "are being"} checked after a change of access`,
+  }),
+  defineEvent("linkPolicySet", {
+    ...unannounced,
+    since: "first",
+    evolve: (tables, { kind: _kind, ...policy }) => tables.set(linkPolicyTable, [], policy),
+    describe: describePolicy,
+    timeline: clusterChange,
+  }),
+  defineEvent("linkVisited", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveLinkVisited,
+    describe: ({ linkId }) => `Link ${linkId} used`,
+  }),
+  defineEvent("linkUploaded", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveLinkUploaded,
+    describe: ({ linkId, entryId }, tables) => `${entryName(tables, entryId)} uploaded through link ${linkId}`,
+    changes: ({ linkId }, tables) => uploadRecipients(tables, linkId).map(inboxChanged),
+    activity: [uploadActivity],
+    notifications: [uploadNotification],
+  }),
+  defineEvent("linkResealed", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveLinkResealed,
+    describe: ({ linkId }) => `Link ${linkId} encrypted with the newest key`,
+  }),
+
+  defineQuery("resolveLink", { access: permittedByGateway, answer: resolveLink, files: ({ entry }) => [entry] }),
+  defineQuery("getLink", {
+    access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(requestInteger(linkId, "link_id")) }),
+    answer: (tables, _request, { link, nowMs }) => getLink(tables, link, nowMs),
+    files: "none",
+  }),
+  defineQuery("listLinks", {
+    access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: entryWithLinks(idOrPath(entryId)) }),
+    answer: (tables, _request, context) => listLinks(tables, context),
+    files: "none",
+  }),
+  defineQuery("reviewAccess", {
+    access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: aliveEntry("share", idOrPath(entryId)) }),
+    answer: reviewAccess,
+    files: "none",
+  }),
+  defineQuery("findShare", {
+    access: () => ({ account: wholeAccount }),
+    answer: (tables, { shareNumber }, { account }) => findShare(tables, shareNumber, account),
+    files: "none",
+  }),
+  defineQuery("listAllLinks", { access: permittedByGateway, answer: listAllLinks, files: "none" }),
+
+  defineController("link-review", {
+    interval: "purgeIntervalMs",
+    dueAtMs: "never",
+    decide: (tables, { atMs }) => decideReviewLinks(tables, atMs),
+  }),
+  defineController("orphaned-links", {
+    interval: "expiryIntervalMs",
+    dueAtMs: "never",
+    decide: (tables) => decideRemoveOrphanedLinks(tables, removedAtOnceMax),
+  }),
+];
+
+function limitsOf(link: Omit<CommandOf<"updateLink">, "kind" | "linkId">): readonly unknown[] {
+  return [link.expiresAtMs, link.visitorsMax, link.uploadBytesMax];
+}
+
+function describePolicy({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy): string {
+  if (isForbidden) return "Public links are turned off";
+  const expiry = expiryDaysMax === 0 ? "an expiry date" : `an expiry date within ${counted(expiryDaysMax, "day")}`;
+  const required = [requiresPassword && "a password", requiresExpiry && expiry].filter(Boolean);
+  return required.length === 0
+    ? "Public links are allowed without conditions"
+    : `Public links require ${required.join(" and ")}`;
+}

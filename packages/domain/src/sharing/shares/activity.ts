@@ -1,0 +1,59 @@
+/** The activity and notifications of shares. */
+import { phrase, roles, type Phrase } from "@holdfast/base";
+import type { ActivityRule } from "../../kernel/activity.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { groupTable } from "../../kernel/groups.ts";
+import type { NotificationRule } from "../../kernel/notifications.ts";
+import { actionOn } from "../../activity/log/actions.ts";
+
+/** The activity for sharing an entry, or for changing the role of a share. */
+export const shareActivity: ActivityRule<EventOf<"shareSet">> = {
+  kind: {
+    name: "shared",
+    grouping: "byEntry",
+    grantsAccess: true,
+    sentence: ({ items, people, single }) =>
+      phrase("shared {items} with {people} as {role}", { items, people, role: roleWord(single?.role) }),
+  },
+  action: ({ entryId, granteeId, role }, tables) => actionOn(tables, entryId, { granteeId, role, isShared: true }),
+};
+
+/**
+ * The activity for a share that a user removed. The automatic cleanup of deleted entries and grantees has no activity.
+ */
+export const unshareActivity: ActivityRule<EventOf<"shareRemoved">> = {
+  kind: {
+    name: "unshared",
+    grouping: "byEntry",
+    sentence: ({ items, people }) => phrase("stopped sharing {items} with {people}", { items, people }),
+  },
+  action: ({ entryId, granteeId, userId }, tables) =>
+    userId === 0 ? undefined : actionOn(tables, entryId, { granteeId }),
+};
+
+/** Notifies the grantee of a new share. A change of role causes no notification. */
+export const shareNotification: NotificationRule<EventOf<"shareSet">> = {
+  kind: {
+    name: "shared",
+    sentence({ item, role, ownerId, readerId, recipientId }, tables) {
+      // If the entry was shared with a group that its owner belongs to, the owner is not notified.
+      if (ownerId === readerId) return undefined;
+      const group = tables.get(groupTable, [recipientId]);
+      const values = { item, role: roleWord(role) };
+      return group === undefined
+        ? phrase("shared {item} with you as {role}", values)
+        : phrase("shared {item} with your group {group} as {role}", { ...values, group: group.name });
+    },
+  },
+  notice: ({ entryId, granteeId, userId, role, formerRole }) =>
+    formerRole === 0 && granteeId !== userId
+      ? { recipientIds: [granteeId], actorId: userId, entryId, role }
+      : undefined,
+};
+
+/** Returns the translatable name of a role that a share can give. */
+export function roleWord(role: number | undefined): Phrase {
+  if (role === roles.manager) return phrase("manager");
+  if (role === roles.commenter) return phrase("commenter");
+  return role === roles.editor ? phrase("editor") : phrase("viewer");
+}

@@ -1,0 +1,217 @@
+import {
+  checkName,
+  HoldfastError,
+  includesRole,
+  invalidNameMessage,
+  normaliseName,
+  ok,
+  roleName,
+  roles,
+} from "@holdfast/base";
+import {
+  aboutFiles,
+  batchCostMax,
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  type FeedChange,
+  type Resource,
+  unannounced,
+} from "../../kernel/feature.ts";
+import { profileName } from "../../kernel/profiles.ts";
+import { invalid } from "../../kernel/refusals.ts";
+import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
+import { teamOf, userName } from "../../kernel/users.ts";
+import {
+  decideReviewCarried,
+  evolveCarriedAccessSet,
+  evolveCarriedReviewAdvanced,
+} from "../../changes/sharing/carried-shares.ts";
+import {
+  decideRemoveOrphans,
+  decideRemoveShare,
+  decideSetShareHidden,
+  decideShareWithOthers,
+  isLowering,
+} from "../../changes/sharing/sharing.ts";
+import { aliveEntry, destination, idOrPath, ownView } from "../../tree/access/access.ts";
+import { entryName } from "../../tree/entries/entry-names.ts";
+import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
+import {
+  decideExpireHistories,
+  evolveShareHistoryExpired,
+  firstHistoryExpiryMs,
+} from "../../tree/access/share-history.ts";
+import { shareActivity, shareNotification, unshareActivity } from "./activity.ts";
+import { evolveShareHidden, evolveShareRemoved, evolveShareSet } from "./evolve.ts";
+import { previewMove } from "./preview-move.ts";
+import { findGrantees, listHeldShares, listSharedWithMe, listShares } from "./queries.ts";
+import { listSharedByMe } from "./shared-by-me.ts";
+
+const movedAtOnceMax = 1000;
+
+/** Shares with people and groups (ADR 46). */
+export const sharesFeature = [
+  defineCommand("setShares", {
+    since: "first",
+    onFullDisk: (command, tables) => (isLowering(tables, command) ? "allow" : "refuse"),
+    alwaysStoresOutcome: true,
+    identify: ({ entryId, granteeIds, granteeNames, role }) => [entryId, granteeIds, granteeNames, role],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
+    decide: decideShareWithOthers,
+  }),
+  defineCommand("removeShare", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, granteeId, granteeName }) => [entryId, granteeId, granteeName],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
+    decide: decideRemoveShare,
+  }),
+  defineCommand("setShareHidden", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId, isHidden }) => [entryId, isHidden],
+    access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("read", entryId) }),
+    decide: (tables, { isHidden }, context) => decideSetShareHidden(tables, isHidden, context),
+  }),
+
+  defineEvent("shareSet", {
+    ...aboutFiles,
+    since: "first",
+    passesLocks: true,
+    evolve: evolveShareSet,
+    describe: ({ entryId, granteeId, role }, tables) =>
+      `${entryName(tables, entryId)} shared with ${profileName(tables, granteeId)} as ${roleName(role)}`,
+    changes: changesOfShare,
+    journal: "none",
+    activity: [shareActivity],
+    notifications: [shareNotification],
+    addsMetadata: true,
+    changesAccess: ({ entryId, role, formerRole }, tables) =>
+      role === roles.manager ||
+      !includesRole(role, formerRole) ||
+      (role === roles.editor && teamOf(tables, locate(tables, entryId)?.ownerId ?? 0)?.editorsMayLink === true),
+  }),
+  defineEvent("shareRemoved", {
+    ...aboutFiles,
+    since: "first",
+    passesLocks: true,
+    evolve: evolveShareRemoved,
+    describe: ({ entryId, granteeId }, tables) =>
+      `${entryName(tables, entryId)} is no longer shared with ${profileName(tables, granteeId)}`,
+    changes: changesOfShare,
+    journal: "none",
+    activity: [unshareActivity],
+    changesAccess: true,
+  }),
+  defineEvent("shareHidden", {
+    ...aboutFiles,
+    since: "first",
+    evolve: evolveShareHidden,
+    describe: ({ userId, isHidden }, tables) =>
+      `${userName(tables, userId)} ${isHidden ? "hid a share" : "unhid a share"}`,
+    changes: ({ userId }) => [{ kind: "access", granteeId: userId }],
+    journal: "none",
+    activity: [],
+  }),
+  defineEvent("shareHistoryExpired", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveShareHistoryExpired,
+    describe: ({ entryId }) => `The former names of item ${entryId} in "Shared with me" are no longer reserved`,
+  }),
+  defineEvent("carriedAccessSet", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveCarriedAccessSet,
+    describe: ({ entryId, sponsorId }, tables) =>
+      sponsorId === 0
+        ? `${entryName(tables, entryId)} no longer has shares or links that an editor brought along`
+        : `Shares and links of ${entryName(tables, entryId)} last while ${userName(tables, sponsorId)} can edit it`,
+  }),
+  defineEvent("carriedReviewAdvanced", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveCarriedReviewAdvanced,
+    describe: () => "Shares that editors brought along were checked",
+  }),
+
+  defineQuery("listShares", {
+    access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: aliveEntry("read", idOrPath(entryId)) }),
+    answer: (tables, _request, context) => listShares(tables, context),
+    files: "none",
+  }),
+  defineQuery("listSharedWithMe", {
+    access: () => ({ account: wholeAccount, view: ownView }),
+    answer: (tables, _request, context) => listSharedWithMe(tables, context),
+    files: ({ shares }) => shares.map(({ entry }) => entry),
+  }),
+  defineQuery("listSharedByMe", {
+    access: () => ({ account: wholeAccount, view: ownView }),
+    answer: listSharedByMe,
+    files: ({ entries }) => entries.map(({ entry }) => entry),
+  }),
+  defineQuery("findGrantees", {
+    access: () => ({ account: wholeAccount, view: ownView }),
+    answer: (tables, { text }, context) => findGrantees(tables, text, context),
+    files: "none",
+  }),
+  defineQuery("previewMove", {
+    access: ({ entryIds, targetParentId }) => ({
+      account: wholeAccount,
+      sources: movableEntries(entryIds),
+      target: destination(targetParentId === 0n ? { path: "/" } : idOrPath(targetParentId)),
+    }),
+    answer: (tables, { targetName }, { account, sources, target }) => {
+      const name = normaliseName(targetName);
+      if (name !== "" && checkName(name) !== undefined) throw new HoldfastError("invalidArgument", invalidNameMessage);
+      return previewMove(tables, sources, { folder: target.folder, name }, account);
+    },
+    files: "none",
+  }),
+  defineQuery("listHeldShares", {
+    access: () => ({ account: ownAccount }),
+    answer: (tables, _request, context) => listHeldShares(tables, context),
+    files: "none",
+  }),
+
+  defineController("orphaned-shares", {
+    interval: "expiryIntervalMs",
+    dueAtMs: "never",
+    decide: (tables) => decideRemoveOrphans(tables, batchCostMax),
+  }),
+  defineController("carried-shares", { interval: "purgeIntervalMs", dueAtMs: "never", decide: decideReviewCarried }),
+  defineController("share-history", {
+    interval: "expiryIntervalMs",
+    dueAtMs: firstHistoryExpiryMs,
+    decide: (tables, { atMs }) => decideExpireHistories(tables, atMs),
+  }),
+];
+
+function changesOfShare({
+  entryId,
+  granteeId,
+}: {
+  readonly entryId: number;
+  readonly granteeId: number;
+}): FeedChange[] {
+  return [
+    { kind: "entry", entryId },
+    { kind: "access", granteeId },
+  ];
+}
+
+function movableEntries(entryIds: readonly bigint[]): Resource<readonly LocatedEntry[]> {
+  return (tables, principal) => {
+    if (entryIds.length > movedAtOnceMax)
+      return invalid(`At most ${movedAtOnceMax} items can be checked in one request`);
+    const all: LocatedEntry[] = [];
+    for (const entryId of entryIds) {
+      const found = aliveEntry("change", idOrPath(entryId))(tables, principal);
+      if (!found.ok) return found;
+      all.push(found.value);
+    }
+    return ok(all);
+  };
+}

@@ -1,0 +1,153 @@
+/** The queries that list shares, and that suggest people and groups to share with. */
+import { includesRole, roleOf, roles, teamFoldersId, type AccountPrincipal } from "@holdfast/base";
+import {
+  FindGranteesResponseSchema,
+  ListHeldSharesResponseSchema,
+  ListSharedWithMeResponseSchema,
+  ListSharesResponseSchema,
+  ReceivedShareSchema,
+  type FindGranteesResponse,
+  type ListHeldSharesResponse,
+  type ListSharedWithMeResponse,
+  type ListSharesResponse,
+  type Share,
+} from "@holdfast/proto/master/v1/shares";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { groupsSet } from "../../kernel/groups.ts";
+import { isGuestId } from "../../kernel/guests.ts";
+import { profileOf } from "../../kernel/profiles.ts";
+import { accountByEmail, personOf, usersSet } from "../../kernel/users.ts";
+import { idsIn } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { isSponsor } from "../../changes/sharing/carried-shares.ts";
+import { granteeNameLengthMax } from "../../changes/sharing/sharing.ts";
+import { aliveEntry, type View } from "../../tree/access/access.ts";
+import { fold } from "../../tree/entries/collation.ts";
+import { holderOf, needsReview } from "../../tree/access/held-shares.ts";
+import { firstIds } from "../../tree/entries/ids.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { isNamed, listReceived } from "../../tree/listings/received-listing.ts";
+import { granteesSet, shareTable } from "../../tree/access/shares.ts";
+import { receivedEntries, shownEntry } from "../../tree/listings/shown.ts";
+
+const suggestionsMax = 10;
+/** A query yields to other work after this many rows. */
+const sliceRows = 500;
+
+interface Asker extends Pick<QueryContext, "derive"> {
+  readonly account: AccountPrincipal;
+  readonly view: View;
+}
+
+/**
+ * Lists who has access to an entry, and through which share. Folders that the asker cannot read are not named. A guest
+ * sees only the owner and their own shares.
+ */
+export function* listShares(
+  tables: TableReader,
+  { account, view, found }: Asker & { readonly found: LocatedEntry },
+): Slices<ListSharesResponse> {
+  const shares: PlainOf<Share>[] = [];
+  const onlyId = isGuestId(tables, account.userId) ? account.userId : undefined;
+  for (const sharedId of found.sharedIds) {
+    const source = view.find(sharedId);
+    const origin = { ...shareOrigin(tables, view, source), isInherited: sharedId !== found.entryId };
+    const isManaged = source !== undefined && includesRole(roleOf(account.userId, source), roles.manager);
+    for (const share of sharesOn(tables, sharedId)) {
+      if (onlyId !== undefined && share.grantee?.id !== onlyId) continue;
+      const isSharerGone = isManaged && needsReview(tables, account.userId, source, share.grantee?.id);
+      if (shares.push({ ...share, ...origin, isSharerGone }) % sliceRows === 0) yield;
+    }
+  }
+  const owner = profileOf(tables, found.ownerId);
+  const role = roleOf(account.userId, found);
+  const hasCarriedLinks =
+    (found.entry.linkCount !== undefined && isSponsor(tables, account.userId, found)) || undefined;
+  const mayLink = aliveEntry("link", found.entryId)(tables, account).ok;
+  return messageOf(ListSharesResponseSchema, { owner, shares, role, hasCarriedLinks, mayLink });
+}
+
+/** Returns the `Share` fields that identify the shared entry. They are empty if the viewer cannot read that entry. */
+export function shareOrigin(
+  tables: TableReader,
+  view: View,
+  shared: LocatedEntry | undefined,
+): Pick<PlainOf<Share>, "entryId" | "entryName"> {
+  if (shared === undefined) return { entryId: 0, entryName: "" };
+  return { entryId: shared.entryId, entryName: shownEntry(tables, view, shared).name };
+}
+
+/** Yields up to `limit` of an entry's own shares. Shares of removed grantees are skipped. */
+export function* sharesOn(tables: TableReader, entryId: number, limit = Infinity): Generator<PlainOf<Share>> {
+  for (const granteeId of firstIds(tables, granteesSet(entryId), limit)) {
+    const share = tables.get(shareTable, [entryId, granteeId]);
+    const grantee = profileOf(tables, granteeId);
+    if (share === undefined || grantee === undefined) continue;
+    const sharedBy = profileOf(tables, share.grantedById);
+    const origin = { isInherited: false, entryId, entryName: "" };
+    yield { grantee, role: share.role, ...origin, sharedBy, sharedAtMs: share.atMs, isSharerGone: false };
+  }
+}
+
+/** Lists the items in "Shared with me" and "Team folders", including hidden items. */
+export function* listSharedWithMe(tables: TableReader, asker: Asker): Slices<ListSharedWithMeResponse> {
+  const { account } = asker;
+  const entryOf = receivedEntries(tables, account.userId);
+  const answer = messageOf(ListSharedWithMeResponseSchema, {});
+  for (const received of (yield* listReceived(tables, account, asker)).filter(isNamed)) {
+    const { found, share, isHidden } = received;
+    const sharedBy = profileOf(tables, share.grantedById);
+    const rest = { owner: profileOf(tables, found.ownerId), sharedBy, sharedAtMs: share.atMs, isHidden };
+    const entry = entryOf(received);
+    if (answer.shares.push({ ...messageOf(ReceivedShareSchema, rest), entry }) % sliceRows === 0) yield;
+  }
+  return answer;
+}
+
+/**
+ * Suggests people and groups that match `text`. The text must match the start of the e-mail address or the start of any
+ * word in the name. Case and accents are ignored. A guest whom somebody else invited is suggested only for their whole
+ * address, and a guest who asks gets no suggestions.
+ */
+export function* findGrantees(tables: TableReader, text: string, { account }: Asker): Slices<FindGranteesResponse> {
+  const wanted = fold(text.trim().slice(0, granteeNameLengthMax));
+  const namedId = accountByEmail(tables, text.trim().slice(0, granteeNameLengthMax))?.userId;
+  const grantees = [];
+  const ids =
+    wanted === "" || isGuestId(tables, account.userId) ? [] : [...idsIn(tables, groupsSet), ...idsIn(tables, usersSet)];
+  for (const [position, id] of ids.entries()) {
+    if (position > 0 && position % sliceRows === 0) yield;
+    const profile = id === account.userId ? undefined : profileOf(tables, id);
+    if (profile === undefined || profile.isDisabled) continue;
+    const isOthersGuest = profile.isGuest === true && personOf(tables, id)?.invitedById !== account.userId;
+    if (isOthersGuest && id !== namedId) continue;
+    const isMatch = fold(profile.email).startsWith(wanted) || ` ${fold(profile.name)}`.includes(` ${wanted}`);
+    if ((isMatch || id === namedId) && grantees.push(profile) === suggestionsMax) break;
+  }
+  return messageOf(FindGranteesResponseSchema, { grantees });
+}
+
+/**
+ * Lists all shares that apply to an account, and the ids of the account's groups. The fields are documented in
+ * `holdfast.master.v1.HeldShare`.
+ */
+export function* listHeldShares(
+  tables: TableReader,
+  asker: Omit<Asker, "view"> & { readonly index: bigint },
+): Slices<ListHeldSharesResponse> {
+  const { account, index } = asker;
+  const holder = holderOf(tables, account.userId);
+  const shares = (yield* listReceived(tables, account, asker)).map(({ found, share, folderId, name }) => ({
+    entryId: found.entryId,
+    role: roleOf(account.userId, found),
+    sinceMs: share.atMs,
+    name: found.entry.name,
+    shownName: name ?? "",
+    isInTeamFolders: folderId === teamFoldersId,
+    ancestorIds: found.ancestorIds,
+    ownerId: found.ownerId,
+  }));
+  const groupIds = holder.grantees.map(({ granteeId }) => granteeId).filter((id) => id !== account.userId);
+  return messageOf(ListHeldSharesResponseSchema, { shares, groupIds, index: Number(index) });
+}

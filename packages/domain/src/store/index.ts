@@ -1,0 +1,32 @@
+export { DecodedRows, decodingOnce } from "./decoded-rows.ts";
+export { idPart, uint8Part } from "./key-codec.ts";
+export {
+  idsIn,
+  orderedCount,
+  orderedCursorTable,
+  orderedFamily,
+  orderedIds,
+  orderedInsert,
+  orderedNodeTable,
+  orderedPage,
+  orderedPageAfter,
+  orderedRemove,
+  type OrderedSet,
+} from "./ordered-index.ts";
+export {
+  defineTable,
+  isDerivedKey,
+  isProjectionTag,
+  parseTableKey,
+  readerOf,
+  tableKey,
+  tablesOf,
+  type ByteView,
+  type MutableByteView,
+  type Table,
+  type TableReader,
+  type Tables,
+} from "./tables.ts";
+export { idAtEnd } from "./time-key.ts";
+export { listOf, nested, record, text, uint } from "./value-codec.ts";
+export { keyText, layeredRead, WriteBuffer, type LayeredView, type RowChange } from "./write-buffer.ts";

@@ -1,0 +1,11 @@
+import type { DomainEvent } from "../../kernel/events.ts";
+
+/** One enabled rule with the id "a", which expires objects after 30 days. */
+const configuration = Uint8Array.of(0x0a, 0x07, 0x0a, 0x01, 0x61, 0x10, 0x01, 0x40, 0x1e);
+
+/** Samples of the events of lifecycle rules. */
+export const lifecycleSampleEvents: readonly DomainEvent[] = [
+  { kind: "lifecycleSet", entryId: 1760, configuration, userId: 1, idFloor: 0 },
+  { kind: "lifecycleTimeNoted" },
+  { kind: "oldVersionsExpired", entryId: 1760 },
+];

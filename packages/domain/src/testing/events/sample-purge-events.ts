@@ -1,0 +1,47 @@
+import type { DomainEvent } from "../../kernel/events.ts";
+
+const sha256 = new Uint8Array(32).fill(9);
+const noBytes = new Uint8Array(0);
+const uploadId = "0f0e0d0c0b0a09080706050403020100";
+
+function placed(chunkId: number): DomainEvent {
+  const nodeIds = [1];
+  return { kind: "chunkPlaced", chunkId, generation: 1, lengthBytes: 7, sha256, nodeIds, confirmedNodeIds: nodeIds };
+}
+
+/** Events of stepwise deletion. They follow the other samples; see the rules at `sampleEvents`. */
+export const purgeSampleEvents: readonly DomainEvent[] = [
+  { kind: "fileCreated", entryId: 90, parentId: 1, name: "large.bin", ownerId: 1 },
+  placed(90),
+  placed(91),
+  {
+    kind: "versionCommitted",
+    entryId: 90,
+    versionId: 90,
+    sizeBytes: 14,
+    sha256: noBytes,
+    chunkIds: [90, 91],
+    inlineContent: noBytes,
+    modifiedAtMs: 0,
+  },
+  { kind: "entryTrashed", entryId: 90, sourceParentId: 1 },
+  { kind: "trashEmptied", ownerId: 1 },
+  { kind: "entryPurged", entryId: 90, ownerId: 1, isFreedLater: true },
+  { kind: "chunksFreed", versionId: 90, chunkCount: 2 },
+  {
+    kind: "uploadStarted",
+    uploadId,
+    ownerId: 1,
+    parentId: 1,
+    name: "larger.bin",
+    sizeBytes: 7,
+    partSizeBytes: 7,
+    conflict: 1,
+    expiresAtMs: 1_800_000_000_000,
+    modifiedAtMs: 0,
+  },
+  placed(92),
+  { kind: "uploadPartStored", uploadId, part: 0, chunkIds: [92], lengthBytes: 7, sha256 },
+  { kind: "uploadGivenUp", uploadId },
+  { kind: "uploadPartDropped", uploadId, part: 0 },
+];

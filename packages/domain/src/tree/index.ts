@@ -1,0 +1,76 @@
+export { anyEntry, findFor, ownView, topIdOf, viewOf } from "./access/access.ts";
+export { linkTable } from "./access/links.ts";
+export {
+  bucketLinksCounter,
+  bucketLinksOf,
+  markPublicChildren,
+  placeInPublicBucket,
+  type PlaceInBucket,
+} from "./access/public-buckets.ts";
+export { allPlaced } from "./access/received-shares.ts";
+export { shareCounter, shareTable } from "./access/shares.ts";
+export { versioningTable } from "./buckets/bucket-versioning.ts";
+export { bucketSettingsTable } from "./buckets/buckets.ts";
+export { noteDueAtMs, readLifecycleClock, recentPeriod } from "./buckets/lifecycle-clock.ts";
+export { lifecyclesSet, lifecycleTable } from "./buckets/lifecycles.ts";
+export { delayedEndOf, protectionEndOf } from "./buckets/version-protection.ts";
+export { changeJournalTable, journalRowsMax, lastChangeNumber } from "./entries/change-journal.ts";
+export { childSortKey, nameSortKey } from "./entries/collation.ts";
+export { propertiesOf, type DeadProperty } from "./entries/dead-properties.ts";
+export { childrenSet, entryTable, trashSet, versionTable } from "./entries/entries.ts";
+export {
+  entryCodec,
+  entryKind,
+  hasComments,
+  isTrashedItself,
+  type EntryRecord,
+  type ObjectLock,
+  type VersionRecord,
+} from "./entries/entry-record.ts";
+export { etagOf, versionEtag } from "./entries/etags.ts";
+export { heightOf, unmeasuredIds } from "./entries/heights.ts";
+export { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden, type HiddenFile } from "./entries/hidden-set.ts";
+export { memoised } from "./entries/ids.ts";
+export { keepBothName } from "./entries/keep-both.ts";
+export { ownerOf, resolveOwnerId } from "./entries/new-owners.ts";
+export { newRecord } from "./evolve-entries.ts";
+export { authorSetter } from "./listings/authors.ts";
+export { arrivalInRow, arrivalOf, readWireEntry, unreadableToWire } from "./listings/entry-message.ts";
+export { entryDescriber, shownEntry } from "./listings/shown.ts";
+export { inboxTable } from "./notifications.ts";
+export { childNamed } from "./places/children.ts";
+export { locate, locateFolder } from "./places/locate.ts";
+export { isGone, lineageOf, type NumberedEntry } from "./places/lookup.ts";
+export { isRecordingPast } from "./places/moments.ts";
+export { pathOf, placeOfVersion, type VersionPlace } from "./places/version-place.ts";
+export {
+  classedFolderIds,
+  classNeedOf,
+  classNeedOfId,
+  folderClassTable,
+  formerClassTable,
+  ownClassOf,
+} from "./storage-classes/folder-classes.ts";
+export { metadataBytesOf } from "./usage/account-limits.ts";
+export { folderMetadataBytes, rowBytes } from "./usage/metadata-bytes.ts";
+export { addSums, noSums, noteFileSize, setSums, sumsOf } from "./usage/sums.ts";
+export { isCancelled, unfinishedTable, uploadMetadataTable, uploadTable } from "./usage/upload-tables.ts";
+export {
+  folderSumsTable,
+  largeFileBytesMin,
+  largeFilesSet,
+  sumsFilledTable,
+  trashSumsTable,
+  type SumsRecord,
+} from "./usage/usage.ts";
+export { decideIndexVersions, evictableSet } from "./versions/eviction-index.ts";
+export { protectedMs, recentVersionsMax } from "./versions/version-retention.ts";
+export {
+  modificationTime,
+  modificationTimeOf,
+  nextFileIds,
+  readVersion,
+  versionsOf,
+  versionWithId,
+  versionWithin,
+} from "./versions/versions.ts";

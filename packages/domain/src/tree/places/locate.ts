@@ -1,0 +1,78 @@
+import { must, type AccessTarget } from "@holdfast/base";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { entryTable } from "../entries/entries.ts";
+import { isTrashedItself, type EntryRecord } from "../entries/entry-record.ts";
+import { isGone } from "./lookup.ts";
+import { ownerOf } from "../entries/new-owners.ts";
+
+/**
+ * Earlier Holdfast releases could not locate an entry with more than this many ancestors. Those releases let moves
+ * create deeper trees, but recorded no activity for entries beyond this depth. The limit still applies until all
+ * masters have been upgraded, so that `evolve` gives the same result on every master.
+ */
+const formerAncestorsMax = 4096;
+
+/** An entry together with the facts about its ancestors that access checks need. */
+export interface LocatedEntry extends AccessTarget {
+  readonly entry: EntryRecord;
+  /** The ids of the entry and its ancestors that have shares, nearest first. */
+  readonly sharedIds: readonly number[];
+  /** The highest restore mark of the entry and the folders above it; undefined if none has one. */
+  readonly restoreMark?: number | undefined;
+  /** Set if the entry or a folder above it has a link. */
+  readonly hasLinks?: true | undefined;
+}
+
+/**
+ * Looks up an entry and its ancestors without checking access. Returns undefined if the entry was deleted permanently
+ * or is hidden by a delete marker.
+ */
+export function locate(tables: TableReader, entryId: number): LocatedEntry | undefined {
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry === undefined || entry.hiddenKey !== undefined) return undefined;
+  const ancestorIds: number[] = [];
+  const sharedIds = entry.shareCount === undefined ? [] : [entryId];
+  let top = entry;
+  let { restoreMark } = entry;
+  let hasLinks = entry.linkCount !== undefined;
+  while (top.parentId !== 0) {
+    ancestorIds.push(top.parentId);
+    const parent = tables.get(entryTable, [top.parentId]);
+    if (parent === undefined) return undefined;
+    if (ancestorIds.length === formerAncestorsMax + 1 && !hasLevel(tables, featureLevels.isolation)) return undefined;
+    if (parent.shareCount !== undefined) sharedIds.push(top.parentId);
+    if (parent.restoreMark !== undefined) restoreMark = Math.max(restoreMark ?? 0, parent.restoreMark);
+    hasLinks ||= parent.linkCount !== undefined;
+    top = parent;
+  }
+  const isInTrash = isTrashedItself(top);
+  // The trash of a removed account is hidden until its items have been passed to the new owner.
+  if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
+  return {
+    entryId,
+    entry,
+    ancestorIds,
+    sharedIds,
+    ownerId: top.ownerId,
+    isInTrash,
+    visitorId: entry.visitorId,
+    restoreMark,
+    hasLinks: hasLinks || undefined,
+  };
+}
+
+/** Locates a file that a delete marker hides. The file gets the access rights of its bucket. */
+export function hiddenIn(
+  bucket: LocatedEntry,
+  { entryId, entry }: Pick<LocatedEntry, "entryId" | "entry">,
+): LocatedEntry {
+  return { ...bucket, entryId, entry, ancestorIds: [bucket.entryId, ...bucket.ancestorIds] };
+}
+
+/**
+ * Locates an entry that must exist, such as a folder that a draft has just created or that a running copy is filling.
+ */
+export function locateFolder(tables: TableReader, folderId: number | undefined): LocatedEntry {
+  return must(locate(tables, folderId ?? 0), "the folder exists");
+}

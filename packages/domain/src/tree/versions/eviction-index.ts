@@ -1,0 +1,146 @@
+import { ByteWriter } from "@holdfast/base";
+import type { Decision } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { readCounter, setCounter } from "../../kernel/state.ts";
+import {
+  orderedFamily,
+  orderedHas,
+  orderedInsert,
+  orderedPageAfter,
+  orderedRemove,
+  type OrderedSet,
+} from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { entryTable } from "../entries/entries.ts";
+import type { EntryRecord } from "../entries/entry-record.ts";
+import { isDispensable, rankOf, versionRank, type DatedVersion, type VersionRank } from "./version-retention.ts";
+import { versionsOf, type Version } from "./versions.ts";
+
+/**
+ * An older version of a file, together with the version that replaced it. Both are needed to compute the older
+ * version's rank. Versions that may be deleted automatically are indexed by rank and age, so that an upload to a full
+ * account can find them without reading all the account's files.
+ */
+export interface OlderVersion {
+  /** `ownerId` of the file's entry. */
+  readonly ownerId: number;
+  readonly version: DatedVersion & Pick<Version, "versionId">;
+  readonly next: DatedVersion;
+}
+
+const pageKeys = 64;
+const dailyCounter = "versions:hasDaily";
+
+/** The evictable versions of the files with this `ownerId`, including files in the trash; keys by `evictionKey`. */
+export function evictableSet(ownerId: number): OrderedSet {
+  return { family: orderedFamily.evictable, group: ownerId };
+}
+
+/**
+ * Returns the set of versions that a restricted app password may evict. The set contains only versions written with
+ * that app password, and never the last version of any hour.
+ */
+export function evictableByAppSet(appPasswordId: number): OrderedSet {
+  return { family: orderedFamily.evictableByApp, group: appPasswordId };
+}
+
+/** Adds a version to the index, unless it is pinned or listed in a versioned bucket. */
+export function indexVersion(tables: Tables, older: OlderVersion): void {
+  for (const { set, key } of placesOf(older)) orderedInsert(tables, set, key);
+  if (isFirstDaily(tables, older)) setCounter(tables, dailyCounter, 1);
+}
+
+/** Returns whether the last version of a day has been indexed since the cluster reached feature level 10. */
+export function hasDailyVersions(tables: TableReader): boolean {
+  return readCounter(tables, dailyCounter) > 0;
+}
+
+function isFirstDaily(tables: TableReader, { version, next }: OlderVersion): boolean {
+  const isDaily = isDispensable(version) && rankOf(version, next) === versionRank.lastOfDay;
+  return isDaily && !hasDailyVersions(tables) && hasLevel(tables, featureLevels.isolation);
+}
+
+/**
+ * Removes a version from the index. The index key is derived from the version's fields, so they must have the same
+ * values as when the version was indexed.
+ */
+export function unindexVersion(tables: Tables, older: OlderVersion): void {
+  for (const { set, key } of placesOf(older)) orderedRemove(tables, set, key);
+}
+
+/** Returns all versions of a file except the current one, oldest first. */
+export function olderVersionsOf(tables: TableReader, entry: EntryRecord): readonly OlderVersion[] {
+  if (entry.versionCount < 2) return [];
+  const versions = [...versionsOf(tables, entry)];
+  return versions.flatMap((version, position) => {
+    const next = versions[position + 1];
+    return next === undefined ? [] : [{ ownerId: entry.ownerId, version, next }];
+  });
+}
+
+/**
+ * Yields the ids of the versions in a set that have a given rank and were replaced before a given time, oldest first.
+ */
+export function* indexedVersionIds(
+  tables: TableReader,
+  set: OrderedSet,
+  { rank, replacedBeforeMs }: { readonly rank: VersionRank; readonly replacedBeforeMs: number },
+): Generator<number, void, undefined> {
+  for (let after = evictionKey(rank, 0, 0); ;) {
+    const keys = orderedPageAfter(tables, set, { key: after, limit: pageKeys });
+    for (const key of keys) {
+      if (key[0] !== rank || replacementTimeIn(key) >= replacedBeforeMs) return;
+      yield idAtEnd(key);
+      after = key;
+    }
+    if (keys.length < pageKeys) return;
+  }
+}
+
+/**
+ * Indexes the versions of a file that was stored before version 0.1.0, and notes daily versions from before feature
+ * level 10. The decision has no events if the index is complete.
+ */
+export function decideIndexVersions(tables: TableReader, entryId: number): Decision {
+  const entry = tables.get(entryTable, [entryId]);
+  const isComplete = (entry === undefined ? [] : olderVersionsOf(tables, entry)).every(
+    (older) => !isFirstDaily(tables, older) && placesOf(older).every(({ set, key }) => orderedHas(tables, set, key)),
+  );
+  return { events: isComplete ? [] : [{ kind: "versionsIndexed", entryId }], outcome: {} };
+}
+
+/** Adds all older versions of a file to the index. */
+export function evolveVersionsIndexed(tables: Tables, { entryId }: EventOf<"versionsIndexed">): void {
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry !== undefined) for (const older of olderVersionsOf(tables, entry)) indexVersion(tables, older);
+}
+
+function placesOf({
+  ownerId,
+  version,
+  next,
+}: OlderVersion): readonly { readonly set: OrderedSet; readonly key: Uint8Array }[] {
+  if (!isDispensable(version)) return [];
+  const rank = rankOf(version, next);
+  const key = evictionKey(rank, next.createdAtMs, version.versionId);
+  const places = [{ set: evictableSet(ownerId), key }];
+  if (version.appPasswordId !== undefined && rank === versionRank.withinHour)
+    places.push({ set: evictableByAppSet(version.appPasswordId), key });
+  return places;
+}
+
+/** Reads the replacement time from a key that was built by `evictionKey`. */
+function replacementTimeIn(key: Uint8Array): number {
+  return idAtEnd(key.subarray(1, 9));
+}
+
+/** Returns an index key: 1 byte for the rank, 8 bytes for the replacement time and 8 bytes for the version id. */
+function evictionKey(rank: VersionRank, replacedAtMs: number, versionId: number): Uint8Array {
+  const writer = new ByteWriter(17);
+  writer.byte(rank);
+  writer.bigEndian(replacedAtMs, 8);
+  writer.bigEndian(versionId, 8);
+  return writer.take();
+}

@@ -1,0 +1,27 @@
+import type { Defect } from "@holdfast/tests-defects";
+
+const domain = "packages/domain/src";
+
+/** Faults that hostile accounts could once exploit. `hostile-accounts.defect.test.ts` must find each of them. */
+export const hostileDefects: readonly Defect[] = [
+  {
+    name: "moveIgnoresSubtreeHeight",
+    patches: [
+      {
+        file: `${domain}/changes/moving/move.ts`,
+        find: "checkSubtreeFits(tables, source, parent)",
+        replace: "undefined",
+      },
+    ],
+  },
+  {
+    name: "moveDropsOldSource",
+    patches: [
+      {
+        file: `${domain}/changes/entries/transient-entries.ts`,
+        find: "atMs - createdAtMs <= saveDurationMsMax",
+        replace: "true",
+      },
+    ],
+  },
+];

@@ -1,0 +1,67 @@
+import type { DeviceService } from "@holdfast/proto/devices/v1/devices";
+import { appPasswordSha256, newAppPassword } from "../../auth/secrets/token.ts";
+import { s3EndpointOf } from "../../http/s3-endpoint.ts";
+import { appUserIdOf } from "../../sync/user-id.ts";
+import type { Handlers } from "../call.ts";
+
+/** Handles "Connect a device" and the approval of apps. Creating any credential requires a confirmed password. */
+export const deviceHandlers: Handlers<typeof DeviceService> = {
+  getDeviceSettings: {
+    requires: "person",
+    handle: (_request, { gateway, caller, info }) => ({
+      address: info.webAppUrl.slice(0, -1),
+      loginName: appUserIdOf(caller),
+      s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.webAppUrl),
+    }),
+  },
+  connectDevice: {
+    requires: "confirmedPerson",
+    async handle({ name, mayDeletePermanently }, { gateway, caller, scope }) {
+      const password = newAppPassword(gateway.random);
+      const device = { name, mayDeletePermanently, tokenSha256: appPasswordSha256(password) };
+      return { password, name: await gateway.appPasswords.addDevice(caller, device, scope) };
+    },
+  },
+  createS3Key: {
+    requires: "confirmedPerson",
+    async handle(
+      { $typeName: _type, $unknown: _unknown, mayNumberName, ...request },
+      { gateway, caller, scope, info },
+    ) {
+      const name = mayNumberName ? await gateway.appPasswords.freeName(caller, request.name, scope) : request.name;
+      const key = await gateway.s3Keys.create(caller, { ...request, name }, scope);
+      const pinnedAtMs = await gateway.appPasswords.confirmPinned(caller, { ...request, name }, scope);
+      return { ...key, name, pinnedAtMs, s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.webAppUrl) };
+    },
+  },
+  enableObjectLock: {
+    requires: "confirmedPerson",
+    handle: (request, { execute }) => execute("enableObjectLock", request),
+  },
+  getKeepReplaced: {
+    requires: "person",
+    handle: (request, { query }) => query("getKeepReplaced", request),
+  },
+  setKeepReplaced: {
+    requires: "person",
+    handle: (request, { execute }) => execute("setKeepReplaced", request),
+  },
+  getDeviceRequest: {
+    requires: "person",
+    async handle({ request }, { gateway, scope, info }) {
+      const { name, ip, startedAtMs } = await gateway.loginFlow.open(request, scope);
+      const isElsewhere = ip !== "" && info.ip !== undefined && ip !== info.ip;
+      return { name, ip, isElsewhere, startedAtMs: BigInt(startedAtMs) };
+    },
+  },
+  approveDevice: {
+    requires: "confirmedPerson",
+    handle: async (request, { gateway, caller, scope }) => ({
+      name: await gateway.loginFlow.approve(caller, request, scope),
+    }),
+  },
+  declineDevice: {
+    requires: "person",
+    handle: ({ request }, { gateway, scope }) => gateway.loginFlow.decline(request, scope),
+  },
+};

@@ -1,0 +1,31 @@
+import type { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
+import type { Handlers } from "../call.ts";
+
+/**
+ * Handles the destinations of webhooks. A destination receives the names of files, so changing one requires a recently
+ * entered password.
+ */
+export const webhookHandlers: Handlers<typeof WebhookService> = {
+  listDestinations: {
+    requires: "administrator",
+    handle: async (_request, { gateway }) => ({
+      destinations: await (await gateway.webhooks.destinations()).describe(),
+    }),
+  },
+  setDestination: {
+    requires: "confirmedAdministrator",
+    handle: async (request, { gateway, requester }) => (await gateway.webhooks.destinations()).set(requester, request),
+  },
+  removeDestination: {
+    requires: "confirmedAdministrator",
+    handle: (request, { execute }) => execute("removeWebhookDestination", request),
+  },
+  testDestination: {
+    requires: "administrator",
+    handle: async ({ name }, { gateway }) => ({ error: await (await gateway.webhooks.destinations()).test(name) }),
+  },
+  controlQueue: {
+    requires: "confirmedAdministrator",
+    handle: ({ name, action }, { execute }) => execute("controlWebhookQueue", { name, queueAction: action }),
+  },
+};

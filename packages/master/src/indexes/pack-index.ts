@@ -1,0 +1,95 @@
+import { isHoldfastError } from "@holdfast/base";
+import { chunkTable, deadBytesOf, type ChunkRow } from "@holdfast/domain/cluster";
+import type { PackWithDeadBytes } from "@holdfast/domain/files";
+import { parseTableKey } from "@holdfast/domain/store";
+import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
+import { tableRange } from "./table-range.ts";
+
+/** The result of one scan of the chunk table, kept up to date by later changes. */
+interface Scan {
+  readonly packs: Map<number, PackWithDeadBytes>;
+  /** The dead bytes of all packs, counted for every replica. */
+  deadBytes: number;
+  /**
+   * The chunks that have changed since the scan began. The scan skips them, because it would read outdated rows. This
+   * field is undefined once the scan has finished.
+   */
+  changedIds: Set<number> | undefined;
+}
+
+/**
+ * An in-memory index of the packs that contain bytes of deleted files. The first query starts a background scan of the
+ * chunk table, so a master that has never been the leader does not pay for the scan. Queries return undefined until the
+ * scan has finished.
+ */
+export class PackIndex {
+  readonly #store: KeyValueStore;
+  #scan: Scan | undefined;
+
+  constructor(store: KeyValueStore) {
+    this.#store = store;
+  }
+
+  /** Returns the packs in no particular order. Do not await while iterating. */
+  packs(): Iterable<PackWithDeadBytes> | undefined {
+    return this.#startOrGetScan()?.packs.values();
+  }
+
+  /** Returns the total dead bytes in all replicas of all packs. */
+  deadBytes(): number | undefined {
+    return this.#startOrGetScan()?.deadBytes;
+  }
+
+  /** Call this with every batch of changes, in order, no later than the batch is written to the store. */
+  note(batch: readonly KeyValueChange[]): void {
+    const scan = this.#scan;
+    if (scan === undefined) return;
+    for (const { key, value } of batch) {
+      if (key[0] !== chunkTable.tag) continue;
+      const [chunkId] = parseTableKey(chunkTable, key);
+      scan.changedIds?.add(chunkId);
+      setRow(scan, chunkId, value === undefined ? undefined : chunkTable.value.decode(value));
+    }
+  }
+
+  /** Empties the index and cancels any running scan. Call this when the store is closed or its content is replaced. */
+  forget(): void {
+    this.#scan = undefined;
+  }
+
+  #startOrGetScan(): Scan | undefined {
+    if (this.#scan === undefined) {
+      this.#scan = { packs: new Map(), deadBytes: 0, changedIds: new Set() };
+      void this.#read(this.#scan);
+    }
+    return this.#scan.changedIds === undefined ? this.#scan : undefined;
+  }
+
+  /** Scans the table. If the store fails, the next query starts a new scan. The store reports any damage itself. */
+  async #read(scan: Scan): Promise<void> {
+    try {
+      for await (const [[chunkId], row] of tableRange(this.#store, chunkTable)) {
+        if (this.#scan !== scan) return;
+        if (scan.changedIds?.has(chunkId) === false) setRow(scan, chunkId, row);
+      }
+      scan.changedIds = undefined;
+    } catch (error) {
+      if (this.#scan !== scan) return;
+      if (!isHoldfastError(error)) throw error;
+      this.forget();
+    }
+  }
+}
+
+function setRow(scan: Scan, chunkId: number, row: ChunkRow | undefined): void {
+  const before = scan.packs.get(chunkId);
+  if (before !== undefined) scan.deadBytes -= before.deadBytes * before.confirmedNodeIds.length;
+  const deadBytes = row === undefined ? 0 : deadBytesOf(row);
+  if (row === undefined || deadBytes === 0) {
+    scan.packs.delete(chunkId);
+    return;
+  }
+  const { lengthBytes, confirmedNodeIds } = row;
+  scan.packs.set(chunkId, { chunkId, heldBytes: lengthBytes - deadBytes, deadBytes, confirmedNodeIds });
+  scan.deadBytes += deadBytes * confirmedNodeIds.length;
+}

@@ -1,7 +1,0 @@
-import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
-import type { DomainEvent } from "../domain/kernel/events.ts";
-
-/** Samples of the events about rollbacks. See `sampleEvents`. */
-export const rollbackSampleEvents: readonly DomainEvent[] = [
-  { kind: "rollbackNoted", evidence: RollbackEvidence.FLAG },
-];

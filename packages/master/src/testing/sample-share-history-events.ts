@@ -1,4 +1,0 @@
-import type { DomainEvent } from "../domain/kernel/events.ts";
-
-/** Sample events about the reserved names in "Shared with me". */
-export const shareHistorySampleEvents: readonly DomainEvent[] = [{ kind: "shareHistoryExpired", entryId: 400 }];

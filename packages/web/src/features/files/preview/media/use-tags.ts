@@ -1,0 +1,38 @@
+import { mayBeTransportStream } from "@holdfast/base";
+import { tagsUrl } from "../../../../lib/addresses.ts";
+import { useQuery } from "../../../../lib/query.ts";
+import { isMedia, viewerOf } from "../viewer.ts";
+import type { DriveEntry } from "../../model/entry.ts";
+
+/** Metadata of a media file or a PDF. Any field can be missing. */
+export interface Tags {
+  readonly title?: string;
+  readonly artist?: string;
+  readonly album?: string;
+  readonly widthPx?: number;
+  readonly heightPx?: number;
+  readonly takenAtMs?: number;
+  readonly camera?: string;
+  readonly durationMs?: number;
+  readonly pageCount?: number;
+  /** For example "hevc" and "ac3". */
+  readonly videoCodec?: string;
+  readonly audioCodec?: string;
+}
+
+/**
+ * Loads the tags of a file. They are optional details, so the result is empty while loading and if the request fails.
+ */
+export function useTags(entry: DriveEntry): Tags {
+  const url = tagsUrl(entry);
+  const { data = {} } = useQuery<Tags>({
+    queryKey: ["tags", url],
+    queryFn: async ({ signal }) => {
+      const answer = await fetch(url, { signal });
+      return answer.ok ? ((await answer.json()) as Tags) : {};
+    },
+    enabled: isMedia(viewerOf(entry)) || viewerOf(entry) === "pdf" || mayBeTransportStream(entry),
+    staleTime: Infinity,
+  });
+  return data;
+}

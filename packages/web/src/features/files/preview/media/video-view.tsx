@@ -1,0 +1,152 @@
+import { Captions } from "lucide-react";
+import { useEffect, useRef, useState, type ReactNode, type RefObject } from "react";
+import { contentUrl } from "../../../../lib/addresses.ts";
+import { formatList } from "../../../../lib/format.ts";
+import { t } from "../../../../lib/i18n.ts";
+import { useThumbnail } from "../../../../ui/thumbnail.tsx";
+import { usePlayerPlace } from "../../../comments/stage.ts";
+import { TimeMarks } from "../../../comments/time-marks.tsx";
+import type { DriveEntry } from "../../model/entry.ts";
+import styles from "../media-view.module.css";
+import { NotDecoded } from "../not-decoded.tsx";
+import { useSource } from "../use-source.ts";
+import { useSubtitles, type Track } from "./use-subtitles.ts";
+import { useTags } from "./use-tags.ts";
+import { useTransportStream } from "./use-transport-stream.ts";
+
+/**
+ * The known codecs, keyed by the names that appear in a file's tags. For an audio codec, `type` is the media type that
+ * is used to ask the browser whether it can play that codec.
+ */
+const codecs: Readonly<Record<string, { readonly name: string; readonly type?: string } | undefined>> = {
+  avc: { name: "H.264" },
+  hevc: { name: "HEVC, H.265" },
+  mpeg2video: { name: "MPEG-2" },
+  mpeg4: { name: "MPEG-4" },
+  aac: { name: "AAC", type: "mp4a.40.2" },
+  ac3: { name: "Dolby Digital, AC-3", type: "ac-3" },
+  eac3: { name: "Dolby Digital Plus, E-AC-3", type: "ec-3" },
+  truehd: { name: "Dolby TrueHD", type: "mlpa" },
+  dts: { name: "DTS", type: "dtsc" },
+  alac: { name: "Apple Lossless", type: "alac" },
+};
+
+const downloadAdvice = t("Download the video and play it in another app.");
+
+/**
+ * Plays a video with the browser's own controls, and offers any subtitle files stored next to the video. Shows a
+ * warning if the browser cannot play one of the tracks.
+ */
+export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode {
+  const video = useRef<HTMLVideoElement>(null);
+  const [isRefused, setRefused] = useState(false);
+  const [hasPicture, setHasPicture] = useState(true);
+  const [isSilent, setSilent] = useState(false);
+  const poster = useThumbnail(entry);
+  const tracks = useSubtitles(entry);
+  const { videoCodec, audioCodec, durationMs } = useTags(entry);
+  const url = contentUrl(entry, true);
+  const isStream = /\.(m|m2)?ts$/i.test(entry.name);
+  // The transport stream player supports only AVC and HEVC. With another codec, such as MPEG-2, it would wait forever.
+  const isUnplayable = isRefused || (isStream && !["avc", "hevc", undefined].includes(videoCodec));
+  useSource(video, isStream ? undefined : url);
+  useTransportStream(video, isStream && !isUnplayable ? url : undefined, () => setRefused(true));
+  usePlayerPlace(video, !isUnplayable);
+  if (isUnplayable) return <NotDecoded entry={entry} otherwise={unplayableText(videoCodec, audioCodec)} />;
+  const isOnlySound = durationMs !== undefined && videoCodec === undefined && poster === undefined;
+  const lacksVideo = !hasPicture && !isOnlySound;
+  const lacksAudio = audioCodec !== undefined && (isSilent || !mayPlay(audioCodec));
+  const notes = [
+    lacksVideo && t("Your browser can’t play the video track ({codec}).", { codec: codecName(videoCodec) }),
+    lacksAudio && t("Your browser can’t play the audio track ({codec}).", { codec: codecName(audioCodec) }),
+    (lacksVideo || lacksAudio) && downloadAdvice,
+  ].filter(Boolean);
+  return (
+    <div className={styles["stage"]}>
+      <video
+        ref={video}
+        poster={poster}
+        controls
+        autoPlay
+        playsInline
+        aria-label={entry.name}
+        // Browsers skip a track that they cannot decode, without reporting an error.
+        onLoadedData={({ currentTarget }) => setHasPicture(currentTarget.videoWidth > 0)}
+        onTimeUpdate={({ currentTarget }) => setSilent(hasPlayedNoSound(currentTarget))}
+        onError={({ target, currentTarget }) => target === currentTarget && setRefused(true)}
+      >
+        {tracks.map(({ url, label, language }) => (
+          <track key={url} kind="subtitles" src={url} label={label} srcLang={language} />
+        ))}
+      </video>
+      <TimeMarks />
+      <div className={styles["below"]}>
+        <p role="status">{notes.join(" ")}</p>
+        {tracks.length > 0 && <SubtitleChoice video={video} tracks={tracks} />}
+      </div>
+    </div>
+  );
+}
+
+function unplayableText(...usedCodecs: readonly (string | undefined)[]): string {
+  const names = usedCodecs.filter((codec) => codec !== undefined).map(codecName);
+  const problem =
+    names.length === 0
+      ? t("Your browser can’t play this video format.")
+      : t("Your browser can’t play this video format ({codecs}).", { codecs: formatList(names) });
+  return `${problem} ${downloadAdvice}`;
+}
+
+function codecName(codec: string | undefined): string {
+  return codec === undefined ? t("unknown format") : (codecs[codec]?.name ?? codec.toUpperCase());
+}
+
+function mayPlay(audioCodec: string): boolean {
+  const type = codecs[audioCodec]?.type;
+  return type === undefined || new Audio().canPlayType(`audio/mp4; codecs="${type}"`) !== "";
+}
+
+/**
+ * Whether a video has played for a second without audio. There is no standard API for this, so it uses the
+ * vendor-specific properties of Chromium and Firefox.
+ */
+function hasPlayedNoSound(video: HTMLVideoElement & { webkitAudioDecodedByteCount?: number; mozHasAudio?: boolean }) {
+  return video.currentTime > 1 && (video.webkitAudioDecodedByteCount === 0 || video.mozHasAudio === false);
+}
+
+/** The position that means "No subtitles". `findIndex` returns this value if no track matches. */
+const noTrack = -1;
+
+interface SubtitleChoiceProps {
+  readonly video: RefObject<HTMLVideoElement | null>;
+  readonly tracks: readonly Track[];
+}
+
+/**
+ * A subtitle selector that stays in sync with the browser's own subtitle menu. Subtitles without a language are on by
+ * default.
+ */
+function SubtitleChoice({ video, tracks }: SubtitleChoiceProps): ReactNode {
+  const [shown, setShown] = useState(() => tracks.findIndex(({ language }) => language === ""));
+  useEffect(() => {
+    const own = Array.from(video.current?.querySelectorAll("track") ?? [], ({ track }) => track);
+    for (const [position, track] of own.entries()) track.mode = position === shown ? "showing" : "disabled";
+    const follow = () => setShown(own.findIndex(({ mode }) => mode === "showing"));
+    const list = video.current?.textTracks;
+    list?.addEventListener("change", follow);
+    return () => list?.removeEventListener("change", follow);
+  }, [video, shown]);
+  return (
+    <label className={styles["subtitles"]}>
+      <Captions size={18} aria-hidden />
+      <select aria-label={t("Subtitles")} value={shown} onChange={({ target }) => setShown(Number(target.value))}>
+        <option value={noTrack}>{t("No subtitles")}</option>
+        {tracks.map(({ url, label }, position) => (
+          <option key={url} value={position}>
+            {label}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}
