@@ -11,8 +11,6 @@ import { signInFeature } from "./accounts/sign-in/feature.ts";
 import { suspensionFeature } from "./accounts/suspension/feature.ts";
 import { teamsFeature } from "./accounts/teams/feature.ts";
 import { usersFeature } from "./accounts/users/feature.ts";
-import { closeRewoundWarnings } from "./accounts/warnings/answers.ts";
-import { countChange } from "./accounts/warnings/count.ts";
 import { warningsFeature } from "./accounts/warnings/feature.ts";
 import { chunksFeature } from "./cluster/chunks/feature.ts";
 import { encryptionFeature } from "./cluster/encryption/feature.ts";
@@ -26,10 +24,8 @@ import { setupFeature } from "./cluster/setup/feature.ts";
 import { fleetFeature } from "./decide-fleet.ts";
 import { accessRequestsFeature } from "./sharing/access-requests/feature.ts";
 import { activityFeature } from "./activity/log/feature.ts";
-import { recordActivity } from "./activity/log/record.ts";
 import { attributesFeature } from "./files/attributes/feature.ts";
 import { changeCountsFeature } from "./history/change-counts/feature.ts";
-import { scheduleCarriedReview } from "./changes/sharing/carried-shares.ts";
 import { judgeMetadata } from "./changes/checks/judge-metadata.ts";
 import { commentsFeature } from "./sharing/comments/feature.ts";
 import { contentFeature } from "./files/content/feature.ts";
@@ -43,12 +39,11 @@ import { historyFeature } from "./history/expiry/feature.ts";
 import { checkMoves } from "./history/expiry/limit.ts";
 import { lifecycleFeature } from "./s3/lifecycle/feature.ts";
 import { linksFeature } from "./sharing/links/feature.ts";
-import { scheduleLinkReview, withDueStops } from "./sharing/links/review.ts";
+import { withDueStops } from "./sharing/links/review.ts";
 import { checkVisitorQuery, decideForVisitor } from "./sharing/links/visitors.ts";
 import { locksFeature } from "./files/locks/feature.ts";
 import { judgeLocks } from "./files/locks/judge.ts";
 import { notificationEmailsFeature, notificationsFeature } from "./activity/notifications/feature.ts";
-import { notifyOfEvent } from "./activity/notifications/notify.ts";
 import { pastFeature } from "./history/past/feature.ts";
 import { recentFeature } from "./files/recent/feature.ts";
 import { checkObjectLock, sparingProtected } from "./s3/objects/judge-object-lock.ts";
@@ -58,22 +53,19 @@ import { pastObjectsFeature } from "./history/past/objects-feature.ts";
 import { replacedObjectsFeature } from "./s3/objects/replaced-objects-feature.ts";
 import { versioningFeature } from "./s3/objects/versioning-feature.ts";
 import { savingFeature } from "./files/saving/feature.ts";
-import { isRewindDevice } from "./kernel/changer.ts";
 import { rewindFeature } from "./history/rewind/feature.ts";
 import { publicBucketsFeature } from "./s3/objects/public-feature.ts";
 import { sharesFeature } from "./sharing/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
 import { transfersFeature } from "./sharing/transfers/feature.ts";
-import { journalChange } from "./tree/entries/change-journal.ts";
 import { noteEarlierDate } from "./tree/buckets/lifecycle-clock.ts";
 import { hasLocks } from "./tree/access/locks.ts";
-import { noteCheckpoint, restartPast } from "./tree/places/moments.ts";
+import { noteCheckpoint } from "./tree/places/moments.ts";
 import { undoFeature } from "./history/undo/feature.ts";
 import { offerUndo } from "./history/undo/line-undo.ts";
 import { uploadsFeature } from "./files/uploads/feature.ts";
 import { usageFeature } from "./files/usage/feature.ts";
 import { versionsFeature } from "./files/versions/feature.ts";
-import { queueCreations, queueRemovals } from "./s3/webhooks/enqueue.ts";
 import { webhooksFeature } from "./s3/webhooks/feature.ts";
 import { zipFeature } from "./files/zip/feature.ts";
 import { foldersInUse } from "./folders-in-use.ts";
@@ -87,17 +79,18 @@ import {
   complete,
   type ControllerContext,
   type ControllerRules,
-  type FeedChange,
   type KindsOf,
   type QueryContext,
   type RulesByRole,
   type Since,
   type Slices,
 } from "./kernel/feature.ts";
+import type { FeedChange } from "./kernel/feed-change.ts";
 import { checkGuestLockout } from "./kernel/guests.ts";
 import { queryError, refusalFor, unchanged, type Refused } from "./kernel/refusals.ts";
 import { grant, needsPresent, readsPast } from "./kernel/resources.ts";
-import { journalling, recordedRowsFeature } from "./recorded-rows.ts";
+import { evolveWith } from "./reactions.ts";
+import { recordedRowsFeature } from "./recorded-rows.ts";
 import type { TableReader, Tables } from "./store/tables.ts";
 
 /** The master's features. To add a feature, create a folder with a `feature.ts` and add a line here. */
@@ -352,28 +345,13 @@ export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveCo
   const ofEvents = { index: context.index, atMs: context.atMs, actor: context.actor, datedAtMs, changer };
   if (events.length > 0) noteCheckpoint(tables, ofEvents);
   noteEarlierDate(tables, ofEvents);
-  for (const event of events) {
-    evolve(tables, event, ofEvents);
-    if (event.kind === "clusterRecovered") restartPast(tables, ofEvents);
-  }
+  for (const event of events) evolve(tables, event, ofEvents);
   evolveDedup(tables, batch, context);
 }
 
-/** Applies one event, together with the activity, notifications, webhook events and journal rows that it causes. */
-export function evolve(tables: Tables, event: DomainEvent, context: EvolveContext): void {
-  const rules = rulesOfEvent(event);
-  // A rewind is one line of activity, which its first event records. Links that stop because of it are still recorded.
-  if (!isRewindDevice(context.changer?.deviceId) || event.kind === "linkStopped")
-    recordActivity(tables, event, context, { activityKinds, controllerRules, rulesOfEvent });
-  notifyOfEvent(tables, event, context, rules.notifications);
-  countChange(tables, event, context);
-  if (event.kind === "rewindEnded") closeRewoundWarnings(tables, event);
-  if (changesAccess(tables, event)) {
-    scheduleLinkReview(tables, event);
-    scheduleCarriedReview(tables);
-  }
-  queueRemovals(tables, event, context);
-  rules.evolve(journalling(tables, context), event, context);
-  queueCreations(tables, event, context);
-  if (rules.journal !== "none") journalChange(tables, rules.journal(event, tables), context);
-}
+/** Applies one event, together with the reactions of other features, such as activity and webhooks. */
+export const evolve = evolveWith(
+  rulesByKind("reaction"),
+  { activityKinds, controllerRules, rulesOfEvent },
+  changesAccess,
+);

@@ -24,7 +24,7 @@ import { carriedAccessTable } from "./changes/sharing/carried-shares.ts";
 import { offerTable } from "./sharing/transfers/offers.ts";
 import { versioningTable } from "./tree/buckets/bucket-versioning.ts";
 import { bucketSettingsTable } from "./tree/buckets/buckets.ts";
-import { journalRow } from "./tree/entries/change-journal.ts";
+import { journalChange, journalRow } from "./tree/entries/change-journal.ts";
 import { versionTable } from "./tree/entries/entries.ts";
 import type { VersionRecord } from "./tree/entries/entry-record.ts";
 import { folderClassTable, formerClassTable } from "./tree/storage-classes/folder-classes.ts";
@@ -40,7 +40,7 @@ import { destinationsTable } from "./s3/webhooks/state.ts";
 import { appPasswordTable, s3KeyTable } from "./kernel/app-passwords.ts";
 import type { EventOf } from "./kernel/events.ts";
 import type { EvolveContext } from "./kernel/evolve-context.ts";
-import { defineEvent, unannounced } from "./kernel/feature.ts";
+import { defineEvent, defineReaction, unannounced } from "./kernel/feature.ts";
 import { groupTable, membershipsTable } from "./kernel/groups.ts";
 import { guestPolicyTable } from "./kernel/guests.ts";
 import { clusterTable } from "./kernel/state.ts";
@@ -206,5 +206,13 @@ export const recordedRowsFeature = [
     evolve: evolveRowsRestored,
     describe: () => "Access changes were restored from the recovery records",
     changesAccess: true,
+  }),
+
+  defineReaction("change-journal", {
+    events: "all",
+    after(tables, event, context, { rulesOfEvent }) {
+      const { journal } = rulesOfEvent(event);
+      if (journal !== "none") journalChange(tables, journal(event, tables), context);
+    },
   }),
 ];

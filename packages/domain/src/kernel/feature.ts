@@ -5,12 +5,13 @@ import type { QueryService } from "@holdfast/proto/master/v1/queries";
 import type { Unreadable } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { TableReader, Tables } from "../store/tables.ts";
-import type { Action, ActivityRule } from "./activity.ts";
+import type { Action, ActivityKinds, ActivityRule } from "./activity.ts";
 import type { CommandOf, DomainCommand } from "./commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "./decision.ts";
 import type { Derive } from "./derived-value.ts";
 import type { DomainEvent, EventKind, EventOf } from "./events.ts";
 import type { BatchTime, EvolveContext } from "./evolve-context.ts";
+import type { FeedChange } from "./feed-change.ts";
 import type { NotificationRule } from "./notifications.ts";
 
 /**
@@ -22,7 +23,7 @@ export type Since = "first" | keyof typeof featureLevels;
 /**
  * A function that looks up an object named in a request, and checks that the principal has the required access. If the
  * function returns a refusal, the request fails. Resources are defined in `kernel/resources.ts` and
- * `files/tree/access.ts`.
+ * `tree/access/access.ts`.
  */
 export type Resource<T> = (tables: TableReader, principal: Principal) => Result<T, Refusal>;
 
@@ -88,33 +89,6 @@ export interface CommandRules<C, R extends Resources> {
     context: DecideContext & MayDraft & SparesFolders & Granted<R>,
   ) => DecideResult;
 }
-
-/** A change that the change feed reports to its watchers. */
-export type FeedChange =
-  /**
-   * `sourceParentId` is the folder that the entry left. It is 0 for a new or restored entry, and absent if the entry
-   * did not move.
-   */
-  | { readonly kind: "entry"; readonly entryId: number; readonly sourceParentId?: number }
-  | { readonly kind: "entryGone"; readonly entryId: number; readonly ownerId: number }
-  /** `linkId` is the link whose visitors can see the changed thread, or 0. */
-  | { readonly kind: "comments"; readonly entryId: number; readonly linkId: number }
-  | { readonly kind: "trashGone"; readonly ownerId: number }
-  | {
-      readonly kind: "personalList";
-      readonly userId: number;
-      readonly list: "starred" | "recent" | "notifications" | "dueEmails" | "appPasswords";
-    }
-  /** The items that are shared with a person or a group have changed. The id 0 stands for everyone. */
-  | { readonly kind: "access"; readonly granteeId: number }
-  | { readonly kind: "node"; readonly nodeId: number }
-  | { readonly kind: "account"; readonly userId: number }
-  | { readonly kind: "sessionGone"; readonly tokenSha256: Uint8Array }
-  | { readonly kind: "extractions" }
-  | { readonly kind: "branding" }
-  | { readonly kind: "placement" }
-  | { readonly kind: "webhooks" }
-  | { readonly kind: "offsiteJobs" };
 
 /**
  * A change that the recovery records must learn about (ADR 34). It names either an entry whose record is now outdated
@@ -309,6 +283,22 @@ export interface ControllerContext extends MayDraft, ReadsDeclarations, BatchTim
 /** The size limit for a controller's batch. Each event counts as 1, and so does each chunk that becomes garbage. */
 export const batchCostMax = 200;
 
+/** The declarations of all features, for a reaction that interprets them. */
+export interface Declared extends ReadsDeclarations {
+  readonly activityKinds: ActivityKinds;
+  readonly controllerRules: ReadonlyMap<string, ControllerRules>;
+}
+
+/** The declaration of how a feature updates its own rows when the events of other features are applied. */
+export interface ReactionRules<K extends EventKind> {
+  /** The events to react to. "accessChanges" stands for the events whose `changesAccess` rule applies. */
+  readonly events: "all" | "accessChanges" | readonly K[];
+  /** Runs on the tables as they are before the event. Like `evolve`, it cannot refuse, and its work is bounded. */
+  readonly before?: (tables: Tables, event: EventOf<K>, context: EvolveContext, declared: Declared) => void;
+  /** Runs on the tables as they are after the event. */
+  readonly after?: (tables: Tables, event: EventOf<K>, context: EvolveContext, declared: Declared) => void;
+}
+
 /**
  * The rules of each role, without the types of a specific command, event or query. Erasing those types is safe, because
  * the `define…` functions have checked them and `features.ts` looks up rules by kind.
@@ -319,9 +309,10 @@ export interface RulesByRole {
   readonly query: QueryRules<object, object, Record<never, never>>;
   readonly pastQuery: PastQueryRules<object, object, Record<never, never>>;
   readonly controller: ControllerRules;
+  readonly reaction: ReactionRules<EventKind>;
 }
 
-/** A command, event, query or controller. A feature is a list of declarations, in the `feature.ts` of its folder. */
+/** A command, event, query, controller or reaction. A feature is a list of these, in the `feature.ts` of its folder. */
 export interface Declaration<R extends keyof RulesByRole = keyof RulesByRole, K extends string = string> {
   readonly role: R;
   readonly kind: K;
@@ -360,6 +351,11 @@ export function definePastQuery<K extends keyof QueryMethods, R extends Resource
 /** Declares a controller. Its name appears in logs and metrics, and in the actor of its events. */
 export function defineController(name: string, rules: ControllerRules): Declaration<"controller"> {
   return { role: "controller", kind: name, rules };
+}
+
+/** Declares a reaction. Add its name to `reactionOrder` in `reactions.ts`. */
+export function defineReaction<K extends EventKind>(name: string, rules: ReactionRules<K>): Declaration<"reaction"> {
+  return { role: "reaction", kind: name, rules: rules as unknown as RulesByRole["reaction"] };
 }
 
 /** The names of all declarations in `D` that have the role `R`. */

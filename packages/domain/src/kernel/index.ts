@@ -24,7 +24,6 @@ export {
 export {
   batchCostMax,
   timelineKinds,
-  type FeedChange,
   type FileMessage,
   type Granted,
   type QueryContext,
@@ -33,6 +32,7 @@ export {
   type Slices,
   type TimelineInfo,
 } from "./feature.ts";
+export type { FeedChange } from "./feed-change.ts";
 export { groupTable } from "./groups.ts";
 export { areGuestsOff, isGuestId } from "./guests.ts";
 export { profileOf } from "./profiles.ts";

@@ -29,7 +29,7 @@ import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import { forgetDevices } from "../../kernel/device-names.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import type { FeedChange } from "../../kernel/feature.ts";
+import type { FeedChange } from "../../kernel/feed-change.ts";
 import type { NotificationRule } from "../../kernel/notifications.ts";
 import { invalid, notFound, refuseVerbatim } from "../../kernel/refusals.ts";
 import { personOf, userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";

@@ -5,7 +5,7 @@ import type { EntryRecord } from "../../tree/entries/entry-record.ts";
 import { locate } from "../../tree/places/locate.ts";
 import { isRecordingPast } from "../../tree/places/moments.ts";
 import { changerOf, isRewindDevice } from "../../kernel/changer.ts";
-import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { usageTable } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
@@ -21,14 +21,14 @@ const folderDepthMax = 8;
 /** An open warning includes further changes until they pause for this long, and for at most a day. */
 const incidentPauseMs = hourMs;
 
-const kinds = ["versionCommitted", "versionPurged", "entryMoved", "entryTrashed", "fileHidden"] as const;
-const countedKinds: ReadonlySet<string> = new Set(kinds);
-type CountedEvent = EventOf<(typeof kinds)[number]>;
+/** The events that can change old files. */
+export const countedKinds = ["versionCommitted", "versionPurged", "entryMoved", "entryTrashed", "fileHidden"] as const;
+type CountedEvent = EventOf<(typeof countedKinds)[number]>;
 
 /** Counts an event if it changes old files. Call it before the event is applied. A new file costs one read. */
-export function countChange(tables: Tables, event: DomainEvent, context: EvolveContext): void {
+export function countChange(tables: Tables, event: CountedEvent, context: EvolveContext): void {
   // Drafts, restores and background work have no user as their actor.
-  if (!isCounted(event) || userIdOfActor(context.actor) === undefined) return;
+  if (userIdOfActor(context.actor) === undefined) return;
   const entry = tables.get(entryTable, [event.entryId]);
   if (entry === undefined || !isHarmful(event, entry) || !isRecordingPast(tables)) return;
   const changer = changerOf(context);
@@ -52,10 +52,6 @@ export function countChange(tables: Tables, event: DomainEvent, context: EvolveC
     folderIds: found.ancestorIds.slice(-folderDepthMax).reverse(),
     sharedIds: found.sharedIds.slice(-folderDepthMax).reverse(),
   });
-}
-
-function isCounted(event: DomainEvent): event is CountedEvent {
-  return countedKinds.has(event.kind);
 }
 
 /**

@@ -7,15 +7,17 @@ import {
   defineController,
   defineEvent,
   defineQuery,
+  defineReaction,
   unannounced,
-  type FeedChange,
 } from "../../kernel/feature.ts";
+import type { FeedChange } from "../../kernel/feed-change.ts";
 import { groupTable } from "../../kernel/groups.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { wholeAccount } from "../../kernel/resources.ts";
 import { teamOf, userName } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import {
+  closeRewoundWarnings,
   decideDisconnectDevice,
   decideDismissWarning,
   evolveWarningClosed,
@@ -23,11 +25,12 @@ import {
   ownSession,
   ownWarning,
 } from "./answers.ts";
+import { countChange, countedKinds } from "./count.ts";
 import { decideWarnings, evolveTallyReviewed, evolveWarningRaised, warningsDueAtMs } from "./raise.ts";
 import { massChange, openWarningsFor, warningMessage } from "./readers.ts";
 import { audienceOf, writeWarning } from "./state.ts";
 
-/** The warning about mass changes (ADR 108). `countChange` does the counting. */
+/** The warning about mass changes (ADR 108). */
 export const warningsFeature = [
   defineCommand("disconnectDevice", {
     since: "isolation",
@@ -102,6 +105,9 @@ export const warningsFeature = [
     dueAtMs: warningsDueAtMs,
     decide: (tables, { atMs }) => decideWarnings(tables, atMs),
   }),
+
+  defineReaction("mass-changes", { events: countedKinds, before: countChange }),
+  defineReaction("rewound-warnings", { events: ["rewindEnded"], before: closeRewoundWarnings }),
 ];
 
 /** Returns the people and groups that a new warning notifies. A team folder has no inbox. */

@@ -1,10 +1,11 @@
-import { defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { defineController, defineEvent, defineQuery, defineReaction, unannounced } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/profiles.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { ownAccount } from "../../kernel/resources.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
 import { aliveEntry, idOrPath, ownView } from "../../tree/access/access.ts";
 import { listActivity, type ActivityDeps } from "./list.ts";
+import { recordActivity } from "./record.ts";
 import { tidyingSet } from "./state.ts";
 import { decideTidyActivity, evolveActivityTidied } from "./tidy.ts";
 
@@ -29,4 +30,6 @@ export const activityFeature = (deps: ActivityDeps) => [
     dueAtMs: (tables) => earliestTimeMs(tables, tidyingSet),
     decide: (tables, { atMs }) => decideTidyActivity(tables, atMs),
   }),
+
+  defineReaction("activity", { events: "all", before: recordActivity }),
 ];

@@ -1,10 +1,10 @@
 /** Stores the activity that events declare. Similar actions share a row, so a large batch changes only a few rows. */
 import { controllerNameOfActor, hourMs, isActorOfKind, minuteMs, must, userIdOfActor } from "@holdfast/base";
 import type { Action, ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
-import { changerOf, lifecycleControllerName } from "../../kernel/changer.ts";
+import { changerOf, isRewindDevice, lifecycleControllerName } from "../../kernel/changer.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, draftActor, type EvolveContext } from "../../kernel/evolve-context.ts";
-import type { ControllerRules, ReadsDeclarations } from "../../kernel/feature.ts";
+import type { Declared } from "../../kernel/feature.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
@@ -31,15 +31,6 @@ const rowSpanMs = hourMs;
 /** Sync apps alternate between kinds of action, so an action may be added to any of the actor's latest few rows. */
 const openRowsMax = 5;
 
-/**
- * The declarations of all features. The dispatcher passes them in, so that this folder does not have to import the
- * features.
- */
-interface Declared extends ReadsDeclarations {
-  readonly activityKinds: ActivityKinds;
-  readonly controllerRules: ReadonlyMap<string, ControllerRules>;
-}
-
 /** An action whose kind and actor are known. */
 type AttributedAction = Action &
   Pick<ActivityRow, "changerId" | "deviceId"> & { readonly kind: ActivityKind; readonly actorId: number };
@@ -48,6 +39,8 @@ type AttributedAction = Action &
 export function recordActivity(tables: Tables, event: DomainEvent, context: EvolveContext, declared: Declared): void {
   // A draft only simulates events while a command is being decided, so it records no activity.
   if (context.actor === draftActor) return;
+  // A rewind is one line of activity, which its first event records. Links that stop because of it are still recorded.
+  if (isRewindDevice(context.changer?.deviceId) && event.kind !== "linkStopped") return;
   for (const rule of declared.rulesOfEvent(event).activity) {
     const action = rule.action(event, tables);
     if (action === undefined) continue;

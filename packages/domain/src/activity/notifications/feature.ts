@@ -1,7 +1,14 @@
 import { counted } from "@holdfast/base";
 import { ListNotificationsResponseSchema } from "@holdfast/proto/master/v1/activity";
 import { messageOf } from "@holdfast/proto/plain";
-import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import {
+  defineCommand,
+  defineController,
+  defineEvent,
+  defineQuery,
+  defineReaction,
+  unannounced,
+} from "../../kernel/feature.ts";
 import type { NotificationKinds } from "../../kernel/notifications.ts";
 import { profileName } from "../../kernel/profiles.ts";
 import { decided, unchanged } from "../../kernel/refusals.ts";
@@ -18,6 +25,7 @@ import {
   listDueEmails,
 } from "./emails.ts";
 import { notificationsFor, newestNumberOf } from "./inbox.ts";
+import { notifyOfEvent } from "./notify.ts";
 import { inboxChanged } from "./recipients.ts";
 
 /** The notifications in the web app (ADR 49). `kinds` are the kinds of notification that the other features declare. */
@@ -54,6 +62,8 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
       }),
     files: "none",
   }),
+
+  defineReaction("notifications", { events: "all", before: notifyOfEvent }),
 ];
 
 /** The e-mails that report unread notifications. */

@@ -2,7 +2,8 @@
 import { taskActors, userIdOfActor } from "@holdfast/base";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import type { Notice, NotificationKind, NotificationRule } from "../../kernel/notifications.ts";
+import type { ReadsDeclarations } from "../../kernel/feature.ts";
+import type { Notice, NotificationKind } from "../../kernel/notifications.ts";
 import { addToCounter, readCounter } from "../../kernel/state.ts";
 import type { Tables } from "../../store/tables.ts";
 import { clusterActorId } from "../log/actors.ts";
@@ -15,11 +16,11 @@ export function notifyOfEvent(
   tables: Tables,
   event: DomainEvent,
   context: EvolveContext,
-  rules: readonly NotificationRule<DomainEvent>[],
+  { rulesOfEvent }: ReadsDeclarations,
 ): void {
   // A restore only repeats earlier changes, and people have already been notified of those.
   if (context.actor === taskActors.recovery) return;
-  for (const rule of rules) {
+  for (const rule of rulesOfEvent(event).notifications) {
     const actorId = userIdOfActor(context.actor) ?? clusterActorId;
     const notice = rule.notice(event, tables, actorId);
     if (notice === undefined) continue;

@@ -1,6 +1,6 @@
 /** Helpers that features use to choose the recipients of a notification. */
 import { roles } from "@holdfast/base";
-import type { FeedChange } from "../../kernel/feature.ts";
+import type { FeedChange } from "../../kernel/feed-change.ts";
 import { teamOf } from "../../kernel/users.ts";
 import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";

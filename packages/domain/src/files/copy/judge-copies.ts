@@ -1,7 +1,7 @@
 import { ok } from "@holdfast/base";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import type { FeedChange } from "../../kernel/feature.ts";
+import type { FeedChange } from "../../kernel/feed-change.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { decideLeaving } from "./decide.ts";
 

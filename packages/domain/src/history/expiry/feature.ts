@@ -1,4 +1,5 @@
-import { defineController, defineEvent, unannounced } from "../../kernel/feature.ts";
+import { defineController, defineEvent, defineReaction, unannounced } from "../../kernel/feature.ts";
+import { restartPast } from "../../tree/places/moments.ts";
 import {
   evolveOrphanedPlacesDeleted,
   evolvePastExpired,
@@ -33,5 +34,10 @@ export const historyFeature = [
     interval: "purgeIntervalMs",
     dueAtMs: noteDueAtMs,
     decide: (tables, { atMs }) => ({ events: upkeepEvents(tables, atMs), outcome: {} }),
+  }),
+
+  defineReaction("history-restart", {
+    events: ["clusterRecovered"],
+    after: (tables, _event, context) => restartPast(tables, context),
   }),
 ];

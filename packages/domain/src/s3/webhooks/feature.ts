@@ -10,6 +10,7 @@ import {
   defineController,
   defineEvent,
   defineQuery,
+  defineReaction,
   unannounced,
 } from "../../kernel/feature.ts";
 import { ownAccount, permittedByGateway } from "../../kernel/resources.ts";
@@ -28,6 +29,7 @@ import {
   statusOf,
   writeDestination,
 } from "./destinations.ts";
+import { queueCreations, queueRemovals } from "./enqueue.ts";
 import { listWebhookEvents } from "./list-events.ts";
 import { changeQueue, findDestination, listDestinations, queueOf, withoutLease } from "./state.ts";
 import { activeSubscriptions, decideSetSubscriptions } from "./subscriptions.ts";
@@ -115,6 +117,8 @@ export const webhooksFeature = [
     },
     dueAtMs: (tables) => nextStep(tables)?.dueAtMs ?? Infinity,
   }),
+
+  defineReaction("webhooks", { events: "all", before: queueRemovals, after: queueCreations }),
 ];
 
 function titleOf(tables: TableReader, { destinationId }: { readonly destinationId: number }): string {

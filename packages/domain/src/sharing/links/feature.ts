@@ -8,6 +8,7 @@ import {
   defineController,
   defineEvent,
   defineQuery,
+  defineReaction,
   unannounced,
 } from "../../kernel/feature.ts";
 import { decided, notFound, unchanged } from "../../kernel/refusals.ts";
@@ -50,7 +51,7 @@ import {
 import { findShare } from "./find-share.ts";
 import { getLink, listAllLinks, listLinks, resolveLink } from "./queries.ts";
 import { reviewAccess } from "./review-access.ts";
-import { decideReviewLinks, evolveLinkReviewAdvanced } from "./review.ts";
+import { decideReviewLinks, evolveLinkReviewAdvanced, scheduleLinkReview } from "./review.ts";
 import { decideRecordLinkVisit } from "./visits.ts";
 
 /**
@@ -245,6 +246,8 @@ export const linksFeature = [
     dueAtMs: "never",
     decide: (tables) => decideRemoveOrphanedLinks(tables, removedAtOnceMax),
   }),
+
+  defineReaction("link-review", { events: "accessChanges", before: scheduleLinkReview }),
 ];
 
 function limitsOf(link: Omit<CommandOf<"updateLink">, "kind" | "linkId">): readonly unknown[] {

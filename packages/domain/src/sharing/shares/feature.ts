@@ -15,9 +15,9 @@ import {
   defineController,
   defineEvent,
   defineQuery,
-  type FeedChange,
-  type Resource,
+  defineReaction,
   unannounced,
+  type Resource,
 } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/profiles.ts";
 import { invalid } from "../../kernel/refusals.ts";
@@ -27,6 +27,7 @@ import {
   decideReviewCarried,
   evolveCarriedAccessSet,
   evolveCarriedReviewAdvanced,
+  scheduleCarriedReview,
 } from "../../changes/sharing/carried-shares.ts";
 import {
   decideRemoveOrphans,
@@ -35,6 +36,7 @@ import {
   decideShareWithOthers,
   isLowering,
 } from "../../changes/sharing/sharing.ts";
+import type { FeedChange } from "../../kernel/feed-change.ts";
 import { aliveEntry, destination, idOrPath, ownView } from "../../tree/access/access.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
 import { locate, type LocatedEntry } from "../../tree/places/locate.ts";
@@ -187,6 +189,8 @@ export const sharesFeature = [
     dueAtMs: firstHistoryExpiryMs,
     decide: (tables, { atMs }) => decideExpireHistories(tables, atMs),
   }),
+
+  defineReaction("carried-shares", { events: "accessChanges", before: scheduleCarriedReview }),
 ];
 
 function changesOfShare({

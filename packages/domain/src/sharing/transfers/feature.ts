@@ -6,9 +6,9 @@ import {
   defineEvent,
   defineQuery,
   unannounced,
-  type FeedChange,
   type Resource,
 } from "../../kernel/feature.ts";
+import type { FeedChange } from "../../kernel/feed-change.ts";
 import { refuse } from "../../kernel/refusals.ts";
 import { wholeAccount } from "../../kernel/resources.ts";
 import { teamOf, userName } from "../../kernel/users.ts";

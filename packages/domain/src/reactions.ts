@@ -1,0 +1,46 @@
+/** Combines each event's own `evolve` with the reactions that other features have declared for it. */
+import { assert, must } from "@holdfast/base";
+import type { DomainEvent, EventKind } from "./kernel/events.ts";
+import type { Declared, MayDraft, RulesByRole } from "./kernel/feature.ts";
+import { journalling } from "./recorded-rows.ts";
+import type { TableReader } from "./store/tables.ts";
+
+type Reaction = RulesByRole["reaction"];
+
+/**
+ * The order in which reactions run, both before and after an event. Do not reorder this list, because the state hash
+ * depends on the order in which rows are written.
+ */
+const reactionOrder = [
+  "activity",
+  "notifications",
+  "mass-changes",
+  "rewound-warnings",
+  "link-review",
+  "carried-shares",
+  "webhooks",
+  "change-journal",
+  "history-restart",
+];
+
+/** Returns the function that applies one event together with its reactions. `reactions` is keyed by name. */
+export function evolveWith(
+  reactions: ReadonlyMap<string, Reaction>,
+  declared: Declared,
+  changesAccess: (tables: TableReader, event: DomainEvent) => boolean,
+): MayDraft["evolve"] {
+  assert(reactions.size === reactionOrder.length, "every reaction is listed in reactionOrder");
+  const ordered = reactionOrder.map((name) => must(reactions.get(name), "every listed reaction is declared"));
+  return (tables, event, context) => {
+    const isAccessChange = changesAccess(tables, event);
+    const due = ordered.filter((reaction) => reactsTo(reaction, event.kind, isAccessChange));
+    for (const { before } of due) before?.(tables, event, context, declared);
+    declared.rulesOfEvent(event).evolve(journalling(tables, context), event, context);
+    for (const { after } of due) after?.(tables, event, context, declared);
+  };
+}
+
+function reactsTo({ events }: Reaction, kind: EventKind, isAccessChange: boolean): boolean {
+  if (events === "all") return true;
+  return events === "accessChanges" ? isAccessChange : events.includes(kind);
+}
