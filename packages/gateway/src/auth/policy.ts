@@ -38,17 +38,35 @@ export interface Permitted {
 
 const confirmedMsMax = 10 * minuteMs;
 
+/** The reason why a request is refused. */
+interface Denial {
+  readonly kind: "denied" | "passwordNeeded";
+  readonly message: Phrase | string;
+}
+
+const denied = (message: Phrase | string): Denial => ({ kind: "denied", message });
+
 /** Returns the reason why a caller lacks a permission, or undefined if the caller has the permission. */
-export function checkPermission(
-  permission: Permission,
-  caller: Permitted,
-  nowMs: number,
-): { readonly kind: "denied" | "passwordNeeded"; readonly message: Phrase | string } | undefined {
-  const denied = (message: Phrase | string) => ({ kind: "denied", message }) as const;
-  const { isApp, isReadOnly, mayDeletePermanently } = caller.access;
+export function checkPermission(permission: Permission, caller: Permitted, nowMs: number): Denial | undefined {
+  switch (permission) {
+    case "nobody":
+    case "read":
+      return undefined;
+    case "write":
+    case "purge":
+    case "readAll":
+    case "writeAll":
+    case "purgeAll":
+      return checkFilePermission(permission, caller);
+    default:
+      return checkSessionPermission(permission, caller, nowMs);
+  }
+}
+
+function checkFilePermission(permission: Permission, caller: Permitted): Denial | undefined {
+  const { isReadOnly, mayDeletePermanently } = caller.access;
   const isPurge = permission === "purge" || permission === "purgeAll";
   const isWrite = permission === "write" || permission === "writeAll" || isPurge;
-  if (permission === "nobody" || permission === "read") return undefined;
   if (isWrite && isReadOnly) return denied(readOnlyMessage);
   if (isPurge && !mayDeletePermanently) {
     return denied(
@@ -56,11 +74,13 @@ export function checkPermission(
     );
   }
   if (permission === "write" || permission === "purge") return undefined;
-  if (permission === "readAll" || permission === "writeAll" || permission === "purgeAll")
-    return isLimitedToFolder(caller.access)
-      ? denied("This app password is limited to one folder, so it cannot do this. Nothing was changed.")
-      : undefined;
-  if (isApp)
+  return isLimitedToFolder(caller.access)
+    ? denied("This app password is limited to one folder, so it cannot do this. Nothing was changed.")
+    : undefined;
+}
+
+function checkSessionPermission(permission: Permission, caller: Permitted, nowMs: number): Denial | undefined {
+  if (caller.access.isApp)
     return denied("App passwords can only access files. Nothing was changed. Sign in with your account password.");
   const isForAdmin = permission === "administrator" || permission === "confirmedAdministrator";
   if (isForAdmin && !caller.isAdmin) return denied(phrase("Only administrators can do this. Nothing was changed."));

@@ -158,6 +158,22 @@ function verify(
   const algorithm = stated?.algorithm ?? expected.algorithm;
   const needsSha256 = algorithm === "SHA256";
   let digestsFor: VerifiedBody["digests"] | undefined;
+  /** Compares the digests with the stated ones. The SHA-256 is compared later, by the function that is returned. */
+  async function checkDigests(
+    md5Digest: Uint8Array,
+    extra: Uint8Array | undefined,
+    trailers: ReadonlyMap<string, string> | undefined,
+  ): Promise<VerifiedBody["digests"]> {
+    const md5 = toHex(md5Digest);
+    if (statedMd5 !== undefined && md5 !== statedMd5) throw badDigest("Content-MD5");
+    const values = stated === undefined ? [] : await requiredValuesOf(stated, trailers, expected);
+    const digestsWith = (digest: Uint8Array): Digests => ({
+      md5,
+      checksum: algorithm && verifiedChecksum(algorithm, digest, values),
+    });
+    const digests = needsSha256 ? undefined : digestsWith(extra ?? md5Digest);
+    return (sha256) => digests ?? digestsWith(sha256);
+  }
   async function* read(): AsyncGenerator<Uint8Array> {
     // The MD5 and the SHA-256 are computed anyway, so only the other algorithms need a hash of their own.
     const isExtra = algorithm !== undefined && algorithm !== "MD5" && !needsSha256;
@@ -178,17 +194,10 @@ function verify(
       }
       const [trailers, md5Digest, extra] = await Promise.all([decoder?.end(), md5Hash.digest(), extraHash?.digest()]);
       if (lengthBytes !== undefined && sizeBytes !== lengthBytes) throw wrongLength();
-      const md5 = toHex(md5Digest);
-      if (statedMd5 !== undefined && md5 !== statedMd5) throw badDigest("Content-MD5");
-      const values = stated === undefined ? [] : await requiredValuesOf(stated, trailers, expected);
-      const digestsWith = (digest: Uint8Array): Digests => ({
-        md5,
-        checksum: algorithm && verifiedChecksum(algorithm, digest, values),
-      });
-      const digests = needsSha256 ? undefined : digestsWith(extra ?? md5Digest);
+      const verified = await checkDigests(md5Digest, extra, trailers);
       // Check the S3 key again, because a client could delay sending the body until after the key has been revoked.
       await expected.checkCallerAgain();
-      digestsFor = (sha256) => digests ?? digestsWith(sha256);
+      digestsFor = verified;
     } finally {
       for (const hash of hashes) hash.close();
     }

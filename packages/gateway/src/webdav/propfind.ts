@@ -62,11 +62,9 @@ interface Pending extends Resource {
   readonly path: string;
 }
 
-async function* walk(
-  { files, exchange, dialect, caller }: DavRequest,
-  place: Place,
-  { depth, respond, withProperties, prepare, extend }: Walk,
-): AsyncGenerator<Iterable<string>> {
+async function* walk(request: DavRequest, place: Place, settings: Walk): AsyncGenerator<Iterable<string>> {
+  const { files, exchange, dialect, caller } = request;
+  const { depth, respond, withProperties, prepare, extend } = settings;
   const { path } = place;
   const encode = nameEncoderFor(exchange);
   const pending: Pending[] = [];
@@ -104,25 +102,40 @@ async function* walk(
     }
     yield responses(top, page);
   }
-  if (top === undefined) {
-    const resource = resourceAt(place, await files.stat({ path }));
-    await prepare?.([resource.entry]);
-    const deadProperties = withProperties ? await files.properties(resource.entry) : undefined;
-    yield [respond(resource.href, { ...resource, deadProperties })];
-  }
+  if (top === undefined) return yield [await respondWithoutChildren(request, place, settings)];
   for (let folder = pending.pop(); folder !== undefined; folder = pending.pop()) {
-    if (folder.ancestors.length - (top?.ancestors.length ?? 0) > levelsMax) throw tooDeep();
-    await exchange.checkCallerAgain();
-    try {
-      for await (const page of files.list({ id: folder.entry.entryId }, { withProperties, omitsAncestors: true })) {
-        // If this folder has changed, one of its items may have moved into a folder that has already been listed.
-        if (page.folder.tag !== folder.entry.tag) throw changed();
-        await prepare?.(page.entries);
-        yield responses(folder, page);
-      }
-    } catch (thrown) {
-      throw isHoldfastError(thrown, "notFound") ? changed() : thrown;
+    if (folder.ancestors.length - top.ancestors.length > levelsMax) throw tooDeep();
+    for await (const page of listUnchanged(request, folder.entry, settings)) yield responses(folder, page);
+  }
+}
+
+async function respondWithoutChildren(
+  { files }: DavRequest,
+  place: Place,
+  { respond, withProperties, prepare }: Walk,
+): Promise<string> {
+  const resource = resourceAt(place, await files.stat({ path: place.path }));
+  await prepare?.([resource.entry]);
+  const deadProperties = withProperties ? await files.properties(resource.entry) : undefined;
+  return respond(resource.href, { ...resource, deadProperties });
+}
+
+/** Lists a subfolder. Throws `versionConflict` if it has been changed or deleted since its parent was listed. */
+async function* listUnchanged(
+  { files, exchange }: DavRequest,
+  folder: Entry,
+  { withProperties, prepare }: Walk,
+): AsyncGenerator<ListingPage> {
+  await exchange.checkCallerAgain();
+  try {
+    for await (const page of files.list({ id: folder.entryId }, { withProperties, omitsAncestors: true })) {
+      // If this folder has changed, one of its items may have moved into a folder that has already been listed.
+      if (page.folder.tag !== folder.tag) throw changed();
+      await prepare?.(page.entries);
+      yield page;
     }
+  } catch (thrown) {
+    throw isHoldfastError(thrown, "notFound") ? changed() : thrown;
   }
 }
 

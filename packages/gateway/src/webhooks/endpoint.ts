@@ -44,13 +44,7 @@ export function changeEndpoint(
     token = present?.token ?? "",
     signingSecret = present?.signingSecret ?? "",
   } = changes;
-  const parsed = URL.parse(url);
-  if (parsed === null || !["http:", "https:"].includes(parsed.protocol))
-    throw refusal("Enter a URL that starts with http:// or https://.");
-  if (parsed.username !== "" || parsed.password !== "")
-    throw refusal(
-      'The URL must not contain a user name or password. Enter a token such as "Basic dXNlcjpwYXNz" instead.',
-    );
+  const parsed = parseEndpointUrl(url);
   // Otherwise, anybody who can change the URL could have the stored token sent to a server of their choice.
   if (changes.token === undefined && token !== "" && URL.parse(present?.url ?? "")?.origin !== parsed.origin)
     throw refusal("Enter the token again or remove it, because the new URL has another host or port.");
@@ -58,6 +52,17 @@ export function changeEndpoint(
   if ([url, token, signingSecret].some(({ length }) => length > valueLengthMax))
     throw refusal(`The URL, the token and the secret can each have at most ${valueLengthMax} characters.`);
   return { url: parsed.href, token, signingSecret };
+}
+
+function parseEndpointUrl(url: string): URL {
+  const parsed = URL.parse(url);
+  if (parsed === null || !["http:", "https:"].includes(parsed.protocol))
+    throw refusal("Enter a URL that starts with http:// or https://.");
+  if (parsed.username !== "" || parsed.password !== "")
+    throw refusal(
+      'The URL must not contain a user name or password. Enter a token such as "Basic dXNlcjpwYXNz" instead.',
+    );
+  return parsed;
 }
 
 function refusal(sentence: string): HoldfastError {

@@ -1,10 +1,11 @@
-import { create } from "@bufbuild/protobuf";
 import { drillsOf, type NodeRow } from "@holdfast/domain/cluster";
+import type { ObservedNode } from "@holdfast/domain/kernel";
 import type { TableReader } from "@holdfast/domain/store";
-import { DiskSchema, Liveness, NodeSchema, type Intent, type Node } from "@holdfast/proto/model/v1/model";
+import { Liveness, NodeSchema, type Node } from "@holdfast/proto/model/v1/model";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import { clockWarning } from "../clocks/plan.ts";
 import type { ObservedLiveness } from "./liveness/plan.ts";
-import type { FleetObserver } from "./fleet-observer.ts";
+import type { FleetObserver, LastReport } from "./fleet-observer.ts";
 
 /** Maps each observed liveness to its protobuf value. */
 export const wireLiveness = {
@@ -20,62 +21,65 @@ export const wireLiveness = {
  * down.
  */
 export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObserver | undefined): Node {
-  const last = observer?.lastReport(row.nodeId);
-  const load = last?.load;
-  const warning = observer?.warningOf(row.nodeId);
-  const heard = observer?.livenessOf(row) ?? (row.isDown ? "dead" : "unknown");
-  // The node's replicas count until NodeDown is committed, so showing it as "dead" would contradict the chunk counts.
-  const liveness = heard === "dead" && !row.isDown ? "suspect" : heard;
-  const isSilent = load === undefined || liveness === "dead";
+  const report = observer?.lastReport(row.nodeId);
   const observed = observer?.observedNodes().get(row.nodeId);
-  const room = isSilent ? undefined : observed;
-  const latency = isSilent ? undefined : last?.details?.latency;
-  // An object literal is used instead of `create`, because V8 turns an object into a slow dictionary when this many
-  // fields are added one at a time.
-  return {
-    $typeName: NodeSchema.typeName,
+  const liveness = shownLiveness(row, observer);
+  const isSilent = report?.load === undefined || liveness === "dead";
+  return messageOf(NodeSchema, {
     nodeId: row.nodeId,
     name: row.name,
     address: row.address,
-    liveness: wireLiveness[liveness],
-    // The cast is safe, because `nodeIntent` uses the same numbers as the protobuf enum.
-    intent: row.intent as Intent,
-    chunkCount: BigInt(load?.chunkCount ?? 0),
-    usedBytes: BigInt(load?.usedBytes ?? 0),
-    isSilent,
-    deadSinceMs: BigInt(liveness === "dead" ? row.changedAtMs : 0),
-    capacityBytes: BigInt(room?.capacityBytes ?? row.capacityBytes),
-    freeBytes: BigInt(room?.freeBytes ?? 0),
-    waitingBytes: BigInt(room?.waitingBytes ?? 0),
-    diskGroup: observed?.diskGroup ?? 0,
     ip: row.ip,
     mac: row.mac,
-    heartbeatAgeMs: BigInt(Math.max(0, Math.round(last?.ageMs ?? 0))),
     zone: row.zone,
-    incarnation: last?.incarnation ?? "",
     rack: row.rack,
-    disks: (last?.details?.disks ?? []).map((disk) =>
-      create(DiskSchema, {
-        path: disk.path,
-        fileSystemId: disk.fileSystemId,
-        state: disk.state,
-        sizeBytes: BigInt(disk.sizeBytes),
-        capacityBytes: BigInt(disk.capacityBytes),
-        usedBytes: BigInt(disk.usedBytes),
-        waitingBytes: BigInt(disk.waitingBytes),
-        freeBytes: BigInt(disk.freeBytes),
-      }),
-    ),
-    isGray: warning?.isGray ?? false,
-    caution: [warning?.reason, clockWarning(last?.clockAheadMs ?? 0)].filter((part) => part !== undefined).join("; "),
-    clockAheadMs: BigInt(last?.clockAheadMs ?? 0),
-    writeP95TenthMs: latency?.writeP95TenthMs ?? 0,
-    readP95TenthMs: latency?.readP95TenthMs ?? 0,
-    writeBytesPerSecond: BigInt(latency?.writeBytesPerSecond ?? 0),
-    readBytesPerSecond: BigInt(latency?.readBytesPerSecond ?? 0),
-    drillIds: drillsOf(tables, row.nodeId).map(({ drillId }) => BigInt(drillId)),
-    diskState: load?.diskState ?? "",
-    scrub: last?.details?.scrub,
-    wrongSha256: last?.details?.wrongSha256,
+    intent: row.intent,
+    capacityBytes: row.capacityBytes,
+    liveness: wireLiveness[liveness],
+    isSilent,
+    deadSinceMs: liveness === "dead" ? row.changedAtMs : 0,
+    diskGroup: observed?.diskGroup,
+    drillIds: drillsOf(tables, row.nodeId).map(({ drillId }) => drillId),
+    ...warningFields(observer?.warningOf(row.nodeId), report),
+    ...(report && lastKnownFields(report)),
+    ...(!isSilent && currentFields(row, report, observed)),
+  });
+}
+
+type NodeFields = { readonly [Name in keyof PlainOf<Node>]?: PlainOf<Node>[Name] | undefined };
+
+function shownLiveness(row: NodeRow, observer: FleetObserver | undefined): ObservedLiveness {
+  const heard = observer?.livenessOf(row) ?? (row.isDown ? "dead" : "unknown");
+  // The node's replicas count until NodeDown is committed, so showing it as "dead" would contradict the chunk counts.
+  return heard === "dead" && !row.isDown ? "suspect" : heard;
+}
+
+function warningFields(warning: ObservedNode["warning"], report: LastReport | undefined): NodeFields {
+  const reasons = [warning?.reason, clockWarning(report?.clockAheadMs ?? 0)];
+  return { isGray: warning?.isGray, caution: reasons.filter((reason) => reason !== undefined).join("; ") };
+}
+
+/** Returns the parts of a report that are still shown after the node has stopped responding. */
+function lastKnownFields({ load, details, ageMs, incarnation, clockAheadMs }: LastReport) {
+  return {
+    heartbeatAgeMs: Math.max(0, Math.round(ageMs)),
+    incarnation,
+    clockAheadMs,
+    chunkCount: load?.chunkCount,
+    usedBytes: load?.usedBytes,
+    diskState: load?.diskState,
+    disks: details?.disks,
+    scrub: details?.scrub,
+    wrongSha256: details?.wrongSha256,
+  };
+}
+
+/** Returns the free space and the speed of a node, which are known only while it responds. */
+function currentFields(row: NodeRow, { details }: LastReport, observed: ObservedNode | undefined): NodeFields {
+  return {
+    capacityBytes: observed?.capacityBytes ?? row.capacityBytes,
+    freeBytes: observed?.freeBytes,
+    waitingBytes: observed?.waitingBytes,
+    ...details?.latency,
   };
 }

@@ -88,26 +88,7 @@ export class RecoveryRecordBuilder {
   *record(entryId: number, entry: EntryRecord, { withListedVersions = false } = {}): Generator<Label | undefined> {
     const tables = this.#tables;
     if (this.isDeleted(entry)) return yield undefined;
-    const ownerId = ownerOf(tables, entry);
-    if (this.#lastOwner?.ownerId !== ownerId) this.#lastOwner = { ownerId, row: tables.get(usersTable, [ownerId]) };
-    const owner = this.#lastOwner.row;
-    // A hidden file is recorded as trashed, so that it goes to the trash if its delete marker cannot be restored.
-    const isTrashed = isTrashedItself(entry) || entry.hiddenKey !== undefined;
-    const place = {
-      ...emptyRecord,
-      entryId: BigInt(entryId),
-      revision: BigInt(entry.revision),
-      parentId: BigInt(isTrashedItself(entry) ? entry.originParentId : entry.parentId),
-      name: entry.name,
-      spelling: entry.spelling,
-      isTrashed,
-      isHidden: entry.hiddenKey !== undefined || undefined,
-      ownerId: BigInt(ownerId),
-      ownerEmail: owner?.email ?? "",
-      isOwnerAdmin: owner?.isAdmin ?? false,
-      isOwnerDisabled: owner?.isDisabled ?? false,
-      teamName: owner?.isTeam === true ? owner.name : undefined,
-    };
+    const place = this.#placeAndOwner(entryId, entry);
     if (entry.kind === entryKind.folder) {
       const { isFromS3, isImplied, objectMetadata } = entry;
       const modifiedAtMs = BigInt(entry.modifiedAtMs);
@@ -125,9 +106,34 @@ export class RecoveryRecordBuilder {
     yield {
       ...place,
       folders: namesOf(above),
-      isInTrash: isTrashed || above.isInTrash,
+      isInTrash: place.isTrashed || above.isInTrash,
       olderVersionIds,
       ...(yield* this.#content(entry.versionId, version)),
+    };
+  }
+
+  /** Returns a record with the fields that files and folders have in common. */
+  #placeAndOwner(entryId: number, entry: EntryRecord): Label {
+    const tables = this.#tables;
+    const ownerId = ownerOf(tables, entry);
+    if (this.#lastOwner?.ownerId !== ownerId) this.#lastOwner = { ownerId, row: tables.get(usersTable, [ownerId]) };
+    const owner = this.#lastOwner.row;
+    // A hidden file is recorded as trashed, so that it goes to the trash if its delete marker cannot be restored.
+    const isTrashed = isTrashedItself(entry) || entry.hiddenKey !== undefined;
+    return {
+      ...emptyRecord,
+      entryId: BigInt(entryId),
+      revision: BigInt(entry.revision),
+      parentId: BigInt(isTrashedItself(entry) ? entry.originParentId : entry.parentId),
+      name: entry.name,
+      spelling: entry.spelling,
+      isTrashed,
+      isHidden: entry.hiddenKey !== undefined || undefined,
+      ownerId: BigInt(ownerId),
+      ownerEmail: owner?.email ?? "",
+      isOwnerAdmin: owner?.isAdmin ?? false,
+      isOwnerDisabled: owner?.isDisabled ?? false,
+      teamName: owner?.isTeam === true ? owner.name : undefined,
     };
   }
 

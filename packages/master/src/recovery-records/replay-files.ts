@@ -12,6 +12,7 @@ import {
   nextFileIds,
   protectionEndOf,
   readVersion,
+  type ObjectLock,
   type VersionRecord,
 } from "@holdfast/domain/tree";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
@@ -119,36 +120,36 @@ function commitStep(
 function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecord): Steps<void> {
   if (record.versionRow.length === 0) return;
   const wanted = recordedFields(record.versionRow);
-  const { retentionMode, retainUntilMs, hasLegalHold, objectEtag, objectMetadata = noBytes, storedAtMs } = wanted;
+  const { retentionMode, retainUntilMs, hasLegalHold, publicLinkId, objectMetadata = noBytes } = wanted;
   const ids = { entryId: present.entryId, versionId: Number(record.versionId) };
   const isCurrent = present.newerVersionId === 0;
-  const isStricter =
-    (protectionEndOf(wanted) ?? 0) >= (protectionEndOf(present) ?? 0) &&
-    (retainUntilMs ?? 0) >= (present.retainUntilMs ?? 0) &&
-    (present.retentionMode !== retentionModes.compliance || retentionMode === retentionModes.compliance);
   const mayBeListed = wanted.listedAs !== undefined && (isCurrent || present.listedAs !== undefined);
-  if (!hasSameLock(wanted, present) && mayBeListed && (tree.isComplete() || isStricter))
+  if (!hasSameLock(wanted, present) && mayBeListed && (tree.isComplete() || isAtLeastAsStrict(wanted, present)))
     yield [{ kind: "versionLockSet", ...ids, retentionMode, retainUntilMs, hasLegalHold }];
-  const { publicLinkId } = wanted;
   if (publicLinkId !== present.publicLinkId && (tree.isComplete() || publicLinkId === undefined))
     yield [{ kind: "objectAclSet", ...ids, publicLinkId }];
   if (!tree.isComplete()) return;
-  const wasSavedAgain =
-    storedAtMs !== present.storedAtMs ||
-    objectEtag !== present.objectEtag ||
-    wanted.modifiedAtMs !== present.modifiedAtMs;
-  if (isCurrent && storedAtMs !== undefined && wasSavedAgain) {
-    const { modifiedAtMs, clientChecksums } = wanted;
-    const resaved = { entryId: ids.entryId, modifiedAtMs, clientChecksums, objectEtag, objectMetadata, isFromS3: true };
-    yield { events: [{ kind: "versionResaved", ...resaved, publicLinkId }], datedAtMs: storedAtMs };
-  }
-  // A save through another protocol also stops S3 from deleting the version permanently.
-  const hasOtherSave =
-    wanted.isFromS3 !== true && (present.isFromS3 === true || wanted.modifiedAtMs !== present.modifiedAtMs);
-  if (isCurrent && hasOtherSave) {
-    const { modifiedAtMs, clientChecksums } = wanted;
-    yield [{ kind: "versionResaved", entryId: ids.entryId, modifiedAtMs, clientChecksums }];
-  }
+  if (isCurrent) yield* replayResaves(wanted, present);
   if (!equalBytes(objectMetadata, present.objectMetadata ?? noBytes))
     yield [{ kind: "objectMetadataSet", ...ids, objectMetadata }];
+}
+
+function isAtLeastAsStrict(wanted: ObjectLock, present: ObjectLock): boolean {
+  return (
+    (protectionEndOf(wanted) ?? 0) >= (protectionEndOf(present) ?? 0) &&
+    (wanted.retainUntilMs ?? 0) >= (present.retainUntilMs ?? 0) &&
+    (present.retentionMode !== retentionModes.compliance || wanted.retentionMode === retentionModes.compliance)
+  );
+}
+
+/** Replays the saves that stored the same content again, and therefore created no version. */
+function* replayResaves(wanted: ReturnType<typeof recordedFields>, present: VersionRecord): Steps<void> {
+  const { modifiedAtMs, clientChecksums, objectEtag, objectMetadata = noBytes, storedAtMs, publicLinkId } = wanted;
+  const resaved = { kind: "versionResaved", entryId: present.entryId, modifiedAtMs, clientChecksums } as const;
+  const hasOtherTime = modifiedAtMs !== present.modifiedAtMs;
+  const wasSavedAgain = storedAtMs !== present.storedAtMs || objectEtag !== present.objectEtag || hasOtherTime;
+  if (storedAtMs !== undefined && wasSavedAgain)
+    yield { events: [{ ...resaved, objectEtag, objectMetadata, isFromS3: true, publicLinkId }], datedAtMs: storedAtMs };
+  // A save through another protocol also stops S3 from deleting the version permanently.
+  if (wanted.isFromS3 !== true && (present.isFromS3 === true || hasOtherTime)) yield [resaved];
 }

@@ -36,7 +36,7 @@ export interface SampleSources {
  */
 export function takeSample(sources: SampleSources): HistorySample {
   const { status, observer } = sources;
-  const { chunks, repair, masters } = status;
+  const { masters } = status;
   if (status.nodes.some(({ isSilent, liveness }) => isSilent && liveness !== Liveness.DEAD))
     throw new HoldfastError("unavailable", "Not all nodes have reported yet.");
   const nodes = status.nodes.map((node) => ({ node, sample: sampleNode(node, observer) }));
@@ -44,16 +44,8 @@ export function takeSample(sources: SampleSources): HistorySample {
   const live = nodes.filter(({ node }) => node.liveness === Liveness.LIVE);
   const leader = masters.find(({ role }) => role === "leader");
   return create(HistorySampleSchema, {
-    chunksHealthy: chunks?.healthy ?? 0n,
-    chunksUnder: chunks?.under ?? 0n,
-    chunksOver: chunks?.over ?? 0n,
-    chunksMissing: chunks?.missing ?? 0n,
-    chunksByReplicas: chunks?.byReplicas ?? [],
+    ...sampleChunks(status),
     fileCount: status.files?.total ?? 0n,
-    repairWaiting: repair?.waitingChunks ?? 0n,
-    repairActive: repair?.activeChunks ?? 0n,
-    repairLeftBytes: repair?.leftBytes ?? 0n,
-    repairBytesPerSecond: repair?.bytesPerSecond ?? 0n,
     copyBytesPerSecond: BigInt(sources.copyBytesPerSecond),
     usedBytes: sum(reporting, (node) => node.usedBytes),
     capacityBytes: sum(reporting, (node) => node.capacityBytes),
@@ -77,6 +69,24 @@ export function takeSample(sources: SampleSources): HistorySample {
     nodes: nodes.map(({ sample }) => sample),
     hasAllNodes: true,
   });
+}
+
+function sampleChunks({ chunks, repair }: GetClusterStatusResponse) {
+  return {
+    ...(chunks && {
+      chunksHealthy: chunks.healthy,
+      chunksUnder: chunks.under,
+      chunksOver: chunks.over,
+      chunksMissing: chunks.missing,
+      chunksByReplicas: chunks.byReplicas,
+    }),
+    ...(repair && {
+      repairWaiting: repair.waitingChunks,
+      repairActive: repair.activeChunks,
+      repairLeftBytes: repair.leftBytes,
+      repairBytesPerSecond: repair.bytesPerSecond,
+    }),
+  };
 }
 
 function sampleNode(node: Node, observer: SampleSources["observer"]): NodeSample {

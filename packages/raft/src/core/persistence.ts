@@ -46,10 +46,6 @@ export function takePersist(state: RaftState): TakenPersist | undefined {
     givenAtTick: state.tick,
   });
   outbox.afterPersist = [];
-  log.persisting = log.lastIndex;
-  if (repair.length > 0) log.repairs = log.repairs.map((one) => ({ ...one, token: one.token ?? token }));
-  if (snapshot !== undefined) log.pendingSnapshot = { meta: snapshot, isPersisting: true };
-  if (isHardStateNew) state.persistedHardState = hardState;
   const isAcknowledged = last !== undefined || snapshot !== undefined;
   const persist: PersistRequest = {
     token,
@@ -60,7 +56,17 @@ export function takePersist(state: RaftState): TakenPersist | undefined {
     ...(isHardStateNew && { hardState }),
     ...(isAcknowledged && { acknowledges: { term: state.term, ...(last && { last }) } }),
   };
+  markAsPersisting(state, persist);
   return { persist, sendAfter: waiting.filter((message) => !isOwn(message)).map((message) => ({ token, message })) };
+}
+
+/** Records that the contents of a request are being written, so that the next request does not repeat them. */
+function markAsPersisting(state: RaftState, { token, repair, snapshot, hardState }: PersistRequest): void {
+  const { log } = state;
+  log.persisting = log.lastIndex;
+  if (repair !== undefined) log.repairs = log.repairs.map((one) => ({ ...one, token: one.token ?? token }));
+  if (snapshot !== undefined) log.pendingSnapshot = { meta: snapshot, isPersisting: true };
+  if (hardState !== undefined) state.persistedHardState = hardState;
 }
 
 /** Records that all writes up to `token` are durable. */

@@ -72,8 +72,19 @@ function decideSetFirstS3Key(tables: TableReader, command: Command, context: Dec
       "precondition",
       "MinIO's variables apply only to a new cluster. To give this key access to the first administrator's files, set HOLDFAST_FIRST_S3_KEY_ID and HOLDFAST_FIRST_S3_SECRET instead.",
     );
+  return replaceKey(tables, previous, command, context);
+}
+
+/** Stores the key and revokes the previous one. In a cluster without accounts, it also creates the key's owner. */
+function replaceKey(
+  tables: TableReader,
+  previous: FirstS3Key | undefined,
+  command: Command,
+  context: DecideContext & MayDraft,
+): DecideResult {
+  const { tokenSha256, sealedSecret, fingerprint } = command;
   const draft = createDraft(tables, context);
-  const unclaimed = hasAccounts ? undefined : unclaimedAccountCreated(tables);
+  const unclaimed = orderedCount(tables, usersSet) > 0 ? undefined : unclaimedAccountCreated(tables);
   if (unclaimed !== undefined) draft.add([unclaimed]);
   const hasOwner = previous !== undefined && personOf(tables, previous.userId) !== undefined;
   const userId = hasOwner ? previous.userId : (unclaimed?.userId ?? oldestAdminId(tables));

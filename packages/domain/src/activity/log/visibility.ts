@@ -1,5 +1,6 @@
 /** Determines which activity concerns an entry, and which details of that activity a reader may see. */
 import { includesRole, roleOf, roles, type AccountPrincipal } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import type { ActivityKind } from "../../kernel/activity.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -69,11 +70,8 @@ export class ActivityFilter {
     if (!this.#concernsSubject(kind, item, known)) return undefined;
     const entry = this.#find(item.entryId);
     const nearest = entry ?? known.folder;
-    const hasRole = (role: number) => nearest !== undefined && includesRole(roleOf(this.#readerId, nearest), role);
-    const isManaged = hasRole(roles.manager);
-    if (kind.visibleTo === "commenters" && !hasRole(roles.commenter)) return undefined;
-    if (kind.visibleTo === "managers" && !isManaged) return undefined;
-    if (kind.visibleTo === "owner" && roleOf(this.#readerId, subject) !== roles.owner) return undefined;
+    const role = nearest === undefined ? 0 : roleOf(this.#readerId, nearest);
+    if (!this.#isInAudience(kind, role)) return undefined;
     this.#isAdditionListed ||= isAddition;
     // An id range can span unrelated files, so the range alone does not prove that the subject was added to this
     // folder.
@@ -84,8 +82,15 @@ export class ActivityFilter {
       folder: isFolderCertain && known.folder?.entryId === item.folderId ? known.folder : undefined,
       source: known.source?.entryId === item.sourceFolderId ? known.source : undefined,
       isReadable: entry !== undefined,
-      isManaged,
+      isManaged: includesRole(role, roles.manager),
     };
+  }
+
+  /** Whether the reader, who has `role` on an item, may see this kind of activity. */
+  #isInAudience({ visibleTo }: ActivityKind, role: Role): boolean {
+    if (visibleTo === "commenters") return includesRole(role, roles.commenter);
+    if (visibleTo === "managers") return includesRole(role, roles.manager);
+    return visibleTo !== "owner" || roleOf(this.#readerId, this.#subject) === roles.owner;
   }
 
   #knownFolders(kind: ActivityKind, item: ActivityItem): KnownFolders {

@@ -38,7 +38,7 @@ export function eventsOfEncryptionReport(
   tables: TableReader,
   machineId: number,
   { condition, diskKey }: ReportRequest,
-  { atMs, isTrusted, sealedSecret }: EncryptionReportContext,
+  context: EncryptionReportContext,
 ): readonly DomainEvent[] {
   if (condition?.encryption === undefined || !hasLevel(tables, featureLevels.isolation)) return [];
   const before = encryptionOf(tables, machineId);
@@ -52,8 +52,17 @@ export function eventsOfEncryptionReport(
   const events: DomainEvent[] = [];
   if (matters && !isSame)
     events.push({ kind: "machineEncryptionChanged", machineId, protection, hasDiskKey, backupKeyIds });
-  if (diskKey === undefined) return events;
+  return diskKey === undefined ? events : [...events, ...eventsOfDiskKey(tables, machineId, diskKey, context)];
+}
 
+/** Returns the events for a new unlock secret, a confirmed backup key and an unlock with the backup key. */
+function eventsOfDiskKey(
+  tables: TableReader,
+  machineId: number,
+  diskKey: NonNullable<ReportRequest["diskKey"]>,
+  { atMs, isTrusted, sealedSecret }: EncryptionReportContext,
+): readonly DomainEvent[] {
+  const events: DomainEvent[] = [];
   const { confirmedRecipient, newTokenSha256: tokenSha256, backupKeyUnlockAgeMs } = diskKey;
   if (sealedSecret !== undefined) events.push({ kind: "unlockSecretStored", machineId, tokenSha256, sealedSecret });
   // A cluster without a backup key adopts this one; see `decideBackupKey`.

@@ -102,29 +102,15 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
     nodeIdsOf(tables, report).some((nodeId) => nodeIds.includes(nodeId)),
   );
   if (proof.isAdmitted && former !== undefined) return ok({ row: { ...former, secretSha256 } });
-  const admission = proof.isAdmitted ? ok(0) : admitByToken(tables, { clusterId: "" }, context);
+  const admission = proof.isAdmitted
+    ? ok({ joinTokenId: 0, givesKeys: true })
+    : checkJoinToken(tables, report, context);
   if (!admission.ok) return admission;
-  const joinTokenId = admission.value;
-  // A join token is marked as used only when the machine's node joins, which happens a moment later. Until then, the
-  // machines' rows are the only record that the token has been used.
-  const usedBy = listAllMachines(tables).find((row) => joinTokenId !== 0 && row.joinTokenId === joinTokenId);
-  if (usedBy !== undefined)
-    return refuse("denied", `This join token was already used by ${usedBy.name}. Each machine needs its own token.`);
-  const givesKeys = proof.isAdmitted || tables.get(joinTokenTable, [joinTokenId])?.givesKeys === true;
-  if (!givesKeys && (report.wantsMaster === true || report.wantsGateway === true))
-    return refuse(
-      "denied",
-      "This join token is for storage only, so the machine can't have the master or gateway role.",
-    );
+  const { joinTokenId, givesKeys } = admission.value;
   const replaced = givesKeys && report.mayReplace ? findPredecessor(tables, report, isAway) : ok(undefined);
   if (!replaced.ok) return replaced;
   const predecessor = replaced.value;
-  const present = listMachines(tables).filter(({ machineId }) => !isAway(machineId));
-  const lacksMaster = present.filter((row) => row.wantsMaster).length < machinesWanted.master;
-  const lacksGateway = present.filter((row) => row.hasGateway).length < machinesWanted.gateway;
-  // A machine that is already running was missing from a restored backup, so it keeps the roles that it has.
-  const hasRun = report.condition !== undefined;
-  const wantsMaster = report.wantsMaster ?? (givesKeys && (hasRun ? report.masters.length > 0 : lacksMaster));
+  const { wantsMaster, hasGateway } = givesKeys ? chooseRoles(tables, report, context) : storageOnly;
   const row: MachineRow = {
     machineId: nextId(tables, "machine"),
     name: predecessor?.name ?? freeName(tables, report),
@@ -133,13 +119,53 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
     host: report.host,
     wantsMaster: predecessor?.wantsMaster ?? wantsMaster,
     masters: [],
-    hasGateway: report.wantsGateway ?? (givesKeys && (hasRun ? report.gatewayUrl !== "" : lacksGateway)),
+    hasGateway,
     gatewayUrl: "",
     nodeIds: [],
     isRemoved: false,
     replicationGoal: proof.isAdmitted ? report.replicationGoal : (predecessor?.replicationGoal ?? 0),
   };
   return ok({ row, predecessor });
+}
+
+/** Checks that a new machine's join token is valid and unused, and that it allows the requested roles. */
+function checkJoinToken(
+  tables: TableReader,
+  report: ReportRequest,
+  context: ReportContext,
+): Result<{ readonly joinTokenId: number; readonly givesKeys: boolean }, Refusal> {
+  const admission = admitByToken(tables, { clusterId: "" }, context);
+  if (!admission.ok) return admission;
+  const joinTokenId = admission.value;
+  // A join token is marked as used only when the machine's node joins, which happens a moment later. Until then, the
+  // machines' rows are the only record that the token has been used.
+  const usedBy = listAllMachines(tables).find((row) => joinTokenId !== 0 && row.joinTokenId === joinTokenId);
+  if (usedBy !== undefined)
+    return refuse("denied", `This join token was already used by ${usedBy.name}. Each machine needs its own token.`);
+  const givesKeys = tables.get(joinTokenTable, [joinTokenId])?.givesKeys === true;
+  if (!givesKeys && (report.wantsMaster === true || report.wantsGateway === true))
+    return refuse(
+      "denied",
+      "This join token is for storage only, so the machine can't have the master or gateway role.",
+    );
+  return ok({ joinTokenId, givesKeys });
+}
+
+type Roles = Pick<MachineRow, "wantsMaster" | "hasGateway">;
+
+const storageOnly: Roles = { wantsMaster: false, hasGateway: false };
+
+/** Returns the roles that a new machine has requested. By default, it gets the roles that the cluster lacks. */
+function chooseRoles(tables: TableReader, report: ReportRequest, { isAway }: ReportContext): Roles {
+  const present = listMachines(tables).filter(({ machineId }) => !isAway(machineId));
+  const lacksMaster = present.filter((row) => row.wantsMaster).length < machinesWanted.master;
+  const lacksGateway = present.filter((row) => row.hasGateway).length < machinesWanted.gateway;
+  // A machine that is already running was missing from a restored backup, so it keeps the roles that it has.
+  const hasRun = report.condition !== undefined;
+  return {
+    wantsMaster: report.wantsMaster ?? (hasRun ? report.masters.length > 0 : lacksMaster),
+    hasGateway: report.wantsGateway ?? (hasRun ? report.gatewayUrl !== "" : lacksGateway),
+  };
 }
 
 /**

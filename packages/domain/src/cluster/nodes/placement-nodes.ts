@@ -1,8 +1,8 @@
 import { splitAddress } from "@holdfast/base";
-import type { DecideContext } from "../../kernel/decision.ts";
+import type { DecideContext, ObservedNode } from "../../kernel/decision.ts";
 import { listMachines, machineOfNode, type MachineRow } from "../machines/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { listNodes, nodeIntent, nodeTable } from "./tables.ts";
+import { listNodes, nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
 
 /**
  * The details of a node that are needed for placing replicas, taken from the node's committed row and its observed
@@ -54,15 +54,23 @@ export function placementNodes(tables: TableReader, context: Pick<DecideContext,
       // A node that the log lists as down is not used until `NodeUp` has been committed, even if it is responding
       // again.
       liveness: row.isDown ? "dead" : liveness,
-      capacityBytes: observed?.capacityBytes ?? row.capacityBytes,
-      freeBytes: observed === undefined || observed.diskState === "full" ? 0 : observed.freeBytes,
-      waitingBytes: observed?.waitingBytes,
-      reserveBytes: observed?.diskState === "full" ? observed.freeBytes : 0,
-      isWritable: observed !== undefined && observed.diskState !== "failed",
+      ...diskOf(row, observed),
       activeWriteCount: observed?.activeWriteCount ?? 0,
       hasWarning: observed?.warning !== undefined,
     };
   });
+}
+
+function diskOf(row: NodeRow, observed: ObservedNode | undefined) {
+  const isFull = observed?.diskState === "full";
+  const freeBytes = observed?.freeBytes ?? 0;
+  return {
+    capacityBytes: observed?.capacityBytes ?? row.capacityBytes,
+    freeBytes: isFull ? 0 : freeBytes,
+    waitingBytes: observed?.waitingBytes,
+    reserveBytes: isFull ? freeBytes : 0,
+    isWritable: observed !== undefined && observed.diskState !== "failed",
+  };
 }
 
 /** Returns a name that is the same for all nodes of one machine. A host without a supervisor also counts as a machine. */

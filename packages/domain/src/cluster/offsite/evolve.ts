@@ -99,17 +99,7 @@ export function onJobEnded(tables: Tables, event: EventOf<"offsiteJobEnded">, { 
 function statusAfter(tables: Tables, name: string, event: EventOf<"offsiteJobEnded">, atMs: number): Partial<Status> {
   const before = statusOf(tables, name);
   const { verification, pruning, snapshot, lockFailure = "" } = event.result ?? {};
-  // A long job may end after a later job has given the target the current backup key.
-  const former = before.contents?.recipient ?? "";
-  const hasCurrentKey = former === tables.get(backupKeyTable, [])?.recipient;
-  const contents =
-    event.contents === undefined
-      ? before.contents
-      : {
-          ...event.contents,
-          storedBytes: event.contents.storedBytes ?? before.contents?.storedBytes,
-          recipient: hasCurrentKey ? former : event.contents.recipient || former,
-        };
+  const contents = mergeContents(tables, before.contents, event.contents);
   // A sample can miss known damage, so only a full verification or the snapshot's deletion clears it.
   const knownIds = verification?.isFull === true ? [] : before.damagedSnapshotIds;
   const damagedIds = new Set([...knownIds, ...(verification?.damagedSnapshotIds ?? [])]);
@@ -124,5 +114,17 @@ function statusAfter(tables: Tables, name: string, event: EventOf<"offsiteJobEnd
     pruning: pruning ?? before.pruning,
     lockFailure: snapshot === undefined ? before.lockFailure : lockFailure,
     backedUpAtMs: snapshot === undefined ? before.backedUpAtMs : atMs,
+  };
+}
+
+function mergeContents(tables: Tables, known: Status["contents"], reported: Status["contents"]): Status["contents"] {
+  if (reported === undefined) return known;
+  // A long job may end after a later job has given the target the current backup key.
+  const former = known?.recipient ?? "";
+  const hasCurrentKey = former === tables.get(backupKeyTable, [])?.recipient;
+  return {
+    ...reported,
+    storedBytes: reported.storedBytes ?? known?.storedBytes,
+    recipient: hasCurrentKey ? former : reported.recipient || former,
   };
 }

@@ -129,7 +129,11 @@ function timelineOfEnd(
   if (result === undefined || isUnremarkable || kind === JobKind.BROWSE) return undefined;
   if (state === JobState.FAILED) return { kind: "failure", severity: "warning", detail: asDetail(result.error) };
   if (state === JobState.CANCELLED) return { kind: "change", detail: asDetail(result.error) };
-  if (kind === JobKind.CONNECT) return undefined;
+  return kind === JobKind.CONNECT ? undefined : timelineOfResult(result);
+}
+
+/** Summarises a job that ran to its end. Missing or damaged data makes it a warning. */
+function timelineOfResult(result: NonNullable<EventOf<"offsiteJobEnded">["result"]>): TimelineInfo {
   const missingCount = result.snapshot?.missingChunkCount ?? 0;
   const { problems = [], damagedSnapshotIds = [] } = result.verification ?? {};
   const { deletedSnapshotCount = 0 } = result.pruning ?? {};

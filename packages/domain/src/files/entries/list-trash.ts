@@ -9,6 +9,7 @@ import {
   type ListTrashResponse,
   type TrashOrigin,
 } from "@holdfast/proto/master/v1/entries";
+import type { Entry } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import { readTrashRetention } from "../../cluster/setup/trash-retention.ts";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
@@ -73,11 +74,9 @@ export function* listTrash(
     const originKey = `${message.ownerId} ${entry.originParentId || entry.parentId}`;
     const origin = origins.get(originKey) ?? originOf(tables, view, entry);
     origins.set(originKey, origin);
-    const isOwn = Number(message.ownerId) === account.userId;
-    const found = isOwn ? undefined : findFor(tables, account, "read", Number(message.entryId));
-    const owner = isOwn ? undefined : profileOf(tables, Number(message.ownerId));
+    const { owner, role } = ownerAndRole(tables, account, message);
     const trashedBy = entry.guestId === undefined ? undefined : profileOf(tables, entry.guestId);
-    answer.entries.push({ ...message, trashedAtMs, role: found && roleOf(account.userId, found) });
+    answer.entries.push({ ...message, trashedAtMs, role });
     answer.origins.push(messageOf(TrashOriginSchema, { ...origin, owner, trashedBy }));
     answer.expiresAtMs.push(BigInt(expiryOf(tables, entry, Number(trashedAtMs), retention) ?? 0));
     rowCount += entry.versionCount;
@@ -86,6 +85,13 @@ export function* listTrash(
     yield;
   }
   return answer;
+}
+
+/** Returns the owner of a trashed entry and the account's role on it. Both are absent for the account's own entries. */
+function ownerAndRole(tables: TableReader, account: AccountPrincipal, { entryId, ownerId }: Entry) {
+  if (Number(ownerId) === account.userId) return {};
+  const found = findFor(tables, account, "read", Number(entryId));
+  return { owner: profileOf(tables, Number(ownerId)), role: found && roleOf(account.userId, found) };
 }
 
 /**

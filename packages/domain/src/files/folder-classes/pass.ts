@@ -120,19 +120,7 @@ function takeReview(tables: Tables, budget: Budget): boolean {
   const key = pass.reviewOffset > 0 ? last : nextInTurn(tables, classReviewsSet, last);
   if (key === undefined) return false;
   const chunkId = idAtEnd(key);
-  const { reviewWanted: wanted, reviewInForce: inForce, reviewIsFromFolder: isFromFolder, reviewDueMs: dueMs } = pass;
-  let offset = pass.reviewOffset;
-  let need: ClassNeed | undefined =
-    offset > 0 && wanted && inForce ? { wanted, inForce, isFromFolder, dueMs } : undefined;
-  for (const versionId of holdersFrom(tables, chunkId, { offset, limit: budget.left })) {
-    const version = readVersion(tables, versionId);
-    const own = version && classNeedOfId(tables, version.entryId);
-    if (own !== undefined) need = combineNeeds(need ?? own, own);
-    offset += 1;
-    chargeReads(budget, own);
-    budget.left -= 1 + Math.floor((version?.chunkIds.length ?? 0) / chunkIdsPerCost);
-    if (budget.left <= 0) break;
-  }
+  const { offset, need } = readHolders(tables, chunkId, budget);
   const isDone = holdersFrom(tables, chunkId, { offset, limit: 1 }).length === 0;
   changeClassPass(tables, {
     reviewChunkId: chunkId,
@@ -149,6 +137,29 @@ function takeReview(tables: Tables, budget: Budget): boolean {
   if (need !== undefined) settleClass(tables, chunkId, need);
   else if (offset === 0) clearClass(tables, chunkId);
   return true;
+}
+
+/** Continues to read a chunk's holders within the budget. Returns the number read so far, and their combined need. */
+function readHolders(
+  tables: Tables,
+  chunkId: number,
+  budget: Budget,
+): { readonly offset: number; readonly need: ClassNeed | undefined } {
+  const pass = readClassPass(tables);
+  const { reviewWanted: wanted, reviewInForce: inForce, reviewIsFromFolder: isFromFolder, reviewDueMs: dueMs } = pass;
+  let offset = pass.reviewOffset;
+  let need: ClassNeed | undefined =
+    offset > 0 && wanted && inForce ? { wanted, inForce, isFromFolder, dueMs } : undefined;
+  for (const versionId of holdersFrom(tables, chunkId, { offset, limit: budget.left })) {
+    const version = readVersion(tables, versionId);
+    const own = version && classNeedOfId(tables, version.entryId);
+    if (own !== undefined) need = combineNeeds(need ?? own, own);
+    offset += 1;
+    chargeReads(budget, own);
+    budget.left -= 1 + Math.floor((version?.chunkIds.length ?? 0) / chunkIdsPerCost);
+    if (budget.left <= 0) break;
+  }
+  return { offset, need };
 }
 
 function sweep(tables: Tables, budget: Budget): boolean {

@@ -194,17 +194,7 @@ export function decideStoreUploadPart(
   if (former !== undefined && former.lengthBytes === lengthBytes && equalBytes(former.sha256, sha256)) {
     return unchanged;
   }
-  const storedBytes = upload.storedBytes - (former?.lengthBytes ?? 0);
-  const ownerId = target?.folder.ownerId ?? upload.ownerId;
-  const tooMuch =
-    checkTinyParts(upload, storedBytes + lengthBytes) ??
-    (former === undefined ? checkUploadMetadata(tables, upload.ownerId) : undefined) ??
-    checkPartialUpload(tables, ownerId, { ...upload, sizeBytes: storedBytes + lengthBytes }, context) ??
-    checkUnfinishedUploads(
-      tables,
-      { userId: upload.ownerId, ownerId, hostId: upload.hostId },
-      upload.isCounted ? upload.storedBytes : 0,
-    );
+  const tooMuch = checkPartFits(tables, { lengthBytes, replacedBytes: former?.lengthBytes }, context);
   if (tooMuch !== undefined) return tooMuch;
   const written = decideChunksWritten(tables, chunks, context);
   if (!written.ok) return written;
@@ -222,6 +212,27 @@ export function decideStoreUploadPart(
     events: [...written.value, stored],
     outcome: {},
   });
+}
+
+/** Checks a part against the quota and the limits on uploads. `replacedBytes` is undefined for a new part. */
+function checkPartFits(
+  tables: TableReader,
+  { lengthBytes, replacedBytes }: { readonly lengthBytes: number; readonly replacedBytes: number | undefined },
+  context: UploadContext,
+): Refused | undefined {
+  const { upload, target } = context;
+  const storedBytes = upload.storedBytes - (replacedBytes ?? 0);
+  const ownerId = target?.folder.ownerId ?? upload.ownerId;
+  return (
+    checkTinyParts(upload, storedBytes + lengthBytes) ??
+    (replacedBytes === undefined ? checkUploadMetadata(tables, upload.ownerId) : undefined) ??
+    checkPartialUpload(tables, ownerId, { ...upload, sizeBytes: storedBytes + lengthBytes }, context) ??
+    checkUnfinishedUploads(
+      tables,
+      { userId: upload.ownerId, ownerId, hostId: upload.hostId },
+      upload.isCounted ? upload.storedBytes : 0,
+    )
+  );
 }
 
 /** Completes an upload by storing its parts as a file. */

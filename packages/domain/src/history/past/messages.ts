@@ -22,12 +22,15 @@ interface ListedContent {
 
 const noBytes = new Uint8Array(0);
 
+const noContent = { sizeBytes: 0, sha256: noBytes, versionId: 0 };
+
 /** Returns the message of an entry. It has no totals, shares, locks or dead properties, because these have no past. */
 export function pastMessage(view: PastView, one: PastEntry): Entry {
   const { entryId, entry, place } = one;
   const isFolder = entry.kind === entryKind.folder;
   const content = isFolder ? undefined : listedContent(view, one);
   const version = content?.version;
+  const { sizeBytes, sha256, versionId } = version ?? noContent;
   const arrivedAtMs = version?.createdAtMs ?? entry.createdAtMs;
   const ownerId = ownerOf(view.cachedTables, entry);
   // Listings run this code for every entry, and an object literal is several times faster than calling `create`.
@@ -43,9 +46,9 @@ export function pastMessage(view: PastView, one: PastEntry): Entry {
     modifiedAtMs: wireInteger(
       isFolder || version !== undefined ? modificationTime(version ?? entry, arrivedAtMs) : arrivedAtMs,
     ),
-    sizeBytes: wireInteger(version?.sizeBytes ?? 0),
-    sha256: version?.sha256 ?? noBytes,
-    versionId: wireInteger(version?.versionId ?? 0),
+    sizeBytes: wireInteger(sizeBytes),
+    sha256,
+    versionId: wireInteger(versionId),
     revision: view.account.isPinned === true ? 0n : wireInteger(entry.revision),
     childCount: 0,
     trashedAtMs: 0n,

@@ -1,5 +1,5 @@
 /** The changes that a rewind makes to one entry. Each function returns the reason if it can't make its change. */
-import { checkKey, must, type Result } from "@holdfast/base";
+import { checkKey, must, ok, refused, type Result } from "@holdfast/base";
 import { RewindAction, SkipReason } from "@holdfast/proto/rewind/v1/model";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { checkSubtreeFits } from "../../changes/checks/depth.ts";
@@ -45,14 +45,9 @@ export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fa
   const { entryId, entry } = source;
   const isHidden = entry.hiddenKey !== undefined;
   if (entry.kind === entryKind.folder) step.draft.flush();
-  const folder = locateIn(step, home.folderId);
-  if (folder?.isInTrash !== false || folder.ownerId !== step.rewind.ownerId || (isHidden && source.isInTrash))
-    return SkipReason.FOLDER_GONE;
-  if (entryId === step.scope.entryId || step.scope.ancestorIds.includes(entryId)) return SkipReason.CONTAINS_FOLDER;
-  if (entryId === folder.entryId || folder.ancestorIds.includes(entryId)) return SkipReason.CHANGED_LATER;
-  if (!isAllowed(step, "change", source) || !isAllowed(step, "add", folder)) return SkipReason.DENIED;
-  if (fate.home !== undefined && !couldSee(step, fate.home)) return SkipReason.DENIED;
-  if (checkSubtreeFits(step.draft.tables, source, folder) !== undefined) return SkipReason.LIMIT;
+  const destination = checkDestination(step, source, home.folderId, fate);
+  if (!destination.ok) return destination.error;
+  const folder = destination.value;
   const judged = step.draft.judge(movingEvents(step, source, home));
   if (!judged.ok) return judged.error;
   const eventCount = step.draft.events.length;
@@ -70,6 +65,27 @@ export function moveBack(step: Step, source: LocatedEntry, home: Place, fate: Fa
   abandonChecks(step, (id) => id === folder.entryId || folder.ancestorIds.includes(id));
   if (isHidden && fate.content?.isOutdated !== true) supersedeMarker(step, entryId);
   return undefined;
+}
+
+/** Returns the folder to which an entry goes back, or the reason why it cannot go there. */
+function checkDestination(
+  step: Step,
+  source: LocatedEntry,
+  folderId: number,
+  fate: Fate,
+): Result<LocatedEntry, SkipReason> {
+  const { entryId } = source;
+  const isHidden = source.entry.hiddenKey !== undefined;
+  const folder = locateIn(step, folderId);
+  if (folder?.isInTrash !== false || folder.ownerId !== step.rewind.ownerId || (isHidden && source.isInTrash))
+    return refused(SkipReason.FOLDER_GONE);
+  if (entryId === step.scope.entryId || step.scope.ancestorIds.includes(entryId))
+    return refused(SkipReason.CONTAINS_FOLDER);
+  if (entryId === folder.entryId || folder.ancestorIds.includes(entryId)) return refused(SkipReason.CHANGED_LATER);
+  if (!isAllowed(step, "change", source) || !isAllowed(step, "add", folder)) return refused(SkipReason.DENIED);
+  if (fate.home !== undefined && !couldSee(step, fate.home)) return refused(SkipReason.DENIED);
+  if (checkSubtreeFits(step.draft.tables, source, folder) !== undefined) return refused(SkipReason.LIMIT);
+  return ok(folder);
 }
 
 function movingEvents(step: Step, source: LocatedEntry, { folderId, name, spelling }: Place): readonly DomainEvent[] {
@@ -107,14 +123,19 @@ function freeName(step: Step, folder: LocatedEntry, name: string, claimant: Fate
   const isFile = child.entry.kind === entryKind.file;
   if (fate?.isUnwanted === true && isFile && fate.content?.isOutdated !== true && !step.rewind.keepsNew)
     return discard(step, occupant, fate) === undefined;
+  return renameAside(step, occupant, present);
+}
+
+/** Gives an entry a numbered name in its present folder, and returns whether that was possible. */
+function renameAside(step: Step, occupant: LocatedEntry, present: Place): boolean {
   const aside = numberedName(step, occupant, present);
   if (aside === undefined) return false;
   const events = movingEvents(step, occupant, { ...present, name: aside, spelling: undefined });
-  if (commit(step, occupant, draft.judge(events)) !== undefined) return false;
+  if (commit(step, occupant, step.draft.judge(events)) !== undefined) return false;
   // The new name may sort before the position that the last pass has reached in this folder.
   for (const cursor of step.cursors)
     if (
-      cursor.folderId === folder.entryId &&
+      cursor.folderId === present.folderId &&
       (cursor.task === rewindTask.children || cursor.task === rewindTask.emptying)
     )
       cursor.afterKey = new Uint8Array(0);

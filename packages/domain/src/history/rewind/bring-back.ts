@@ -54,18 +54,24 @@ export function visitDeparture(step: Step, key: Uint8Array): Visited {
   const fate = fateOf(step, found, { mayResume: true });
   if (fate === undefined) return "later";
   step.visitedCount++;
-  const isHome = fate.home?.placeId === placeId;
-  if (isHome ? isSamePlace(place, presentPlace(entry)) : !fate.isBlocked) return "done";
+  returnHome(step, found, place, fate);
+  return "done";
+}
+
+/** Moves an entry to `place` if that is its home, and lists the entry as skipped if it cannot go back. */
+function returnHome(step: Step, found: IdentifiedEntry, place: NumberedPlace, fate: Fate): void {
+  const { entry } = found;
+  const isHome = fate.home?.placeId === place.placeId;
+  if (isHome ? isSamePlace(place, presentPlace(entry)) : !fate.isBlocked) return;
   const source = locateAnywhere(step, found);
-  if (source === undefined) return "done";
+  if (source === undefined) return;
   const isFolderInTrash = entry.kind === entryKind.folder && isTrashedItself(entry);
-  if (fate.isUnwanted && !(isHome && isFolderInTrash && mayBeNeeded(step, found.entryId))) return "done";
+  if (fate.isUnwanted && !(isHome && isFolderInTrash && mayBeNeeded(step, found.entryId))) return;
   const reason = isHome ? moveBack(step, source, place, fate) : SkipReason.CHANGED_LATER;
   // The second pass tries again with the entries inside the rewind's folder, and lists those that it can't move either.
   const isVisitedAgain =
     isInScope(step, source) && source.entryId !== step.scope.entryId && entry.hiddenKey === undefined;
   if (reason !== undefined && !isVisitedAgain) noteSkipped(step, found, reason);
-  return "done";
 }
 
 /** Rules out most departures with one more read, so that an entry's former places are not followed for each of them. */

@@ -4,7 +4,7 @@ import { RewindState } from "@holdfast/proto/rewind/v1/model";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { ControllerContext } from "../../kernel/feature.ts";
-import { decided, invalid, notFound, refusalFor, refuse, unchanged } from "../../kernel/refusals.ts";
+import { decided, invalid, notFound, refusalFor, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedIds, type OrderedSet } from "../../store/ordered-index.ts";
@@ -15,7 +15,8 @@ import { checkPlaceLimit, placesMaxOf } from "../../tree/usage/account-limits.ts
 import { PastView } from "../../tree/past/past-view.ts";
 import { placeCountOf } from "../../tree/places/places.ts";
 import { findMoment } from "../../tree/past/past.ts";
-import { isValidFilter } from "./filter.ts";
+import type { LocatedEntry } from "../../tree/places/locate.ts";
+import { isValidFilter, type Filter } from "./filter.ts";
 import { governingFolderId, ownsFolder, rewoundFolder, scopeOf, visibleRewind } from "./rights.ts";
 import { deviceIdOfRewind } from "./selection.ts";
 import {
@@ -57,11 +58,8 @@ export function planRewind(
   undoesRewindId = 0,
 ): Result<EventOf<"rewindStarted">, Refusal> {
   if (terms === undefined) return invalid("The request has no terms");
-  const { filter } = terms;
-  if (filter !== undefined && !isValidFilter(filter)) return invalid("The filter is too long, or has an unknown kind");
-  // The tables store an optional id as its value plus 1.
-  if ([terms.changer?.userId, terms.changer?.deviceId].includes(Number.MAX_SAFE_INTEGER))
-    return invalid("The id of the person or device is out of range");
+  const malformed = checkSelectors(terms);
+  if (malformed !== undefined) return malformed;
   const folder = rewoundFolder(tables, account, terms);
   if (!folder.ok) return folder;
   const moment = findMoment(tables, terms.fromMs, atMs);
@@ -73,25 +71,48 @@ export function planRewind(
   const isOthersPast = terms.changer?.userId !== account.userId && ownerId !== account.userId && undoesRewindId === 0;
   const past = isOthersPast ? new PastView(tables, account, moment.value).find(entryId) : undefined;
   if (past?.ok === false && past.error.kind === "denied") return past;
-  const owner = tables.get(usersTable, [ownerId]);
-  const isOwner = ownsFolder(account.userId, folder.value);
-  const factorMax = placeFactorsMax[isOwner ? "owner" : "collaborator"];
-  const isBeyond = owner !== undefined && placeCountOf(tables, ownerId) >= factorMax * placesMaxOf(owner);
-  const isFull = isBeyond ? checkPlaceLimit(tables, ownerId, !isOwner) : undefined;
+  const isFull = checkHistoryLimit(tables, account.userId, folder.value);
   if (isFull !== undefined) return { ok: false, error: refusalFor(account, isFull.error) };
   const scope = scopeOf(tables, folder.value, { userId: account.userId, terms, undoesRewindId });
-  // The undo is recorded in the subject's activity, which only its editors may add to.
-  const isSubjectValid = filter && findFor(tables, account, "edit", filter.subjectId)?.ownerId === ownerId;
-  const checkedFilter = filter && { ...filter, subjectId: isSubjectValid === true ? filter.subjectId : entryId };
+  const filter = terms.filter && withValidSubject(tables, account, terms.filter, folder.value);
   return ok({
     kind: "rewindStarted",
     rewindId: nextId(tables, "rewind"),
     userId: account.userId,
     ownerId,
-    terms: { ...terms, entryId, toMs: terms.toMs > atMs ? 0 : terms.toMs, filter: checkedFilter },
+    terms: { ...terms, entryId, toMs: terms.toMs > atMs ? 0 : terms.toMs, filter },
     undoesRewindId,
     cursors: firstCursors(tables, scope, atMs),
   });
+}
+
+function checkSelectors({ filter, changer }: Terms): Refused | undefined {
+  if (filter !== undefined && !isValidFilter(filter)) return invalid("The filter is too long, or has an unknown kind");
+  // The tables store an optional id as its value plus 1.
+  if ([changer?.userId, changer?.deviceId].includes(Number.MAX_SAFE_INTEGER))
+    return invalid("The id of the person or device is out of range");
+  return undefined;
+}
+
+/** An undo is recorded in its subject's activity, which only editors may add to. Otherwise, the folder is the subject. */
+function withValidSubject(
+  tables: TableReader,
+  account: Starter["account"],
+  filter: Filter,
+  folder: LocatedEntry,
+): Filter {
+  const isValid = findFor(tables, account, "edit", filter.subjectId)?.ownerId === folder.ownerId;
+  return isValid ? filter : { ...filter, subjectId: folder.entryId };
+}
+
+/** Refuses a rewind if the folder's owner already has too many former places, because a rewind adds more. */
+function checkHistoryLimit(tables: TableReader, userId: number, folder: LocatedEntry): Refused | undefined {
+  const { ownerId } = folder;
+  const owner = tables.get(usersTable, [ownerId]);
+  const isOwner = ownsFolder(userId, folder);
+  const factorMax = placeFactorsMax[isOwner ? "owner" : "collaborator"];
+  const isBeyond = owner !== undefined && placeCountOf(tables, ownerId) >= factorMax * placesMaxOf(owner);
+  return isBeyond ? checkPlaceLimit(tables, ownerId, !isOwner) : undefined;
 }
 
 /** Starts a rewind, unless another rewind of the same owner's files is running. */

@@ -49,18 +49,26 @@ export function fateOf(step: Step, found: IdentifiedEntry, { mayResume = false }
   const creation = isNew && !isFile ? judgeCreation(step, found) : "earlier";
   const isAdded = isNew && !trail.hasKept && (hasNoVersion || creation === "undone");
   const wasDeleted = !isAdded && wasAway(step, found, trail, isNew);
-  const editedAtMs = content?.hasKept === true ? content.version?.createdAtMs : undefined;
-  const isUnwanted = isAdded || (wasDeleted && (editedAtMs ?? -1) < (trail.origin?.dateMs ?? 0));
   return {
-    isUnwanted,
+    isUnwanted: isAdded || (wasDeleted && !wasEditedSince(trail.origin, content)),
     origin: trail.origin,
     home: wasDeleted && trail.home === trail.origin ? undefined : trail.home,
     content,
     isContentMissing: hasNoVersion && !isNew,
-    hasKept: trail.hasKept || content?.hasKept === true || creation === "kept" || creation === "own",
+    hasKept: hasLaterWork(trail, content, creation),
     isBlocked: trail.isBlocked || content?.isBlocked === true,
     isMovedAlready: trail.isMovedAlready,
   };
+}
+
+/** Whether a file has kept a version that was saved after it left a place. */
+function wasEditedSince(place: NumberedPlace | undefined, content: ContentTrail | undefined): boolean {
+  const editedAtMs = content?.hasKept === true ? content.version?.createdAtMs : undefined;
+  return editedAtMs !== undefined && editedAtMs >= (place?.dateMs ?? 0);
+}
+
+function hasLaterWork(trail: PlaceTrail, content: ContentTrail | undefined, creation: Verdict): boolean {
+  return trail.hasKept || content?.hasKept === true || creation === "kept" || creation === "own";
 }
 
 function judgeCreation({ selection }: Step, { entryId, entry }: IdentifiedEntry): Verdict {

@@ -115,18 +115,26 @@ export function followPlaces(
     } else {
       newestId ||= placeId;
       hasAdvanced = placeId !== step.bookmark.newestId;
-      if (placeId === step.bookmark.newestId) {
-        trail.home = readNumbered(step, step.bookmark.homeId);
-        place = readNumbered(step, step.bookmark.oldestId) ?? place;
-      }
-      trail.origin = place;
-      // An app creates a document under a temporary name, which the document must not get back.
-      const isCandidate = place.placement === placement.child && !(isNew && isTransientName(place.name));
-      if (isCandidate && (trail.home === undefined || !isWithFormerOwner(step, place))) trail.home = place;
+      if (!hasAdvanced) place = resumeAtBookmark(step, trail) ?? place;
+      extendTrail(step, trail, place, isNew);
     }
     [next, placeId] = [place, place.previousId];
   }
   return trail;
+}
+
+/** Restores the home that an earlier step has found, and returns the oldest place that it reached. */
+function resumeAtBookmark(step: Step, trail: PlaceTrail): NumberedPlace | undefined {
+  trail.home = readNumbered(step, step.bookmark.homeId);
+  return readNumbered(step, step.bookmark.oldestId);
+}
+
+/** Adds a place that the entry left through a selected change. The place becomes its home if it is suitable. */
+function extendTrail(step: Step, trail: PlaceTrail, place: NumberedPlace, isNew: boolean): void {
+  trail.origin = place;
+  // An app creates a document under a temporary name, which the document must not get back.
+  const isCandidate = place.placement === placement.child && !(isNew && isTransientName(place.name));
+  if (isCandidate && (trail.home === undefined || !isWithFormerOwner(step, place))) trail.home = place;
 }
 
 /**

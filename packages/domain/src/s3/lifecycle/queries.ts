@@ -56,20 +56,28 @@ export function describeLifecycles(
     const all = configurationOf(tables, folderId).rules;
     const rules = folderId === entryId ? all : relativeTo(key, version ? rulesFor(all, key, version) : all);
     if (rules.length === 0) continue;
-    const folder = viewOf(tables, account).find(folderId);
-    lifecycles.push({
-      folderId: folder?.entryId ?? 0,
-      // The root of a team folder has no name of its own.
-      folderName: folder === undefined ? "" : folder.entry.name || userName(tables, folder.ownerId),
-      rules,
-      descriptions: [],
-      isPaused: active === undefined,
-      isSuspended: isSuspended(tables, tables.get(lifecycleTable, [folderId]) ?? {}),
-      heldUntilMs: active !== undefined && active.heldUntilMs > active.clock.dateMs ? active.heldUntilMs : undefined,
-      mayChange: folder !== undefined && isOwnerOf(folder, account),
-    });
+    lifecycles.push({ ...describeSource(tables, account, folderId, active), rules, descriptions: [] });
   }
   return { lifecycles, expiresAtMs };
+}
+
+/** Describes the folder from which rules come, and whether they are in force. An unreadable folder stays anonymous. */
+function describeSource(
+  tables: TableReader,
+  account: AccountPrincipal,
+  folderId: number,
+  active: ReturnType<typeof activeLifecycle>,
+): Omit<PlainOf<AppliedLifecycle>, "rules" | "descriptions"> {
+  const folder = viewOf(tables, account).find(folderId);
+  return {
+    folderId: folder?.entryId ?? 0,
+    // The root of a team folder has no name of its own.
+    folderName: folder === undefined ? "" : folder.entry.name || userName(tables, folder.ownerId),
+    isPaused: active === undefined,
+    isSuspended: isSuspended(tables, tables.get(lifecycleTable, [folderId]) ?? {}),
+    heldUntilMs: active !== undefined && active.heldUntilMs > active.clock.dateMs ? active.heldUntilMs : undefined,
+    mayChange: folder !== undefined && isOwnerOf(folder, account),
+  };
 }
 
 /** Returns the S3 key that an entry has in one of the folders above it, or the empty string for the folder itself. */

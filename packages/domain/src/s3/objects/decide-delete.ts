@@ -133,7 +133,18 @@ function deleteObject(deletion: Deletion, toDelete: ObjectToDelete): Deleted {
   // If delete markers hide the object, the conditions apply to its newest version.
   const newest = conditions && findFirst(historyOf(draft.tables, place), (item) => item.entry !== undefined);
   const unmet = newest && checkConditions(draft.tables, entryAt(newest), conditions);
-  if (unmet !== undefined) return unmet;
+  return unmet ?? removeCurrent(deletion, toDelete, found, versioning);
+}
+
+/** Trashes, hides or permanently deletes the current object of a key, once the deletion has been permitted. */
+function removeCurrent(
+  deletion: Deletion,
+  toDelete: ObjectToDelete,
+  found: LocatedEntry | undefined,
+  versioning: ReturnType<typeof versioningIn>,
+): Deleted {
+  const { draft, writer } = deletion;
+  const { key } = toDelete;
   // A nested bucket has its own versioning. A file in such a bucket is moved to the trash, so that the file is neither
   // deleted permanently nor hidden by a delete marker that the nested bucket cannot see.
   const isInNestedBucket =

@@ -19,6 +19,7 @@ import {
   keyIn,
   summaryOfItem,
   type Item,
+  type KeyInBucket,
 } from "../../changes/objects/object-history.ts";
 import { hiddenAfter } from "../../tree/entries/hidden-set.ts";
 import type { PastView } from "../../tree/past/past-view.ts";
@@ -37,6 +38,8 @@ interface Line {
   readonly item?: Item;
   readonly isLatest?: boolean;
 }
+
+type KeyRange = Pick<ListObjectVersionsRequest, "prefix" | "delimiter" | "after" | "afterVersionId">;
 
 interface Source {
   readonly bucket: BucketFolder;
@@ -108,53 +111,110 @@ export function* listObjectVersions(
  */
 export function* linesOf(
   tables: TableReader,
-  request: Pick<ListObjectVersionsRequest, "prefix" | "delimiter" | "after" | "afterVersionId">,
-  { bucket, walk, hasHistory, past }: Source & { readonly walk: KeyWalk },
+  request: KeyRange,
+  source: Source & { readonly walk: KeyWalk },
 ): Generator<Line | undefined, undefined> {
-  const { prefix, after, afterVersionId } = request;
-  const resumesWithinKey =
-    afterVersionId !== undefined && after.startsWith(prefix) && commonPrefixOf(after, request) === undefined;
-  if (hasHistory && resumesWithinKey) {
-    const place = past === undefined ? keyIn(tables, bucket, after) : keyInPast(past, bucket, after);
-    for (const item of historyBelow(tables, place, afterVersionId)) yield { key: after, item };
-  }
-  const hiddenFrom = (from: Uint8Array) =>
-    hasHistory ? hiddenAfter(tables, bucket.entryId, from).next().value?.key : undefined;
-  walk.seek(startOf(request));
-  let present = walk.next();
-  let hiddenKey = hiddenFrom(startOf(request));
+  const { walk, hasHistory, past } = source;
+  if (hasHistory) yield* restOfResumedKey(tables, request, source);
+  const keys = new MergedKeys(tables, source, walk);
+  keys.seek(startOf(request));
   while (walk.unindexedFolderId === undefined) {
     if (walk.endsSlice()) yield;
-    const isHiddenFirst =
-      hiddenKey !== undefined &&
-      (present === undefined || compareBytes(encodeUtf8(hiddenKey), encodeUtf8(present.key)) < 0);
-    const key = isHiddenFirst ? hiddenKey : present?.key;
-    if (key?.startsWith(prefix) !== true) return;
-    if (!isHiddenFirst && present?.entry === undefined) {
-      present = walk.next();
-      continue;
-    }
-    const object =
-      isHiddenFirst || present?.entry === undefined || present.entry.isImplied === true ? undefined : present;
-    const place = { bucket: key === hiddenKey ? bucket : withoutHidden(bucket), key, object, moment: past?.moment };
+    const { key, isOnlyHidden } = keys;
+    if (key?.startsWith(request.prefix) !== true) return;
+    const place = keys.place();
     // A key whose delete markers are all newer than the moment must not appear as a common prefix.
-    const isTooNew = past !== undefined && isHiddenFirst && historyOf(tables, place).next().done === true;
+    const isTooNew =
+      place !== undefined && past !== undefined && isOnlyHidden && historyOf(tables, place).next().done === true;
     if (isTooNew) walk.noteSkippedKey();
-    const commonPrefix = isTooNew ? undefined : commonPrefixOf(key, request);
-    if (commonPrefix !== undefined) {
-      yield { key: commonPrefix };
-      walk.seek(beyond(commonPrefix));
-      present = walk.next();
-      hiddenKey = hiddenFrom(beyond(commonPrefix));
+    if (place === undefined || isTooNew) {
+      keys.advance();
       continue;
     }
-    let count = 0;
-    for (const item of hasHistory ? historyOf(tables, place) : takeFirst(historyOf(tables, place), 1))
-      yield { key, item, isLatest: count++ === 0 && item.entry?.hiddenKey === undefined };
-    if (key === hiddenKey) hiddenKey = hiddenFrom(encodeUtf8(`${key}\u0001`));
-    if (isHiddenFirst || present?.entry === undefined) continue;
-    walk.enter(present);
-    present = walk.next();
+    const commonPrefix = commonPrefixOf(key, request);
+    if (commonPrefix === undefined) {
+      yield* linesOfKey(tables, place, source);
+      keys.advance();
+    } else {
+      yield { key: commonPrefix };
+      keys.seek(beyond(commonPrefix));
+    }
+  }
+}
+
+/** Yields the remaining versions of the key within which the previous page ended. */
+function* restOfResumedKey(tables: TableReader, request: KeyRange, { bucket, past }: Source): Generator<Line> {
+  const { prefix, after, afterVersionId } = request;
+  if (afterVersionId === undefined || !after.startsWith(prefix) || commonPrefixOf(after, request) !== undefined) return;
+  const place = past === undefined ? keyIn(tables, bucket, after) : keyInPast(past, bucket, after);
+  for (const item of historyBelow(tables, place, afterVersionId)) yield { key: after, item };
+}
+
+function* linesOfKey(tables: TableReader, place: KeyInBucket, { hasHistory }: Source): Generator<Line> {
+  let count = 0;
+  for (const item of hasHistory ? historyOf(tables, place) : takeFirst(historyOf(tables, place), 1))
+    yield { key: place.key, item, isLatest: count++ === 0 && item.entry?.hiddenKey === undefined };
+}
+
+/** A cursor that merges the keys in the folder tree with the keys that have delete markers. Call `seek` first. */
+class MergedKeys {
+  /** The current key, or undefined after the last one. */
+  key: string | undefined;
+  /** Whether the current key is absent from the folder tree. */
+  isOnlyHidden = false;
+  readonly #tables: TableReader;
+  readonly #source: Source;
+  readonly #walk: KeyWalk;
+  #present: ReturnType<KeyWalk["next"]>;
+  #hiddenKey: string | undefined;
+
+  constructor(tables: TableReader, source: Source, walk: KeyWalk) {
+    this.#tables = tables;
+    this.#source = source;
+    this.#walk = walk;
+  }
+
+  seek(from: Uint8Array): void {
+    this.#walk.seek(from);
+    this.#present = this.#walk.next();
+    this.#seekHidden(from);
+    this.#chooseKey();
+  }
+
+  /** Returns the current key with its object, or undefined if the walk skips this key. */
+  place(): KeyInBucket | undefined {
+    const { key } = this;
+    const present = this.isOnlyHidden || this.#present?.entry === undefined ? undefined : this.#present;
+    if (key === undefined || this.#isSkipped()) return undefined;
+    const { bucket, past } = this.#source;
+    const object = present?.entry.isImplied === true ? undefined : present;
+    return { bucket: key === this.#hiddenKey ? bucket : withoutHidden(bucket), key, object, moment: past?.moment };
+  }
+
+  advance(): void {
+    // A key that the walk skips may still have delete markers, which are then visited next.
+    if (this.key === this.#hiddenKey && !this.#isSkipped()) this.#seekHidden(encodeUtf8(`${this.key}\u0001`));
+    if (!this.isOnlyHidden) {
+      if (this.#present?.entry !== undefined) this.#walk.enter(this.#present);
+      this.#present = this.#walk.next();
+    }
+    this.#chooseKey();
+  }
+
+  #isSkipped(): boolean {
+    return !this.isOnlyHidden && this.#present?.entry === undefined;
+  }
+
+  #seekHidden(from: Uint8Array): void {
+    const { bucket, hasHistory } = this.#source;
+    if (hasHistory) this.#hiddenKey = hiddenAfter(this.#tables, bucket.entryId, from).next().value?.key;
+  }
+
+  #chooseKey(): void {
+    const [hidden, present] = [this.#hiddenKey, this.#present?.key];
+    this.isOnlyHidden =
+      hidden !== undefined && (present === undefined || compareBytes(encodeUtf8(hidden), encodeUtf8(present)) < 0);
+    this.key = this.isOnlyHidden ? hidden : present;
   }
 }
 

@@ -126,6 +126,18 @@ async function checksumOf(parts: readonly UploadedPart[], { metadata }: Uploaded
   const isOtherType = statedType !== undefined && statedType !== type;
   if (isOtherType || (statedValue !== undefined && stated?.algorithm !== algorithm))
     throw new S3Error("BadDigest", `The upload was created for a ${type} ${algorithm} checksum. Nothing was changed.`);
+  const value = await combineChecksums(parts, algorithm, type);
+  // A composite checksum ends with "-" and the number of parts, but a client may omit that suffix.
+  if ([undefined, value, value.split("-")[0]].includes(statedValue)) return { algorithm, value, type };
+  throw new S3Error("BadDigest", `The parts do not match the object's ${algorithm}. Nothing was changed.`);
+}
+
+/** Combines the checksums of the parts. Throws InvalidRequest if a part has no checksum of this algorithm. */
+async function combineChecksums(
+  parts: readonly UploadedPart[],
+  algorithm: ChecksumAlgorithm,
+  type: string,
+): Promise<string> {
   const values = parts.map(({ number, checksum, lengthBytes }) => {
     if (checksum?.algorithm === algorithm) return { value: checksum.value, lengthBytes: Number(lengthBytes) };
     throw new S3Error(
@@ -133,17 +145,12 @@ async function checksumOf(parts: readonly UploadedPart[], { metadata }: Uploaded
       `Part ${number} was sent without a ${algorithm} checksum. Nothing was changed.`,
     );
   });
-  const value =
-    type === "FULL_OBJECT" && isCrc(algorithm)
-      ? combineCrcs(algorithm, values)
-      : await compositeChecksum(
-          algorithm,
-          values.map((part) => part.value),
-        );
-  // A composite checksum ends with "-" and the number of parts, but a client may omit that suffix.
-  if (statedValue === undefined || [value, value.split("-")[0]].includes(statedValue))
-    return { algorithm, value, type };
-  throw new S3Error("BadDigest", `The parts do not match the object's ${algorithm}. Nothing was changed.`);
+  return type === "FULL_OBJECT" && isCrc(algorithm)
+    ? combineCrcs(algorithm, values)
+    : compositeChecksum(
+        algorithm,
+        values.map((part) => part.value),
+      );
 }
 
 /**

@@ -100,16 +100,22 @@ function describeBare({ status, machines }: OverviewInput, count: number): Findi
   };
 }
 
-function describeShort({ status, sets }: OverviewInput, under: bigint, converting: bigint): Finding {
-  const { nodes, replication, repair, protection } = status;
+/** Returns the number of nodes that repair needs in order to give all chunks of `sets` their full protection. */
+function nodesWantedFor(sets: OverviewInput["sets"], { nodes, replication }: OverviewInput["status"]): number {
   const upIds = idsOf(nodes.filter((node) => !isOffline(node)));
   let nodesWanted = replication;
-  for (const set of protection?.hasStripes === true || protection?.hasFolderClasses === true ? sets : []) {
+  for (const set of sets) {
     const wanted = failuresWanted(set, replication);
     if (set.heldCount === 0 || failuresLeft(set, (nodeId) => upIds.has(nodeId)) >= wanted) continue;
     nodesWanted = Math.max(nodesWanted, wanted + 1, (set.stripe?.others.length ?? 0) + 1);
   }
-  const needsNodes = nodes.filter(isUsable).length < nodesWanted;
+  return nodesWanted;
+}
+
+function describeShort({ status, sets }: OverviewInput, under: bigint, converting: bigint): Finding {
+  const { nodes, replication, repair, protection } = status;
+  const hasOnlyReplicas = protection?.hasStripes !== true && protection?.hasFolderClasses !== true;
+  const needsNodes = nodes.filter(isUsable).length < (hasOnlyReplicas ? replication : nodesWantedFor(sets, status));
   if (converting === under && !needsNodes && !repair?.stoppedReason)
     return {
       kind: "converting",
@@ -120,7 +126,6 @@ function describeShort({ status, sets }: OverviewInput, under: bigint, convertin
       command: "holdfast admin storage-class show",
       helpPage: classesHelpPage,
     };
-  const hasOnlyReplicas = protection?.hasStripes !== true && protection?.hasFolderClasses !== true;
   const alternative = hasOnlyReplicas ? "reduce the number of replicas" : "choose another storage class";
   const howToGetNodes = nodes.some(isOffline)
     ? "Bring a node back online, or add a machine."

@@ -66,16 +66,14 @@ export async function openSurvivor(
     const lostRange = `entries ${appliedIndex + 1} to ${boot.logStart.index}`;
     throw new HoldfastError("dataLoss", `Neither the state nor ${place.directory} has ${lostRange}`);
   }
-  const gap = boot?.missing?.ranges.find(({ to }) => to > appliedIndex);
-  const lastReadableIndex = gap === undefined ? (boot?.lastIndex ?? 0) : gap.from - 1;
-  const lastIndex = Math.min(lastReadableIndex, discardedFromIndex - 1) as LogIndex;
-  const lastVotedTerm = (boot?.hardState.term ?? 0) as Term;
+  const log = boot === undefined ? unreadableLog : describeLog(boot, appliedIndex);
+  const lastIndex = Math.min(log.lastReadableIndex, discardedFromIndex - 1) as LogIndex;
   return {
-    term: lastVotedTerm,
-    lastTerm: ((boot?.termRuns.at(-1) ?? boot?.logStart)?.term ?? 0) as Term,
+    term: log.term,
+    lastTerm: log.lastTerm,
     lastIndex,
-    damage: reason === undefined ? undefined : { reason, isLossless: boot !== undefined && gap === undefined },
-    members: boot === undefined ? [] : membersAtEnd(boot),
+    damage: reason === undefined ? undefined : { reason, isLossless: log.isLossless },
+    members: log.members,
     async applyAll() {
       if (store !== undefined)
         await applyAll(store, stateMachine, { toIndex: lastIndex, bytesMax: applyBatchBytesMax });
@@ -83,7 +81,7 @@ export async function openSurvivor(
     async leadAlone(first, members) {
       const { index, term } = first;
       assert(stateMachine.appliedIndex() >= lastIndex, "the whole log was applied");
-      assert(index > stateMachine.appliedIndex() && term > lastVotedTerm, "the new log begins after the old one");
+      assert(index > stateMachine.appliedIndex() && term > log.term, "the new log begins after the old one");
       if (store === undefined || reason !== undefined) {
         await stateMachine.flush();
         await store?.close();
@@ -100,6 +98,30 @@ export async function openSurvivor(
       if (await isRenewalRequested(ports.disk, place.directory)) await endRenewal(ports.disk, place.directory);
     },
     close: async () => store?.close(),
+  };
+}
+
+interface LogSummary extends Pick<Survivor, "term" | "lastTerm" | "members"> {
+  readonly lastReadableIndex: number;
+  readonly isLossless: boolean;
+}
+
+const unreadableLog: LogSummary = {
+  term: 0 as Term,
+  lastTerm: 0 as Term,
+  members: [],
+  lastReadableIndex: 0,
+  isLossless: false,
+};
+
+function describeLog(boot: LogBoot, appliedIndex: number): LogSummary {
+  const gap = boot.missing?.ranges.find(({ to }) => to > appliedIndex);
+  return {
+    term: boot.hardState.term,
+    lastTerm: (boot.termRuns.at(-1) ?? boot.logStart).term,
+    members: membersAtEnd(boot),
+    lastReadableIndex: gap === undefined ? boot.lastIndex : gap.from - 1,
+    isLossless: gap === undefined,
   };
 }
 
