@@ -15,16 +15,8 @@ export interface BatchChanger extends Omit<Changer, "actionTag"> {
   readonly actionId?: number | undefined;
 }
 
-/** Device ids from this value upwards belong to rewinds. They are higher than the ids of all other writers. */
-export const firstRewindDeviceId = 2 ** 51;
-
 /** The name of the controller that applies lifecycle rules. Its deletions are attributed to a rule, not to a person. */
 export const lifecycleControllerName = "lifecycle";
-
-/** Returns whether a device id, or the `appPasswordId` of a version, belongs to a rewind. */
-export function isRewindDevice(deviceId = 0): boolean {
-  return deviceId >= firstRewindDeviceId;
-}
 
 /** Every change stores its action's tag, so tags are limited to three bytes. */
 const actionTagMax = 2 ** 21 - 2;

@@ -2,8 +2,8 @@ import { ok, phrase, type AccountPrincipal, type Principal, type Result } from "
 import type { TableReader } from "../store/tables.ts";
 import type { Refusal } from "./decision.ts";
 import type { Granted, Resource, Resources } from "./feature.ts";
-import { isRewindDevice } from "./changer.ts";
 import { refuse } from "./refusals.ts";
+import { writerIdOf } from "./writer-ids.ts";
 
 const limitedToFolder = refuse(
   "denied",
@@ -25,16 +25,6 @@ export const ownAccount: Resource<AccountPrincipal> = (_tables, principal) =>
   principal.kind === "account" ? ok(principal) : needsAccount;
 
 /**
- * The lowest writer id of a link visitor. App passwords and collaborators have lower writer ids (see `withWriterIn`).
- */
-export const firstVisitorWriterId = 2 ** 50;
-
-/** Returns whether the `appPasswordId` of a version stands for the visitor of a link. */
-export function isVisitorWriter(writerId = 0): boolean {
-  return writerId > firstVisitorWriterId && !isRewindDevice(writerId);
-}
-
-/**
  * Returns the account to which a principal's new versions, unfinished uploads and zip files are attributed. A link is
  * treated as a separate account, and each of the link's visitors is treated as a restricted app password of that
  * account. Returns undefined if the principal is the cluster.
@@ -45,7 +35,7 @@ export function writerOf(principal: Principal): AccountPrincipal | undefined {
     kind: "account",
     userId: principal.linkId,
     folderId: 0,
-    appPasswordId: firstVisitorWriterId + principal.visitorId,
+    appPasswordId: writerIdOf("visitor", principal.visitorId),
   };
 }
 

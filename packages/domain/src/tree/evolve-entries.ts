@@ -1,8 +1,9 @@
 import { assert, must } from "@holdfast/base";
-import { changerOf, isRewindDevice } from "../kernel/changer.ts";
+import { changerOf } from "../kernel/changer.ts";
 import type { EventOf } from "../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../kernel/evolve-context.ts";
 import { addToUsage, noteId, readCounter } from "../kernel/state.ts";
+import { writerKindOf } from "../kernel/writer-ids.ts";
 import { orderedInsert, orderedRemove } from "../store/ordered-index.ts";
 import type { Tables } from "../store/tables.ts";
 import { idKey, newestFirstKey } from "../store/time-key.ts";
@@ -137,7 +138,7 @@ export function evolveEntryMoved(
     parentId: event.targetParentId,
     ...naming(entry, event),
     isTransient,
-    ...(isRewindDevice(context.changer?.deviceId) ? returning(tables, entry, context) : undefined),
+    ...(writerKindOf(context.changer?.deviceId) === "rewind" ? returning(tables, entry, context) : undefined),
     placeId: recordPlace(tables, event.entryId, entry, context),
     ...stamp(context),
   };

@@ -1,10 +1,11 @@
 /** Stores the activity that events declare. Similar actions share a row, so a large batch changes only a few rows. */
 import { controllerNameOfActor, hourMs, isActorOfKind, minuteMs, must, userIdOfActor } from "@holdfast/base";
 import type { Action, ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
-import { changerOf, isRewindDevice, lifecycleControllerName } from "../../kernel/changer.ts";
+import { changerOf, lifecycleControllerName } from "../../kernel/changer.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, draftActor, type EvolveContext } from "../../kernel/evolve-context.ts";
 import type { Declared } from "../../kernel/feature.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
@@ -40,7 +41,7 @@ export function recordActivity(tables: Tables, event: DomainEvent, context: Evol
   // A draft only simulates events while a command is being decided, so it records no activity.
   if (context.actor === draftActor) return;
   // A rewind is one line of activity, which its first event records. Links that stop because of it are still recorded.
-  if (isRewindDevice(context.changer?.deviceId) && event.kind !== "linkStopped") return;
+  if (writerKindOf(context.changer?.deviceId) === "rewind" && event.kind !== "linkStopped") return;
   for (const rule of declared.rulesOfEvent(event).activity) {
     const action = rule.action(event, tables);
     if (action === undefined) continue;

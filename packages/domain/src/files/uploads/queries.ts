@@ -15,13 +15,13 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { QueryContext } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
-import { firstVisitorWriterId } from "../../kernel/resources.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { teamOf, teamsSet } from "../../kernel/users.ts";
 import { idsIn, orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { wholeChunk } from "../../changes/content/version-content.ts";
+import { writerIdOf } from "../../kernel/writer-ids.ts";
 import { extentLayout } from "../content/layout.ts";
 import type { View } from "../../tree/access/access.ts";
 import { childNamed } from "../../tree/places/children.ts";
@@ -132,7 +132,7 @@ function teamsWithLinkUploads(tables: TableReader, view: View): readonly number[
 }
 
 function senderOf(tables: TableReader, { ownerId: linkId, appPasswordId }: UploadRecord): string | undefined {
-  const visit = visitsOf(tables, linkId).find(({ visitorId }) => firstVisitorWriterId + visitorId === appPasswordId);
+  const visit = visitsOf(tables, linkId).find(({ visitorId }) => writerIdOf("visitor", visitorId) === appPasswordId);
   return visit?.senderName || undefined;
 }
 

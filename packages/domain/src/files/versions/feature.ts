@@ -17,7 +17,7 @@ import {
 } from "../../kernel/feature.ts";
 import { isGuestId } from "../../kernel/guests.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
-import { isVisitorWriter, ownAccount, purgingAccount } from "../../kernel/resources.ts";
+import { ownAccount, purgingAccount } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -35,6 +35,7 @@ import { versionPurged } from "../../changes/deletion/purge.ts";
 import { contentOf } from "../../changes/content/version-content.ts";
 import { noteSave } from "../recent/list.ts";
 import { lockActivity, lockNotification } from "../../activity/object-activity.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../../tree/access/access.ts";
 import { journalObject } from "../../tree/entries/change-journal.ts";
 import { entryName } from "../../tree/entries/entry-names.ts";
@@ -164,7 +165,7 @@ function listVersions(tables: TableReader, { found, view, dateMs }: QueryContext
     // versions.
     authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
     ...(isGuestId(tables, version.authorId ?? 0) && { isAuthorGuest: true }),
-    isFromLink: isVisitorWriter(version.appPasswordId) ? true : undefined,
+    isFromLink: writerKindOf(version.appPasswordId) === "visitor" ? true : undefined,
     retainUntilMs: activeRetentionEndOf(version),
     isVersioned: version.listedAs === undefined ? undefined : true,
     isCurrent: version.versionId === entry.versionId,

@@ -7,6 +7,7 @@ import type { ControllerContext } from "../../kernel/feature.ts";
 import { decided, invalid, notFound, refusalFor, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { nextId } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
+import { writerIdOf } from "../../kernel/writer-ids.ts";
 import { orderedCount, orderedIds, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../../tree/access/access.ts";
@@ -18,7 +19,6 @@ import { findMoment } from "../../tree/past/past.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { isValidFilter, type Filter } from "./filter.ts";
 import { governingFolderId, ownsFolder, rewoundFolder, scopeOf, visibleRewind } from "./rights.ts";
-import { deviceIdOfRewind } from "./selection.ts";
 import {
   allRewindsSet,
   ownedBySet,
@@ -147,7 +147,7 @@ export function undoTermsOf(tables: TableReader, rewind: Rewind): Terms {
     entryId: governingFolderId(tables, rewind) ?? rewind.entryId,
     fromMs: rewind.startedAtMs,
     toMs: 0,
-    changer: { userId: rewind.userId, deviceId: deviceIdOfRewind(rewind.rewindId) },
+    changer: { userId: rewind.userId, deviceId: writerIdOf("rewind", rewind.rewindId) },
     keepsNew: false,
   };
 }
@@ -203,7 +203,7 @@ export function decideContinueRewind(tables: TableReader, context: ControllerCon
   const progress = { cursors, bookmark, counts, visitedCount, skipped, progressPermille: progressOf(step) };
   const events: DomainEvent[] = [...step.draft.events, { kind: "rewindAdvanced", rewindId, ...progress }];
   if (cursors.length === 0) events.push({ kind: "rewindEnded", rewindId, state: RewindState.DONE });
-  return { events, outcome: {}, changer: { userId, deviceId: deviceIdOfRewind(rewindId) } };
+  return { events, outcome: {}, changer: { userId, deviceId: writerIdOf("rewind", rewindId) } };
 }
 
 /** Returns the time at which the oldest rewind is forgotten, or Infinity. */

@@ -1,5 +1,6 @@
 /** Decides which changes a rewind undoes. */
-import { firstRewindDeviceId, type Changer } from "../../kernel/changer.ts";
+import type { Changer } from "../../kernel/changer.ts";
+import { writerIdOf } from "../../kernel/writer-ids.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { existedAt, momentAt, type Counters, type Moment } from "../../tree/places/moments.ts";
 import { filterTest, type FilteredChange } from "./filter.ts";
@@ -35,11 +36,6 @@ export interface Change extends Changer, FilteredChange {
  */
 export type Verdict = "earlier" | "undone" | "kept" | "own";
 
-/** Returns the device id under which a rewind makes its changes. */
-export function deviceIdOfRewind(rewindId: number): number {
-  return firstRewindDeviceId + rewindId;
-}
-
 /** Resolves the terms of a rewind. The caller must have checked that `fromMs` is within the history. */
 export function selectionOf(tables: TableReader, rewind: Rewind): Selection {
   const { fromMs, toMs, changer, filter } = termsOf(rewind);
@@ -50,7 +46,7 @@ export function selectionOf(tables: TableReader, rewind: Rewind): Selection {
     started: rewind.started,
     changer,
     passesFilter: filter && filterTest(tables, filter, rewind.started.place),
-    deviceId: deviceIdOfRewind(rewind.rewindId),
+    deviceId: writerIdOf("rewind", rewind.rewindId),
     isPartial: changer !== undefined || toMs !== 0 || filter !== undefined,
   };
 }

@@ -2,10 +2,10 @@
  * Follows an entry back through its former places and its versions, for as long as the changes are undone. The first
  * change that is kept stops this, so later work always stays.
  */
-import { isRewindDevice } from "../../kernel/changer.ts";
 import { changerOfVersion, type IdentifiedEntry } from "../../tree/past/past.ts";
 import { placement, presentPlace, readPlace, type FormerPlace, type Place } from "../../tree/places/places.ts";
 import { isTransientName } from "../../changes/entries/transient-entries.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { modificationTimeOf, versionsOf, type Version } from "../../tree/versions/versions.ts";
 import { judgeChange, type Verdict } from "./selection.ts";
 import { locateIn, type Step } from "./step.ts";
@@ -155,7 +155,7 @@ function beforeUndoneRewinds(step: Step, newest: NumberedPlace, after: Place): N
 }
 
 function mayCancelOut({ selection }: Step, deviceId: number | undefined): boolean {
-  return selection.passesFilter !== undefined || isRewindDevice(deviceId);
+  return selection.passesFilter !== undefined || writerKindOf(deviceId) === "rewind";
 }
 
 /** Returns whether selected changes before a kept one took an entry away from a place other than `present`. */

@@ -2,8 +2,8 @@
 import { wireInteger, type Principal } from "@holdfast/base";
 import type { Author, Entry } from "@holdfast/proto/model/v1/model";
 import { isGuest } from "../../kernel/guests.ts";
-import { isVisitorWriter } from "../../kernel/resources.ts";
 import { personOf } from "../../kernel/users.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { memoised } from "../entries/ids.ts";
 import type { LocatedEntry } from "../places/locate.ts";
@@ -32,7 +32,7 @@ export function authorSetter(tables: TableReader): (message: Entry) => void {
     if (version === undefined) return;
     // Versions without an author come from a release in which only the owner could store versions.
     const { authorId = Number(message.ownerId), appPasswordId = 0 } = version;
-    message.changedBy = isVisitorWriter(appPasswordId) ? visitor : accountAuthor(authorId);
+    message.changedBy = writerKindOf(appPasswordId) === "visitor" ? visitor : accountAuthor(authorId);
   };
 }
 

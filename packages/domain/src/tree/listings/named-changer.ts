@@ -1,8 +1,8 @@
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { NamedChanger } from "@holdfast/proto/rewind/v1/model";
-import { firstRewindDeviceId } from "../../kernel/changer.ts";
 import { deviceNamesOf } from "../../kernel/device-names.ts";
 import { profileOf } from "../../kernel/profiles.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { linkTable } from "../access/links.ts";
 
@@ -16,7 +16,7 @@ export function namedChanger(
   readerId: number,
 ): PlainOf<NamedChanger> {
   const profile = profileOf(tables, userId);
-  const isRewind = deviceId !== undefined && deviceId >= firstRewindDeviceId;
+  const isRewind = writerKindOf(deviceId) === "rewind";
   const isOwnDevice = userId === readerId && deviceId !== undefined && deviceId !== 0 && !isRewind;
   const device = isOwnDevice ? deviceNamesOf(tables, { userId, deviceId }) : undefined;
   return {

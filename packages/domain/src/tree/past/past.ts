@@ -14,9 +14,10 @@ import {
   type Result,
 } from "@holdfast/base";
 import { trashRetentionTable } from "../../cluster/setup/trash-retention.ts";
-import { firstRewindDeviceId, type Changer } from "../../kernel/changer.ts";
+import type { Changer } from "../../kernel/changer.ts";
 import type { Refusal } from "../../kernel/decision.ts";
 import { refuse } from "../../kernel/refusals.ts";
+import { writerKindOf } from "../../kernel/writer-ids.ts";
 import { orderedOffsetAfter, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -26,7 +27,6 @@ import { childrenSet, entryTable, versionTable } from "../entries/entries.ts";
 import type { EntryRecord, VersionRecord } from "../entries/entry-record.ts";
 import { existedAt, momentAt, recordedPastTable, type Moment } from "../places/moments.ts";
 import { departuresSet, placement, presentPlace, readPlace, type FormerPlace, type Place } from "../places/places.ts";
-import { firstCollaboratorWriterId } from "../versions/version-retention.ts";
 import { versionWithin, type Version } from "../versions/versions.ts";
 
 const windowDaysMax = 30;
@@ -132,7 +132,7 @@ export function contentAt(tables: TableReader, entry: EntryRecord, moment: Momen
 /** Returns who stored a version. Versions without an author come from a release in which only owners could write. */
 export function changerOfVersion(version: VersionRecord, ownerId: number): Changer {
   const { authorId, appPasswordId = 0, deviceId, actionTag } = version;
-  const isDevice = appPasswordId < firstCollaboratorWriterId || appPasswordId >= firstRewindDeviceId;
+  const isDevice = ["appPassword", "rewind"].includes(writerKindOf(appPasswordId));
   return { userId: authorId ?? ownerId, deviceId: deviceId ?? (isDevice ? appPasswordId : 0), actionTag };
 }
 

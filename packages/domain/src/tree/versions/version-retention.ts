@@ -1,5 +1,6 @@
 import { dayMs, hourMs, type AccountPrincipal } from "@holdfast/base";
 import { hasPinnedMoment, pinnedMomentsSet } from "../../kernel/app-passwords.ts";
+import { writerIdOf } from "../../kernel/writer-ids.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Version } from "./versions.ts";
@@ -104,17 +105,11 @@ function isLastOf(periodMs: number, version: DatedVersion, next: DatedVersion): 
 export type Writer = Pick<AccountPrincipal, "folderId" | "appPasswordId" | "mayLockObjects">;
 
 /**
- * The writer ids of collaborators start at this value. They cannot collide with app password ids, which have only 48
- * bits.
- */
-export const firstCollaboratorWriterId = 2 ** 49;
-
-/**
  * Adapts a context for writing to the files of `ownerId`. Only owners may delete permanently, so any other writer is
  * treated like a restricted app password: their saves can delete only versions that they wrote themselves.
  */
 export function withWriterIn<C extends { readonly writer: AccountPrincipal }>(ownerId: number, context: C): C {
   const { writer } = context;
   if (writer.userId === ownerId || writer.appPasswordId !== undefined) return context;
-  return { ...context, writer: { ...writer, appPasswordId: firstCollaboratorWriterId + writer.userId } };
+  return { ...context, writer: { ...writer, appPasswordId: writerIdOf("collaborator", writer.userId) } };
 }
