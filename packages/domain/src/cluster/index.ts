@@ -100,9 +100,10 @@ export {
 export { backupKeyDutyOf, findLostHolder } from "./machines/backup-key.ts";
 export { decideAssignment, type MasterAssignment } from "./machines/decide-commands.ts";
 export { decideInvitation } from "./machines/decide-invitation.ts";
-export { decideReport, findMachine, machinesWanted } from "./machines/decide-report.ts";
+export { decideReport, findMachineBySecret, machinesWanted } from "./machines/decide-report.ts";
 export {
   backupKeyTable,
+  findMachine,
   hasLeft,
   isReachableUrl,
   listAllMachines,

@@ -1,5 +1,5 @@
 import { compareBytes } from "@holdfast/base";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, test } from "vitest";
 import { MemoryView } from "../testing/memory-view.ts";
 import { sessionTable } from "../accounts/users/state.ts";
 import { childTable, entryTable } from "../tree/entries/entries.ts";
@@ -8,7 +8,7 @@ import { dedupTable } from "../kernel/dedup.ts";
 import { clusterTable } from "../kernel/state.ts";
 import { blobPart, idPart, textPart, uint32Part, uint8Part } from "./key-codec.ts";
 import { defineTable, parseTableKey, readerOf, tableKey, tablesOf } from "./tables.ts";
-import { blob, flag, later, listOf, nested, record, text, uint } from "./value-codec.ts";
+import { blob, flag, later, listOf, nested, rawBytes, record, text, uint } from "./value-codec.ts";
 import fc from "fast-check";
 
 describe("tables", () => {
@@ -117,4 +117,10 @@ describe("records", () => {
     readerOf(view).get(dedupTable, ["a"])?.outcome.fill(9);
     expect(readerOf(view).get(dedupTable, ["a"])?.outcome).toEqual(Uint8Array.of(3));
   });
+});
+
+test("no table can take the prefix of two-byte tags", () => {
+  const define = (tag: number) => () => defineTable({ name: "sample", tag, keyParts: [], value: rawBytes });
+  expect(define(0xfd)).not.toThrow();
+  expect(define(0xfe)).toThrow("below 0xfe");
 });

@@ -12,7 +12,8 @@ import type { ValueCodec } from "./value-codec.ts";
  * - 0x40-0x43: derived rows
  * - 0x44-0x5f: sign-in and devices
  * - 0x60-0x7f: projections, which `evolve` does not use
- * - 0x80-0xfe: all tables that were added in feature level 10 or later
+ * - 0x80-0xfd: all other tables
+ * - 0xfe: reserved as the first byte of two-byte tags
  */
 export interface ByteView {
   get(key: Uint8Array): Uint8Array | undefined;
@@ -56,9 +57,12 @@ export const orderedNodeTag = 0x05;
 /** The tag of the table that stores the highest node number of each ordered set. */
 export const orderedCursorTag = 0x06;
 
+/** No table may use this tag, so that 256 more tables can be added once the one-byte tags have run out. */
+const twoByteTagPrefix = 0xfe;
+
 /** Declares a table. The types of key and value are inferred. */
 export function defineTable<const K extends readonly unknown[], V>(table: Table<K, V>): Table<K, V> {
-  assert(table.tag > 0 && table.tag < 0xff, "a table's tag is one byte below 0xff");
+  assert(table.tag > 0 && table.tag < twoByteTagPrefix, "a table's tag is one byte below 0xfe");
   return table;
 }
 

@@ -3,7 +3,7 @@ import { decide, recordedPrefixes } from "@holdfast/domain";
 import { compareRecords } from "@holdfast/domain/accounts";
 import { decideRemoveOrphans } from "@holdfast/domain/changes";
 import {
-  findMachine,
+  findMachineBySecret,
   listMachines,
   machineChanged,
   nodeTable,
@@ -259,7 +259,7 @@ it("refuses nodes and machines that were removed after the backup, even if they 
   await history.fetch();
   await history.recover(backup);
   expect([...readRefusedNodes(backup.tables).keys()]).toEqual([backup.tables.get(nodeTable, [2])?.nodeUuid, nodeUuid]);
-  expect(findMachine(backup.tables, Uint8Array.of(7))?.isRemoved).toBe(true);
+  expect(findMachineBySecret(backup.tables, Uint8Array.of(7))?.isRemoved).toBe(true);
 });
 
 it.each([false, true])("keeps the settings that protect data (records written anew: %s)", async (isRewrite) => {

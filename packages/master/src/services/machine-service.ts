@@ -6,7 +6,7 @@ import {
   decideInvitation,
   decideNodesStopped,
   decideReport,
-  findMachine,
+  findMachineBySecret,
 } from "@holdfast/domain/cluster";
 import { idFloorCounter, readCounter, replicationOf, requestInteger, type DecideResult } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
@@ -128,7 +128,7 @@ async function answerReport(
   );
   // The supervisor stops any master that the response does not list, so a deposed leader must not respond.
   await gate.pass({ atLeastIndex: 0, signal });
-  const row = must(findMachine(tables, secretSha256), "an admitted machine is in the tables");
+  const row = must(findMachineBySecret(tables, secretSha256), "an admitted machine is in the tables");
   machines.note(row.machineId, report.condition, proof.isAdmitted ? report.backupKey : undefined);
   const earlier = row.isRemoved ? undefined : report.condition?.earlierLabelsPosition;
   if (earlier !== undefined) await submitComparison(options, secretSha256, plainOf(LogPositionSchema, earlier));
@@ -144,7 +144,7 @@ async function answerReport(
 /** Records a machine's nodes as offline, which makes the gateways drop their grants for those nodes. */
 async function recordStop({ store, submitter, leadership, observer }: MachineServiceOptions, secretSha256: Uint8Array) {
   requireLeader(leadership);
-  const machine = findMachine(readerOf(store), secretSha256);
+  const machine = findMachineBySecret(readerOf(store), secretSha256);
   if (machine === undefined || machine.isRemoved)
     throw new HoldfastError("denied", "The cluster does not know this machine.");
   await submitter.submit({

@@ -4,7 +4,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
 import { sendCommand } from "../../admin/carry-out.ts";
 import { joinTokenDocument, joinTokenOptions, showJoinCommand } from "../../admin/join-command.ts";
-import { findMachine, machinesTable, overviewDocument, readOverview, toleranceText } from "../../admin/overview.ts";
+import {
+  findMachineBySecret,
+  machinesTable,
+  overviewDocument,
+  readOverview,
+  toleranceText,
+} from "../../admin/overview.ts";
 import { defineCommand, type CommandContext } from "../../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../../exit-code.ts";
 import { openSession, type Session } from "../../session.ts";
@@ -56,7 +62,7 @@ export const adminMachineSet = defineCommand({
     );
     if (master === undefined && gateway === undefined) throw new UsageError("Specify --master, --gateway or both.");
     const session = await openSession();
-    const { machineId } = findMachine(await readOverview(session), given.machine);
+    const { machineId } = findMachineBySecret(await readOverview(session), given.machine);
     await sendCommand(session, { case: "setRoles", value: { machineId, master, gateway } }, context);
     await untilDone(session, given.timeout, context, (machines) =>
       machines.every((machine) => machine.machineId !== machineId || hasSettledRoles(machine)),
@@ -78,7 +84,7 @@ export const adminMachineRemove = defineCommand({
   examples: ["holdfast admin machine remove attic"],
   async run(given, context) {
     const session = await openSession();
-    const { machineId, name } = findMachine(await readOverview(session), given.machine);
+    const { machineId, name } = findMachineBySecret(await readOverview(session), given.machine);
     if (!given.yes) {
       if (!context.terminal.isInteractive) throw new UsageError("Nothing was changed. Add --yes to confirm.");
       await confirm(context.terminal, `Permanently remove ${name} from the cluster?`);

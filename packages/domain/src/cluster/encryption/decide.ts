@@ -6,7 +6,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { backupKeyTable, listAllMachines, listMachines } from "../machines/state.ts";
+import { backupKeyTable, findAnyMachine, findMachine } from "../machines/state.ts";
 import { confirmedRecipientOf, encryptionOf, isEncrypted, readEncryptionSettings, type Unattended } from "./state.ts";
 
 const limitMsMax = 30 * dayMs;
@@ -79,7 +79,7 @@ export type UnlockNote = Omit<EventOf<"unlockNoted">, "kind">;
 
 /** Records an unlock or a refusal, unless it is already in the timeline. Errors: `precondition`. */
 export function decideUnlockNote(tables: TableReader, note: UnlockNote, atMs: number): DecideResult {
-  if (!listAllMachines(tables).some(({ machineId }) => machineId === note.machineId)) return unchanged;
+  if (findAnyMachine(tables, note.machineId) === undefined) return unchanged;
   return (
     checkFeatureLevel(tables, featureLevels.isolation) ?? ok({ events: eventsOfNote(tables, note, atMs), outcome: {} })
   );
@@ -96,8 +96,7 @@ function eventsOfNote(tables: TableReader, note: UnlockNote, atMs: number): read
 
 /** Deletes a machine's unlock secret. Errors: `notFound`. */
 export function decideRefuseUnlock(tables: TableReader, machineId: number): DecideResult {
-  if (!listMachines(tables).some((row) => row.machineId === machineId))
-    return refuse("notFound", `There is no machine ${machineId}.`);
+  if (findMachine(tables, machineId) === undefined) return refuse("notFound", `There is no machine ${machineId}.`);
   if (encryptionOf(tables, machineId).sealedSecret.length === 0) return unchanged;
   return decided({ kind: "unlockSecretRevoked", machineId });
 }

@@ -11,7 +11,7 @@ import { clusterChange, defineEvent, defineQuery, unannounced, type TimelineInfo
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { idFloorCounter, readCounter } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { listAllMachines } from "../machines/state.ts";
+import { findAnyMachine } from "../machines/state.ts";
 import { isUnlocking } from "./decide.ts";
 import {
   changeEncryption,
@@ -42,7 +42,7 @@ const outcomeWords: Readonly<Record<number, string>> = {
 };
 
 function nameOf(tables: TableReader, machineId: number): string {
-  return listAllMachines(tables).find((row) => row.machineId === machineId)?.name ?? `machine ${machineId}`;
+  return findAnyMachine(tables, machineId)?.name ?? `machine ${machineId}`;
 }
 
 function machineChange({ machineId }: { readonly machineId: number }): TimelineInfo {

@@ -9,7 +9,14 @@ import { decideRemove, lastReplicasAdvice } from "../nodes/decide-intents.ts";
 import { countLosses } from "../nodes/losses.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { nodeTable } from "../nodes/tables.ts";
-import { foundingMasterIdMax, listAllMachines, listMachines, machineChanged, type MachineRow } from "./state.ts";
+import {
+  findAnyMachine,
+  findMachine,
+  foundingMasterIdMax,
+  listMachines,
+  machineChanged,
+  type MachineRow,
+} from "./state.ts";
 
 /** Adds or removes a machine's master and gateway roles. Errors: `notFound`, `precondition`. */
 export function decideSetRoles(tables: TableReader, request: AdminCommandOf<"setRoles">): DecideResult {
@@ -55,7 +62,7 @@ function withRoles(
   tables: TableReader,
   { machineId, master, gateway }: AdminCommandOf<"setRoles">,
 ): Result<{ readonly before: MachineRow; readonly after: MachineRow }, Refusal> {
-  const before = listMachines(tables).find((row) => row.machineId === machineId);
+  const before = findMachine(tables, machineId);
   if (before === undefined) return refuse("notFound", `There is no machine ${machineId}.`);
   // A machine whose nodes are all down is probably switched off, so it could not take over a role.
   const isUp = ({ nodeIds }: MachineRow): boolean =>
@@ -94,7 +101,7 @@ export function decideAssignment(
   step: MasterAssignment,
   memberIds: readonly number[],
 ): DecideResult {
-  const row = listAllMachines(tables).find(({ machineId }) => machineId === step.machineId);
+  const row = findAnyMachine(tables, step.machineId);
   if (row === undefined) return unchanged;
   const withMasters = (masters: MachineRow["masters"], change: string) =>
     decided(machineChanged({ ...row, masters }, change));

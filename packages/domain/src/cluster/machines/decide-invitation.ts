@@ -4,7 +4,7 @@ import { refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { JoinProof } from "../nodes/decide-admission.ts";
 import { decideIssueJoinToken } from "../nodes/decide-join-tokens.ts";
-import { findMachine } from "./decide-report.ts";
+import { findMachineBySecret } from "./decide-report.ts";
 
 /** A seed's request to let a new machine join. */
 export interface Invitation {
@@ -26,7 +26,7 @@ export function decideInvitation(
   { secretSha256, proof, tokenSha256, name }: Invitation,
   context: { readonly atMs: number },
 ): DecideResult {
-  const seed = findMachine(tables, secretSha256);
+  const seed = findMachineBySecret(tables, secretSha256);
   if (seed === undefined || seed.isRemoved || !proof.isAdmitted || !(seed.wantsMaster || seed.hasGateway))
     return refuse("denied", "Only a member with the master or gateway role can let another machine join.");
   const label = `${name}, through the seed ${seed.name}`;

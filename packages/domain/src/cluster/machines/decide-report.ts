@@ -41,7 +41,7 @@ export interface ReportContext {
 }
 
 /** Returns the machine with this secret, even if it has been removed. */
-export function findMachine(tables: TableReader, secretSha256: Uint8Array): MachineRow | undefined {
+export function findMachineBySecret(tables: TableReader, secretSha256: Uint8Array): MachineRow | undefined {
   return listAllMachines(tables).find((row) => equalBytes(row.secretSha256, secretSha256));
 }
 
@@ -54,7 +54,7 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
   if (cluster === undefined) return notInitialised();
   const flaw = flawOf(report);
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
-  const known = findMachine(tables, context.secretSha256);
+  const known = findMachineBySecret(tables, context.secretSha256);
   const admitted = known === undefined ? admit(tables, report, context) : ok<Admitted>({ row: known });
   if (!admitted.ok) return admitted;
   const { row: before, predecessor } = admitted.value;

@@ -2,7 +2,7 @@ import { aboutCluster, defineEvent, unannounced } from "../../kernel/feature.ts"
 import { noteId } from "../../kernel/state.ts";
 import { revokeUnlockSecret } from "../encryption/state.ts";
 import { listOpenJobs } from "../offsite/jobs.ts";
-import { backupKeyTable, listAllMachines, machinesTable } from "./state.ts";
+import { backupKeyTable, findAnyMachine, listAllMachines, machinesTable } from "./state.ts";
 
 /**
  * Machines and their roles. `decideReport` handles the machines' reports, and `decideFleet` handles administrators'
@@ -39,7 +39,7 @@ export const machinesFeature = [
       if (key !== undefined) tables.set(backupKeyTable, [], { ...key, holderId: machineId });
     },
     describe: ({ machineId }, tables) => {
-      const holder = listAllMachines(tables).find((row) => row.machineId === machineId);
+      const holder = findAnyMachine(tables, machineId);
       return holder === undefined
         ? "The backup key was deleted from the cluster"
         : `The backup key is stored on ${holder.name} until you save it`;

@@ -69,6 +69,17 @@ export function listMachines(tables: TableReader): readonly MachineRow[] {
   return listAllMachines(tables).filter(({ isRemoved }) => !isRemoved);
 }
 
+/** Returns a machine even if it has been removed. Returns undefined if no machine has ever had this id. */
+export function findAnyMachine(tables: TableReader, machineId: number): MachineRow | undefined {
+  return listAllMachines(tables).find((row) => row.machineId === machineId);
+}
+
+/** Returns a machine, or undefined if it does not exist or has been removed. */
+export function findMachine(tables: TableReader, machineId: number): MachineRow | undefined {
+  const row = findAnyMachine(tables, machineId);
+  return row?.isRemoved === false ? row : undefined;
+}
+
 /**
  * Returns the nodes of a machine that have not been removed. A machine that was replaced keeps its nodes until all
  * their replicas have been rebuilt.

@@ -6,7 +6,7 @@ import { decided, unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, clusterClassOf, readCounter, replicationOf, setCounter } from "../../kernel/state.ts";
 import { hasFolderClasses } from "../stripes/class-pass.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { listMachines, type MachineRow } from "../machines/state.ts";
+import { findMachine, listMachines, type MachineRow } from "../machines/state.ts";
 import { chunksText, replicasText } from "../nodes/refusals.ts";
 import { listNodes, nodeNameLengthMax } from "../nodes/tables.ts";
 
@@ -70,7 +70,7 @@ export const operationsFeature = [
     since: "first",
     evolve: (tables, { machineId, crashId }) => setCounter(tables, counters.lastCrashId(machineId), crashId),
     describe: (event, tables) => {
-      const name = `${event.name}${onMachine(tables, machineOf(tables, event.machineId), event.name)}`;
+      const name = `${event.name}${onMachine(tables, findMachine(tables, event.machineId), event.name)}`;
       // A process exits with code 0 after SIGTERM.
       const what = event.reason === "exit code 0" ? "was stopped by another process" : "crashed";
       const times = event.count > 1 ? ` ${event.count} times` : "";
@@ -167,10 +167,6 @@ function onMachine(tables: TableReader, machine: MachineRow | undefined, process
   return isObvious ? "" : ` on ${machine.name}`;
 }
 
-function machineOf(tables: TableReader, machineId: number): MachineRow | undefined {
-  return listMachines(tables).find((row) => row.machineId === machineId);
-}
-
 function machineOfMaster(tables: TableReader, masterId: number): MachineRow | undefined {
   return listMachines(tables).find(({ masters }) => masters.some(({ id }) => id === masterId));
 }
@@ -181,7 +177,7 @@ function machineOfMaster(tables: TableReader, masterId: number): MachineRow | un
  */
 function nodeOfProcess(tables: TableReader, machineId: number, processName: string): number {
   if (!processName.startsWith("node-")) return 0;
-  const nodeIds = machineOf(tables, machineId)?.nodeIds ?? [];
+  const nodeIds = findMachine(tables, machineId)?.nodeIds ?? [];
   const named = listNodes(tables).find(({ nodeId, name }) => name === processName && nodeIds.includes(nodeId));
   return named?.nodeId ?? (nodeIds.length === 1 ? nodeIds[0] : undefined) ?? 0;
 }

@@ -3,11 +3,11 @@ import { backupKeyIdOf } from "@holdfast/base";
 import {
   backupKeyTable,
   encryptionOf,
+  findMachine,
   hasUnlockSecret,
   isBackupKeyConfirmed,
   isEncryptionInUse,
   listAllMachines,
-  listMachines,
   listNodes,
   machineOfNode,
   readEncryptionSettings,
@@ -79,7 +79,7 @@ export function listWaitingMachines(tables: TableReader, unlocks: UnlockObserver
 
 function readWaiting(tables: TableReader, unlocks: UnlockObserver) {
   return unlocks.listWaiting().flatMap((request) => {
-    const row = listMachines(tables).find(({ machineId }) => machineId === request.machineId);
+    const row = findMachine(tables, request.machineId);
     if (row === undefined || !hasUnlockSecret(tables, row.machineId)) return [];
     return [{ ...request, name: row.name, lastHost: row.host, offlineMs: unlocks.presenceOf(row.machineId).offlineMs }];
   });

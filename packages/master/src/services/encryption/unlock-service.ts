@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, secondMs } from "@holdfast/base";
 import {
   encryptionOf,
-  findMachine,
+  findMachineBySecret,
   findMachineByToken,
   hasUnlockSecret,
   judgeUnlock,
@@ -110,7 +110,7 @@ function answer(options: UnlockServiceOptions, machine: MachineRow, address: str
 }
 
 function requireMember(tables: TableReader, secret: string): MachineRow {
-  const row = findMachine(tables, hashSecret(secret));
+  const row = findMachineBySecret(tables, hashSecret(secret));
   if (row?.isRemoved !== false) throw new HoldfastError("denied", "This machine is not a member of the cluster.");
   return row;
 }

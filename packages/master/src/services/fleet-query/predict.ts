@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, listWords, taskActors } from "@holdfast/base";
 import { decide } from "@holdfast/domain";
-import { listMachines } from "@holdfast/domain/cluster";
+import { findMachine } from "@holdfast/domain/cluster";
 import type { AdminCommand } from "@holdfast/domain/kernel";
 import {
   PredictedFillSchema,
@@ -105,10 +105,7 @@ async function askCommand(wire: FleetCommand, now: Scenario, read: FleetRead): P
   if (!decided.ok && mistakes.includes(decided.error.kind))
     throw new HoldfastError(decided.error.kind, decided.error.message);
   const refusal = decided.ok ? undefined : decided.error.message;
-  const machine =
-    request.case === "removeMachine"
-      ? listMachines(tables).find(({ machineId }) => machineId === request.value.machineId)
-      : undefined;
+  const machine = request.case === "removeMachine" ? findMachine(tables, request.value.machineId) : undefined;
   if (machine !== undefined)
     return { subject: `With ${machine.name} removed`, scenario: withoutNodes(now, machine.nodeIds), refusal };
   return { subject: subjectOf(request, now.nodes), scenario: withCommand(now, request), command: request, refusal };

@@ -1,7 +1,7 @@
 /** Authenticates machines by their secrets, and limits their long-running calls. */
 import { createHash } from "node:crypto";
 import { HoldfastError, plainBytes } from "@holdfast/base";
-import { findMachine } from "@holdfast/domain/cluster";
+import { findMachineBySecret } from "@holdfast/domain/cluster";
 import type { TableReader } from "@holdfast/domain/store";
 
 /** A supervisor needs four streams. The limit leaves a margin for broken streams that have not been detected yet. */
@@ -17,7 +17,7 @@ export function openStream(
   secret: string,
   counts: Map<number, number>,
 ): Disposable & { readonly machineId: number } {
-  const row = findMachine(tables, hashSecret(secret));
+  const row = findMachineBySecret(tables, hashSecret(secret));
   if (row?.isRemoved !== false) throw new HoldfastError("denied", "This machine is not a member of the cluster.");
   const count = (): number => counts.get(row.machineId) ?? 0;
   if (count() >= streamsPerMachineMax)
