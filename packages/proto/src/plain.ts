@@ -10,18 +10,20 @@ import {
 import { compile, HoldfastError, must } from "@holdfast/base";
 
 /**
- * The plain-data form of a protobuf message. It has no `$typeName`, and 64-bit integers and enums are numbers. A oneof
- * keeps its `{ case, value }` form.
+ * The plain-data form of a protobuf message. It has no `$typeName`, and 64-bit integers are numbers. An enum keeps its
+ * type, and a oneof keeps its `{ case, value }` form.
  */
-export type PlainOf<T> = T extends bigint | number
+export type PlainOf<T> = T extends bigint
   ? number
-  : T extends Uint8Array
-    ? Uint8Array
-    : T extends readonly (infer I)[]
-      ? readonly PlainOf<I>[]
-      : T extends object
-        ? { readonly [K in keyof T as K extends "$typeName" | "$unknown" ? never : K]: PlainOf<T[K]> }
-        : T;
+  : T extends number
+    ? T
+    : T extends Uint8Array
+      ? Uint8Array
+      : T extends readonly (infer I)[]
+        ? readonly PlainOf<I>[]
+        : T extends object
+          ? { readonly [K in keyof T as K extends "$typeName" | "$unknown" ? never : K]: PlainOf<T[K]> }
+          : T;
 
 interface OneofCase {
   readonly case: string | undefined;

@@ -1,5 +1,6 @@
 /** The types that an event uses to declare its activity. `files/activity` stores and lists the activity (ADR 49). */
 import { phrase, type Phrase } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import type { ChangeKind } from "@holdfast/proto/rewind/v1/model";
 import type { TableReader } from "../store/tables.ts";
 
@@ -26,7 +27,7 @@ export interface Action {
   readonly source?: ActionFolder | undefined;
   /** The other person or group involved in the action, and the role granted to that person or group. */
   readonly granteeId?: number;
-  readonly role?: number;
+  readonly role?: Role;
   /** The account that performed the action, if it differs from the actor of the batch. */
   readonly actorId?: number;
   /** The name that a link's visitor entered, which can be empty. A visitor's action is recorded only if this is set. */

@@ -1,8 +1,9 @@
 /**
- * The types that an event uses to declare its notifications. `files/notifications` stores and sends the notifications
+ * The types that an event uses to declare its notifications. `activity/notifications` stores and sends the notifications
  * (ADR 49).
  */
 import { type Phrase } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import type { TableReader } from "../store/tables.ts";
 
 /** The part of an event's declaration that sends one kind of notification. */
@@ -24,7 +25,7 @@ export interface Notice {
   readonly actorId?: number;
   /** The name that a link's visitor entered, or another text that keeps similar notifications apart. */
   readonly sender?: string;
-  readonly role?: number;
+  readonly role?: Role;
   /** The comment thread that the notification opens. */
   readonly threadId?: number;
 }
@@ -65,7 +66,7 @@ export interface AddressedNotice {
   readonly recipientId: number;
   readonly actorId: number;
   readonly entryId: number;
-  readonly role: number;
+  readonly role: Role;
   /** See `Notice`. These are empty and 0 if the notice did not have them. */
   readonly sender: string;
   readonly threadId: number;

@@ -28,5 +28,5 @@ export {
   type Tables,
 } from "./tables.ts";
 export { idAtEnd } from "./time-key.ts";
-export { listOf, nested, record, text, uint } from "./value-codec.ts";
+export { listOf, nested, record, text, uint, type Field } from "./value-codec.ts";
 export { keyText, layeredRead, WriteBuffer, type LayeredView, type RowChange } from "./write-buffer.ts";

@@ -28,6 +28,16 @@ export const optionalUint: Field<number | undefined> = {
   absent: undefined,
 };
 
+/** Encodes a value of an enumeration like `uint`. The type is inferred from the record. */
+export function enumeration<T extends number>(): Field<T> {
+  return uint as unknown as Field<T>;
+}
+
+/** Encodes an optional value of an enumeration like `optionalUint`. */
+export function optionalEnumeration<T extends number>(): Field<T | undefined> {
+  return optionalUint as unknown as Field<T | undefined>;
+}
+
 /** Encodes a string, which must be well-formed Unicode. */
 export const text: Field<string> = {
   write: (value, writer) => writer.text(value),

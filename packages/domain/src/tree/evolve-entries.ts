@@ -1,4 +1,5 @@
 import { assert, must } from "@holdfast/base";
+import type { EntryKind } from "@holdfast/proto/model/v1/model";
 import { changerOf } from "../kernel/changer.ts";
 import type { EventOf } from "../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../kernel/evolve-context.ts";
@@ -92,7 +93,7 @@ export function evolveFileCreated(tables: Tables, event: EventOf<"fileCreated">,
   addToFolders(tables, event.parentId, { fileCount: 1 });
 }
 
-type Created = Omit<EventOf<"folderCreated">, "kind"> & { readonly entryKind: number };
+type Created = Omit<EventOf<"folderCreated">, "kind"> & { readonly entryKind: EntryKind };
 
 function create(tables: Tables, created: Created, context: EvolveContext): void {
   const { entryId, parentId, name, ownerId, modifiedAtMs, isTransient } = created;

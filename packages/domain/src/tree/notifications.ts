@@ -2,11 +2,12 @@
  * The notification tables. They hold the inbox of each person and group, and record which notifications have been read
  * or sent by e-mail.
  */
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { idPart } from "../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 import { idKey, oldestFirstKey } from "../store/time-key.ts";
-import { flag, later, listOf, nested, optionalIds, record, text, uint } from "../store/value-codec.ts";
+import { enumeration, flag, later, listOf, nested, optionalIds, record, text, uint } from "../store/value-codec.ts";
 
 /** A notification in an inbox. It stores only ids, because the names are looked up separately for each reader. */
 export interface StoredNotification {
@@ -18,12 +19,12 @@ export interface StoredNotification {
   readonly atMs: number;
   /** The date that readers are shown. */
   readonly datedAtMs: number;
-  /** Identifies who caused the notification (see `activity/actors.ts`). */
+  /** Identifies who caused the notification (see `activity/log/actors.ts`). */
   readonly actorId: number;
   /** The name that a link visitor entered, if the actor is a visitor. A warning stores its id here. */
   readonly sender: string;
   readonly entryId: number;
-  readonly role: number;
+  readonly role: Role;
   /** How many times the event has happened since the recipient last read the notification. */
   readonly count: number;
   /** The comment thread that the notification opens, or 0. */
@@ -44,7 +45,7 @@ const inboxCodec = record<{
       actorId: uint,
       sender: text,
       entryId: uint,
-      role: uint,
+      role: enumeration(),
       count: uint,
     }),
   ),

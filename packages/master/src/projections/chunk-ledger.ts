@@ -1,4 +1,4 @@
-import { assert, sumOf } from "@holdfast/base";
+import { assert, must, sumOf } from "@holdfast/base";
 import { dateOf, type DomainEvent } from "@holdfast/domain/kernel";
 import {
   defineTable,
@@ -9,6 +9,7 @@ import {
   tablesOf,
   text,
   uint,
+  type Field,
   type Table,
   type Tables,
 } from "@holdfast/domain/store";
@@ -21,12 +22,18 @@ import type { Projection } from "../application/state-machine.ts";
 export const ledgerRecordsMax = 200_000;
 
 /** The kinds of records. A row stores a kind as its position in this list. */
-export const ledgerKinds = ["placed", "confirmed", "lost", "trimOrdered", "trimmed"] as const;
+const ledgerKinds = ["placed", "confirmed", "lost", "trimOrdered", "trimmed"] as const;
+type LedgerKind = (typeof ledgerKinds)[number];
+
+const kindField: Field<LedgerKind> = {
+  write: (kind, writer) => uint.write(ledgerKinds.indexOf(kind), writer),
+  read: (reader) => must(ledgerKinds[uint.read(reader)], "a ledger record has a known kind"),
+  absent: "placed",
+};
 
 /** Something that happened to replicas of some chunks on some nodes. */
 export interface LedgerRecord {
-  /** The position of the kind in `ledgerKinds`. */
-  readonly kind: number;
+  readonly kind: LedgerKind;
   readonly chunkIds: readonly number[];
   readonly nodeIds: readonly number[];
   readonly reason: string;
@@ -58,7 +65,7 @@ export interface LedgerRing {
 }
 
 function defineRing(name: string, tag: number): LedgerRing {
-  const item = { kind: uint, chunkIds: listOf(uint), nodeIds: listOf(uint) };
+  const item = { kind: kindField, chunkIds: listOf(uint), nodeIds: listOf(uint) };
   const why = { reason: text, evidenceNodeIds: listOf(uint), term: uint };
   const records = listOf(nested<LedgerRecord>({ ...item, ...why }));
   return {
@@ -94,7 +101,7 @@ export const chunkLedgerProjection: Projection = (view, { index, batch }) => {
   if (records.length === 0) return;
   const tables = tablesOf(view);
   const at = { index, atMs: dateOf(batch), actor: batch.actor };
-  const isArrival = (item: LedgerRecord): boolean => item.kind <= ledgerKinds.indexOf("confirmed");
+  const isArrival = (item: LedgerRecord): boolean => item.kind === "placed" || item.kind === "confirmed";
   append(tables, arrivalsRing, { ...at, records: records.filter(isArrival) });
   append(tables, removalsRing, { ...at, records: records.filter((item) => !isArrival(item)) });
 };
@@ -121,9 +128,9 @@ function countRecords({ records }: LedgerRow): number {
 }
 
 function recordsOf(event: DomainEvent): readonly LedgerRecord[] {
-  const item = (kind: (typeof ledgerKinds)[number], fields: Partial<LedgerRecord>): LedgerRecord => {
+  const item = (kind: LedgerKind, fields: Partial<LedgerRecord>): LedgerRecord => {
     const nothing = { chunkIds: [], nodeIds: [], reason: "", evidenceNodeIds: [], term: 0 };
-    return { ...nothing, ...fields, kind: ledgerKinds.indexOf(kind) };
+    return { ...nothing, ...fields, kind };
   };
   switch (event.kind) {
     case "chunkPlaced": {

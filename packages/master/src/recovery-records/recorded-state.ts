@@ -17,7 +17,7 @@ export function positionOf(tables: TableReader): LogPosition {
 }
 
 /**
- * Rebuilds the table rows that recovery records contain, such as accounts and shares (see `domain/recorded-rows.ts`).
+ * Rebuilds the table rows that recovery records contain, such as accounts and shares (see `packages/domain/src/recorded-rows.ts`).
  * The rows reflect the last listing up to which no record is missing. Pass all recovery records to `add`, in order.
  */
 export class RecordedState {

@@ -17,7 +17,7 @@ const ownersMax = 4;
 /** If the reader may see more than this many items of a row, the items are summarised in one line. */
 const singleLinesMax = 3;
 
-/** Returns a function that decides whether a line offers Undo to the reader. `files/undo` implements it. */
+/** Returns a function that decides whether a line offers Undo to the reader. `history/undo` implements it. */
 export type OfferUndo = (
   tables: TableReader,
   asking: Asking & { readonly nowMs: number },

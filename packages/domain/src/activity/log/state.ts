@@ -3,10 +3,11 @@
  * its folder is.
  */
 import { dayMs } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
-import { later, listOf, nested, optionalUint, record, text, uint } from "../../store/value-codec.ts";
+import { enumeration, later, listOf, nested, optionalUint, record, text, uint } from "../../store/value-codec.ts";
 
 /**
  * One item in an activity row. An item describes either the actions on one entry or the files added to one folder. When
@@ -35,7 +36,7 @@ export interface ActivityItem {
   /** The other person or group involved in the action. For a move between owners, this is the other owner. */
   readonly granteeId: number;
   /** The role that the grantee was given, or 0 if the action gave no role. */
-  readonly role: number;
+  readonly role: Role;
   /** Leader time of the first action. */
   readonly atMs: number;
   /** The date that is shown for the last action. */
@@ -108,7 +109,7 @@ export const activityTable = defineTable({
         sourceFolderId: uint,
         sourceSharedIds: listOf(uint),
         granteeId: uint,
-        role: uint,
+        role: enumeration(),
         atMs: uint,
         datedAtMs: uint,
         sequence: uint,

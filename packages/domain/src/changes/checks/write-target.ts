@@ -11,8 +11,7 @@ import { changedMeanwhile } from "./etag-conditions.ts";
 export interface WriteTarget {
   readonly parentId: number;
   readonly name: string;
-  /** A value of `ConflictPolicy`. */
-  readonly conflict: number;
+  readonly conflict: ConflictPolicy;
   /** If set, the file must exist and must have this version, or any version for `anyVersionId`. */
   readonly ifVersionId?: number | undefined;
 }

@@ -129,7 +129,12 @@ export function decideIn(
  */
 export function chooseName(
   tables: TableReader,
-  wanted: { readonly parentId: number; readonly name: string; readonly conflict: number; readonly isFolder: boolean },
+  wanted: {
+    readonly parentId: number;
+    readonly name: string;
+    readonly conflict: ConflictPolicy;
+    readonly isFolder: boolean;
+  },
 ): Result<string, Refusal> {
   const isTaken = (name: string): boolean =>
     childNamed(tables, wanted.parentId, name) !== undefined || isReserved(tables, wanted.parentId, name);

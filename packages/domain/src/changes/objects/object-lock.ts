@@ -1,5 +1,5 @@
 /**
- * Decides changes to versioning, retention and legal holds. `s3/judge-object-lock.ts` enforces the resulting
+ * Decides changes to versioning, retention and legal holds. `s3/objects/judge-object-lock.ts` enforces the resulting
  * protection.
  */
 import {

@@ -5,7 +5,7 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
-import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import { enumeration, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import type { LocatedEntry } from "../../tree/places/locate.ts";
 import { encodeRecordedRow } from "./evolve-versions.ts";
@@ -17,6 +17,7 @@ export type RestoredAttributes = NonNullable<CommandOf<"commitFile">["restored"]
 
 /** The values of `FolderRestore.state`. The numbers are stored, so they must not change. */
 export const restoreState = { started: 0, complete: 1, incomplete: 2 } as const;
+export type RestoreState = (typeof restoreState)[keyof typeof restoreState];
 
 /** A restore, which is remembered so that repeating it continues in the same folder. */
 export interface FolderRestore {
@@ -25,7 +26,7 @@ export interface FolderRestore {
   readonly snapshotId: string;
   /** The id that the restored folder or file has in the snapshot. */
   readonly sourceEntryId: number;
-  readonly state: number;
+  readonly state: RestoreState;
 }
 
 /** The latest restores, newest first. */
@@ -34,7 +35,9 @@ export const folderRestoresTable = defineTable({
   tag: 0xe0,
   keyParts: [],
   value: record<{ readonly restores: readonly FolderRestore[] }>({
-    restores: listOf(nested<FolderRestore>({ entryId: uint, snapshotId: text, sourceEntryId: uint, state: uint })),
+    restores: listOf(
+      nested<FolderRestore>({ entryId: uint, snapshotId: text, sourceEntryId: uint, state: enumeration() }),
+    ),
   }),
 });
 

@@ -53,7 +53,7 @@ import { contentOf, type VersionContent } from "../content/version-content.ts";
 interface ObjectPlace {
   readonly parent: LocatedEntry;
   readonly name: string;
-  readonly conflict: number;
+  readonly conflict: ConflictPolicy;
   readonly isFromS3: true;
   readonly needsOwnVersion?: boolean;
 }

@@ -20,8 +20,8 @@ const unlockingOutcomes: readonly number[] = [
   UnlockOutcome.WITH_BACKUP_KEY,
 ];
 
-/** Whether a value of `UnlockOutcome` means that the machine was unlocked. */
-export function isUnlocking(outcome: number): boolean {
+/** Whether an outcome means that the machine was unlocked. */
+export function isUnlocking(outcome: UnlockOutcome): boolean {
   return unlockingOutcomes.includes(outcome);
 }
 

@@ -6,13 +6,13 @@ import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { uint32Part } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { blob, flag, listOf, record, text, uint } from "../../store/value-codec.ts";
+import { blob, enumeration, flag, listOf, record, text, uint } from "../../store/value-codec.ts";
 import { backupKeyTable, listAllMachines, listMachines, type MachineRow } from "../machines/state.ts";
 import { listNodes } from "../nodes/tables.ts";
 
 export interface MachineEncryptionRow {
-  /** A value of `Protection`. This field and the next two are explained at `MachineEncryptionChanged`. */
-  readonly protection: number;
+  /** This field and the next two are explained at `MachineEncryptionChanged`. */
+  readonly protection: Protection;
   readonly hasDiskKey: boolean;
   readonly backupKeyIds: readonly string[];
   /** The hash outlives the secret, so that a refused request can still be attributed to its machine. */
@@ -37,7 +37,7 @@ export const machineEncryptionTable = defineTable({
   tag: 0xc8,
   keyParts: [uint32Part],
   value: record<MachineEncryptionRow>({
-    protection: uint,
+    protection: enumeration(),
     hasDiskKey: flag,
     backupKeyIds: listOf(text),
     tokenSha256: blob,
@@ -82,7 +82,12 @@ export const encryptionSettingsTable = defineTable({
   name: "encryptionSettings",
   tag: 0xc9,
   keyParts: [],
-  value: record<EncryptionSettings>({ mode: uint, limitMs: uint, confirmedRecipient: text, confirmedIdFloor: uint }),
+  value: record<EncryptionSettings>({
+    mode: enumeration(),
+    limitMs: uint,
+    confirmedRecipient: text,
+    confirmedIdFloor: uint,
+  }),
 });
 
 /** Returns the settings, or their defaults. */
@@ -150,8 +155,8 @@ export function isBackupKeySaved(tables: TableReader): boolean {
   return isBackupKeyConfirmed(tables) && tables.get(backupKeyTable, [])?.holderId === 0;
 }
 
-/** Whether a value of `Protection` means that the data is encrypted. */
-export function isEncrypted(protection: number): boolean {
+/** Whether this protection means that the data is encrypted. */
+export function isEncrypted(protection: Protection): boolean {
   return protection === Protection.HOLDFAST || protection === Protection.DM_CRYPT;
 }
 

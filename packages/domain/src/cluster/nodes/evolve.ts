@@ -13,6 +13,7 @@ import {
   nodeIntent,
   nodeTable,
   type IntentDetailsRow,
+  type NodeIntent,
   type NodeRow,
 } from "./tables.ts";
 
@@ -64,7 +65,7 @@ export function onReplicationChanged(tables: Tables, event: EventOf<"replication
 export function changeIntent(
   tables: Tables,
   nodeId: number,
-  change: { readonly intent: number; readonly details: IntentDetailsRow | undefined },
+  change: { readonly intent: NodeIntent; readonly details: IntentDetailsRow | undefined },
 ): void {
   changeNode(tables, nodeId, { intent: change.intent });
   if (change.details === undefined) tables.delete(intentDetailsTable, [nodeId]);

@@ -1,10 +1,11 @@
 import { isSha256, sha256Part, uint32Part } from "../../store/key-codec.ts";
-import { blob, flag, later, listOf, record, text, uint } from "../../store/value-codec.ts";
+import { blob, enumeration, flag, later, listOf, record, text, uint } from "../../store/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { tokenReplacesTable } from "./replacements.ts";
 
 /** The stored states of a join token. `out` means that the token has not been used or revoked, and has not expired. */
 export const joinTokenState = { out: 1, used: 2, revoked: 3, expired: 4 } as const;
+export type JoinTokenState = (typeof joinTokenState)[keyof typeof joinTokenState];
 
 /** A single-use token with which a new node may join. */
 export interface JoinTokenRow {
@@ -14,8 +15,7 @@ export interface JoinTokenRow {
   readonly label: string;
   readonly issuedAtMs: number;
   readonly expiresAtMs: number;
-  /** One of `joinTokenState`. */
-  readonly state: number;
+  readonly state: JoinTokenState;
   /** The leader time at which the token was used, revoked or marked as expired. It is 0 while the token is valid. */
   readonly endedAtMs: number;
   /** The node that joined with the token, or 0 if the token has not been used. */
@@ -44,7 +44,7 @@ export const joinTokenTable = defineTable({
     label: text,
     issuedAtMs: uint,
     expiresAtMs: uint,
-    state: uint,
+    state: enumeration(),
     endedAtMs: uint,
     usedByNodeId: uint,
     actor: text,

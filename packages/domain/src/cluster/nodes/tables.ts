@@ -1,10 +1,11 @@
 import { textPart, uint32Part } from "../../store/key-codec.ts";
-import { flag, record, remembered, text, uint } from "../../store/value-codec.ts";
+import { enumeration, flag, record, remembered, text, uint } from "../../store/value-codec.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 
 /** The states that an administrator can request for a node. The numbers match `holdfast.model.v1.Intent`. */
 export const nodeIntent = { active: 1, draining: 2, drained: 3, maintenance: 4, removed: 5, failed: 6 } as const;
+export type NodeIntent = (typeof nodeIntent)[keyof typeof nodeIntent];
 
 /** The maximum length of the name of a node, machine or gateway. */
 export const nodeNameLengthMax = 63;
@@ -25,8 +26,7 @@ export interface NodeRow {
   readonly mac: string;
   readonly capacityBytes: number;
   readonly zone: string;
-  /** One of `nodeIntent`. */
-  readonly intent: number;
+  readonly intent: NodeIntent;
   /** Whether the log considers the node down, in which case its replicas do not count. */
   readonly isDown: boolean;
   readonly downReason: string;
@@ -52,7 +52,7 @@ export const nodeTable = defineTable({
       mac: text,
       capacityBytes: uint,
       zone: text,
-      intent: uint,
+      intent: enumeration(),
       isDown: flag,
       downReason: text,
       changedAtMs: uint,

@@ -71,7 +71,7 @@ export function lacksBackupKey(tables: TableReader): boolean {
   return tables.get(backupKeyTable, []) === undefined && listOpenJobs(tables).length > 0;
 }
 
-function checkWritable(tables: TableReader, target: TargetRow, jobKind: number): Refused | undefined {
+function checkWritable(tables: TableReader, target: TargetRow, jobKind: JobKind): Refused | undefined {
   if (!rulesOfJob(jobKind).mustWrite || isWritable(tables, target)) return undefined;
   const { name } = target.settings;
   return refuse(

@@ -37,12 +37,12 @@ const jobRules: ReadonlyMap<number, JobRules> = new Map([
 ]);
 
 /** Whether a number is a kind of job. */
-export function isJobKind(kind: number): boolean {
+export function isJobKind(kind: JobKind): boolean {
   return jobRules.has(kind);
 }
 
 /** Returns the rules for a valid kind of job. */
-export function rulesOfJob(kind: number): JobRules {
+export function rulesOfJob(kind: JobKind): JobRules {
   return must(jobRules.get(kind), "the kind of a job was checked");
 }
 

@@ -104,7 +104,7 @@ export function extractionsOf(tables: TableReader, userId: number): readonly Ext
 }
 
 /** Returns whether a reported state is final. */
-export function isFinal(state: number): boolean {
+export function isFinal(state: ExtractionState): boolean {
   return state === ExtractionState.DONE || state === ExtractionState.FAILED || state === ExtractionState.CANCELLED;
 }
 

@@ -23,13 +23,14 @@ const pauseMs = minuteMs;
 
 /** Why a file is in the list. The numbers are stored, so they must not change. */
 export const reasons = { uploaded: 1, changed: 2, opened: 3 } as const;
+export type RecentReason = (typeof reasons)[keyof typeof reasons];
 /** Maps the stored number of a reason to its name in the API. */
 export const reasonNames = new Map<number, string>(Object.entries(reasons).map(([name, reason]) => [reason, name]));
 
 interface RecentFile {
   readonly entryId: number;
   readonly atMs: number;
-  readonly reason: number;
+  readonly reason: RecentReason;
 }
 
 /** The size of one encoded file: 8 bytes for the id, 6 for the time and 1 for the reason. Numbers are big-endian. */
@@ -53,7 +54,7 @@ function storedFiles(tables: TableReader, userId: number): Uint8Array {
 
 function fileAt(files: Uint8Array, position: number): RecentFile {
   const reader = new ByteReader(files.subarray(position * fileBytes));
-  return { entryId: reader.bigEndian(8), atMs: reader.bigEndian(6), reason: reader.byte() };
+  return { entryId: reader.bigEndian(8), atMs: reader.bigEndian(6), reason: reader.byte() as RecentReason };
 }
 
 /** Returns the recent files of an account, newest first. Some of them may have been deleted. */

@@ -8,7 +8,7 @@ import {
   upkeepEvents,
 } from "./expiry.ts";
 
-/** The upkeep of the past. The rows themselves are written by the folder tree, in `tree/moments.ts` and `tree/places.ts`. */
+/** The upkeep of the past. The rows themselves are written by the folder tree, in `tree/places/moments.ts` and `tree/places/places.ts`. */
 export const historyFeature = [
   defineEvent("pastTimeNoted", {
     ...unannounced,

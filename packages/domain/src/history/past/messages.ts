@@ -1,6 +1,6 @@
 /** Converts entries to messages that show them as they were at a moment. */
 import { equalBytes, must, wireInteger } from "@holdfast/base";
-import { EntryKind, Unreadable, type Entry, type PastState, type Role } from "@holdfast/proto/model/v1/model";
+import { EntryKind, Unreadable, type Entry, type PastState } from "@holdfast/proto/model/v1/model";
 import { arrivalInRow } from "../../tree/listings/entry-message.ts";
 import { entryKind, type VersionRecord } from "../../tree/entries/entry-record.ts";
 import { versionEtag } from "../../tree/entries/etags.ts";
@@ -60,7 +60,7 @@ export function pastMessage(view: PastView, one: PastEntry): Entry {
     clientChecksums: version?.clientChecksums,
     birthAtMs: entry.birthAtMs === undefined ? undefined : wireInteger(entry.birthAtMs),
     unreadable: Unreadable.UNSPECIFIED,
-    role: ownerId === view.account.userId ? undefined : (one.role as Role),
+    role: ownerId === view.account.userId ? undefined : one.role,
     locks: [],
     past: pastState(view, one, content),
   };

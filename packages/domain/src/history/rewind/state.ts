@@ -9,7 +9,7 @@ import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { blob, flag, listOf, nested, optionalUint, record, uint } from "../../store/value-codec.ts";
+import { blob, enumeration, flag, listOf, nested, optionalUint, record, uint } from "../../store/value-codec.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { countersAt, type Counters } from "../../tree/places/moments.ts";
 import type { Filter } from "./filter.ts";
@@ -40,6 +40,7 @@ export const rewindTask = {
   /** Lists the entries that are still in the trash because they have no way back. */
   trash: 5,
 } as const;
+export type RewindTask = (typeof rewindTask)[keyof typeof rewindTask];
 
 /** A running or recent rewind. Use `termsOf` to read its terms. */
 export interface RewindRecord extends Omit<Terms, "changer" | "filter"> {
@@ -55,8 +56,7 @@ export interface RewindRecord extends Omit<Terms, "changer" | "filter"> {
   /** The counters when the rewind started. Later changes are never undone. */
   readonly started: Counters;
   readonly endedAtMs: number;
-  /** A value of `RewindState`. */
-  readonly state: number;
+  readonly state: RewindState;
   /** Set once another rewind has completely undone this one. */
   readonly isUndone: boolean;
   readonly counts: Counts;
@@ -104,7 +104,7 @@ export const rewindTable = defineTable({
     startedAtMs: uint,
     started: nested<Counters>({ index: uint, entry: uint, version: uint, place: uint }),
     endedAtMs: uint,
-    state: uint,
+    state: enumeration(),
     isUndone: flag,
     counts: nested<Counts>({
       moved: uint,
@@ -132,7 +132,7 @@ export const rewindSkipsTable = defineTable({
   tag: 0xf3,
   keyParts: [idPart],
   value: record<{ readonly skipped: readonly Skipped[] }>({
-    skipped: listOf(nested<Skipped>({ entryId: uint, reason: uint })),
+    skipped: listOf(nested<Skipped>({ entryId: uint, reason: enumeration() })),
   }),
 });
 

@@ -22,6 +22,7 @@ import {
   type Counts,
   type Cursor,
   type Rewind,
+  type RewindTask,
   type Skipped,
 } from "./state.ts";
 import { StepDraft, type StepContext } from "./step-draft.ts";
@@ -33,8 +34,7 @@ export interface Outcome {
   /** The two ends of a move or a restore. */
   readonly move?: { readonly source: LocatedEntry; readonly folder: LocatedEntry; readonly name: string };
   readonly isInexact?: boolean;
-  /** A value of `SkipReason`. */
-  readonly skipReason?: number;
+  readonly skipReason?: SkipReason;
 }
 
 /** A cursor that a step can advance. */
@@ -124,7 +124,7 @@ export function openStep(tables: TableReader, rewind: Rewind, context: StepConte
 }
 
 /** Returns a cursor at the start of a task. */
-export function cursorAt(task: number, folderId: number, checkedId = 0): OpenCursor {
+export function cursorAt(task: RewindTask, folderId: number, checkedId = 0): OpenCursor {
   return { task, folderId, afterKey: noKey, checkedId };
 }
 

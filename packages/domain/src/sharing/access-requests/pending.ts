@@ -5,6 +5,7 @@ import {
   type AccessRequest,
   type ListAccessRequestsResponse,
 } from "@holdfast/proto/master/v1/access_requests";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { profileOf } from "../../kernel/profiles.ts";
@@ -26,7 +27,7 @@ import {
 const listedMax = 200;
 
 /** Returns whether an account already has a role on an entry, directly or through a group or a folder above it. */
-export function hasRole(tables: TableReader, { requesterId, entryId }: RequestKey, role: number): boolean {
+export function hasRole(tables: TableReader, { requesterId, entryId }: RequestKey, role: Role): boolean {
   const found = viewOf(tables, asAccount(requesterId)).find(entryId);
   return found !== undefined && includesRole(roleOf(requesterId, found), role);
 }

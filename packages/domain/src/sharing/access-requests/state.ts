@@ -6,7 +6,7 @@ import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey, oldestFirstKey } from "../../store/time-key.ts";
-import { flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import { enumeration, flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
 /** See `holdfast.events.v1.AccessRequested`. */
 export interface StoredRequest extends Omit<EventOf<"accessRequested">, "kind" | "requesterId"> {
@@ -31,7 +31,7 @@ const accessRequestTable = defineTable({
     requests: listOf(
       nested<StoredRequest>({
         entryId: uint,
-        role: uint,
+        role: enumeration(),
         message: text,
         requestedAtMs: uint,
         expiresAtMs: uint,

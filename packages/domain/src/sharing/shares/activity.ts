@@ -1,5 +1,6 @@
 /** The activity and notifications of shares. */
 import { phrase, roles, type Phrase } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import type { ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { groupTable } from "../../kernel/groups.ts";
@@ -52,7 +53,7 @@ export const shareNotification: NotificationRule<EventOf<"shareSet">> = {
 };
 
 /** Returns the translatable name of a role that a share can give. */
-export function roleWord(role: number | undefined): Phrase {
+export function roleWord(role: Role | undefined): Phrase {
   if (role === roles.manager) return phrase("manager");
   if (role === roles.commenter) return phrase("commenter");
   return role === roles.editor ? phrase("editor") : phrase("viewer");

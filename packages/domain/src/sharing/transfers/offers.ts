@@ -33,7 +33,7 @@ import {
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { earliestTimeMs, oldestFirstKey } from "../../store/time-key.ts";
-import { record, uint } from "../../store/value-codec.ts";
+import { enumeration, record, uint } from "../../store/value-codec.ts";
 import { checkRoleSupported, findGrantee, granteeNameLengthMax } from "../../changes/sharing/sharing.ts";
 import { aliveEntry, findFor } from "../../tree/access/access.ts";
 import { firstIds } from "../../tree/entries/ids.ts";
@@ -62,7 +62,7 @@ export const offerTable = defineTable({
     userId: uint,
     ownerId: uint,
     receiverId: uint,
-    keptRole: uint,
+    keptRole: enumeration(),
     expiresAtMs: uint,
   }),
 });

@@ -1,7 +1,7 @@
 /**
  * A transfer moves an entry into another owner's folder. Access and quota usage are derived from the entry's location,
  * so both change immediately. A controller then updates the stored `ownerId` of the entry's descendants, and
- * `tree/new-owners.ts` tracks the progress of that update.
+ * `tree/entries/new-owners.ts` tracks the progress of that update.
  */
 import { asAccount, concatBytes, distinctBytesFormat, must, ok, phrase } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";

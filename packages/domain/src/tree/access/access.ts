@@ -147,8 +147,7 @@ export interface FilePlace {
   readonly parentPath?: string | undefined;
   readonly createParents?: boolean | undefined;
   readonly name: string;
-  /** A value of `ConflictPolicy`. */
-  readonly conflict: number;
+  readonly conflict: ConflictPolicy;
   readonly ifVersionId?: number | undefined;
 }
 

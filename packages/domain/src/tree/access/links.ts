@@ -14,9 +14,9 @@ import {
   listOf,
   nested,
   optionalBlob,
+  optionalEnumeration,
   optionalFlag,
   optionalOf,
-  optionalUint,
   record,
   text,
   uint,
@@ -69,7 +69,7 @@ export interface LinkRecord extends Credential {
   /** The app password that was used to create or take over the link. Absent if a browser session was used. */
   readonly appPasswordSha256?: Uint8Array | undefined;
   /** A value of `stopReason`. It is set by `LinkStopped` and cleared when the link is taken over. */
-  readonly stopReason?: number | undefined;
+  readonly stopReason?: StopReason | undefined;
   /** Whether visitors can comment. */
   readonly allowsComments?: boolean | undefined;
   /** See `holdfast.events.v1.LinkCreated`. Such a link never counts as a carried link. */
@@ -107,7 +107,7 @@ export const linkTable = defineTable({
     visitCount: uint,
     lastVisitAtMs: uint,
     appPasswordSha256: later(optionalBlob),
-    stopReason: later(optionalUint),
+    stopReason: later(optionalEnumeration()),
     accessEpoch: accessEpochField,
     allowsComments: later(optionalFlag),
     isByEditor: later(optionalFlag),

@@ -7,6 +7,7 @@
  * release the names that are reserved for another owner's entries.
  */
 import { crc32OfSmall, dayMs, encodeUtf8, featureLevels, nameCollisionKey, utf8Length } from "@holdfast/base";
+import type { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
@@ -24,7 +25,7 @@ import {
 } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { earliestTimeMs, idKey, oldestFirstKey } from "../../store/time-key.ts";
-import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import { enumeration, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import { metadataBytesMaxOf } from "../usage/account-limits.ts";
 import { entryTable } from "../entries/entries.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
@@ -70,7 +71,7 @@ interface FormerMembership extends Period {
 interface ShareHistory {
   /** The owner whose limits the history counts towards. */
   readonly ownerId: number;
-  readonly kind: number;
+  readonly kind: EntryKind;
   /**
    * The leader time at which the history expires. When an owner exceeds a limit, the oldest history is displaced by
    * setting this time to 0.
@@ -89,7 +90,7 @@ export const shareHistoryTable = defineTable({
   keyParts: [idPart],
   value: record<ShareHistory>({
     ownerId: uint,
-    kind: uint,
+    kind: enumeration(),
     expiresAtMs: uint,
     names: listOf(nested<FormerName>({ name: text, ...period })),
     shares: listOf(nested<EndedShare>({ granteeId: uint, alias: text, aliasedName: text, ...period })),

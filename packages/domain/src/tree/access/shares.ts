@@ -1,14 +1,14 @@
 /** The tables and indexes of shares. */
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart, textPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
-import { later, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import { enumeration, later, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
 /** The access that one person or group has to an entry and to everything below it. */
 export interface ShareRecord extends Credential {
-  /** A value of `roles`: viewer, editor or manager. */
-  readonly role: number;
+  readonly role: Role;
   /**
    * The account that granted the share, or that most recently raised the share's role or confirmed the share. The share
    * remains valid even if that account loses access to the entry.
@@ -31,7 +31,7 @@ export const shareTable = defineTable({
   tag: 0x17,
   keyParts: [idPart, idPart],
   value: record<ShareRecord>({
-    role: uint,
+    role: enumeration(),
     grantedById: uint,
     atMs: uint,
     alias: later(text),

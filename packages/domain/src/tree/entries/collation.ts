@@ -1,4 +1,5 @@
 import { ByteWriter } from "@holdfast/base";
+import type { EntryKind } from "@holdfast/proto/model/v1/model";
 import { entryKind } from "./entries.ts";
 
 const digitZero = 0x30;
@@ -17,7 +18,7 @@ export const firstFileKey = Uint8Array.of(kindByte.file);
  * data is not used, because the order must stay the same on all masters forever.
  */
 export function childSortKey(child: {
-  readonly kind: number;
+  readonly kind: EntryKind;
   readonly name: string;
   readonly entryId: number;
 }): Uint8Array {
@@ -33,7 +34,7 @@ export function childSortPrefixes(name: string): readonly Uint8Array[] {
   return [ofFolder, ofFolder.with(0, kindByte.file)];
 }
 
-function writePrefix({ kind, name }: { readonly kind: number; readonly name: string }): void {
+function writePrefix({ kind, name }: { readonly kind: EntryKind; readonly name: string }): void {
   writer.restart();
   writer.byte(kind === entryKind.folder ? kindByte.folder : kindByte.file);
   writeName(name);

@@ -1,6 +1,8 @@
 import { ByteReader } from "@holdfast/base";
+import type { EntryKind } from "@holdfast/proto/model/v1/model";
 import {
   blob,
+  enumeration,
   flag,
   later,
   optionalBlob,
@@ -23,6 +25,7 @@ export interface ObjectLock {
 
 /** The values of `VersionRecord.listedAs`. */
 export const listedAs = { id: 0, null: 1 } as const;
+export type ListedAs = (typeof listedAs)[keyof typeof listedAs];
 
 /** One version of a file's content. */
 export interface VersionRecord extends ObjectFields, ObjectLock {
@@ -55,7 +58,7 @@ export interface VersionRecord extends ObjectFields, ObjectLock {
    * Set if the version appears in a versioned bucket's listing. The value says whether it appears under its id or as
    * "null" (ADR 66). Listed versions are never deleted automatically.
    */
-  readonly listedAs?: number | undefined;
+  readonly listedAs?: ListedAs | undefined;
   /** The previous version of the file. It is recorded only if versioning was enabled when this version was stored. */
   readonly olderVersionId?: number | undefined;
   /** The app password that stored the version, unless `appPasswordId` names it. Use `changerOfVersion`. */
@@ -74,8 +77,7 @@ export interface EntryRecord extends ObjectFields {
   /** The parent folder, or 0 for a root folder, a trashed entry, or a folder that is being deleted. */
   readonly parentId: number;
   readonly name: string;
-  /** A value of `entryKind`. */
-  readonly kind: number;
+  readonly kind: EntryKind;
   /** The stored owner, which can be out of date after a transfer or an account's removal. Use `ownerOf`. */
   readonly ownerId: number;
   readonly createdAtMs: number;
@@ -121,7 +123,7 @@ export interface EntryRecord extends ObjectFields {
   readonly birthAtMs?: number | undefined;
   /** Set if the entry has a row in `propertiesTable`. */
   readonly hasProperties?: boolean | undefined;
-  /** Set for temporary and helper files that apps create for their own use. See `changes/transient-entries.ts`. */
+  /** Set for temporary and helper files that apps create for their own use. See `changes/entries/transient-entries.ts`. */
   readonly isTransient?: boolean | undefined;
   /** The name as it is spelled in the S3 key, if that spelling is not in Unicode form NFC. */
   readonly spelling?: string | undefined;
@@ -199,10 +201,10 @@ export interface OnlyVersion extends Pick<
 /** The numbers of `holdfast.model.v1.EntryKind`. */
 export const entryKind = { folder: 1, file: 2 } as const;
 /** The value that is stored as the kind of a file with an embedded version. It selects the shorter row layout. */
-const fileWithVersionKind = 3;
+const fileWithVersionKind = 3 as EntryKind;
 
 /** The fields at the start of both row layouts. */
-const placeFields = { parentId: uint, name: text, kind: uint, ownerId: uint };
+const placeFields = { parentId: uint, name: text, kind: enumeration<EntryKind>(), ownerId: uint };
 
 /** Attribute fields that both row layouts contain. */
 const attributeFields = {

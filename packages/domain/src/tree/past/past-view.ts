@@ -6,6 +6,7 @@
  * - Content that has been replaced since the moment is an older version, which only editors may read.
  */
 import { asAccount, judgeAccess, must, ok, phrase, roles, type AccountPrincipal, type Result } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound, refuse } from "../../kernel/refusals.ts";
@@ -27,7 +28,7 @@ import { virtualFolderOf, type VirtualFolder } from "../access/received-shares.t
 /** An entry that an account can see at a moment. `entry` is its present row, and `place` is where it was then. */
 export interface PastEntry extends PlacedEntry {
   /** The account's present role on the entry. */
-  readonly role: number;
+  readonly role: Role;
 }
 
 /** An entry with the path by which the account reaches it. */

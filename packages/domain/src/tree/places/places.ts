@@ -3,6 +3,7 @@
  * former places of an entry form a chain that starts at its `placeId`. Uploads add nothing.
  */
 import { concatBytes } from "@holdfast/base";
+import type { EntryKind } from "@holdfast/proto/model/v1/model";
 import { changerOf, type Changer } from "../../kernel/changer.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { nextId, noteId } from "../../kernel/state.ts";
@@ -10,7 +11,7 @@ import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { later, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
+import { enumeration, later, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
 import { childKey } from "../buckets/buckets.ts";
 import { childSortKey } from "../entries/collation.ts";
 import { entryTable } from "../entries/entries.ts";
@@ -20,11 +21,11 @@ import { ownerOf } from "../entries/new-owners.ts";
 
 /** The ways in which an entry can be placed. The numbers are stored, so they must not change. */
 export const placement = { child: 0, trashed: 1, hidden: 2, root: 3 } as const;
+export type Placement = (typeof placement)[keyof typeof placement];
 
 /** The location of an entry. */
 export interface Place {
-  /** A value of `placement`. */
-  readonly placement: number;
+  readonly placement: Placement;
   /** The parent folder, the folder from which the entry was trashed, or the bucket that hides it. It is 0 for a root. */
   readonly folderId: number;
   readonly name: string;
@@ -35,8 +36,7 @@ export interface Place {
 /** A place that an entry has left, with the date and the author of the change that took it away. */
 export interface FormerPlace extends Place, Changer {
   readonly entryId: number;
-  /** A value of `entryKind`. */
-  readonly kind: number;
+  readonly kind: EntryKind;
   /** The entry's owner at the time. The place counts towards that account's limit. */
   readonly ownerId: number;
   /** The place that the entry had left before, or 0. That row may have expired. */
@@ -55,9 +55,9 @@ export const formerPlaceTable = defineTable({
   keyParts: [idPart],
   value: record<FormerPlace>({
     entryId: uint,
-    kind: uint,
+    kind: enumeration(),
     ownerId: uint,
-    placement: uint,
+    placement: enumeration(),
     folderId: uint,
     name: text,
     previousId: uint,

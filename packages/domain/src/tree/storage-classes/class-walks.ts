@@ -24,10 +24,11 @@ export const walkKind = {
   /** A new version that has too many chunks for the event that stored it. */
   version: 3,
 } as const;
+export type WalkKind = (typeof walkKind)[keyof typeof walkKind];
 
 /** A walk, with the id of its entry, bucket, owner or version. */
 export interface Walk {
-  readonly kind: number;
+  readonly kind: WalkKind;
   readonly id: number;
 }
 
@@ -60,7 +61,7 @@ function walkKey({ kind, id }: Walk): Uint8Array {
 
 /** Returns the walk that a key of `classWalksSet` stands for. */
 export function parseWalkKey(key: Uint8Array): Walk {
-  return { kind: idAtEnd(key.subarray(0, 8)), id: idAtEnd(key) };
+  return { kind: idAtEnd(key.subarray(0, 8)) as WalkKind, id: idAtEnd(key) };
 }
 
 /** Queues a walk, or changes the position of a queued one. */

@@ -1,10 +1,12 @@
 import { concatBytes, encodeUtf8, fromHex, must } from "@holdfast/base";
+import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { idPart, textPart, uint32Part } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, firstDerivedTag } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
 import {
   blob,
+  enumeration,
   flag,
   later,
   listOf,
@@ -26,8 +28,7 @@ export interface UploadRecord {
   /** The size that the client announced, or 0 if it is unknown. */
   readonly sizeBytes: number;
   readonly partSizeBytes: number;
-  /** A value of `ConflictPolicy`. */
-  readonly conflict: number;
+  readonly conflict: ConflictPolicy;
   /** The leader time at which the upload expires. It is 0 once the upload has been cancelled; see `isCancelled`. */
   readonly expiresAtMs: number;
   /** The number of stored parts. */
@@ -99,7 +100,7 @@ export const uploadTable = defineTable({
     name: text,
     sizeBytes: uint,
     partSizeBytes: uint,
-    conflict: uint,
+    conflict: enumeration(),
     expiresAtMs: uint,
     partCount: uint,
     partLimit: uint,

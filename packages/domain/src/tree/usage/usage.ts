@@ -15,7 +15,7 @@ export interface SumsRecord {
   /** Size of the older versions. */
   readonly oldBytes: number;
   readonly folderCount: number;
-  /** See `tree/metadata-bytes.ts`. A folder's row includes the folder's own metadata. */
+  /** See `tree/usage/metadata-bytes.ts`. A folder's row includes the folder's own metadata. */
   readonly metadataBytes: number;
 }
 

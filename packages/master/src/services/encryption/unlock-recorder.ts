@@ -113,6 +113,6 @@ export class UnlockRecorder {
   }
 }
 
-function nameOf(outcome: number): string {
+function nameOf(outcome: UnlockOutcome): string {
   return Object.entries(UnlockOutcome).find(([, value]) => value === outcome)?.[0] ?? "";
 }

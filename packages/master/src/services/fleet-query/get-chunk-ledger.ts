@@ -13,7 +13,6 @@ import {
 } from "@holdfast/proto/fleet/v1/fleet";
 import {
   arrivalsRing,
-  ledgerKinds,
   removalsRing,
   type LedgerRecord,
   type LedgerRing,
@@ -75,7 +74,7 @@ function entriesOf({ index, atMs, actor }: LedgerRow, item: LedgerRecord): reado
     create(LedgerEntrySchema, {
       index: BigInt(index),
       atMs: BigInt(atMs),
-      kind: ledgerKinds[item.kind] ?? "",
+      kind: item.kind,
       nodeId,
       actor,
       reason: item.reason,
