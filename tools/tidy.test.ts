@@ -1,6 +1,6 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { checkDecisionRecord, checkDocument, checkProject, checkSource } from "./tidy.ts";
+import { checkDecisionRecord, checkDocument, checkFolders, checkProject, checkSource } from "./tidy.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const messages = (file: string, text: string): readonly string[] =>
@@ -116,6 +116,15 @@ describe("tidy: each rule reports its violations", () => {
     expect(imports("fs/write/a.ts", "../uploads/b.ts")[0]).toContain("write may not import uploads");
     expect(imports("http/a.ts", "../auth/b.ts")[0]).toContain("http may not import auth");
     expect(imports("node/a.ts", "../config.ts")[0]).toContain("node may not import .,");
+  });
+  it("refuses a folder with more than 45 source files", () => {
+    const files = Array.from({ length: 45 }, (_, number) => `packages/rpc/src/${number}.ts`);
+    expect(checkFolders([...files, "packages/rpc/src/node/a.ts", "packages/rpc/src/README.md"])).toEqual([]);
+    expect(checkFolders([...files, "packages/rpc/src/a.test.ts"])).toMatchObject([{ file: "packages/rpc/src" }]);
+  });
+  it("refuses a front page that is too long", () => {
+    expect(checkDocument(".", "SECURITY.md", "é".repeat(2_000))).toEqual([]);
+    expect(checkDocument(".", "SECURITY.md", "é".repeat(2_001))[0]?.message).toContain("the limit is 4000");
   });
   it("refuses long files, vague names and exports without a docstring", () => {
     expect(messages("packages/rpc/src/a.ts", "\n".repeat(500))[0]).toContain("the limit is 400");

@@ -268,9 +268,9 @@ function checkCatchBlocks(file: string, lines: readonly string[]): readonly Find
   );
 }
 
-/** Reports broken links and paths in a document. */
+/** Reports broken links and paths in a document, and a front page that is too long. */
 export function checkDocument(root: string, file: string, text: string): readonly Finding[] {
-  const findings: Finding[] = [];
+  const findings = [...checkPageSize(file, text)];
   text.split("\n").forEach((line, index) => {
     for (const [, target = ""] of line.matchAll(/\]\((?!https?:|#|mailto:)([^)\s#]+)(?:#[^)]*)?\)/g)) {
       if (!existsSync(path.resolve(root, path.dirname(file), target)))
@@ -311,12 +311,42 @@ export function checkPackages(root: string): readonly Finding[] {
   return findings;
 }
 
+const folderFilesMax = 45;
+
+/** Reports folders with too many source files. Tests and style sheets count too. */
+export function checkFolders(files: readonly string[]): readonly Finding[] {
+  const sources = files.filter((file) => !file.endsWith(".md"));
+  return [...Map.groupBy(sources, (file) => path.posix.dirname(file))]
+    .filter(([, { length }]) => length > folderFilesMax)
+    .map(([file, { length }]) => ({
+      file,
+      line: 1,
+      message: `${length} files; the limit is ${folderFilesMax}: group them by subject`,
+    }));
+}
+
+/** The size limits of the pages that newcomers read first. They may only be reduced. */
+const pageBytesMax: Readonly<Record<string, number>> = {
+  "README.md": 9_000,
+  "SECURITY.md": 4_000,
+  "CONTRIBUTING.md": 10_000,
+  "ARCHITECTURE.md": 24_768,
+};
+
+function checkPageSize(file: string, text: string): readonly Finding[] {
+  const [bytes, limit = Infinity] = [Buffer.byteLength(text), pageBytesMax[file]];
+  return bytes > limit
+    ? [{ file, line: 1, message: `${bytes} bytes; the limit is ${limit}: move details to docs/` }]
+    : [];
+}
+
 /** Runs all checks on the whole project. */
 export function checkProject(root: string): readonly Finding[] {
-  const findings: Finding[] = [...checkPackages(root)];
+  const files = projectFiles(root);
+  const findings: Finding[] = [...checkPackages(root), ...checkFolders(files)];
   const indexFile = `${recordsFolder}/README.md`;
   const index = readFileSync(path.join(root, indexFile), "utf8");
-  for (const file of projectFiles(root)) {
+  for (const file of files) {
     const text = readFileSync(path.join(root, file), "utf8");
     findings.push(...(file.endsWith(".md") ? checkDocument(root, file, text) : checkSource(file, text)));
     if (file.startsWith(`${recordsFolder}/`) && file !== indexFile)
