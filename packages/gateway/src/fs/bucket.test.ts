@@ -163,7 +163,7 @@ test("a folder-limited caller sees that folder as a bucket, and cannot exceed th
   expect(await refusal(inBucket((bucket) => bucket.remove(), limited(owner)))).toBe("denied");
   const bob = limited((await simulated.signIn(bobs)).caller);
   const names = async () => (await run((files) => files.listBuckets(), bob)).map(({ name }) => name);
-  expect(await names()).toEqual([]);
+  expect(await refusal(names())).toBe("denied");
   expect(await refusal(inBucket((bucket) => bucket.head("sub/k"), bob))).toBe("NoSuchBucket");
   await simulated.settle(api().setShares({ entryId: folderId, granteeNames: [bobs.email], role: Role.VIEWER }));
   expect(await names()).toEqual(["data", "sub"]);

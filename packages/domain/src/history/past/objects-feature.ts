@@ -25,7 +25,13 @@ import { childrenAt } from "../../tree/past/past.ts";
 import { firstFileKey } from "../../tree/entries/collation.ts";
 import { presentPlace } from "../../tree/places/places.ts";
 import { teamFolderOfBucket } from "../../tree/access/team-buckets.ts";
-import { bucketOf, listedBucketsMax, sliceBuckets, teamBuckets } from "../../s3/objects/bucket-operations.ts";
+import {
+  bucketOf,
+  keyFolderGone,
+  listedBucketsMax,
+  sliceBuckets,
+  teamBuckets,
+} from "../../s3/objects/bucket-operations.ts";
 import { listObjects } from "../../s3/objects/list-objects.ts";
 import { listObjectVersions } from "../../s3/objects/list-versions.ts";
 import { objectResponse } from "../../s3/objects/object-response.ts";
@@ -77,7 +83,7 @@ function pastBucket(wanted: string, nowMs: number): Resource<Granted> {
 
 function* listPastBuckets(view: PastView): Slices<readonly PlainOf<Bucket>[]> {
   const top = topOf(view);
-  if (!top.ok) return [];
+  if (!top.ok) throw queryError(keyFolderGone.error);
   const { entryId, place } = top.value;
   const ownName = view.account.folderId === 0 ? undefined : place.name;
   const buckets = ownName === undefined ? [] : [bucketOf(asBucket(view, top.value))];

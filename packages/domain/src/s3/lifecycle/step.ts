@@ -10,7 +10,7 @@ import { restOfTimeKey } from "../../store/time-key.ts";
 import { isDue } from "../../changes/objects/expiry-dates.ts";
 import { activeLifecycle, type ActiveLifecycle } from "../../changes/objects/lifecycle-rules.ts";
 import { decideDeleteObjects } from "../objects/decide-delete.ts";
-import { decideIndexKeys } from "../objects/key-order.ts";
+import { indexingEvents } from "../objects/key-order.ts";
 import { abortOf } from "../objects/multipart-access.ts";
 import { entryTable } from "../../tree/entries/entries.ts";
 import { isCancelled, uploadExpirySet, uploadTable } from "../../tree/usage/upload-tables.ts";
@@ -43,15 +43,13 @@ export function bucketStep(tables: TableReader, folderId: number, cursor: Cursor
   const lifecycle = activeLifecycle(tables, folderId);
   if (lifecycle === undefined) return { hasWork: false, decide: () => ({ events: [], next: undefined }) };
   const slice = findExpired(tables, lifecycle, cursor);
-  const { expired, next, unindexedFolderId } = slice;
+  const { expired, next, unindexedFolderId: entryId } = slice;
   if (expired.length > 0) return { hasWork: true, decide: (context) => expire(tables, lifecycle, slice, context) };
-  const events = unindexedFolderId === undefined ? [] : indexingEvents(tables, unindexedFolderId);
+  const events =
+    entryId === undefined
+      ? []
+      : indexingEvents(tables, { entryId, entry: must(tables.get(entryTable, [entryId]), "it was walked") });
   return { hasWork: events.length > 0, decide: () => ({ events, next }) };
-}
-
-function indexingEvents(tables: TableReader, entryId: number): readonly DomainEvent[] {
-  const decided = decideIndexKeys(tables, { entryId, entry: must(tables.get(entryTable, [entryId]), "it was walked") });
-  return decided.ok ? decided.value.events : [];
 }
 
 /** Deletes the first expired items of a slice. An item that cannot be deleted now is left for the next pass. */

@@ -7,7 +7,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { Slices } from "../../kernel/feature.ts";
 import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
-import { decided, refuse, type Refused } from "../../kernel/refusals.ts";
+import { decided, queryError, refuse, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
 import { teamOf, teamsSet } from "../../kernel/users.ts";
 import { idsIn, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -129,10 +129,16 @@ export function bucketOf({ entryId, entry, ownerId }: BucketFolder): PlainOf<Buc
   return { name: entry.name, entryId, ownerId, createdAtMs: entry.createdAtMs };
 }
 
-/** Lists the buckets, sorted by name. The list is empty if the S3 key's folder is in the trash or no longer shared. */
+/** An empty list of buckets would make an app that mirrors all of them delete its own copies. */
+export const keyFolderGone = refuseVerbatim(
+  "denied",
+  "The folder of this S3 key has been deleted or is no longer shared with you. Restore the folder, or create another key.",
+);
+
+/** Lists the buckets, sorted by name. Throws `denied` if the S3 key's folder is in the trash or no longer shared. */
 export function* listBuckets(tables: TableReader, top: TopFolder, view: View): Slices<readonly PlainOf<Bucket>[]> {
   const folder = view.find(top.entryId);
-  if (folder === undefined) return [];
+  if (folder === undefined) throw queryError(keyFolderGone.error);
   const children = childrenSet(top.entryId);
   const limit = Math.min(listedBucketsMax, orderedRank(tables, children, firstFileKey));
   const buckets = top.ownName === undefined ? [] : [bucketOf(folder)];

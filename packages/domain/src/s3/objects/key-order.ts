@@ -4,10 +4,9 @@
  * index therefore costs nothing for accounts that do not use S3.
  */
 import { compareBytes, concatBytes, decodeUtf8, encodeUtf8, equalBytes, must, ok } from "@holdfast/base";
-import type { DecideResult } from "../../kernel/decision.ts";
-import type { EventOf } from "../../kernel/events.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { Resource } from "../../kernel/feature.ts";
-import { decided, notFound, unchanged } from "../../kernel/refusals.ts";
+import { notFound } from "../../kernel/refusals.ts";
 import { orderedCount, orderedIds, orderedInsert, orderedPageAfter, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -60,10 +59,10 @@ export function folderToIndex(entryId: number): Resource<Child> {
   };
 }
 
-/** Decides the next step in building a folder's index, if the folder needs one. */
-export function decideIndexKeys(tables: TableReader, folder: Child): DecideResult {
-  if (isListable(tables, folder, departureCountOf(tables, folder))) return unchanged;
-  return decided({ kind: "keysIndexed", entryId: folder.entryId, childCount: indexedAtOnceMax });
+/** Returns the next step in building a folder's index, if the folder needs one. */
+export function indexingEvents(tables: TableReader, folder: Child): readonly DomainEvent[] {
+  if (isListable(tables, folder, departureCountOf(tables, folder))) return [];
+  return [{ kind: "keysIndexed", entryId: folder.entryId, childCount: indexedAtOnceMax }];
 }
 
 /** Indexes the next children and departures of a folder. After the first step, every change also updates the index. */

@@ -1,5 +1,5 @@
 import { fromBinary } from "@bufbuild/protobuf";
-import { must } from "@holdfast/base";
+import { must, ok } from "@holdfast/base";
 import {
   GetBucketResponseSchema,
   ListBucketsResponseSchema,
@@ -34,7 +34,7 @@ import { addMetadata } from "../../tree/usage/sums.ts";
 import { readVersion, writeVersion } from "../../tree/versions/versions.ts";
 import { bucketOf, decideCreateBucket, decideSetBucketSettings, listBuckets } from "./bucket-operations.ts";
 import { decideDeleteBucket, decideDeleteObjects } from "./decide-delete.ts";
-import { decideIndexKeys, evolveKeysIndexed, folderToIndex } from "./key-order.ts";
+import { evolveKeysIndexed, folderToIndex, indexingEvents } from "./key-order.ts";
 import { listObjects } from "./list-objects.ts";
 import { importedVersionsIn, listObjectVersions } from "./list-versions.ts";
 import { objectResponse } from "./object-response.ts";
@@ -182,7 +182,7 @@ export const objectsFeature = [
     allowsPast: true,
     identify: ({ entryId }) => [entryId],
     access: ({ entryId }) => ({ writer: ownWriter, folder: folderToIndex(entryId) }),
-    decide: (tables, _index, { folder }) => decideIndexKeys(tables, folder),
+    decide: (tables, _index, { folder }) => ok({ events: indexingEvents(tables, folder), outcome: {} }),
   }),
 
   defineEvent("folderMarked", {

@@ -144,6 +144,14 @@ test("a snapshot of one folder keeps what has left the folder, and shows nothing
     );
 });
 
+test("a snapshot of a folder that was deleted permanently refuses to list its buckets", () => {
+  const { world, bucketId, now } = start();
+  const snapshot = pinned(now(), bucketId);
+  world.must({ kind: "trashEntry", userId, entryId: bucketId, onlyIfEmpty: false });
+  world.must({ kind: "purgeEntry", userId, entryId: bucketId });
+  expect(() => world.ask(snapshot, "listBuckets", {})).toThrow(/^The folder of this S3 key has been deleted/);
+});
+
 function createPinned(world: DomainWorld, pinnedAtMs: number) {
   const tokenSha256 = world.token();
   const limits = { isReadOnly: true, folderId: 0, lifetimeMs: 0, pinnedAtMs };
