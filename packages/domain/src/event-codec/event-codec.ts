@@ -62,7 +62,7 @@ export function eventFromWire(wire: Event): DomainEvent {
   const { event } = wire;
   if (event.case === undefined) throw unknownEvent("an event");
   if (hasUnknown(wire) || hasUnknown(event.value)) throw unknownEvent(`a field of ${event.case}`);
-  return caseToPlain(EventSchema, event);
+  return caseToPlain(EventSchema, event) as DomainEvent;
 }
 
 function hasUnknown(message: Message): boolean {

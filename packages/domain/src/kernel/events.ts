@@ -1,9 +1,17 @@
 import type { Event } from "@holdfast/proto/events/v1/events";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import type { CasesOf } from "@holdfast/proto/plain";
 import type { BatchChanger } from "./changer.ts";
 
 /** An event: a case of `holdfast.events.v1.Event` as plain data. The proto file documents the fields. */
-export type DomainEvent = CasesOf<Event["event"]>;
+export type DomainEvent = WithRoles<CasesOf<Event["event"]>>;
+
+/** The protocol declares the roles in these events as plain integers, and the type of a field must never change. */
+type WithRoles<E> = E extends {
+  readonly kind: "shareSet" | "transferOffered" | "accessRequested" | "accessRequestRemoved";
+}
+  ? { readonly [K in keyof E]: K extends "role" | `${string}Role` ? Role : E[K] }
+  : E;
 
 /** The names of all events. */
 export type EventKind = DomainEvent["kind"];

@@ -27,7 +27,14 @@ export class ClassWorld extends DomainWorld {
   }
 
   copy(entryId: number, targetParentId: number, targetName = ""): number {
-    const copy = { userId: this.ann.userId, entryId, targetParentId, targetName, conflict: 1, overwrites: false };
+    const copy = {
+      userId: this.ann.userId,
+      entryId,
+      targetParentId,
+      targetName,
+      conflict: 1,
+      overwrites: false,
+    } as const;
     return this.must({ kind: "copyEntry", ...copy }).entryId;
   }
 

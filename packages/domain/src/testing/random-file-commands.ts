@@ -1,5 +1,6 @@
 /** Random commands about files, for property tests of the domain. */
 import { crc32OfSmall, encodeUtf8 } from "@holdfast/base";
+import type { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { vacatedNamesTable } from "../changes/entries/vacated-names.ts";
 import { entryKind, entryTable } from "../tree/entries/entries.ts";
 import { ownerOf } from "../tree/entries/new-owners.ts";
@@ -25,7 +26,7 @@ export type Operation = {
   readonly pick: number;
   readonly other: number;
   readonly name: string;
-  readonly conflict: number;
+  readonly conflict: ConflictPolicy;
 };
 
 /** Operations of the accounts 1 and 2. */
@@ -56,7 +57,7 @@ export const operation: fc.Arbitrary<Operation> = fc.noBias(
     pick: fc.nat(1000),
     other: fc.nat(1000),
     name: fc.constantFrom(...names),
-    conflict: fc.integer({ min: 0, max: 3 }),
+    conflict: fc.integer({ min: 0, max: 3 }) as fc.Arbitrary<ConflictPolicy>,
   }),
 );
 

@@ -1,6 +1,7 @@
 /** A `DomainWorld` with a folder to rewind, for tests of particular situations. */
 import { asAccount, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { SkipReasonSchema } from "@holdfast/proto/rewind/v1/model";
 import { expect } from "vitest";
 import { readRewind, type Rewind, type Terms } from "../history/rewind/state.ts";
@@ -56,7 +57,7 @@ export class RewindWorld extends DomainWorld {
     this.send({ kind: "trashEntry", entryId });
   }
 
-  shareWithBob(entryId: number, role: number): void {
+  shareWithBob(entryId: number, role: Role): void {
     this.must({ kind: "setShares", userId: annId, entryId, granteeIds: [bobId], granteeNames: [], role });
   }
 

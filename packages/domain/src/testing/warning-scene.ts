@@ -1,5 +1,6 @@
 import { controllerActor, dayMs, deviceIdOf, must, roles, userActor, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { decideWarnings } from "../accounts/warnings/raise.ts";
 import { controllerRules, decide, decideStep } from "../features.ts";
 import { decideDueEmails } from "../activity/notifications/emails.ts";
@@ -112,7 +113,7 @@ export class Client {
     return new Client(this.#scene, { ...this.principal, deviceId, appPasswordId: deviceId });
   }
 
-  share(entryId: number, granteeId: number, role: number = roles.editor): void {
+  share(entryId: number, granteeId: number, role: Role = roles.editor): void {
     this.must({ kind: "setShares", userId: 0, entryId, granteeIds: [granteeId], granteeNames: [], role });
   }
 }

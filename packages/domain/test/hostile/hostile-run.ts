@@ -1,5 +1,6 @@
 /** Sends a long random sequence of commands from hostile senders, and checks the rules of `rules.ts` after each. */
 import { asAccount, must, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { createSeededRandom, type SeededRandom } from "@holdfast/runtime/sim";
 import { WriteBuffer } from "../../src/store/write-buffer.ts";
 import { controllerRules, decide, decideStep, evolveBatch, rulesOfCommand } from "../../src/features.ts";
@@ -96,7 +97,7 @@ function createWorld(random: SeededRandom): DomainWorld {
   const rootIds = emails.map((email) => world.user(email).rootId);
   for (const userId of userIds.slice(0, emails.length))
     world.must({ kind: "changeUser", userId, ...limits, uploadsMax: 2 });
-  const share = (userId: number, entryId: number, granteeId: number, role: number) =>
+  const share = (userId: number, entryId: number, granteeId: number, role: Role) =>
     world.must({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
   for (const name of ["shared", "vault"]) {
     const folderId = world.folder(1, must(rootIds[0], "Ann has a root folder"), name);

@@ -1,6 +1,7 @@
 /** What a gateway and the worker that runs an off-site job tell each other. It is plain data, which can cross processes. */
 import type { ClaimJobResponse } from "@holdfast/proto/master/v1/offsite";
 import type {
+  JobProgress_Phase,
   JobResult,
   S3Credentials,
   StoredJob,
@@ -22,8 +23,7 @@ export interface JobOrder extends Omit<PlainOf<ClaimJobResponse>, "job" | "targe
 
 /** How far a job has come. */
 export interface JobStatus {
-  /** A `JobProgress_Phase`. */
-  readonly phase: number;
+  readonly phase: JobProgress_Phase;
   readonly doneBytes: number;
   readonly totalBytes: number | undefined;
   /** See `StoredJob.checkpoint`. */

@@ -77,7 +77,14 @@ test("versions that were saved while the clock was years behind are not deleted 
   pass(32);
   world.behindMs = yearsMs;
   for (const content of [1, 2, 3]) {
-    const file = { userId, parentId, name: "0", conflict: 2, sizeBytes: 1, inlineContent: Uint8Array.of(content) };
+    const file = {
+      userId,
+      parentId,
+      name: "0",
+      conflict: 2,
+      sizeBytes: 1,
+      inlineContent: Uint8Array.of(content),
+    } as const;
     world.must(commitFile(file));
   }
   world.fold([{ kind: "lifecycleTimeNoted" }]);

@@ -22,7 +22,7 @@ import {
 } from "@holdfast/domain/kernel";
 import { commitFile, DomainWorld, moveEntry } from "@holdfast/domain/testing/domain-world";
 import { findFor, inboxTable } from "@holdfast/domain/tree";
-import { Intent } from "@holdfast/proto/model/v1/model";
+import { Intent, type Role } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { rowsWithPrefix } from "../indexes/table-range.ts";
 import { judgeRestored, judgeSurvivor } from "../recovery/judge-recovery.ts";
@@ -55,7 +55,7 @@ async function backedUp() {
   const fileId = world.file(userId, folderId, "secret");
   world.file(carol.userId, carol.rootId, "left behind");
   const danFileId = world.file(dan.userId, dan.rootId, "deleted");
-  const share = (entryId: number, granteeId: number, role: number) =>
+  const share = (entryId: number, granteeId: number, role: Role) =>
     run({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
   const link = (entryId: number) => {
     const limits = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };

@@ -1,4 +1,5 @@
 import { asAccount, dayMs, featureLevels, must, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { createUser, DomainWorld, startUpload } from "../../testing/domain-world.ts";
 import { decideDueEmails } from "../../activity/notifications/emails.ts";
@@ -13,7 +14,7 @@ function setUp(level?: number) {
   const world = new DomainWorld(level);
   const [ann, bob] = [world.user("ann@example.org"), world.user("bob@example.org")];
   const folderId = world.folder(ann.userId, ann.rootId, "Drafts");
-  const invitation = (guestEmails: readonly string[], role: number = roles.editor): CommandOf<"inviteGuests"> => ({
+  const invitation = (guestEmails: readonly string[], role: Role = roles.editor): CommandOf<"inviteGuests"> => ({
     kind: "inviteGuests",
     userId: ann.userId,
     entryId: folderId,

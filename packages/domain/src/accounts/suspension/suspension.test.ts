@@ -1,4 +1,5 @@
 import { asAccount, isConfirmedWithAll, must, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { beforeEach, expect, test } from "vitest";
 import { DomainWorld } from "../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
@@ -23,7 +24,7 @@ beforeEach(() => {
   shareWithCy(folderId, roles.manager);
 });
 
-const shareWithCy = (entryId: number, role: number) =>
+const shareWithCy = (entryId: number, role: Role) =>
   world.must({ kind: "setShares", userId: bob, entryId, granteeIds: [cy], granteeNames: [], role });
 const suspend = () => world.fold(suspendAccess(world.tables, "recordsMissing"));
 const listOf = (userId: number) => world.ask(asAccount(userId), "listSuspended", {}).credentials;

@@ -1,5 +1,6 @@
 /** "line N" in a test title refers to rule N of ADR 46. */
 import { asAccount, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld } from "../../testing/domain-world.ts";
@@ -13,7 +14,7 @@ let world: DomainWorld;
 
 const create = (name: string, managerName = "ann@example.org") =>
   world.run({ kind: "createTeamFolder", userId: admin, name, quotaBytes: 3, managerName });
-const share = (userId: number, entryId: number, granteeId: number, role: number) =>
+const share = (userId: number, entryId: number, granteeId: number, role: Role) =>
   world.run({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
 const disable = (userId: number, isDisabled: boolean) => world.must({ kind: "changeUser", userId, isDisabled });
 const appoint = (managerName: string) => world.run({ kind: "appointManager", userId: admin, teamId, managerName });

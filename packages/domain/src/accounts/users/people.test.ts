@@ -199,7 +199,7 @@ describe("a quota", () => {
 
   it("does not count the old version that an upload will cause to be deleted", () => {
     const { userId, rootId: parentId } = world.user();
-    const file = { userId, parentId, name: "a", conflict: 2 };
+    const file = { userId, parentId, name: "a", conflict: 2 } as const;
     world.must({ kind: "changeUser", userId, quotaBytes: recentVersionsMax * 1024 });
     for (let count = 0; count < recentVersionsMax; count++)
       world.must(commitFile({ ...file, inlineContent: new Uint8Array(1024).fill(count), sizeBytes: 1024 }));

@@ -48,7 +48,13 @@ describe("counting", () => {
     const { ann, laptop, documentsId } = agedScene();
     for (let number = 0; number < 20; number++) {
       const entryId = laptop.put(documentsId, "new");
-      const move = { entryId, targetParentId: documentsId, targetName: String(number), ifRevision: 0, conflict: 2 };
+      const move = {
+        entryId,
+        targetParentId: documentsId,
+        targetName: String(number),
+        ifRevision: 0,
+        conflict: 2,
+      } as const;
       laptop.must({ kind: "moveEntry", userId: 0, ...move });
     }
     expect(ann.warnings()).toMatchObject([{ fileCount: 20 }]);

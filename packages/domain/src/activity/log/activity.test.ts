@@ -1,4 +1,5 @@
 import { asAccount, roles, type LinkPrincipal } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { checkDeadline } from "../../testing/check-deadline.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
@@ -19,7 +20,7 @@ function setUp() {
   later();
   return {
     ...{ world, ann, bob, rootId, secret, plans, other, as, later },
-    share: (entryId: number, role: number = roles.editor) =>
+    share: (entryId: number, role: Role = roles.editor) =>
       as(ann).must({ kind: "setShares", userId: ann, entryId, granteeIds: [bob], granteeNames: [], role }),
     move: (entryId: number, targetParentId: number, targetName = "") =>
       as(ann).must(moveEntry({ userId: ann, entryId, targetParentId, targetName })),

@@ -52,7 +52,7 @@ describe("the depth limit", () => {
     const [a, b] = [chain("a", 200), chain("b", 56)];
     for (let number = 0; number < 60; number++) world.folder(userId, b.topId, `wide ${number}`);
     expect(world.run(move(b.topId, a.bottomId))).toBe("invalidArgument");
-    const copy = { userId, entryId: b.topId, targetParentId: a.bottomId, targetName: "", conflict: 1 };
+    const copy = { userId, entryId: b.topId, targetParentId: a.bottomId, targetName: "", conflict: 1 } as const;
     expect(world.run({ kind: "copyEntry", ...copy })).toBe("invalidArgument");
     trash(b.bottomId);
     world.must(move(b.topId, a.bottomId));

@@ -1,6 +1,7 @@
 import { asAccount, featureLevels, must, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { LinkState } from "@holdfast/proto/model/v1/link";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
@@ -38,7 +39,7 @@ function begin(level?: number): void {
 beforeEach(() => begin());
 afterEach(() => checkAgreement(world));
 
-const share = (userId: number, entryId: number, granteeId: number, role: number) =>
+const share = (userId: number, entryId: number, granteeId: number, role: Role) =>
   world.must({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
 const move = (userId: number, entryId: number, targetParentId: number, more: Partial<CommandOf<"moveEntry">> = {}) => {
   world.actor = `user:${userId}`;

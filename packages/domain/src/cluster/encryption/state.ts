@@ -1,6 +1,6 @@
 /** What the masters know about the encryption of each machine (ADR 101). */
 import { equalBytes, minuteMs } from "@holdfast/base";
-import { Protection, UnattendedUnlock_Mode } from "@holdfast/proto/encryption/v1/encryption";
+import { Protection, UnattendedUnlock_Mode, type UnlockOutcome } from "@holdfast/proto/encryption/v1/encryption";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { idFloorCounter, readCounter } from "../../kernel/state.ts";
@@ -26,7 +26,7 @@ export interface MachineEncryptionRow {
   readonly revokedIndex: number;
   readonly lastUnlockedAtMs: number;
   /** The outcome, address and time of the last `UnlockNoted` event. */
-  readonly notedOutcome: number;
+  readonly notedOutcome: UnlockOutcome;
   readonly notedAddress: string;
   readonly notedAtMs: number;
 }
@@ -46,7 +46,7 @@ export const machineEncryptionTable = defineTable({
     revokedAtMs: uint,
     revokedIndex: uint,
     lastUnlockedAtMs: uint,
-    notedOutcome: uint,
+    notedOutcome: enumeration(),
     notedAddress: text,
     notedAtMs: uint,
   }),

@@ -1,4 +1,5 @@
 import { must } from "@holdfast/base";
+import type { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import { describe, expect, test } from "vitest";
 import { checkDeadline } from "../../testing/check-deadline.ts";
 import type { AdminCommand } from "../../kernel/commands.ts";
@@ -78,7 +79,11 @@ const maintain = (nodeId: number, isForced = false, durationMs = 60_000): AdminC
   case: "startMaintenance",
   value: { nodeId, durationMs, reason: "fan", isForced },
 });
-const drill = (nodeId: number, kind: number, change: { durationMs?: number; delayMs?: number } = {}): AdminCommand => ({
+const drill = (
+  nodeId: number,
+  kind: DrillKind,
+  change: { durationMs?: number; delayMs?: number } = {},
+): AdminCommand => ({
   case: "startDrill",
   value: { nodeId, kind, durationMs: 10_000, delayMs: 0, ...change },
 });

@@ -64,7 +64,7 @@ describe("by path", () => {
   it("a move, a copy or a deletion with an ETag succeeds only if the ETag matches", () => {
     const { world, userId, stat } = withDocs();
     const path = "/docs/caf\u00e9.txt";
-    const transfer = { userId, entryId: 0, path, targetParentId: 0, targetName: "b", conflict: 1 };
+    const transfer = { userId, entryId: 0, path, targetParentId: 0, targetName: "b", conflict: 1 } as const;
     const commands = (ifTag: string): readonly DomainCommand[] => [
       moveEntry({ ...transfer, ifTag }),
       { kind: "copyEntry", ...transfer, ifTag },

@@ -1,5 +1,6 @@
 import { activeLocks, asAccount, must, roles, type Principal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { checkDeadline } from "../../testing/check-deadline.ts";
@@ -37,7 +38,7 @@ afterEach(() => {
   ]);
 });
 
-function share(granteeId: number, role: number): void {
+function share(granteeId: number, role: Role): void {
   world.must({ kind: "setShares", userId: ann, entryId: docsId, granteeIds: [granteeId], granteeNames: [], role });
 }
 

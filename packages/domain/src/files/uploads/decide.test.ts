@@ -181,7 +181,7 @@ describe("validation of uploads", () => {
     ["part size 0", { partSizeBytes: 0 }],
     ["part size 2 GiB", { partSizeBytes: 2 ** 31 }],
     ["too many parts", { sizeBytes: partSizeBytes * uploadPartsMax + 1 }],
-    ["unknown policy", { conflict: 7 }],
+    ["unknown policy", { conflict: 7 as ConflictPolicy }],
   ])("refuses a start with %s", (_why, change) => {
     expect(world.run(start(change))).toBe("invalidArgument");
   });

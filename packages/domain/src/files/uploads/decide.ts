@@ -194,7 +194,7 @@ export function decideStoreUploadPart(
   if (former !== undefined && former.lengthBytes === lengthBytes && equalBytes(former.sha256, sha256)) {
     return unchanged;
   }
-  const tooMuch = checkPartFits(tables, { lengthBytes, replacedBytes: former?.lengthBytes }, context);
+  const tooMuch = checkPartFits(tables, upload, { lengthBytes, replacedBytes: former?.lengthBytes }, context);
   if (tooMuch !== undefined) return tooMuch;
   const written = decideChunksWritten(tables, chunks, context);
   if (!written.ok) return written;
@@ -217,10 +217,11 @@ export function decideStoreUploadPart(
 /** Checks a part against the quota and the limits on uploads. `replacedBytes` is undefined for a new part. */
 function checkPartFits(
   tables: TableReader,
+  upload: UploadRecord,
   { lengthBytes, replacedBytes }: { readonly lengthBytes: number; readonly replacedBytes: number | undefined },
   context: UploadContext,
 ): Refused | undefined {
-  const { upload, target } = context;
+  const { target } = context;
   const storedBytes = upload.storedBytes - (replacedBytes ?? 0);
   const ownerId = target?.folder.ownerId ?? upload.ownerId;
   return (

@@ -1,4 +1,5 @@
 import { asAccount, dayMs, deviceIdOf, hourMs, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
 import { locateFolder } from "../../tree/places/locate.ts";
@@ -33,7 +34,7 @@ function start() {
     move: (entryId: number, targetParentId: number, targetName = "") =>
       world.must(moveEntry({ userId: ann, entryId, targetParentId, targetName })),
     trash: (entryId: number) => world.must({ kind: "trashEntry", userId: ann, entryId, onlyIfEmpty: false }),
-    share: (entryId: number, role: number) =>
+    share: (entryId: number, role: Role) =>
       world.must({ kind: "setShares", userId: ann, entryId, granteeIds: [bob], granteeNames: [], role }),
     /** Returns a line for each changer, with the numbers of additions, edits, moves and deletions. */
     lines: (userId: number, entryId: number, fromMs = 0) =>

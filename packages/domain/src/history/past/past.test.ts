@@ -1,5 +1,6 @@
 import { asAccount, dayMs, roles, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { beforeEach, expect, test } from "vitest";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
@@ -21,7 +22,7 @@ const now = () => world.atMs + 1;
 const at = (atMs: number, userId: number): AccountPrincipal => ({ ...asAccount(userId), atMs });
 const namesIn = (principal: AccountPrincipal, path: string) =>
   world.ask(principal, "listFolder", { path }).entries.map(({ name }) => name);
-const share = (granteeId: number, role: number) =>
+const share = (granteeId: number, role: Role) =>
   world.must({ kind: "setShares", userId: ann, entryId: tripsId, granteeIds: [granteeId], granteeNames: [], role });
 const trash = (userId: number, entryId: number) =>
   world.must({ kind: "trashEntry", userId, entryId, onlyIfEmpty: false });

@@ -92,7 +92,7 @@ export const rewindTable = defineTable({
     keepsNew: flag,
     filters: listOf(
       nested<Filter>({
-        kinds: listOf(uint),
+        kinds: listOf(enumeration()),
         entryIds: listOf(uint),
         addedToIds: listOf(uint),
         withinId: uint,

@@ -1,4 +1,5 @@
 import { asAccount, dayMs, must, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { plainOf } from "@holdfast/proto/plain";
 import { RewindTermsSchema } from "@holdfast/proto/rewind/v1/model";
 import { expect, test } from "vitest";
@@ -40,7 +41,7 @@ function start() {
       world.must(
         commitFile({ userId, parentId: work, name, conflict: 2, inlineContent: new Uint8Array(sizeBytes), sizeBytes }),
       ),
-    share: (role: number) =>
+    share: (role: Role) =>
       as(ann).must({ kind: "setShares", userId: ann, entryId: work, granteeIds: [bob], granteeNames: [], role }),
     names: (folderId: number) =>
       idsIn(world.tables, childrenSet(folderId)).map((id) => locateFolder(world.tables, id).entry.name),

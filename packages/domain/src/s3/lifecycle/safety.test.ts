@@ -1,5 +1,6 @@
 import { asAccount, dayMs, hourMs, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import fc from "fast-check";
 import { beforeEach, describe, expect, inject, test } from "vitest";
 import { commitFile, moveEntry } from "../../testing/domain-world.ts";
@@ -18,7 +19,7 @@ beforeEach(() => void (world = new LifecycleWorld()));
 
 const setVersioning = (versioning = {}, name = bucket) =>
   world.must({ kind: "setVersioning", userId, bucket: name, versioning });
-const share = (entryId: number, role: number) =>
+const share = (entryId: number, role: Role) =>
   world.must({ kind: "setShares", userId, entryId, granteeIds: [bobId], granteeNames: [], role });
 const trash = (entryId: number) => world.must({ kind: "trashEntry", userId, entryId, onlyIfEmpty: false });
 const restore = (entryId: number) => world.must({ kind: "restoreEntry", userId, entryId, targetParentId: 0 });
@@ -276,7 +277,7 @@ describe("access", () => {
   test("the rules of a team folder stop when their author is no longer a manager", () => {
     const [teamId, entryId] = [3, 900];
     world.fold([{ kind: "teamFolderCreated", teamId, rootEntryId: entryId, name: "Team", quotaBytes: 0 }]);
-    const setRole = (role: number) =>
+    const setRole = (role: Role) =>
       world.fold([{ kind: "shareSet", entryId, granteeId: bobId, role, userId, alias: "", formerRole: 0 }]);
     setRole(roles.manager);
     const [firstId, secondId] = ["a", "b"].map((name) => world.file(bobId, entryId, name));

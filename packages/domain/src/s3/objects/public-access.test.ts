@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { asAccount, deviceIdOf, featureLevels, roles, type AccountPrincipal, type Principal } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { BucketSettingsSchema } from "@holdfast/proto/model/v1/objects";
 import { plainOf } from "@holdfast/proto/plain";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -162,7 +163,7 @@ test("in a team folder, only those who may create links publish, and their objec
   } as const;
   const { entryId } = world.must(team);
   const bucket = `web-team-${entryId}`;
-  const setRole = (role: number) =>
+  const setRole = (role: Role) =>
     send({ kind: "setShares", userId: ann, entryId, granteeIds: [bob], granteeNames: [], role });
   const upload = (name: string, sender: AccountPrincipal) => put(name, { isPublic: true, bucket, sender });
   setRole(roles.editor);

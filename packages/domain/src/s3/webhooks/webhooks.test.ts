@@ -1,4 +1,5 @@
 import { asAccount, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { QueueAction } from "@holdfast/proto/webhooks/v1/model";
 import { beforeEach, expect, test } from "vitest";
 import { DomainWorld } from "../../testing/domain-world.ts";
@@ -25,7 +26,7 @@ beforeEach(() => {
 
 const setDestination = (fields: object) =>
   world.must({ kind: "setWebhookDestination", name: "app", userId: ann, isNew: false, allowedEmails: [], ...fields });
-const giveBob = (role: number) =>
+const giveBob = (role: Role) =>
   world.must({ kind: "setShares", userId: ann, entryId: bucketId, granteeIds: [bob], granteeNames: [], role });
 
 function subscribe(userId: number, suffix = ""): string {

@@ -1,4 +1,5 @@
 import { accessRequestLimits, asAccount, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { checkDeadline } from "../../testing/check-deadline.ts";
 import { DomainWorld } from "../../testing/domain-world.ts";
@@ -15,9 +16,9 @@ function setUp(level?: number) {
   const [ann, bob, cy] = [world.user(), world.user("bob@example.org").userId, world.user("cy@example.org").userId];
   const folderId = world.folder(ann.userId, ann.rootId, "Plans");
   const fileId = world.file(ann.userId, folderId, "a.txt");
-  const share = (entryId: number, granteeId: number, role: number) =>
+  const share = (entryId: number, granteeId: number, role: Role) =>
     world.must({ kind: "setShares", userId: ann.userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
-  const request = (entryId: number, role: number = roles.editor, message = "") =>
+  const request = (entryId: number, role: Role = roles.editor, message = "") =>
     world.run({ kind: "requestAccess", userId: bob, entryId, role, message });
   const pending = (userId = ann.userId) =>
     world
@@ -45,7 +46,7 @@ it("the owner and the managers are asked, and the requester is told about the ro
 it("granting a request raises the role of a share, but never lowers it", () => {
   const { world, bob, fileId, share, request, told, answer } = setUp();
   share(fileId, bob, roles.commenter);
-  const roleAfter = (role: number) => {
+  const roleAfter = (role: Role) => {
     request(fileId);
     world.must({ kind: "grantAccessRequest", ...answer, role });
     return world.ask(asAccount(bob), "listShares", { entryId: BigInt(fileId) }).role;
@@ -68,7 +69,7 @@ it("neither a repeated nor a declined request reaches the owner again", () => {
 
 it("a requester cannot raise the role of a request that the owner may be about to grant", () => {
   const { world, ann, bob, fileId, share, request } = setUp();
-  const shownAfter = (role: number) => {
+  const shownAfter = (role: Role) => {
     request(fileId, role);
     return world.ask(asAccount(ann.userId), "listAccessRequests", {}).requests[0]?.role;
   };

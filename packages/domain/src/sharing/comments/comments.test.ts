@@ -2,6 +2,7 @@ import { asAccount, commentLimits, featureLevels, must, roles, type LinkPrincipa
 import type { Principal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { CommentAuthorKind } from "@holdfast/proto/model/v1/comment";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { describe, expect, test } from "vitest";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
 import { controllerRules, decide, decideStep } from "../../features.ts";
@@ -32,7 +33,7 @@ class Studio {
       this.share(position + 2, role);
   }
 
-  share(granteeId: number, role: number, entryId = this.folderId) {
+  share(granteeId: number, role: Role, entryId = this.folderId) {
     return this.run(ann, { kind: "setShares", userId: 1, entryId, granteeIds: [granteeId], granteeNames: [], role });
   }
 

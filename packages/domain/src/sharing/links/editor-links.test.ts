@@ -1,5 +1,6 @@
 import { asAccount, featureLevels, roles } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { DomainWorld, moveEntry } from "../../testing/domain-world.ts";
@@ -24,7 +25,7 @@ function start(level: number = featureLevels.isolation): void {
 }
 afterEach(() => checkAgreement(world));
 
-const setRole = (granteeId: number, role: number, userId: number = ann) =>
+const setRole = (granteeId: number, role: Role, userId: number = ann) =>
   world.run({ kind: "setShares", userId, entryId: studioId, granteeIds: [granteeId], granteeNames: [], role });
 const allow = (editorsMayLink: boolean, userId: number = ann, entryId = studioId) =>
   world.run({ kind: "setEditorLinks", userId, entryId, editorsMayLink });

@@ -1,5 +1,6 @@
 import { asAccount, featureLevels, roles, type LinkPrincipal } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
 import { decide, evolve, rulesOfEvent } from "../../features.ts";
@@ -23,7 +24,7 @@ function managed({ level = featureLevels.isolation as number, isUploadOnly = fal
     addedIds,
     removedIds,
   });
-  const share = (role: number, granteeId = groupId, userId = ann.userId, sharedId = clientsId) =>
+  const share = (role: Role, granteeId = groupId, userId = ann.userId, sharedId = clientsId) =>
     ({ kind: "setShares", userId, entryId: sharedId, granteeIds: [granteeId], granteeNames: [], role }) as const;
   const unshare = {
     kind: "removeShare",

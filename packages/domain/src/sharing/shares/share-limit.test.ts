@@ -1,4 +1,5 @@
 import { roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { DomainWorld } from "../../testing/domain-world.ts";
 import { DecodedRows } from "../../store/decoded-rows.ts";
@@ -16,7 +17,7 @@ test("an owner at the limit of shared items can add shares and links only to ite
   for (let number = 1; number < sharedEntriesMax; number++)
     orderedInsert(rows, sharedBySet(userId), idKey(100 + number));
   rows.flush();
-  const share = (entryId: number, role: number) =>
+  const share = (entryId: number, role: Role) =>
     world.run({ kind: "setShares", userId, entryId, granteeIds, granteeNames: [], role });
   expect([share(lastId, roles.viewer), share(nextId, roles.viewer), share(lastId, roles.editor)]).toEqual([
     {},

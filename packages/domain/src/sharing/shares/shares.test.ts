@@ -1,6 +1,7 @@
 /** "Rule N" refers to the numbered rules of ADR 46. */
 import { asAccount, must, roles, sharedWithMeId } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../testing/domain-world.ts";
@@ -25,7 +26,7 @@ beforeEach(() => {
 });
 afterEach(() => checkAgreement(world));
 
-const share = (entryId: number, granteeId: number, role: number, userId: number = ann) =>
+const share = (entryId: number, granteeId: number, role: Role, userId: number = ann) =>
   world.run({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
 const unshare = (entryId: number, granteeId: number, userId: number = ann) =>
   world.run({ kind: "removeShare", userId, entryId, granteeId, granteeName: "" });
@@ -94,7 +95,7 @@ test("bad input is refused and changes nothing", () => {
 
 test("on a full disk, a role can be lowered but not raised or granted", () => {
   share(tripsId, bob, editor);
-  const isRefused = (role: number, ...granteeIds: number[]) =>
+  const isRefused = (role: Role, ...granteeIds: number[]) =>
     isRefusedOnFullDisk(world.tables, {
       kind: "setShares",
       userId: ann,
@@ -195,7 +196,7 @@ test("rule 4: a hidden item reappears when it is shared again with a group, or w
     for (const step of steps) step();
     return received(bob);
   };
-  const give = (role: number) => () => share(tripsId, groupId, role);
+  const give = (role: Role) => () => share(tripsId, groupId, role);
   join();
   give(viewer)();
   expect(afterHiding(() => unshare(tripsId, groupId), give(viewer))).toEqual(["Trips"]);

@@ -2,6 +2,7 @@
 import { asAccount, roles } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { LinkState } from "@holdfast/proto/model/v1/link";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { checkDeadline } from "../../testing/check-deadline.ts";
@@ -33,11 +34,11 @@ function begin(): void {
 beforeEach(begin);
 afterEach(() => checkAgreement(world));
 
-const offer = (userId: number, entryId: number, receiverName: string, keptRole = 0) =>
+const offer = (userId: number, entryId: number, receiverName: string, keptRole: Role = 0) =>
   world.run({ kind: "offerTransfer", userId, entryId, receiverName, keptRole });
 const accept = (userId: number, entryId: number = tripsId) => world.run({ kind: "acceptTransfer", userId, entryId });
-const giveTrips = (keptRole = 0) => [offer(ann, tripsId, "bob@example.org", keptRole), accept(bob)];
-const share = (userId: number, entryId: number, granteeId: number, role: number) =>
+const giveTrips = (keptRole: Role = 0) => [offer(ann, tripsId, "bob@example.org", keptRole), accept(bob)];
+const share = (userId: number, entryId: number, granteeId: number, role: Role) =>
   world.must({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
 const trash = (userId: number, entryId: number) =>
   world.run({ kind: "trashEntry", userId, entryId, onlyIfEmpty: false });

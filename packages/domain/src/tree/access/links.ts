@@ -9,6 +9,7 @@ import { defineTable, type TableReader } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import {
   blob,
+  enumeration,
   flag,
   later,
   listOf,
@@ -115,7 +116,7 @@ export const linkTable = defineTable({
       optionalOf(
         nested<PublicBucket>({
           name: text,
-          source: uint,
+          source: enumeration(),
           policy: text,
           readPatterns: listOf(text),
           listPrefixes: listOf(text),

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { asAccount, roles, sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import { ListFolderRequestSchema } from "@holdfast/proto/master/v1/entries";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { commitFile, DomainWorld, moveEntry } from "../../testing/domain-world.ts";
@@ -17,7 +18,7 @@ function newWorld(): DomainWorld {
   for (const name of ["ann", "bob"]) world.user(`${name}@example.org`);
   return world;
 }
-const sharing = (entryId: number, granteeId: number = bob, role: number = roles.editor): DomainCommand => {
+const sharing = (entryId: number, granteeId: number = bob, role: Role = roles.editor): DomainCommand => {
   return { kind: "setShares", userId: ann, entryId, granteeIds: [granteeId], granteeNames: [], role };
 };
 

@@ -3,6 +3,7 @@
  * sees more of the past than of the present.
  */
 import { roleOf, type AccountPrincipal } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { decodingOnce } from "../../store/decoded-rows.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { anyEntry } from "../access/access.ts";
@@ -26,7 +27,7 @@ export class PresentRoles {
   readonly #tables: TableReader;
   readonly #account: AccountPrincipal;
   /** The keys are the ids of folders, or texts that describe a place in a trash or behind a delete marker. */
-  readonly #known = new Map<number | string, number>();
+  readonly #known = new Map<number | string, Role>();
   #lastTrashed: (Pick<EntryRecord, "ownerId" | "guestId" | "originParentId"> & { readonly key: string }) | undefined;
 
   constructor(tables: TableReader, account: AccountPrincipal) {
@@ -35,13 +36,13 @@ export class PresentRoles {
   }
 
   /** Returns the account's role on an entry, or 0 if the entry was deleted permanently or the account cannot read it. */
-  of(found: IdentifiedEntry): number {
+  of(found: IdentifiedEntry): Role {
     const role = this.#find(found);
     if (found.entry.kind === entryKind.folder) this.#known.set(found.entryId, role);
     return role;
   }
 
-  #find({ entryId, entry }: IdentifiedEntry): number {
+  #find({ entryId, entry }: IdentifiedEntry): Role {
     if (isGone(this.#tables, entry)) return 0;
     const { parentId } = entry;
     if (entry.hiddenKey !== undefined) return this.#judgeOnce(`hidden ${parentId}`, parentId, "readHistory");
@@ -61,7 +62,7 @@ export class PresentRoles {
     return this.#lastTrashed.key;
   }
 
-  #judgeOnce(key: number | string, entryId: number, action: "read" | "readHistory"): number {
+  #judgeOnce(key: number | string, entryId: number, action: "read" | "readHistory"): Role {
     const known = this.#known.get(key);
     if (known !== undefined) return known;
     const found = anyEntry(action, entryId)(this.#tables, this.#account);
