@@ -207,7 +207,14 @@ export class RandomHistory {
     if (what === "overwrite" || what === "purgeVersion" || what === "restoreVersion")
       return this.#versionCommandOf(what, userId);
     const [pick, other] = [random.integer(1000), random.integer(1000)];
-    const operation = { what, user: userId, pick, other, name: this.random.pick(names), conflict: random.integer(4) };
+    const operation = {
+      what,
+      user: userId,
+      pick,
+      other,
+      name: this.random.pick(names),
+      conflict: random.integer(4) as ConflictPolicy,
+    };
     return commandOf({ tables: world.tables, written: (bytes) => world.written(bytes) }, operation);
   }
 

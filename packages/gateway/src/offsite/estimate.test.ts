@@ -1,9 +1,10 @@
+import type { JobProgress_Phase } from "@holdfast/proto/offsite/v1/model";
 import { expect, test } from "vitest";
 import { Estimate } from "./estimate.ts";
 
 test("the speed and the remaining time are unknown at first, and are measured again in each phase", () => {
   const estimate = new Estimate();
-  const at = (atMs: number, phase: number, doneBytes: number) => {
+  const at = (atMs: number, phase: JobProgress_Phase, doneBytes: number) => {
     const { bytesPerSecond, remainingMs } = estimate.update(
       { phase, doneBytes, totalBytes: 1000, checkpoint: undefined },
       atMs,

@@ -1,4 +1,5 @@
 import { asAccount, roles } from "@holdfast/base";
+import type { Role } from "@holdfast/proto/model/v1/model";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { checkAgreement } from "../../testing/check-agreement.ts";
 import { DomainWorld } from "../../testing/domain-world.ts";
@@ -15,7 +16,7 @@ let entryId: bigint;
 const finderFolder = "/x.sb-1a2b3c4d-AbCdEf";
 const finderBackup = "/x.sb-1a2b3c4d-GhIjKl";
 
-function share(path: string, role: number): void {
+function share(path: string, role: Role): void {
   const shared = Number(drive.stat(path).entryId);
   world.fold([
     { kind: "shareSet", entryId: shared, granteeId: bob.userId, role, userId: drive.userId, alias: "", formerRole: 0 },

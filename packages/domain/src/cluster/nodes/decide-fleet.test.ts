@@ -87,7 +87,7 @@ const drill = (
   case: "startDrill",
   value: { nodeId, kind, durationMs: 10_000, delayMs: 0, ...change },
 });
-const [stop, partition, slow, corrupt] = [1, 2, 3, 4];
+const [stop, partition, slow, corrupt] = [1, 2, 3, 4] as const;
 
 describe("intents", () => {
   test("a drain records the number of replicas, is idempotent, and is cancelled by activating", () => {
@@ -237,26 +237,26 @@ describe("drills", () => {
   test("a drill that cuts a node off is refused when a chunk would be unreadable, writes would stop, or another one runs", () => {
     const world = new World();
     world.chunkOn(1, 2);
-    expect(world.run(drill(2, stop ?? 0))).toMatchObject({ value: { outcome: { fleet: { drillId: 1 } } } });
-    expect(world.refusal(drill(2, slow ?? 0, { delayMs: 5 }))).toContain("Drill 1 (stop) is already running on node-2");
-    expect(world.refusal(drill(1, partition ?? 0))).toContain("only one node can be cut off at a time");
+    expect(world.run(drill(2, stop))).toMatchObject({ value: { outcome: { fleet: { drillId: 1 } } } });
+    expect(world.refusal(drill(2, slow, { delayMs: 5 }))).toContain("Drill 1 (stop) is already running on node-2");
+    expect(world.refusal(drill(1, partition))).toContain("only one node can be cut off at a time");
     world.run({ case: "stopDrill", value: { drillId: 0, nodeId: 2 } });
     world.liveness.set(2, "suspect");
-    expect(world.refusal(drill(1, stop ?? 0))).toContain("1 chunk would have no readable replica");
+    expect(world.refusal(drill(1, stop))).toContain("1 chunk would have no readable replica");
     for (const nodeId of [2, 3, 4]) world.liveness.set(nodeId, "dead");
-    expect(world.refusal(drill(5, stop ?? 0))).toContain("Writes would stop");
-    expect(world.refusal(drill(4, slow ?? 0, { delayMs: 5 }))).toContain("node-4 is not responding");
-    expect(world.refusal(drill(5, 9))).toContain("invalidArgument");
-    expect(world.refusal(drill(5, stop ?? 0, { durationMs: 4999 }))).toContain("5 s and 1 hour");
-    expect(world.refusal(drill(5, slow ?? 0))).toContain("1 ms and 10 s");
+    expect(world.refusal(drill(5, stop))).toContain("Writes would stop");
+    expect(world.refusal(drill(4, slow, { delayMs: 5 }))).toContain("node-4 is not responding");
+    expect(world.refusal(drill(5, 9 as DrillKind))).toContain("invalidArgument");
+    expect(world.refusal(drill(5, stop, { durationMs: 4999 }))).toContain("5 s and 1 hour");
+    expect(world.refusal(drill(5, slow))).toContain("1 ms and 10 s");
   });
 
   test("damages only a replica of a chunk with others; the node's later report names the drill", () => {
     const world = new World();
     const alone = world.chunkOn(1);
     const shared = world.chunkOn(1, 2, 3);
-    expect(world.run(drill(1, corrupt ?? 0), [alone])).toMatchObject({ ok: false, error: { kind: "precondition" } });
-    expect(world.run(drill(1, corrupt ?? 0), [alone, shared])).toMatchObject({
+    expect(world.run(drill(1, corrupt), [alone])).toMatchObject({ ok: false, error: { kind: "precondition" } });
+    expect(world.run(drill(1, corrupt), [alone, shared])).toMatchObject({
       value: { events: [{ drillKind: "corrupt", chunkId: shared }] },
     });
     world.pass(20_000);
@@ -270,7 +270,7 @@ describe("drills", () => {
 
   test("NodeDown names the drill that caused it, until shortly after its end", () => {
     const world = new World();
-    world.run(drill(3, partition ?? 0));
+    world.run(drill(3, partition));
     const silent = [{ nodeId: 3, reason: "silent" }];
     expect(decideNodesDown(world.tables, silent, world.atMs)).toMatchObject([{ drillId: 1 }]);
     world.pass(10_000);
@@ -281,8 +281,8 @@ describe("drills", () => {
 
   test("stopping all drills, or one that is over, succeeds", () => {
     const world = new World();
-    world.run(drill(1, slow ?? 0, { delayMs: 20 }));
-    world.run(drill(2, stop ?? 0));
+    world.run(drill(1, slow, { delayMs: 20 }));
+    world.run(drill(2, stop));
     expect(world.run({ case: "stopDrill", value: { drillId: 0, nodeId: 0 } })).toMatchObject({
       value: { events: [{ drillId: 1, reason: "stopped" }, { drillId: 2 }] },
     });
@@ -328,7 +328,7 @@ test("for any commands and events: no removal deletes a last replica, no unforce
         const more = {
           fail: fail(nodeId, isForced),
           remove: remove(nodeId, isForced),
-          drill: drill(nodeId, stop ?? 0),
+          drill: drill(nodeId, stop),
         };
         const request: AdminCommand | undefined = Object.entries({ ...commands, ...more }).find(
           ([name]) => name === what,

@@ -22,7 +22,7 @@ test.each([
   ["a commenter", roles.commenter, "denied", "denied"],
   ["an editor", roles.editor, "denied", "allowed"],
   ["a manager", roles.manager, "allowed", "allowed"],
-])("the rights of %s to rewind everything and their own changes", (_who, role, ...expected) => {
+] as const)("the rights of %s to rewind everything and their own changes", (_who, role, ...expected) => {
   if (role !== 0) world.shareWithBob(topId, role);
   world.mark();
   const verdictOf = (terms: object) => {
