@@ -1,13 +1,15 @@
 import { runSteps } from "./run-steps.ts";
 
-/** Runs all static checks. Together they should take less than a minute. */
+/** Runs all static checks. */
 const failed = await runSteps([
   { name: "format", command: "oxfmt", parameters: ["--check", "."] },
   { name: "lint (type-aware)", command: "oxlint", parameters: ["--type-aware"] },
-  { name: "types: core", command: "tsc", parameters: ["-p", "tsconfig.core.json"] },
-  { name: "types: node", command: "tsc", parameters: ["-p", "tsconfig.node.json"] },
-  { name: "types: web", command: "tsc", parameters: ["-p", "tsconfig.web.json"] },
-  { name: "types: tests", command: "tsc", parameters: ["-p", "tsconfig.test.json"] },
+  // Parallel checkers each repeat most of the work, so one checker needs only a third of the processor time.
+  ...["core", "node", "web", "test"].map((project) => ({
+    name: `types: ${project}`,
+    command: "tsc",
+    parameters: ["--checkers", "1", "-p", `tsconfig.${project}.json`],
+  })),
   { name: "proto lint", command: "buf", parameters: ["lint"] },
   { name: "proto breaking", command: "buf", parameters: ["breaking", "--against", "proto/baseline.binpb"] },
   { name: "generated code up to date", command: process.execPath, parameters: ["tools/gen.ts", "--verify"] },
