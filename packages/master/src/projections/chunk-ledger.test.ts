@@ -28,7 +28,9 @@ test("a trim command is stored with its evidence; batches without replicas add n
     index: 2,
     atMs: 2,
     actor: "test",
-    records: [{ kind: 3, chunkIds: [5], nodeIds: [9], reason: "drained", evidenceNodeIds: [1, 2, 3], term: 4 }],
+    records: [
+      { kind: "trimOrdered", chunkIds: [5], nodeIds: [9], reason: "drained", evidenceNodeIds: [1, 2, 3], term: 4 },
+    ],
   });
 });
 
