@@ -162,7 +162,7 @@ function mayDestroy({ world, sender, command }: Step, file: CountedEntry, versio
   }
   if (sender.isAdministrator === true || (isOwner && !sender.isRestricted)) return true;
   if (version.isKept) return false;
-  // S3 has no trash, so any of the owner's S3 keys can permanently delete objects stored through S3 (SECURITY.md).
+  // S3 has no trash, so any of the owner's S3 keys can permanently delete objects stored through S3 (see the threat model).
   const isS3 =
     "bucket" in command || "sourceBucket" in command || ("object" in command && command.object !== undefined);
   if (isS3 && isOwner && version.isFromS3 === true) return true;
