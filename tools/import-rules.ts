@@ -175,7 +175,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   "gateway/offsite": [".", "work", "node"],
   "gateway/search": ["core", ".", "node"],
   supervisor: ["processes", "local-nodes", "backups", "encryption", "machine", "health", "seeds", "cluster-restore"],
-  offsite: ["core", "target.ts", "repository.ts", "map-ahead.ts", "format", "chunk-index", "operations", ".", "node"],
+  offsite: ["core", "target.ts", "repository.ts", "request-all.ts", "format", "chunk-index", "operations", ".", "node"],
   previews: ["core", "node", "decoders", "archives", "readers"],
   web: ["lib", "ui", "features", "app"],
   cli: ["local", "transfer", "export", "rewind", "admin", "commands"],

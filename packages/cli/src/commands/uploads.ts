@@ -1,11 +1,11 @@
 import { counted, formatBytes, HoldfastError } from "@holdfast/base";
 import type { UnfinishedUpload } from "@holdfast/proto/master/v1/uploads";
+import { forEachConcurrently } from "@holdfast/runtime";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime, isoTime } from "../output.ts";
 import { joinPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
-import { forEachConcurrently } from "../transfer/concurrency.ts";
 import { pagesOf, withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
 

@@ -9,9 +9,9 @@ import {
   toHex,
 } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { forEachConcurrently } from "@holdfast/runtime";
 import type { Session } from "../session.ts";
 import type { ByteReader } from "./byte-reader.ts";
-import { forEachConcurrently } from "./concurrency.ts";
 import { BodyRefusedError, readAll, sendBytes } from "./http-bytes.ts";
 import { newRequestId, withRetries } from "./retry.ts";
 import { hashedRange, type HashedRange } from "./same-content.ts";

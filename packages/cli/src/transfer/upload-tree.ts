@@ -1,13 +1,13 @@
 import { stat } from "node:fs/promises";
 import { keptModifiedAtMs, must, isVirtualFolder } from "@holdfast/base";
 import { EntryKind, Unreadable, type Entry } from "@holdfast/proto/model/v1/model";
+import { createLimit, forEachConcurrently, type Limit } from "@holdfast/runtime";
 import { locally } from "../local/local-failure.ts";
 import { isUnchanged } from "../local/plan.ts";
 import type { Found, LocalFolder } from "../local/walk-local.ts";
 import type { FileProgress } from "../progress.ts";
 import { childrenOf, joinPath } from "../remote-path.ts";
 import type { Session } from "../session.ts";
-import { createLimit, forEachConcurrently, type Limit } from "./concurrency.ts";
 import { newRequestId, withRetries } from "./retry.ts";
 import { hasSameContent } from "./same-content.ts";
 import { SmallFiles } from "./small-files.ts";

@@ -3,8 +3,8 @@
  * either of them may have come from a part that was extracted earlier.
  */
 import { ignoringKinds, joinBytes } from "@holdfast/base";
+import { TaskPool } from "@holdfast/runtime";
 import { collect } from "../fs/limits/incoming-bytes.ts";
-import { TaskPool } from "../fs/task-pool.ts";
 import { isJsonName, sidecarBytesMax, SidecarIndex, takenAtMsIn } from "./core/takeout.ts";
 import type { Attempt } from "./deps.ts";
 import type { ExistingFile, Folder } from "./destination.ts";

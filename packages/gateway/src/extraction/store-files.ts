@@ -1,8 +1,8 @@
 /** The second pass of an extraction, which creates the folders and stores the files of a layout. */
 import { HoldfastError, joinBytes, mebibyte, must, phrase, plainBytes, sumOf } from "@holdfast/base";
 import type { ArchiveItem } from "@holdfast/previews/archives";
+import { TaskPool } from "@holdfast/runtime";
 import { collect, once } from "../fs/limits/incoming-bytes.ts";
-import { TaskPool } from "../fs/task-pool.ts";
 import type { CheckedArchive } from "./check-archives.ts";
 import type { Attempt } from "./deps.ts";
 import type { Folder, NewFile } from "./destination.ts";

@@ -3,8 +3,8 @@ import { Semaphore } from "@holdfast/runtime";
 import { objectName, randomId } from "../format/names.ts";
 import { readIndex } from "../format/object.ts";
 import { Store, type StoredFile } from "../format/store.ts";
-import { requestAll } from "../map-ahead.ts";
 import type { RepositoryOptions } from "../repository.ts";
+import { requestAll } from "../request-all.ts";
 import { ChunkIndex, type StoredObject } from "./chunk-index.ts";
 import { IndexCache } from "./index-cache.ts";
 

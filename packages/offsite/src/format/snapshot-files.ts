@@ -1,7 +1,8 @@
 /** The files of a snapshot: its description, and the parts of its metadata and of its list of chunks. */
 import { HoldfastError, mebibyte } from "@holdfast/base";
+import { mapAhead } from "@holdfast/runtime";
 import { compareSnapshots, type Snapshot } from "../core/snapshot.ts";
-import { mapAhead, requestAll } from "../map-ahead.ts";
+import { requestAll } from "../request-all.ts";
 import { idOfName, partName, snapshotName, type PartKind } from "./names.ts";
 import type { Store } from "./store.ts";
 

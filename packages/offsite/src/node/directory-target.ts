@@ -17,7 +17,7 @@ import {
 import { isVolumeFolder } from "@holdfast/runtime";
 import { findUnmounted, syncFolder } from "@holdfast/runtime/node";
 import { systemCalls } from "@holdfast/runtime/thread";
-import { requestAll } from "../map-ahead.ts";
+import { requestAll } from "../request-all.ts";
 import { configNames, type ByteRange, type Target, type TargetFile, type TransferOptions } from "../target.ts";
 import { slicesOf } from "./slices.ts";
 

@@ -10,8 +10,8 @@ import { idOfName, objectName, randomId, snapshotName } from "../format/names.ts
 import { contentOf } from "../format/object.ts";
 import { noSuchSnapshot, readSnapshotFiles } from "../format/snapshot-files.ts";
 import type { StoredFile } from "../format/store.ts";
-import { requestAll } from "../map-ahead.ts";
 import type { PruneOptions, PruneReport } from "../repository.ts";
+import { requestAll } from "../request-all.ts";
 import { checkObject } from "./check-object.ts";
 import type { RepositoryContext } from "./context.ts";
 import { forEachNeededChunk } from "./needed-chunks.ts";

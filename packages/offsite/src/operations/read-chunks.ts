@@ -1,9 +1,9 @@
 import { freeBytes, HoldfastError, mebibyte, must } from "@holdfast/base";
+import { mapAhead } from "@holdfast/runtime";
 import type { ChunkCopy, StoredObject } from "../chunk-index/chunk-index.ts";
 import { objectName } from "../format/names.ts";
 import { decryptChunk } from "../format/object.ts";
 import type { Store, Unreadable } from "../format/store.ts";
-import { mapAhead } from "../map-ahead.ts";
 import type { ChunkIdentity, ChunkResult } from "../repository.ts";
 import type { RepositoryContext } from "./context.ts";
 

@@ -1,11 +1,11 @@
 import { counted, isHoldfastError, sumOf } from "@holdfast/base";
+import { mapAhead } from "@holdfast/runtime";
 import { isDamaged, isIntact, type StoredObject } from "../chunk-index/chunk-index.ts";
 import { IdTable } from "../chunk-index/id-table.ts";
 import { checkRepository } from "../format/config.ts";
 import { ensureKeyFiles, listIntactKeyFiles } from "../format/key-files.ts";
 import { objectName, partName } from "../format/names.ts";
 import { noSuchSnapshot, readPart, readSnapshotFiles, type SnapshotFile } from "../format/snapshot-files.ts";
-import { mapAhead } from "../map-ahead.ts";
 import type { VerifyOptions, VerifyReport } from "../repository.ts";
 import { checkObject } from "./check-object.ts";
 import type { RepositoryContext } from "./context.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { assert, equalBytes, HoldfastError, sumOf } from "@holdfast/base";
-import { linkAbort, type LinkedAbort } from "@holdfast/runtime";
+import { linkAbort, mapAhead, type LinkedAbort } from "@holdfast/runtime";
 import { isIntact, isReliable, type StoredObject } from "../chunk-index/chunk-index.ts";
 import type { Inventory } from "../chunk-index/inventory.ts";
 import type { Snapshot } from "../core/snapshot.ts";
@@ -10,7 +10,6 @@ import { randomId, snapshotName } from "../format/names.ts";
 import { contentOf, type ChunkContent } from "../format/object.ts";
 import { PartWriter, readSnapshotFiles, type SnapshotFile } from "../format/snapshot-files.ts";
 import { Store } from "../format/store.ts";
-import { mapAhead } from "../map-ahead.ts";
 import type { ChunkIdentity, ReadChunk, SnapshotOptions, SnapshotProgress, SnapshotWriter } from "../repository.ts";
 import type { RepositoryContext } from "./context.ts";
 import { ObjectWriter } from "./object-writer.ts";

@@ -1,14 +1,5 @@
 import { crc32 } from "node:zlib";
-import {
-  backOffMs,
-  errorMessageOf,
-  freeBytes,
-  handledElsewhere,
-  HoldfastError,
-  isHoldfastError,
-  mebibyte,
-  toHex,
-} from "@holdfast/base";
+import { backOffMs, errorMessageOf, freeBytes, HoldfastError, isHoldfastError, mebibyte, toHex } from "@holdfast/base";
 import { isWorthFanningOut, sendChunk } from "@holdfast/client";
 import type { Repository } from "@holdfast/offsite";
 import { messageOf } from "@holdfast/proto/plain";
@@ -20,7 +11,7 @@ import {
   type MissingChunk,
 } from "@holdfast/proto/recovery/v1/cluster_restore";
 import type { LeaderCaller, Network } from "@holdfast/rpc";
-import type { Clock, Random, Timers } from "@holdfast/runtime";
+import { TaskPool, type Clock, type Random, type Timers } from "@holdfast/runtime";
 
 /** The connections to the cluster that is being restored. */
 export interface ClusterLink {
@@ -85,29 +76,14 @@ export class ChunkCopier {
       result[failure === undefined ? "copiedCount" : "failedCount"]++;
       result.failure ||= failure ?? "";
     };
-    const writes = new Set<Promise<void>>();
-    let writingBytes = 0;
-    try {
+    const writes = new TaskPool({ tasksMax: writesMax, heldBytesMax: writingBytesMax });
+    await writes.within(async () => {
       for await (const batch of this.#listMissing())
         for await (const { chunk, bytes, error } of (await openRepository()).readChunks(batch)) {
           if (bytes === undefined) note(error.message);
-          else {
-            writingBytes += chunk.lengthBytes;
-            // A failed write stays in the set, so that the next wait throws its error.
-            const write: Promise<void> = this.#store(chunk, bytes).then((failure) => {
-              writingBytes -= chunk.lengthBytes;
-              writes.delete(write);
-              note(failure);
-            });
-            write.catch(handledElsewhere);
-            writes.add(write);
-          }
-          while (writes.size >= writesMax || writingBytes >= writingBytesMax) await Promise.race(writes);
+          else await writes.start(chunk.lengthBytes, () => this.#store(chunk, bytes).then(note));
         }
-      await Promise.all(writes);
-    } finally {
-      await Promise.allSettled(writes);
-    }
+    });
     await this.#confirm();
     return result;
   }

@@ -2,8 +2,8 @@
 import { hash } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
 import { ignoringKinds, packedFileBytesMax } from "@holdfast/base";
+import type { Limit } from "@holdfast/runtime";
 import type { FileProgress } from "../../../progress.ts";
-import type { Limit } from "../../../transfer/concurrency.ts";
 import { FinalError, withRetries } from "../../../transfer/retry.ts";
 import { ContentCheck, type CheckedContent } from "./content-check.ts";
 import type { Lock, SourceItem } from "./plan.ts";

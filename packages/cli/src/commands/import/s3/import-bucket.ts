@@ -2,8 +2,8 @@
 import { setMaxListeners } from "node:events";
 import { checkKey } from "@holdfast/base";
 import type { S3Access } from "@holdfast/offsite/node";
+import { createLimit, forEachConcurrently } from "@holdfast/runtime";
 import type { Session } from "../../../session.ts";
-import { createLimit, forEachConcurrently } from "../../../transfer/concurrency.ts";
 import { journalFileOf } from "../journal-file.ts";
 import type { ImportReport } from "../report.ts";
 import { historiesIn, joinHistories, originSuffixOf, type JoinedHistories, type TargetListing } from "./histories.ts";

@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { errorCodeOf, isStoredS3Header, must } from "@holdfast/base";
 import { parseXmlTexts, type S3Response } from "@holdfast/offsite/node";
-import { forEachConcurrently } from "../../../transfer/concurrency.ts";
+import { forEachConcurrently } from "@holdfast/runtime";
 import { FinalError } from "../../../transfer/retry.ts";
 import type { Lock, SourceItem } from "./plan.ts";
 import { unquoted } from "./source-listing.ts";

@@ -1,7 +1,7 @@
 /** Uploads a large object in parts, with bounded memory. */
 import { hash } from "node:crypto";
 import { mebibyte, toHex } from "@holdfast/base";
-import { forEachConcurrently } from "../../../transfer/concurrency.ts";
+import { forEachConcurrently } from "@holdfast/runtime";
 import { BodyRefusedError, readAll, sendBytes } from "../../../transfer/http-bytes.ts";
 import { FinalError, withRetries } from "../../../transfer/retry.ts";
 import type { Target } from "./target.ts";

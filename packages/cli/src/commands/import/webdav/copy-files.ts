@@ -1,5 +1,5 @@
 import { counted, exhaustive, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
-import { forEachConcurrently } from "../../../transfer/concurrency.ts";
+import { forEachConcurrently } from "@holdfast/runtime";
 import { withRetries } from "../../../transfer/retry.ts";
 import { carryAttributes } from "./attributes.ts";
 import { FileCopy } from "./file-copy.ts";

@@ -1,6 +1,6 @@
 import { isVirtualFolder, must } from "@holdfast/base";
+import { forEachConcurrently } from "@holdfast/runtime";
 import { childrenOf } from "../../../remote-path.ts";
-import { forEachConcurrently } from "../../../transfer/concurrency.ts";
 import { newRequestId, withRetries } from "../../../transfer/retry.ts";
 import { carryAttributes } from "./attributes.ts";
 import type { Destination, Item } from "./inventory.ts";

@@ -1,6 +1,6 @@
 import { ignoreHoldfastError } from "@holdfast/base";
+import type { Limit } from "@holdfast/runtime";
 import type { Session } from "../../../session.ts";
-import type { Limit } from "../../../transfer/concurrency.ts";
 import { FinalError } from "../../../transfer/retry.ts";
 import type { SmallFiles } from "../../../transfer/small-files.ts";
 import type { ImportReport } from "../report.ts";

@@ -1,8 +1,8 @@
 import { HoldfastError, isLoopbackUrl } from "@holdfast/base";
+import { createLimit } from "@holdfast/runtime";
 import type { CommandContext } from "../../../command.ts";
 import { findEntry, isFolder } from "../../../remote-path.ts";
 import { openSession, type Session } from "../../../session.ts";
-import { createLimit } from "../../../transfer/concurrency.ts";
 import { SmallFiles } from "../../../transfer/small-files.ts";
 import { filesInFlightMax } from "../../../transfer/upload-tree.ts";
 import { makeFolder } from "../../change.ts";

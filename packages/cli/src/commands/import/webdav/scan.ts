@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { counted, groupDigits, HoldfastError } from "@holdfast/base";
-import { forEachConcurrently } from "../../../transfer/concurrency.ts";
+import { forEachConcurrently } from "@holdfast/runtime";
 import { FinalError } from "../../../transfer/retry.ts";
 import type { Reason } from "../report.ts";
 import type { Item } from "./inventory.ts";

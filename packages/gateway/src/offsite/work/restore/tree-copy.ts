@@ -10,8 +10,8 @@ import {
 import type { Catalogue, CatalogueChunk, CatalogueItem, CatalogueVersion } from "@holdfast/catalogue";
 import type { Repository } from "@holdfast/offsite";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { TaskPool } from "@holdfast/runtime";
 import { once } from "../../../fs/limits/incoming-bytes.ts";
-import { TaskPool } from "../../../fs/task-pool.ts";
 import type { StoredFile } from "../../../fs/write/file-commit.ts";
 import { optionalBigInt, type OwnerFiles } from "./owner-files.ts";
 
