@@ -57,17 +57,9 @@ const clockPattern = /^(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(?: ?(z|utc|[+-](
 function calendarTime(given: string, nowMs: number): number | undefined {
   const text = given.replace(/^(\d{4})(\d\d)(\d\d)t(\d\d)(\d\d)(\d\d)/, "$1-$2-$3t$4:$5:$6");
   const [dayText = "", year, month, day] = dayPattern.exec(text) ?? [];
-  const clock = clockPattern.exec(dayText === text && text !== "" ? "0:00" : text.slice(dayText.length));
-  if (clock === null) return undefined;
-  const [hours = 0, minutes = 0, seconds = 0] = clock.slice(1, 4).map((digits?: string) => Number(digits ?? 0));
-  if (hours > 23 || minutes > 59 || seconds > 59) return undefined;
-  const offsetMs = clock[5] === undefined ? undefined : zoneOffsetMs(clock[5]);
-  const timeOn = (date: Date) => {
-    const fields = [date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate(), hours, minutes, seconds] as const;
-    return (
-      (offsetMs === undefined ? new Date(...fields).getTime() : Date.UTC(...fields) - offsetMs) + fractionMs(clock[4])
-    );
-  };
+  const clock = parseTimeOfDay(dayText === text && text !== "" ? "0:00" : text.slice(dayText.length));
+  if (clock === undefined) return undefined;
+  const { offsetMs, timeOn } = clock;
   if (year !== undefined) {
     const date = new Date(`${year}-${month}-${day}`);
     // `Date` accepts 30 February and returns a day in March.
@@ -79,6 +71,22 @@ function calendarTime(given: string, nowMs: number): number | undefined {
   const firstMs = today > nowMs ? yesterday : today;
   const secondTimeMs = offsetMs === undefined ? otherOccurrenceMs(firstMs) : undefined;
   return secondTimeMs !== undefined && secondTimeMs <= nowMs ? secondTimeMs : firstMs;
+}
+
+/** Returns the offset of a time's zone, if it names one, and a function that places the time on a date's UTC day. */
+function parseTimeOfDay(text: string) {
+  const clock = clockPattern.exec(text);
+  if (clock === null) return undefined;
+  const [hours = 0, minutes = 0, seconds = 0] = clock.slice(1, 4).map((digits?: string) => Number(digits ?? 0));
+  if (hours > 23 || minutes > 59 || seconds > 59) return undefined;
+  const offsetMs = clock[5] === undefined ? undefined : zoneOffsetMs(clock[5]);
+  const timeOn = (date: Date) => {
+    const fields = [date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate(), hours, minutes, seconds] as const;
+    return (
+      (offsetMs === undefined ? new Date(...fields).getTime() : Date.UTC(...fields) - offsetMs) + fractionMs(clock[4])
+    );
+  };
+  return { offsetMs, timeOn };
 }
 
 /** If the local time at `atMs` occurs twice because the clocks go back, returns its other occurrence. */

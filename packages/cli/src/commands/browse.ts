@@ -130,27 +130,8 @@ export const ls = defineCommand({
     output.document({ path, ...(at !== undefined && { at: isoTime(at) }), entries: rows.map(rowDocument) });
     // A person who is reading the list gets the additional columns without asking. Scripts keep the columns they expect.
     const showsAuthors = given.changedBy || (process.stdout.isTTY && rows.some(({ entry }) => entry.changedBy));
-    if ((given.long || given.changedBy) && rows.length > 0) {
-      output.line(
-        formatTable(
-          [
-            "SIZE",
-            ...(mode === "recent" ? ["WHEN", "WHY"] : ["MODIFIED"]),
-            ...(showsAuthors ? ["CHANGED", "BY"] : []),
-            "NAME",
-          ],
-          rows.map(({ path: name, entry, recent }) => [
-            isFolder(entry) || entry.past?.isContentMissing === true ? "-" : formatBytes(Number(entry.sizeBytes)),
-            ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(entry.modifiedAtMs)]),
-            ...(showsAuthors
-              ? [formatTime(entry.arrivedAtMs), entry.changedBy ? authorLabel(entry.changedBy) : "-"]
-              : []),
-            longName(name, entry),
-          ]),
-        ),
-      );
-      return;
-    }
+    if ((given.long || given.changedBy) && rows.length > 0)
+      return output.line(longTable(rows, { isRecent: mode === "recent", showsAuthors }));
     // Standard output contains only the names, so that scripts can read it. Warnings go to standard error.
     for (const row of rows) output.line(markFolder(row.entry, row.path));
     if (output.isJson) return;
@@ -160,6 +141,21 @@ export const ls = defineCommand({
     }
   },
 });
+
+function longTable(
+  rows: readonly Row[],
+  { isRecent, showsAuthors }: Readonly<Record<"isRecent" | "showsAuthors", boolean>>,
+): string {
+  return formatTable(
+    ["SIZE", ...(isRecent ? ["WHEN", "WHY"] : ["MODIFIED"]), ...(showsAuthors ? ["CHANGED", "BY"] : []), "NAME"],
+    rows.map(({ path: name, entry, recent }) => [
+      isFolder(entry) || entry.past?.isContentMissing === true ? "-" : formatBytes(Number(entry.sizeBytes)),
+      ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(entry.modifiedAtMs)]),
+      ...(showsAuthors ? [formatTime(entry.arrivedAtMs), entry.changedBy ? authorLabel(entry.changedBy) : "-"] : []),
+      longName(name, entry),
+    ]),
+  );
+}
 
 export const stat = defineCommand({
   name: "stat",

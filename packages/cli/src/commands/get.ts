@@ -54,29 +54,14 @@ export const get = defineCommand({
     if (zip && target === undefined)
       throw new UsageError("Specify the zip file as the last argument: holdfast get --zip REMOTE... FILE.zip");
     const local = target ?? ".";
-    // "/folder/." means the content of the folder.
-    const remotes = sources.map((source) => remotePath(source.replace(/\/\.$/, "/")));
+    const remotes = sources.map(remotePathOf);
     const session = await openSessionAt(at);
     if (zip || (recursive && local !== "-"))
       await reportSkippedShares(session, { remotes, isStdoutTaken: local === "-" }, context);
     if (zip) return downloadZip(session, { remotes, local }, context);
     if (local === "-") return streamAll(session, remotes, context);
     const isInto = remotes.length > 1 || local.endsWith("/") || (await isLocalFolder(local));
-    const wanted: Wanted[] = [];
-    for (const [position, remote] of remotes.entries()) {
-      const entry = await entryAt(session, remote);
-      if (isFolder(entry) && !recursive)
-        throw new UsageError(`${remote} is a folder. Use -r to download it with its contents.`);
-      const isContentOnly = remote === "/" || sources[position]?.endsWith("/.") === true;
-      const top = Buffer.from(path.resolve(local));
-      const localPath = isInto && !isContentOnly ? await placeIn(top, session, remote, splitPath(remote).name) : top;
-      if (target === undefined && existsSync(localPath))
-        throw new HoldfastError(
-          "nameTaken",
-          `${displayPath(localPath)} already exists, so nothing was downloaded. To overwrite it, add "." as the last argument.`,
-        );
-      wanted.push({ entry, path: remote, localPath });
-    }
+    const wanted = await findWanted(session, sources, { local, isInto, recursive, mayOverwrite: target !== undefined });
     const targetFolder = isInto ? local : path.dirname(path.resolve(local));
     await locally(targetFolder, "written", () => mkdir(targetFolder, { recursive: true }));
     const report = new TransferReport(context);
@@ -100,6 +85,44 @@ export const get = defineCommand({
     report.finish();
   },
 });
+
+/** Returns the path that an argument refers to. "/folder/." means the content of the folder. */
+function remotePathOf(source: string): string {
+  return remotePath(source.replace(/\/\.$/, "/"));
+}
+
+interface Destination {
+  readonly local: string;
+  /** Whether `local` is a folder that receives the items under their own names. */
+  readonly isInto: boolean;
+  readonly recursive: boolean;
+  readonly mayOverwrite: boolean;
+}
+
+/** Looks up each source, and chooses its local path. Errors: `UsageError`, notFound, nameTaken. */
+async function findWanted(
+  session: Session,
+  sources: readonly string[],
+  { local, isInto, recursive, mayOverwrite }: Destination,
+): Promise<readonly Wanted[]> {
+  const wanted: Wanted[] = [];
+  for (const source of sources) {
+    const remote = remotePathOf(source);
+    const entry = await entryAt(session, remote);
+    if (isFolder(entry) && !recursive)
+      throw new UsageError(`${remote} is a folder. Use -r to download it with its contents.`);
+    const isContentOnly = remote === "/" || source.endsWith("/.");
+    const top = Buffer.from(path.resolve(local));
+    const localPath = isInto && !isContentOnly ? await placeIn(top, session, remote, splitPath(remote).name) : top;
+    if (!mayOverwrite && existsSync(localPath))
+      throw new HoldfastError(
+        "nameTaken",
+        `${displayPath(localPath)} already exists, so nothing was downloaded. To overwrite it, add "." as the last argument.`,
+      );
+    wanted.push({ entry, path: remote, localPath });
+  }
+  return wanted;
+}
 
 export const cat = defineCommand({
   name: "cat",

@@ -1,4 +1,4 @@
-import { counted, formatBytes, secondMs, trashDaysMax } from "@holdfast/base";
+import { counted, formatBytes, must, secondMs, trashDaysMax } from "@holdfast/base";
 import { askAbout, requireConsent, sendCommand, type AdminCommand } from "../../admin/carry-out.ts";
 import { nodeName } from "../../admin/find-node.ts";
 import { readFleet } from "../../admin/fleet-view.ts";
@@ -20,16 +20,16 @@ export const adminBalance = defineCommand({
       const isBalancePaused = action === "pause";
       await sendCommand(session, { case: "setHousekeeping", value: { isBalancePaused } }, context);
     }
-    const { balance } = await readFleet(session);
+    const balance = must((await readFleet(session)).balance, "the leader reports the state of balancing");
     const document = {
-      isPaused: balance?.isPaused ?? false,
-      plannedMoves: Number(balance?.plannedMoves ?? 0),
-      activeMoves: Number(balance?.activeMoves ?? 0),
-      doneMoves: Number(balance?.doneMoves ?? 0),
-      bytesPerSecond: Number(balance?.bytesPerSecond ?? 0),
-      remainingMs: Number(balance?.remainingMs ?? 0),
-      spreadPercent: (balance?.spreadPerMille ?? 0) / 10,
-      stoppedReason: balance?.stoppedReason ?? "",
+      isPaused: balance.isPaused,
+      plannedMoves: Number(balance.plannedMoves),
+      activeMoves: Number(balance.activeMoves),
+      doneMoves: Number(balance.doneMoves),
+      bytesPerSecond: Number(balance.bytesPerSecond),
+      remainingMs: Number(balance.remainingMs),
+      spreadPercent: balance.spreadPerMille / 10,
+      stoppedReason: balance.stoppedReason,
     };
     context.output.document(document);
     context.output.line(

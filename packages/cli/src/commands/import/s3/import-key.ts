@@ -57,12 +57,7 @@ export async function importKey(work: BucketImport, histories: KeyHistories): Pr
     } catch (error) {
       // The final comparison reports whatever has replaced this version.
       if (error instanceof SourceChangedError && !(await isStillListed(work.source, item))) continue;
-      // A write may also have succeeded without an answer, in this run or in one that was killed.
-      if (
-        isHoldfastError(error, "versionConflict", "notFound") &&
-        !(error instanceof FinalError) &&
-        replanCount++ < replansMax
-      ) {
+      if (isPlanOutdated(error) && replanCount++ < replansMax) {
         const target = await work.target.historyOf(histories.key);
         plan = planKey({ ...histories, target }, work.choices);
         [position, newestId] = [0, target.at(-1)?.itemId ?? 0n];
@@ -76,6 +71,14 @@ export async function importKey(work: BucketImport, histories: KeyHistories): Pr
       return false;
     }
   }
+}
+
+/**
+ * Whether an error means that the key has changed in Holdfast. The change may also be a write that succeeded without an
+ * answer, in this run or in one that was killed.
+ */
+function isPlanOutdated(error: unknown): boolean {
+  return isHoldfastError(error, "versionConflict", "notFound") && !(error instanceof FinalError);
 }
 
 /** Returns the name of a key in the report. */

@@ -122,9 +122,8 @@ function removedCountOf({ source, target, recordedId }: KeyHistories): number {
   return source.findLastIndex(({ originId }) => originId === recordedId) + 1;
 }
 
-function planObject(histories: KeyHistories, { overwrites }: PlanOptions): KeyPlan {
-  const { source } = histories;
-  const target = comparableItems(histories);
+/** Pairs each source item with its copy in Holdfast, and finds the differences that copying cannot remove. */
+function compareHistories(source: readonly SourceItem[], target: readonly TargetItem[]) {
   const unmatched = Map.groupBy(target, ({ originId }) => originId);
   const matches = source.map(({ originId }) => unmatched.get(originId)?.shift());
   const doneCount = matches.findLastIndex((match) => match !== undefined) + 1;
@@ -132,6 +131,27 @@ function planObject(histories: KeyHistories, { overwrites }: PlanOptions): KeyPl
     const match = matches[position];
     return match === undefined || item.isDeleteMarker ? [] : [{ source: item, target: match }];
   });
+  const differences: Finding[] = [];
+  if (matches.slice(0, doneCount).includes(undefined)) differences.push("olderVersionMissing");
+  if (imported.some((pair) => pair.source.sizeBytes !== pair.target.sizeBytes)) differences.push("sizeDiffers");
+  if (doneCount === source.length) {
+    const hasLeftovers = [...unmatched].some(([originId, items]) => originId !== undefined && items.length > 0);
+    if (isOtherVersionCurrent(source.at(-1), target.at(-1))) differences.push("currentVersionDiffers");
+    else if (hasLeftovers) differences.push("deletedOnSource");
+  }
+  return { doneCount, imported, differences };
+}
+
+/** Whether the newest item in Holdfast was imported, but is not the one that is current on the source. */
+function isOtherVersionCurrent(current: SourceItem | undefined, newest: TargetItem | undefined): boolean {
+  if (current === undefined || newest?.originId === undefined) return false;
+  return current.originId !== newest.originId && !(current.isDeleteMarker && newest.isDeleteMarker);
+}
+
+function planObject(histories: KeyHistories, { overwrites }: PlanOptions): KeyPlan {
+  const { source } = histories;
+  const target = comparableItems(histories);
+  const { doneCount, imported, differences } = compareHistories(source, target);
   const missing = source.slice(doneCount);
   const newest = target.at(-1);
   const isChangedInHoldfast = newest !== undefined && newest.originId === undefined;
@@ -144,15 +164,7 @@ function planObject(histories: KeyHistories, { overwrites }: PlanOptions): KeyPl
   }
   const hasConflict = missing.length > 0 && (isChangedInHoldfast || isRemoved);
   const isBlocked = hasConflict && !overwrites;
-  const findings: Finding[] = isBlocked ? ["changedInHoldfast"] : [];
-  if (matches.slice(0, doneCount).includes(undefined)) findings.push("olderVersionMissing");
-  if (imported.some((pair) => pair.source.sizeBytes !== pair.target.sizeBytes)) findings.push("sizeDiffers");
-  const current = source.at(-1);
-  const hasLeftovers = [...unmatched].some(([originId, items]) => originId !== undefined && items.length > 0);
-  const isSameState = current?.originId === newest?.originId || (current?.isDeleteMarker && newest?.isDeleteMarker);
-  if (current !== undefined && missing.length === 0 && !isChangedInHoldfast && isSameState !== true)
-    findings.push("currentVersionDiffers");
-  else if (hasLeftovers && missing.length === 0) findings.push("deletedOnSource");
+  const findings: Finding[] = isBlocked ? ["changedInHoldfast", ...differences] : differences;
   const doneId = isRemoved ? undefined : source[doneCount - 1]?.originId;
   const isOverwriting = hasConflict && overwrites && newest !== undefined;
   return { pending: isBlocked ? [] : missing, imported, findings, doneId, isOverwriting };
