@@ -91,12 +91,16 @@ export class S3Client {
       deadlineMs ??= clock.monotonicMs() + this.#limits.retryMsMax;
       const isLate = clock.monotonicMs() >= deadlineMs;
       if ("error" in outcome) {
-        const isUnknown = !this.#hasResponded && failures + 1 >= firstContactAttemptsMax;
-        if (isLate || isUnknown || isCertificateError(outcome.error))
+        if (isLate || !this.#isWorthRetrying(outcome.error, failures + 1))
           throw networkError(this.description, this.#urlOf(request), outcome.error);
       } else if (isLate || refusal?.isTemporary !== true) return { ...outcome, refusal, isRetry: failures > 0 };
       await timers.sleep(backOffMs(backOff, failures++, random.fraction()), request.signal);
     }
+  }
+
+  /** Retrying does not help against a bad certificate, and a server that has never responded gets only a few attempts. */
+  #isWorthRetrying(error: unknown, attemptCount: number): boolean {
+    return !isCertificateError(error) && (this.#hasResponded || attemptCount < firstContactAttemptsMax);
   }
 
   close(): void {

@@ -15,8 +15,12 @@ const [pq, hlg] = [16, 18];
 /** The number of both the primaries and the transfer function of BT.709, which need no conversion. */
 const bt709 = 1;
 
+/** Three rows of three numbers. */
+type Matrix = readonly [number, number, number, number, number, number, number, number, number];
+const identityMatrix: Matrix = [1, 0, 0, 0, 1, 0, 0, 0, 1];
+
 /** The matrices that convert linear light to linear sRGB, row by row. Source: ITU-R BT.2407, 2.2; CSS Color 4. */
-const matrixByPrimaries: Readonly<Record<number, readonly number[]>> = {
+const matrixByPrimaries: Readonly<Record<number, Matrix>> = {
   [bt2020]: [1.6605, -0.5876, -0.0728, -0.1246, 1.1329, -0.0083, -0.0182, -0.1006, 1.1187],
   [displayP3]: [1.2249, -0.2249, 0, -0.0421, 1.0421, 0, -0.0196, -0.0786, 1.0983],
 };
@@ -53,8 +57,7 @@ export function convertToSrgb(pixels: Uint8Array, space: ColourSpace): void {
   const light = Float32Array.from({ length: 256 }, (_, value) => lightOf(value / 255, space.transfer));
   const steps = 4095;
   const values = Uint8Array.from({ length: steps + 1 }, (_, step) => Math.round(255 * srgbOf(step / steps)));
-  const [rr = 1, rg = 0, rb = 0, gr = 0, gg = 1, gb = 0, br = 0, bg = 0, bb = 1] =
-    matrixByPrimaries[space.primaries] ?? [];
+  const [rr, rg, rb, gr, gg, gb, br, bg, bb] = matrixByPrimaries[space.primaries] ?? identityMatrix;
   const valueOf = (linear: number): number => values[Math.round(Math.min(Math.max(linear, 0), 1) * steps)] ?? 0;
   for (let at = 0; at < pixels.length; at += 4) {
     const r = light[pixels[at] ?? 0] ?? 0;

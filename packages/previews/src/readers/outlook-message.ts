@@ -48,12 +48,8 @@ export async function readOutlookMessage(
   const numbers = numbersOf(streams, propertyHeaderBytes[depth === 0 ? "message" : "embeddedMessage"]);
   const encoding = await encodingOf(streams, numbers.get(numberIds.codePage));
   const text = (name: keyof typeof textIds, from = streams): string => textOf(from, textIds[name], encoding);
-  // For a sender within Exchange, the address is a directory path instead of an e-mail address, so it is skipped.
-  const address = [text("senderSmtpAddress"), text("senderAddress")].find((one) => /^[^/].*@/.test(one)) ?? "";
-  const name = text("senderName");
-  const from = name && address && name !== address ? `${name} <${address}>` : name || address;
   const date = dateOf(numbers.get(numberIds.sentAt));
-  writeMailHeaders({ from, to: text("to"), cc: text("cc"), date, subject: text("subject") }, collector);
+  writeMailHeaders({ from: senderOf(text), to: text("to"), cc: text("cc"), date, subject: text("subject") }, collector);
   const html = streams.get(`__substg1.0_${textIds.html}0102`)?.filter((byte) => byte !== 0);
   const body = text("body");
   if (body !== "") collector.write(body);
@@ -73,6 +69,14 @@ export async function readOutlookMessage(
       await readOutlookMessage(message, collector, readEmbedded, depth + 1);
     else if (message !== undefined) collector.isTruncated = true;
   }
+}
+
+/** Formats the sender's name and address. `text` returns a property of the message. */
+function senderOf(text: (name: keyof typeof textIds) => string): string {
+  // For a sender within Exchange, the address is a directory path instead of an e-mail address, so it is skipped.
+  const address = [text("senderSmtpAddress"), text("senderAddress")].find((one) => /^[^/].*@/.test(one)) ?? "";
+  const name = text("senderName");
+  return name && address && name !== address ? `${name} <${address}>` : name || address;
 }
 
 /** Returns the streams of each storage whose name begins with `prefix`, sorted by that name. */

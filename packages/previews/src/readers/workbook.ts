@@ -190,14 +190,26 @@ export async function readBinaryWorkbook(bytes: Uint8Array, collector: TextColle
       if (!collector.wantsMore()) return;
       collector.separate("line");
       for (const cell of row) {
-        const format = cell?.z === "m/d/yy" ? localDate.code : (cell?.z ?? 0);
-        if (cell?.t === "n") writeNumber(collector, Number(cell.v), { format, date1904 });
-        else if (cell?.t === "b") writeCell(collector, cell.v === true ? "TRUE" : "FALSE");
-        else writeCell(collector, cell?.t === "s" ? String(cell.v) : "");
+        writeBinaryCell(collector, cell, date1904);
         comments.push(...(cell?.c ?? []).map(({ t }) => t ?? ""));
       }
     }
     collector.separate("paragraph");
     collector.write(comments.join("\n\n"));
+  }
+}
+
+function writeBinaryCell(collector: TextCollector, cell: sheetJs.CellObject | undefined, date1904: boolean): void {
+  switch (cell?.t) {
+    case "n": {
+      const format = cell.z === "m/d/yy" ? localDate.code : (cell.z ?? 0);
+      return writeNumber(collector, Number(cell.v), { format, date1904 });
+    }
+    case "b":
+      return writeCell(collector, cell.v === true ? "TRUE" : "FALSE");
+    case "s":
+      return writeCell(collector, String(cell.v));
+    default:
+      return writeCell(collector, "");
   }
 }
