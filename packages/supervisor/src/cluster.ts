@@ -9,7 +9,7 @@ import { gatewayUrls } from "./machine/gateway-urls.ts";
 import { readMachineState } from "./machine/machine-file.ts";
 import type { GivenSettings } from "./machine/resolve-settings.ts";
 import { startMachine, type ClusterOptions } from "./machine/start-machine.ts";
-import { openData } from "./open-data.ts";
+import { openData, type OpenData } from "./open-data.ts";
 import { writeMarker } from "./preflight.ts";
 import { probeGateway } from "./probe-gateway.ts";
 import { waitUntilReady } from "./wait-until-ready.ts";
@@ -45,13 +45,7 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   // earlier crash would leave a restore unfinished.
   if (!data.settings.noRestart && !data.settings.processes) requestRestarts(options.environment);
   cleanup.defer(keepLogsShort(data.runPath));
-  const { markerFile } = data.settings;
-  const markerWarning = await writeMarker(markerFile && path.resolve(options.callerDirectory, markerFile), data.path);
-  if (markerWarning !== undefined) options.report(markerWarning);
-  const openReason = await closeToOthers(data.path);
-  if (openReason !== undefined) options.report(openReason);
-  for (const name of ["setup-url", "recovery-url", "start-warnings"])
-    await rm(path.join(data.runPath, name), { force: true });
+  await prepareDataFolder(data, options);
   const isFirstStart =
     (await readMachineState(data.path)) === undefined && data.settings.restore === "" && data.seeds === undefined;
   const machine = await startMachine(data.settings, data, options, cleanup);
@@ -65,12 +59,8 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   if (openKeyFiles.length > 0) options.report(`Warning: ${adviceText(describeOpenKeyFiles(openKeyFiles))}`);
   const urls = gatewayUrls(data.settings);
   await waitUntilReady(machine, { origin: urls.own, runPath: data.runPath, ...options });
-  const warnings = await readText(path.join(data.runPath, "start-warnings"));
-  for (const line of warnings?.trim().split("\n") ?? []) options.report(`Warning: ${line}`);
+  await reportStartWarnings(data, isFirstStart, options);
   const trust = data.settings.https === "private" ? await probeGateway(`${urls.own}/holdfast.crt`) : undefined;
-  const { moreData, replication, chunkservers } = data.settings;
-  if (isFirstStart && moreData.length === 0)
-    options.report(adviceText(describeOneDisk(Math.min(replication, chunkservers))));
   if (machine.roles.gateway !== undefined && data.settings.s3Port !== asked.values.s3Port)
     options.report(
       `S3 is turned off because port ${asked.values.s3Port} is already in use. Choose another port with --s3-port.`,
@@ -86,6 +76,26 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
     recoveryLink: () => readText(path.join(data.runPath, "recovery-url")),
     stop: () => running.disposeAsync(),
   };
+}
+
+/** Writes the marker file, closes the folder to other users, and deletes the messages of the previous start. */
+async function prepareDataFolder(data: OpenData, options: ClusterOptions): Promise<void> {
+  const { markerFile } = data.settings;
+  const markerWarning = await writeMarker(markerFile && path.resolve(options.callerDirectory, markerFile), data.path);
+  if (markerWarning !== undefined) options.report(markerWarning);
+  const openReason = await closeToOthers(data.path);
+  if (openReason !== undefined) options.report(openReason);
+  for (const name of ["setup-url", "recovery-url", "start-warnings"])
+    await rm(path.join(data.runPath, name), { force: true });
+}
+
+/** Passes on the gateway's warnings, and warns at the first start if all replicas are on one disk. */
+async function reportStartWarnings(data: OpenData, isFirstStart: boolean, options: ClusterOptions): Promise<void> {
+  const warnings = await readText(path.join(data.runPath, "start-warnings"));
+  for (const line of warnings?.trim().split("\n") ?? []) options.report(`Warning: ${line}`);
+  const { moreData, replication, chunkservers } = data.settings;
+  if (isFirstStart && moreData.length === 0)
+    options.report(adviceText(describeOneDisk(Math.min(replication, chunkservers))));
 }
 
 async function readText(file: string): Promise<string | undefined> {

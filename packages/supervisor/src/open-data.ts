@@ -79,15 +79,8 @@ async function claimAndJoin(
   const { callerDirectory, report, signal } = options;
   const settings = await resolveSettings(asked, dataPath);
   const token = tokenOf(settings);
-  if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
-    throw new HoldfastError(
-      "invalidArgument",
-      "--name must consist of up to 63 letters, digits, dots, dashes and underscores.",
-    );
   const wantsGateway = (token === undefined && seeds === undefined) || asked.given.port !== undefined;
-  if ((await readMachineState(dataPath))?.hasGateway ?? wantsGateway) await requirePort(settings.port, settings.host);
-  if (settings.httpPort !== 0 || settings.https === "acme")
-    await requirePort(settings.httpPort || 80, settings.host, "--http-port");
+  await requireNameAndPorts(settings, (await readMachineState(dataPath))?.hasGateway ?? wantsGateway);
   const s3Port = await chooseS3Port(settings, asked.given.s3Port !== undefined);
   await requireOwnAddress(settings.advertiseHost);
   const offsite = await findOffsiteRestore(settings, dataPath, callerDirectory);
@@ -137,6 +130,18 @@ async function claimAndJoin(
     await data.release().catch(ignoreSystemError);
     throw error;
   }
+}
+
+/** Throws if the machine's name is invalid, or if it cannot listen on one of its HTTP ports. */
+async function requireNameAndPorts(settings: ClusterSettings, hasGateway: boolean): Promise<void> {
+  if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
+    throw new HoldfastError(
+      "invalidArgument",
+      "--name must consist of up to 63 letters, digits, dots, dashes and underscores.",
+    );
+  if (hasGateway) await requirePort(settings.port, settings.host);
+  if (settings.httpPort !== 0 || settings.https === "acme")
+    await requirePort(settings.httpPort || 80, settings.host, "--http-port");
 }
 
 /** Opens and checks the snapshot that a new cluster is restored from. The code for this is loaded only if needed. */

@@ -50,11 +50,7 @@ export async function findOffsiteRestore(
       `${dataPath} does not contain a restored cluster, so there is no restore to abandon. Nothing was changed. To start again, empty the folder.`,
     );
   if (settings.abandonRestore) return { source: undefined, snapshot: "", needsMetadata };
-  if (settings.restore === "") {
-    const isUnfinished = record?.stage === "metadata" || record?.stage === "chunks";
-    if (!isUnfinished || record.source === undefined) return undefined;
-    return { source: record.source, snapshot: record.snapshotId ?? "", needsMetadata };
-  }
+  if (settings.restore === "") return record && interruptedRestore(record, needsMetadata);
   const resolve = (file: string): string => file && path.resolve(callerDirectory, file);
   if (isMetadataBackup(resolve(settings.restore))) return undefined;
   const snapshot = settings.restoreSnapshot === "latest" ? "" : settings.restoreSnapshot.toLowerCase();
@@ -73,6 +69,13 @@ export async function findOffsiteRestore(
   if (!needsMetadata && record === undefined && !isUrl(source.location) && settings.seeds.length === 0)
     await (await import("./open-source.ts")).requireBackupIn(source.location);
   return { source, snapshot, needsMetadata };
+}
+
+/** Returns the restore that an earlier start left unfinished, if its record still names the source. */
+function interruptedRestore(record: RestoreRecord, needsMetadata: boolean): OffsiteRestore | undefined {
+  const { stage, source, snapshotId = "" } = record;
+  const isUnfinished = stage === "metadata" || stage === "chunks";
+  return isUnfinished && source !== undefined ? { source, snapshot: snapshotId, needsMetadata } : undefined;
 }
 
 /**

@@ -81,13 +81,7 @@ export async function convertMachine(options: ConvertOptions): Promise<Converted
   if (resumed === undefined || state === "keyLost") refuseUnusable(store, state);
   // A conversion without folders only creates the key for a volume.
   const kind = (resumed === undefined ? options.isVolume : resumed.length === 0) ? "volume" : "folder";
-  // Obstacles are reported before the administrator has to fetch the key.
-  if (records.length === 0 && kind === "folder") refuseObstacle(await findObstacle(dataPath));
-  const backupKey = await askForKey(options, records);
-  const { key, record } =
-    records[0] === undefined
-      ? await createDiskKey(kind, backupKey.recipient)
-      : { key: await openWithBackupKey(records, backupKey), record: records[0] };
+  const { key, record, backupKey } = await obtainKeys(options, records, kind);
   // Root's rights are given up only now, because reading the backup key may need them.
   const owner = new FolderOwner(dataPath, store.unlockFolder);
   if (state === "locked") addFolderKey(dataPath, key);
@@ -97,9 +91,7 @@ export async function convertMachine(options: ConvertOptions): Promise<Converted
     return { folders, fileCount: 0, bytes: 0, hadData: false };
   const size = await measureFolders(folders, { isResumed: resumed !== undefined });
 
-  if (!existsSync(dataPath) && resumed === undefined) await mkdir(dataPath, { recursive: true, mode: 0o700 });
-  if (!existsSync(store.unlockFolder)) owner.create(store.unlockFolder, dataPath);
-  if (record.kind === "folder" && resumed === undefined) refuseObstacle(findUnlockFolderObstacle(store));
+  if (resumed === undefined) await prepareUnlockFolder(store, owner, record);
   const lock = await lockNodeDirectory(store.unlockFolder);
   try {
     if (resumed === undefined) await beginConversion(dataPath, folders);
@@ -109,11 +101,7 @@ export async function convertMachine(options: ConvertOptions): Promise<Converted
     let movedBytes = 0;
     const onMoved = (bytes: number): void => options.onProgress((movedBytes += bytes), size.bytes);
     for (const folder of folders) await convertFolder(folder, { key, record, backupKey, owner, onMoved });
-    await discardBackupKey(dataPath, backupKey);
-    await store.saveDiskKey(key);
-    await store.saveConfirmedRecipient(backupKey.recipient);
-    await rm(conversionFileOf(dataPath));
-    await syncFolder(store.unlockFolder);
+    await finishConversion(store, key, backupKey);
   } finally {
     await lock.release();
   }
@@ -125,6 +113,35 @@ export async function convertMachine(options: ConvertOptions): Promise<Converted
     bytes,
     hadData: bytes > 0 || resumed !== undefined,
   };
+}
+
+/** Asks for the backup key, and uses it to open the machine's disk key or to create the first one. */
+async function obtainKeys(options: ConvertOptions, records: readonly KeyRecord[], kind: KeyRecord["kind"]) {
+  // Obstacles are reported before the administrator has to fetch the key.
+  if (records.length === 0 && kind === "folder") refuseObstacle(await findObstacle(options.dataPath));
+  const backupKey = await askForKey(options, records);
+  const { key, record } =
+    records[0] === undefined
+      ? await createDiskKey(kind, backupKey.recipient)
+      : { key: await openWithBackupKey(records, backupKey), record: records[0] };
+  return { key, record, backupKey };
+}
+
+/** Creates the unlock folder for a new conversion. A resumed conversion has been read from that folder. */
+async function prepareUnlockFolder(store: KeyStore, owner: FolderOwner, { kind }: KeyRecord): Promise<void> {
+  const { dataPath, unlockFolder } = store;
+  if (!existsSync(dataPath)) await mkdir(dataPath, { recursive: true, mode: 0o700 });
+  if (!existsSync(unlockFolder)) owner.create(unlockFolder, dataPath);
+  if (kind === "folder") refuseObstacle(findUnlockFolderObstacle(store));
+}
+
+/** Replaces the stored backup key with the disk key, and then records that there is nothing left to resume. */
+async function finishConversion(store: KeyStore, key: Uint8Array, backupKey: BackupKey): Promise<void> {
+  await discardBackupKey(store.dataPath, backupKey);
+  await store.saveDiskKey(key);
+  await store.saveConfirmedRecipient(backupKey.recipient);
+  await rm(conversionFileOf(store.dataPath));
+  await syncFolder(store.unlockFolder);
 }
 
 /** Returns the folders of an interrupted conversion, or undefined if there is none. */

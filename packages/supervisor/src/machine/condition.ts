@@ -46,18 +46,12 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
   const version = readVersion();
   const isCheckout = installation() === "checkout";
   const urls = gatewayUrls(settings);
-  let certificate: { readonly endsAtMs: number | undefined; readonly seenAtMs: number } | undefined;
+  const readCertificateEndMs = watchCertificate(settings);
   let keyFiles = { open: [] as string[], checkedAtMs: -Infinity, changeCount: 0 };
   const inspectEncryption = watchProtection(deps);
   return async () => {
     const { gateway } = roles;
-    const isCheckDue =
-      certificate?.endsAtMs === undefined || performance.now() - certificate.seenAtMs > certificateCheckMs;
-    if (urls.own.startsWith("https:") && isCheckDue)
-      certificate = {
-        endsAtMs: await probeCertificateEndMs(settings.host, settings.port),
-        seenAtMs: performance.now(),
-      };
+    const certificateEndMs = urls.own.startsWith("https:") ? await readCertificateEndMs() : undefined;
     const { blocks, bfree, bavail, bsize } = await statfs(dataPath, { bigint: true });
     const names = nodes.list().map(({ name }) => name);
     const joined = await files.remember("nodes", names, () =>
@@ -86,7 +80,7 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
         isGatewayRunning: gateway?.state === "running",
         isGatewayOnAllAddresses: isEveryAddress(settings.host),
         gatewayFeatures: gateway === undefined ? [] : gatewayFeatures(settings),
-        certificateEndsAtMs: BigInt(certificate?.endsAtMs ?? 0),
+        certificateEndsAtMs: BigInt(certificateEndMs ?? 0),
         failing,
         earlierLabelsVersionId: earlier && BigInt(earlier.versionId),
         earlierLabelsPosition: earlier?.position,
@@ -98,6 +92,19 @@ export function describeMachine(settings: ClusterSettings, deps: MachineParts): 
         },
       },
     };
+  };
+}
+
+/** Returns a function that tells when the gateway's certificate expires. A known time is cached for a short while. */
+function watchCertificate({ host, port }: ClusterSettings): () => Promise<number | undefined> {
+  let endsAtMs: number | undefined;
+  let seenAtMs = -Infinity;
+  return async () => {
+    if (endsAtMs === undefined || performance.now() - seenAtMs > certificateCheckMs) {
+      endsAtMs = await probeCertificateEndMs(host, port);
+      seenAtMs = performance.now();
+    }
+    return endsAtMs;
   };
 }
 

@@ -120,10 +120,7 @@ export class Reporter {
     const { state, shape } = roles;
     const unreported = crashes.unreported(performance.now());
     const runningNodes = this.asksReadiness ? await this.#options.runningNodes?.() : undefined;
-    const question = runningNodes && {
-      nodeUuids: runningNodes.filter((nodeUuid) => nodeUuid !== undefined),
-      firstNewChunkId: this.readiness?.haveNodesJoined === true ? (this.readiness.verdict?.firstNewChunkId ?? 0n) : 0n,
-    };
+    const question = runningNodes && this.#readinessQuestion(runningNodes);
     const backupKeys = await files.remember("backupKeys", [], () => backups.readKeys());
     const report = {
       ...(await this.#buildReport(state, shape)),
@@ -159,6 +156,15 @@ export class Reporter {
     );
     const key = { recipient: answer.backupRecipient, needsKey: answer.needsBackupKey };
     await backups.onAnswer({ ...key, mayMakeKey: shape.joinSecretFile !== "" }, signal);
+  }
+
+  /** `runningNodes` has the UUID of each running node, or undefined for a node that has not joined yet. */
+  #readinessQuestion(runningNodes: readonly (string | undefined)[]) {
+    const verdict = this.readiness?.haveNodesJoined === true ? this.readiness.verdict : undefined;
+    return {
+      nodeUuids: runningNodes.filter((nodeUuid) => nodeUuid !== undefined),
+      firstNewChunkId: verdict?.firstNewChunkId ?? 0n,
+    };
   }
 
   async #buildReport(state: MachineState, { joinSecretFile, masters }: ClusterShape): Promise<MachineReport> {
