@@ -129,7 +129,7 @@ describe.skipIf(mustSkipBrowser("history"))("History and Rewind", () => {
     const name = "Floor plan, third try.pdf";
     const { entryId } = must(await shown.find(`/Studio/${name}`), "the sample exists");
     await (await signIn(shown.cluster.origin, seedAccount)).drive.trashEntry({ requestId: randomUUID(), entryId });
-    await goWithin(page, `${beforeAttack}&preview=-${entryId}`);
+    await goWithin(page, `${beforeAttack}&preview=${entryId}`);
     await dialog(name).frameLocator("iframe").locator("canvas").first().waitFor();
     await goWithin(page, "/");
   });

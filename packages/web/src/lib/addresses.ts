@@ -5,7 +5,7 @@ import { tryStorage } from "./browser-storage.ts";
 export interface FileVersion {
   readonly id: number;
   readonly versionId: number;
-  /** Set for a file in History, whose `id` is negated. `query` is added to each of its URLs. */
+  /** Set for a file in History. `query` is added to each of its URLs. */
   readonly past?: { readonly query: string };
 }
 
@@ -41,7 +41,7 @@ function storedCacheKey(): string | undefined {
 function fileUrl({ id, past }: FileVersion, route: string, query = ""): string {
   cacheKey ??= storedCacheKey() ?? renewCacheKey();
   return gatewayUrl(
-    `api/v1/files/${Math.abs(id)}/${route}?${past?.query ?? ""}${query}${query === "" ? "" : "&"}cache=${clusterKey}${cacheKey}`,
+    `api/v1/files/${id}/${route}?${past?.query ?? ""}${query}${query === "" ? "" : "&"}cache=${clusterKey}${cacheKey}`,
   );
 }
 

@@ -13,7 +13,7 @@ import {
 import { t } from "../../lib/i18n.ts";
 import { isWithin } from "../../ui/hooks/use-window-event.ts";
 import type { DriveEntry } from "../files/model/entry.ts";
-import { useMay } from "../files/permissions.ts";
+import { useMayAlter } from "../files/permissions.ts";
 import { changeDraft, useDraft, type Draft } from "./drafts.ts";
 import { focusNewComment } from "./focus.ts";
 import styles from "./marks.module.css";
@@ -52,7 +52,7 @@ export function PicturePins({ entry, picture, stage, centre, reveal }: PicturePi
   // This layer reports the place, so that the panel does not offer to add a pin before the layer has loaded.
   usePlace(centre && { kind: "point", ...centre }, reveal);
   const marks = useStage((state) => state.marks);
-  const canPlace = useMay("comment", entry.id);
+  const canPlace = useMayAlter("comment", entry);
   const draftPin = useDraft(entry.id, "new")?.pin;
   const size = useLayoutSize(picture);
   const setPin = (pin: Draft["pin"]) => canPlace && changeDraft(entry.id, "new", { pin, versionId: entry.versionId });

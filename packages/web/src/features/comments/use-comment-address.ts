@@ -1,6 +1,6 @@
 import { useNavigate, useSearch } from "@tanstack/react-router";
 import { isTrashed, type DriveEntry } from "../files/model/entry.ts";
-import { useMay } from "../files/permissions.ts";
+import { useMayAlter } from "../files/permissions.ts";
 import { noThreadId } from "../files/use-preview-address.ts";
 
 export interface CommentAddress {
@@ -18,7 +18,7 @@ export interface CommentAddress {
 export function useCommentAddress(entry: DriveEntry | undefined): CommentAddress {
   const { comment }: { readonly comment?: unknown } = useSearch({ strict: false });
   const navigate = useNavigate();
-  const isAllowed = useMay("comment", entry?.id) && entry?.kind === "file" && !isTrashed(entry);
+  const isAllowed = useMayAlter("comment", entry) && entry?.kind === "file" && !isTrashed(entry);
   const show = (threadId: number | undefined) => {
     if (threadId !== comment)
       void navigate({ to: ".", search: (before) => ({ ...before, comment: threadId }), replace: true });

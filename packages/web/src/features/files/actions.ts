@@ -92,6 +92,14 @@ export const openActions: readonly EntryAction[] = [
   { ...open, icon: FolderOpen, appliesTo: (single) => single?.kind === "folder" },
 ];
 
+export const downloadAction: EntryAction = {
+  label: t("Download"),
+  icon: Download,
+  barWord: t("Download"),
+  isForVisitors: true,
+  run: (ids, { source }) => downloadEntries(ids, source.atMs),
+};
+
 /** The actions for entries that are not in the trash, in menu order. */
 export const entryActions: readonly EntryAction[] = [
   ...openActions,
@@ -113,7 +121,7 @@ export const entryActions: readonly EntryAction[] = [
       list.openFolder(parentOf(id));
     },
   },
-  { label: t("Download"), icon: Download, barWord: t("Download"), isForVisitors: true, run: downloadEntries },
+  downloadAction,
   {
     label: t("Extract here"),
     icon: Archive,

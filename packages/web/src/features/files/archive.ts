@@ -21,12 +21,12 @@ const namedFilesMax = 5;
  * Returns the name for a zip. A zip of several entries is named after their folder, as in "Trips (3 items)". For a
  * single entry other than the root, the result is an empty string, which tells the server to use the entry's name.
  */
-function archiveName(ids: readonly number[]): string {
-  const [parentId = noParentId, ...otherParentIds] = new Set(entriesOf(ids).map((entry) => entry.parentId));
+function archiveName(ids: readonly number[], atMs: number | undefined): string {
+  const [parentId = noParentId, ...otherParentIds] = new Set(entriesOf(ids, atMs).map((entry) => entry.parentId));
   const [firstId] = ids;
-  if (firstId !== undefined && ids.length === 1) return parentId === noParentId ? folderName(firstId) : "";
-  const hasKnownFolder = otherParentIds.length === 0 && entriesOf([parentId]).length > 0;
-  const folder = hasKnownFolder ? folderName(parentId) : "Holdfast";
+  if (firstId !== undefined && ids.length === 1) return parentId === noParentId ? folderName(firstId, atMs) : "";
+  const hasKnownFolder = otherParentIds.length === 0 && entriesOf([parentId], atMs).length > 0;
+  const folder = hasKnownFolder ? folderName(parentId, atMs) : "Holdfast";
   return t("{folder} ({count, plural, one {# item} other {# items}})", { folder, count: ids.length });
 }
 
@@ -34,15 +34,14 @@ function archiveName(ids: readonly number[]): string {
  * Prepares a zip on the server and returns its URL. Shows a warning if any files were left out. Errors: notFound,
  * unavailable.
  */
-export async function prepareArchive(ids: readonly number[]): Promise<string> {
-  const past = entriesOf(ids)[0]?.past;
-  const request = { entryIds: ids.map((id) => String(Math.abs(id))), name: archiveName(ids), skipUnreadable: true };
+export async function prepareArchive(ids: readonly number[], atMs: number | undefined): Promise<string> {
+  const request = { entryIds: ids.map(String), name: archiveName(ids, atMs), skipUnreadable: true };
   const {
     address,
     leftOut,
     missing = [],
     earlierVersions = [],
-  } = (await postJson(`api/v1/archives${past ? `?at=${past.atMs}` : ""}`, request)) as Archive;
+  } = (await postJson(`api/v1/archives${atMs === undefined ? "" : `?at=${atMs}`}`, request)) as Archive;
   warnAboutSkippedFiles(leftOut.map(({ path }) => path));
   warnAboutPastContent(missing, earlierVersions);
   return gatewayUrl(address.replace(/^\//, ""));

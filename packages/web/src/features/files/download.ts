@@ -2,10 +2,13 @@ import { explainFailure, failureText } from "../../lib/failure.ts";
 import { t } from "../../lib/i18n.ts";
 import { showToast } from "../../ui/toast-store.ts";
 
-/** Downloads a single file directly, and folders or several entries as a zip. The browser shows the progress. */
-export async function downloadEntries(ids: readonly number[]): Promise<void> {
+/**
+ * Downloads a single file directly, and folders or several entries as a zip. The browser shows the progress. In
+ * History, `atMs` is the time that is shown.
+ */
+export async function downloadEntries(ids: readonly number[], atMs?: number): Promise<void> {
   try {
-    await (await import("./start-download.ts")).startDownload(ids);
+    await (await import("./start-download.ts")).startDownload(ids, atMs);
   } catch (thrown) {
     showToast(t("The download could not be started"), { detail: failureText(explainFailure(thrown)), isError: true });
   }

@@ -1,7 +1,7 @@
 import { sharedWithMeId, teamFoldersId } from "@holdfast/base";
 import { create } from "zustand";
 import { t } from "../../lib/i18n.ts";
-import { mergeEntry, type DriveEntry } from "./model/entry.ts";
+import { isPast, mergeEntry, type DriveEntry, type PastEntry } from "./model/entry.ts";
 import { emptyFolderPages, type FolderPages } from "./model/folder-pages.ts";
 import type { Failure } from "../../lib/failure.ts";
 
@@ -11,6 +11,8 @@ export type Connection = "connecting" | "live" | "lost";
 interface DriveState {
   /** The entries by id. The map is changed in place, and `tick` increases with each change. */
   readonly entries: Map<number, DriveEntry>;
+  /** Like `entries`, for History. It has each entry at the time for which it was last loaded, and ignores live changes. */
+  readonly pastEntries: Map<number, PastEntry>;
   readonly tick: number;
   /** The loaded rows of each folder, by folder id. */
   readonly folders: ReadonlyMap<number, FolderPages>;
@@ -45,6 +47,7 @@ interface DriveState {
 function initialState(): DriveState {
   return {
     entries: new Map(),
+    pastEntries: new Map(),
     tick: 0,
     folders: new Map(),
     ancestors: new Map(),
@@ -69,17 +72,28 @@ export function resetDrive(): void {
   useDrive.setState(initialState());
 }
 
-/** Returns the loaded entries with these ids, and skips the others. */
-export function entriesOf(ids: readonly number[]): DriveEntry[] {
-  const { entries } = useDrive.getState();
+/** Returns the entries of History if `atMs` is set, and otherwise the present entries. See `RowSource.atMs`. */
+export function loadedEntries(atMs: number | undefined): ReadonlyMap<number, DriveEntry> {
+  const { entries, pastEntries } = useDrive.getState();
+  return atMs === undefined ? entries : pastEntries;
+}
+
+/** Subscribes to one of the `loadedEntries`. */
+export function useLoadedEntry(id: number | undefined, atMs: number | undefined): DriveEntry | undefined {
+  return useDrive(() => (id === undefined ? undefined : loadedEntries(atMs).get(id)));
+}
+
+/** Returns the `loadedEntries` with these ids, and skips the others. */
+export function entriesOf(ids: readonly number[], atMs?: number): DriveEntry[] {
+  const entries = loadedEntries(atMs);
   return ids.flatMap((id) => entries.get(id) ?? []);
 }
 
 /** Returns the display name of a folder. The root and folders that are not loaded are called "My files". */
-export function folderName(folderId: number): string {
+export function folderName(folderId: number, atMs?: number): string {
   if (folderId === sharedWithMeId) return t("Shared with me");
   if (folderId === teamFoldersId) return t("Team folders");
-  return useDrive.getState().entries.get(folderId)?.name || t("My files");
+  return loadedEntries(atMs).get(folderId)?.name || t("My files");
 }
 /** Whether all the entries are starred. Returns false for an empty list. */
 export function areStarred(ids: readonly number[]): boolean {
@@ -105,12 +119,13 @@ export function forgetFolder(folderId: number): void {
   });
 }
 
-/** Adds entries to the store. An entry is skipped if the store already has a newer revision of it. */
+/** Adds entries to the store. A present entry is skipped if the store already has a newer revision of it. */
 export function storeEntries(entries: readonly DriveEntry[]): void {
-  const known = useDrive.getState().entries;
+  const { entries: known, pastEntries } = useDrive.getState();
   for (const entry of entries) {
     const before = known.get(entry.id);
-    if (before === undefined || before.revision <= entry.revision) known.set(entry.id, mergeEntry(entry, before));
+    if (isPast(entry)) pastEntries.set(entry.id, entry);
+    else if (before === undefined || before.revision <= entry.revision) known.set(entry.id, mergeEntry(entry, before));
   }
   useDrive.setState((state) => ({ tick: state.tick + 1 }));
 }

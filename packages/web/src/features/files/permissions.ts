@@ -5,7 +5,7 @@
 import { asAccount, isVirtualFolder, judgeAccess, roles, type Action } from "@holdfast/base";
 import { isGuest } from "../auth/session.ts";
 import { useDrive } from "./drive-store.ts";
-import { noParentId } from "./model/entry.ts";
+import { noParentId, type DriveEntry } from "./model/entry.ts";
 
 /** Whether the user's role allows an action on an entry. */
 export function may(action: Action, entryId: number): boolean {
@@ -35,6 +35,11 @@ export function may(action: Action, entryId: number): boolean {
 /** The hook form of `may`. Returns false if `entryId` is undefined. */
 export function useMay(action: Action, entryId: number | undefined): boolean {
   return useDrive(() => entryId !== undefined && may(action, entryId));
+}
+
+/** Like `useMay`, for the views that History uses too. A past entry can be neither edited nor commented on. */
+export function useMayAlter(action: "edit" | "comment", entry: DriveEntry | undefined): boolean {
+  return useMay(action, entry?.past === undefined ? entry?.id : undefined);
 }
 
 /**

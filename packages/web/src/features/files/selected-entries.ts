@@ -11,7 +11,7 @@ import { useSelection } from "./selection-store.ts";
 
 /** The actions of a source that apply to these entries. */
 export function actionsFor(source: RowSource, ids: readonly number[]): readonly EntryAction[] {
-  const single = ids.length === 1 ? entriesOf(ids)[0] : undefined;
+  const single = ids.length === 1 ? entriesOf(ids, source.atMs)[0] : undefined;
   // An empty list of ids means that all rows are selected. In that case, the first row is checked on behalf of all
   // rows.
   const judged = ids.length > 0 ? ids : idsInRange(source.rows, 0, 0);

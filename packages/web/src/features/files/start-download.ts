@@ -11,9 +11,9 @@ import type { DriveEntry } from "./model/entry.ts";
 import { missingContentText, requestFor } from "./model/past-entry.ts";
 
 /** Starts the download of a file or a zip. Call it through `downloadEntries`. Errors: notFound, unavailable. */
-export async function startDownload(ids: readonly number[]): Promise<void> {
-  const [file, ...others] = entriesOf(ids);
-  if (file?.kind !== "file" || others.length > 0) return save(await prepareArchive(ids));
+export async function startDownload(ids: readonly number[], atMs: number | undefined): Promise<void> {
+  const [file, ...others] = entriesOf(ids, atMs);
+  if (file?.kind !== "file" || others.length > 0) return save(await prepareArchive(ids, atMs));
   const detail = await obstacleOf(file);
   if (detail !== undefined) {
     showToast(t("“{name}” can’t be downloaded", { name: file.name }), { detail, isError: true });

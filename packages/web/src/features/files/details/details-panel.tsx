@@ -13,7 +13,7 @@ import { AccessSummary } from "../../sharing/access-summary.tsx";
 import { ActivityList } from "../activity/activity-list.tsx";
 import { formatItemCount } from "../model/item-text.ts";
 import styles from "./details-panel.module.css";
-import { folderName, useDrive } from "../drive-store.ts";
+import { folderName, loadedEntries, useDrive, useLoadedEntry } from "../drive-store.ts";
 import { useOpenHistory } from "../folder-menu.ts";
 import { FolderPicture } from "../folder-picture.tsx";
 import { downloadEntries } from "../download.ts";
@@ -23,7 +23,7 @@ import { formatEntrySize, isTrashed, noParentId, type DriveEntry } from "../mode
 import { selectedCount } from "../model/selection.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
 import { formatDayAndTime } from "../model/short-date.ts";
-import { useMay } from "../permissions.ts";
+import { useMayAlter } from "../permissions.ts";
 import { Picture } from "../picture.tsx";
 import { useTags, type Tags } from "../preview/media/use-tags.ts";
 import { Checksum } from "./checksum.tsx";
@@ -47,12 +47,12 @@ interface DetailsPanelProps {
 
 /** Shows the details of the selected entry, or of the open folder if nothing is selected. */
 export function DetailsPanel({ source, onOpen, isFloating = false }: DetailsPanelProps): ReactNode {
-  const { folderId } = source;
+  const { folderId, atMs } = source;
   const selection = useSelection((state) => state.selection);
   const count = selectedCount(selection, itemCountOf(source));
   const onlySelectedId = count === 1 && selection.mode === "some" ? [...selection.ids][0] : undefined;
   const shownId = count === 0 ? folderId : onlySelectedId;
-  const entry = useDrive((state) => (shownId === undefined ? undefined : state.entries.get(shownId)));
+  const entry = useLoadedEntry(shownId, atMs);
   const info = entry && source.infoOf?.(entry.id);
   if (isFloating && count === 0) return null;
   return (
@@ -66,7 +66,7 @@ export function DetailsPanel({ source, onOpen, isFloating = false }: DetailsPane
         <X size={18} />
       </IconButton>
       {entry === undefined ? (
-        <ManySelected count={count} />
+        <ManySelected count={count} atMs={atMs} />
       ) : (
         <EntryDetails key={entry.id} entry={entry} place={info?.place ?? info?.note} onOpen={onOpen} />
       )}
@@ -74,10 +74,10 @@ export function DetailsPanel({ source, onOpen, isFloating = false }: DetailsPane
   );
 }
 
-function ManySelected({ count }: { readonly count: number }): ReactNode {
+function ManySelected({ count, atMs }: { readonly count: number } & Pick<RowSource, "atMs">): ReactNode {
   const selection = useSelection((state) => state.selection);
-  const sizeBytes = useDrive(({ entries }) =>
-    selection.mode === "all" ? undefined : sumOf(selection.ids, (id) => entries.get(id)?.sizeBytes ?? 0),
+  const sizeBytes = useDrive(() =>
+    selection.mode === "all" ? undefined : sumOf(selection.ids, (id) => loadedEntries(atMs).get(id)?.sizeBytes ?? 0),
   );
   if (count === 0)
     return <p className={`${styles["body"]} ${styles["muted"]}`}>{t("Select an item to see its details.")}</p>;
@@ -102,7 +102,7 @@ function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<Details
   const isRoot = entry.parentId === noParentId;
   const hasAccountDetails = !isInTrash && !isLinkPage && entry.past === undefined;
   const openHistory = useOpenHistory();
-  const hasComments = useMay("comment", entry.id) && isFile && !isInTrash;
+  const hasComments = useMayAlter("comment", entry) && isFile && !isInTrash;
   const isOwned = !isGuest() && !isVirtualFolder(entry.id) && includesRole(entry.role ?? roles.owner, roles.owner);
   const count = entry.openThreadCount ?? 0;
   return (
@@ -117,7 +117,7 @@ function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<Details
       {hasAccountDetails && <LockNote entryId={entry.id} />}
       {hasAccountDetails && !isVirtualFolder(entry.id) && <LifecycleNote entry={entry} />}
       {!isRoot && !isInTrash && (
-        <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id])}>
+        <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id], entry.past?.atMs)}>
           <Download size={18} strokeWidth={1.75} />
           {t("Download")}
         </Button>
@@ -185,7 +185,7 @@ function Facts({ entry, place, tags }: EntryDetailsProps & { readonly tags: Tags
   const nowMs = useNow();
   const when = (atMs: number) => <span title={formatMoment(atMs)}>{formatDayAndTime(atMs, nowMs)}</span>;
   const facts: readonly (readonly [term: string, detail: ReactNode])[] = [
-    [t("Location"), place ?? (entry.parentId !== noParentId && folderName(entry.parentId))],
+    [t("Location"), place ?? (entry.parentId !== noParentId && folderName(entry.parentId, entry.past?.atMs))],
     [t("Deleted"), isTrashed(entry) && when(entry.trashedAtMs)],
     [t("Taken"), tags.takenAtMs !== undefined && when(tags.takenAtMs)],
     [t("Camera"), tags.camera ?? false],

@@ -19,8 +19,9 @@ interface FileCellProps extends GridItem {
 }
 
 /** An entry in the grid view. */
-export const FileCell = memo(function FileCell({ id, row, info, column, isSelected, isTabStop }: FileCellProps) {
-  const { entry, isFresh, isCut, isRenaming, isDraggable, drop } = useItemState(id);
+export const FileCell = memo(function FileCell(props: FileCellProps) {
+  const { row, info, column, isSelected, isTabStop } = props;
+  const { entry, isFresh, isCut, isRenaming, isDraggable, drop } = useItemState(props);
   // Fast scrolling mounts many cells per frame, so controls are rendered only once the pointer or the focus reaches a
   // cell.
   const [isReached, setReached] = useState(false);

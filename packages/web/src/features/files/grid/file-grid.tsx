@@ -75,6 +75,7 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
     const id = rows.idAt(row);
     return {
       id,
+      atMs: source.atMs,
       row,
       info: id === undefined ? undefined : source.infoOf?.(id),
       isSelected: id !== undefined && isSelected(selection, id),

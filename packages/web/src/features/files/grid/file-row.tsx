@@ -26,8 +26,8 @@ interface FileRowProps extends GridItem {
 
 /** An entry in the list view. */
 export const FileRow = memo(function FileRow(props: FileRowProps) {
-  const { id, row, info, top, actions, showsAuthor, isSelected, isTabStop } = props;
-  const { entry, isFresh, isCut, isRenaming, isDraggable, drop } = useItemState(id);
+  const { row, info, top, actions, showsAuthor, isSelected, isTabStop } = props;
+  const { entry, isFresh, isCut, isRenaming, isDraggable, drop } = useItemState(props);
   const classes = [
     styles["row"],
     isSelected ? styles["selected"] : "",

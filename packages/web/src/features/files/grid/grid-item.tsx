@@ -6,10 +6,10 @@ import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { useIsCut } from "../clipboard.ts";
 import { useDropTarget } from "../drag.ts";
-import { useDrive } from "../drive-store.ts";
+import { useDrive, useLoadedEntry } from "../drive-store.ts";
 import styles from "./file-grid.module.css";
 import { formatEntrySize, isTrashed, type DriveEntry } from "../model/entry.ts";
-import type { RowInfo } from "../list/row-source.ts";
+import type { RowInfo, RowSource } from "../list/row-source.ts";
 import { useSelection } from "../selection-store.ts";
 import { useMay } from "../permissions.ts";
 
@@ -17,7 +17,7 @@ import { useMay } from "../permissions.ts";
  * An entry in the list or grid view. It has no event handlers, because the grid handles events for all entries and
  * identifies the target by `data-row` and `data-part`.
  */
-export interface GridItem {
+export interface GridItem extends Pick<RowSource, "atMs"> {
   /** The entry's id, or undefined while the page that contains this row is loading. */
   readonly id: number | undefined;
   readonly row: number;
@@ -27,8 +27,10 @@ export interface GridItem {
 }
 
 /** Subscribes a row or cell to its entry, and to any other state that affects the entry's appearance. */
-export function useItemState(id: number | undefined) {
-  const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
+export function useItemState(item: GridItem) {
+  const entry = useLoadedEntry(item.id, item.atMs);
+  // The remaining state belongs to present entries, so a row of History has none of it.
+  const id = item.atMs === undefined ? item.id : undefined;
   const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
   const isCut = useIsCut(id);
   const mayMove = useMay("change", id);

@@ -2,7 +2,7 @@ import { useRef } from "react";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { undo } from "../../../ui/toast-store.ts";
 import { fields, isWithin, popups, useWindowEvent } from "../../../ui/hooks/use-window-event.ts";
-import { useDrive } from "../drive-store.ts";
+import { loadedEntries } from "../drive-store.ts";
 import { openFolderMenu } from "../folder-menu.ts";
 import { clear, focusOn, selectAll, selectedCount, selectOnly, selectRange, toggle } from "../model/selection.ts";
 import { emptyTypeAhead, findTyped, withLetter } from "../model/type-ahead.ts";
@@ -181,8 +181,8 @@ function handleLetterKey(grid: GridKeyboard, event: KeyboardEvent, typed: { curr
   }
   // The time of the key press counts, because a busy page can handle the letters of one word far apart.
   typed.current = withLetter(typed.current, event.key, event.timeStamp);
-  const { rows } = grid.list.source;
-  const { entries } = useDrive.getState();
+  const { rows, atMs } = grid.list.source;
+  const entries = loadedEntries(atMs);
   const nameAt = (row: number) => {
     const id = rows.idAt(row);
     return id === undefined ? undefined : entries.get(id)?.name;

@@ -76,7 +76,7 @@ export function useGridPointer(list: List, layout: GridLayout): HTMLAttributes<H
     onAuxClick: (event) => {
       const hit = hitOf(list, event);
       if (hit === undefined || event.button !== mouseButtons.middle || isWithin(event, "a, input")) return;
-      for (const entry of entriesOf([hit.id])) window.open(entryAddress(entry));
+      for (const entry of entriesOf([hit.id], list.source.atMs)) window.open(entryAddress(entry));
     },
     onDoubleClick: (event) => {
       const hit = hitOf(list, event);
@@ -84,7 +84,7 @@ export function useGridPointer(list: List, layout: GridLayout): HTMLAttributes<H
     },
     onDragStart: (event: DragEvent) => {
       const hit = hitOf(list, event);
-      if (hit === undefined || event.defaultPrevented) return event.preventDefault();
+      if (hit === undefined || event.defaultPrevented || list.source.atMs !== undefined) return event.preventDefault();
       const { selection } = useSelection.getState();
       if (!isSelected(selection, hit.id) || selection.mode === "all") changeSelection(() => selectOnly(hit.id));
       startDrag(event, [...useSelection.getState().selection.ids]);

@@ -16,6 +16,7 @@ import { downloadEntries } from "../download.ts";
 import { useDrive } from "../drive-store.ts";
 import { FileList, ViewButtons } from "../list/file-list.tsx";
 import { ListFailure, ListSkeleton } from "../list/list-states.tsx";
+import type { PastEntry } from "../model/entry.ts";
 import { RecentRewinds, RunningRewind } from "../rewind/recent-rewinds.tsx";
 import { RewindDialog } from "../rewind/rewind-dialog.tsx";
 import { RewindProgress } from "../rewind/rewind-progress.tsx";
@@ -78,17 +79,23 @@ function Placeholder({
 /** Viewers can't count changes, so the page assumes the longest history. The server still checks each time. */
 const historyMaxMs = 30 * dayMs;
 
+/**
+ * Returns a folder's name, and the folder to which the chart and a rewind apply. A folder that is now in the trash has
+ * no chart and can't be rewound, so the nearest folder above it is used.
+ */
+function useSubject(folderId: number, path: readonly PastEntry[]) {
+  const folder = useDrive(({ entries, pastEntries }) => pastEntries.get(folderId) ?? entries.get(folderId));
+  const name = (folder?.name ?? t("Folder")) || t("My files");
+  const above = folder?.past?.isDeleted === true ? path.findLast(({ past }) => past.isDeleted !== true) : undefined;
+  const subject = above === undefined ? { id: folderId, name } : { id: above.id, name: above.name || t("My files") };
+  return { name, subject };
+}
+
 /** Loads a folder as it was, together with the limits of its history. */
 function useFolderHistory(folderId: number, atMs: number, search: HistorySearch) {
   const { source, path, routeOf } = usePastSource(folderId, atMs, search);
-  const position = path.findIndex(({ id }) => id === -folderId);
-  const knownName = useDrive(({ entries }) => (entries.get(-folderId) ?? entries.get(folderId))?.name);
-  const name = (knownName ?? t("Folder")) || t("My files");
-  // A folder that is now in the trash has no chart and can't be rewound, so the nearest folder above it is used.
-  const isDeleted = useDrive(({ entries }) => entries.get(-folderId)?.past?.isDeleted === true);
-  const present = isDeleted ? path.findLast(({ past }) => past?.isDeleted !== true) : undefined;
-  const subject =
-    present === undefined ? { id: folderId, name } : { id: -present.id, name: present.name || t("My files") };
+  const position = path.findIndex(({ id }) => id === folderId);
+  const { name, subject } = useSubject(folderId, path);
   const overview = useOverview(subject.id);
   const endMs = useNow();
   const bounds = overview.data?.bounds ?? (overview.isError ? boundsOf(endMs - historyMaxMs, endMs) : undefined);
@@ -128,7 +135,7 @@ function FolderHistory({ folderId, atMs }: { readonly folderId: number; readonly
           <IconButton
             label={t("Download this folder as it was")}
             disabled={source.rows.count === undefined}
-            onClick={() => void downloadEntries([-folderId])}
+            onClick={() => void downloadEntries([folderId], atMs)}
           >
             <Download size={18} />
           </IconButton>

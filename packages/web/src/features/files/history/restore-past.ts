@@ -10,8 +10,8 @@ import { drive } from "../../../lib/rpc.ts";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import { runBulkAction } from "../bulk-action.ts";
-import { entriesOf, noteChange } from "../drive-store.ts";
-import type { DriveEntry } from "../model/entry.ts";
+import { noteChange, useDrive } from "../drive-store.ts";
+import type { PastEntry } from "../model/entry.ts";
 import { subjectOf } from "../model/item-text.ts";
 import { reportRenamed } from "../operations.ts";
 import type { EntryAction } from "../list/row-source.ts";
@@ -22,14 +22,19 @@ export const restoreAction: EntryAction = {
   label: t("Restore"),
   icon: ArchiveRestore,
   barWord: t("Restore"),
-  appliesTo: (_single, _source, ids) => ids.length === 0 || entriesOf(ids).some(isRestorable),
-  run: (ids) => confirmRestore(entriesOf(ids).filter(isRestorable)),
+  appliesTo: (_single, _source, ids) => ids.length === 0 || pastEntriesOf(ids).some(isRestorable),
+  run: (ids) => confirmRestore(pastEntriesOf(ids).filter(isRestorable)),
 };
 
-function confirmRestore(entries: readonly DriveEntry[]): void {
-  const atMs = entries[0]?.past?.atMs;
+function pastEntriesOf(ids: readonly number[]): PastEntry[] {
+  const { pastEntries } = useDrive.getState();
+  return ids.flatMap((id) => pastEntries.get(id) ?? []);
+}
+
+function confirmRestore(entries: readonly PastEntry[]): void {
+  const atMs = entries[0]?.past.atMs;
   if (atMs === undefined) return void showToast(t("None of these items can be restored to this time"));
-  const has = (kind: DriveEntry["kind"]) => entries.some((entry) => entry.kind === kind);
+  const has = (kind: PastEntry["kind"]) => entries.some((entry) => entry.kind === kind);
   const time = formatMoment(atMs);
   const fileText = t(
     "Files get the content, name and location that they had on {time}. Newer content stays in the version history.",
@@ -48,7 +53,7 @@ function confirmRestore(entries: readonly DriveEntry[]): void {
   });
 }
 
-async function restoreAll(entries: readonly DriveEntry[]): Promise<void> {
+async function restoreAll(entries: readonly PastEntry[]): Promise<void> {
   const renamed: { readonly name: string }[] = [];
   await runBulkAction(entries, {
     done: (subject) => t("{count, plural, one {Restored {name}} other {Restored # items}}", subject),
@@ -65,12 +70,12 @@ async function restoreAll(entries: readonly DriveEntry[]): Promise<void> {
 }
 
 /** Restores one item and returns its name, which has a number if the former name is in use. */
-async function restore(entry: DriveEntry): Promise<string> {
-  const steps = restoreSteps(entry, entriesOf([entry.parentId])[0]);
+async function restore(entry: PastEntry): Promise<string> {
+  const steps = restoreSteps(entry, pastEntriesOf([entry.parentId])[0]);
   if (steps === undefined)
     throw new HoldfastError("precondition", t("Its former folder is in the trash. Restore that folder first."));
   const { leavesTrash, versionId, target } = steps;
-  const request = () => ({ requestId: randomHex(), entryId: BigInt(-entry.id) });
+  const request = () => ({ requestId: randomHex(), entryId: BigInt(entry.id) });
   let answer: { readonly entry?: Entry | undefined } = {};
   if (leavesTrash) answer = await drive.restoreEntry(request());
   if (versionId !== undefined) answer = await drive.restoreVersion({ ...request(), versionId: BigInt(versionId) });

@@ -1,24 +1,22 @@
 import { isVirtualFolder } from "@holdfast/base";
 import { useNavigate } from "@tanstack/react-router";
-import { Download } from "lucide-react";
 import { useEffect, useState } from "react";
 import { t } from "../../../lib/i18n.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { EmptyNote } from "../../../ui/empty-note.tsx";
-import { entryActions, openActions } from "../actions.ts";
+import { downloadAction, entryActions, openActions } from "../actions.ts";
 import { storeEntries } from "../drive-store.ts";
 import { useListing } from "../list/listing.tsx";
 import { isServerOrder, serverOrder } from "../model/entry-order.ts";
-import type { DriveEntry } from "../model/entry.ts";
-import { entryAt } from "../model/past-entry.ts";
+import type { PastEntry } from "../model/entry.ts";
+import { pastEntryFromWire } from "../model/past-entry.ts";
 import type { EntryAction, RowSource } from "../list/row-source.ts";
 import { historyRoute, type HistorySearch } from "./history-address.ts";
 import { restoreAction } from "./restore-past.ts";
-import { downloadEntries } from "../download.ts";
 
 const actions: readonly EntryAction[] = [
   ...openActions,
-  { label: t("Download"), icon: Download, barWord: t("Download"), run: downloadEntries },
+  downloadAction,
   restoreAction,
   // Show details and Hide details.
   ...entryActions.filter(({ shortcut }) => shortcut === "Alt+Enter"),
@@ -30,7 +28,7 @@ const actions: readonly EntryAction[] = [
  */
 export function usePastSource(folderId: number, atMs: number, search: HistorySearch) {
   const navigate = useNavigate();
-  const [path, setPath] = useState<readonly DriveEntry[]>([]);
+  const [path, setPath] = useState<readonly PastEntry[]>([]);
   const { infoOf: _noNotes, ...listing } = useListing<Uint8Array>({
     viewKey: folderId,
     label: t("Files at the selected time"),
@@ -44,7 +42,7 @@ export function usePastSource(folderId: number, atMs: number, search: HistorySea
         page = await drive.listFolder({ ...request, cursor: page.cursor }, { signal });
       const folders = [...page.ancestors, page.folder ?? []].flat();
       const shown = folders.slice(folders.findLastIndex(({ entryId }) => isVirtualFolder(entryId)) + 1);
-      const past = shown.map((folder) => entryAt(folder, atMs));
+      const past = shown.map((folder) => pastEntryFromWire(folder, atMs));
       storeEntries(past);
       if (cursor.length === 0) setPath(past);
       const rows = page.entries.map((entry) => ({ entry, note: "" }));
@@ -60,7 +58,7 @@ export function usePastSource(folderId: number, atMs: number, search: HistorySea
   // The server lists the past only by name, so any other order needs all pages.
   const { onVisible, order = serverOrder } = listing;
   useEffect(() => void (isServerOrder(order) || onVisible(0, Infinity)), [onVisible, order]);
-  const routeOf = (id: number) => historyRoute(Math.abs(id), { ...search, at: atMs });
+  const routeOf = (id: number) => historyRoute(id, { ...search, at: atMs });
   const openFolder = (id: number) => void navigate(routeOf(id));
   const parent = path.at(-2);
   const source: RowSource = { ...listing, openFolder, onUp: () => parent && openFolder(parent.id) };

@@ -7,7 +7,7 @@ import { IconButton } from "../../../ui/button.tsx";
 import { openMenu } from "../../../ui/overlay-store.ts";
 import styles from "./action-row.module.css";
 import { clearClipboard, paste, useClipboard } from "../clipboard.ts";
-import { useDrive } from "../drive-store.ts";
+import { loadedEntries, useDrive } from "../drive-store.ts";
 import { orderTitle, sortPropertiesOf } from "../grid/column-headers.tsx";
 import { orderAfterClick } from "../model/entry-order.ts";
 import { loadedIds } from "../model/rows.ts";
@@ -100,8 +100,8 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
   const ids = selection.mode === "some" ? [...selection.ids] : [];
   // Subscribes to the starred entries, because they determine whether Star or Remove star is offered.
   useDrive((state) => state.starredIds);
-  const sizeBytes = useDrive(({ entries }) =>
-    sumOf(ids, (id) => source.infoOf?.(id)?.sizeBytes ?? entries.get(id)?.sizeBytes ?? 0),
+  const sizeBytes = useDrive(() =>
+    sumOf(ids, (id) => source.infoOf?.(id)?.sizeBytes ?? loadedEntries(source.atMs).get(id)?.sizeBytes ?? 0),
   );
   // The entries of a listing can have different owners and roles, so after "Select all" each loaded row is checked.
   const judgedIds =

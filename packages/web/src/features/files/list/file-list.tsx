@@ -5,7 +5,7 @@ import { t } from "../../../lib/i18n.ts";
 import { IconButton } from "../../../ui/button.tsx";
 import { Switch } from "../../../ui/switch.tsx";
 import { ActionRow } from "./action-row.tsx";
-import { useDrive } from "../drive-store.ts";
+import { loadedEntries } from "../drive-store.ts";
 import { FileGrid } from "../grid/file-grid.tsx";
 import styles from "./file-list.module.css";
 import { useOpenHistory } from "../folder-menu.ts";
@@ -38,7 +38,7 @@ export function FileList({ source }: { readonly source: RowSource }): ReactNode 
   const { openFolder = (id: number) => void navigate({ to: "/f/$folderId", params: { folderId: String(id) } }) } =
     source;
   const open = (id: number, threadId = source.infoOf?.(id)?.threadId) => {
-    const entry = useDrive.getState().entries.get(id);
+    const entry = loadedEntries(source.atMs).get(id);
     if (entry?.kind !== "folder") openPreview(id, threadId);
     else if (isTrashed(entry)) void navigate({ to: "/trash/$folderId", params: { folderId: String(id) } });
     else openFolder(id);

@@ -9,10 +9,10 @@ import { pageTitle } from "../../../ui/brand.tsx";
 import { Sheet, SheetTitle } from "../../../ui/sheet.tsx";
 import { useThrottled } from "../../../ui/hooks/use-throttled.ts";
 import { entryActions } from "../actions.ts";
-import { storeEntries, useDrive } from "../drive-store.ts";
+import { loadedEntries, storeEntries, useDrive } from "../drive-store.ts";
 import { FileList, ViewButtons } from "./file-list.tsx";
 import { comparisonOf, type EntryOrder } from "../model/entry-order.ts";
-import { isTrashed } from "../model/entry.ts";
+import { isTrashed, type DriveEntry } from "../model/entry.ts";
 import { formatItemCount } from "../model/item-text.ts";
 import { entryAt } from "../model/past-entry.ts";
 import { idsInRange, rowsOfIds, type Rows } from "../model/rows.ts";
@@ -117,7 +117,10 @@ export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
   );
   const tick = useDrive((state) => state.tick);
   const rows = useMemo(
-    () => (infos === undefined ? unknownRows : currentRows(infos, isTrash, order ? undefined : chosenOrder)),
+    () =>
+      infos === undefined
+        ? unknownRows
+        : currentRows(loadedEntries(given.atMs), infos, isTrash, order ? undefined : chosenOrder),
     [infos, isTrash, chosenOrder, tick],
   );
   const count = rows.count ?? 0;
@@ -210,8 +213,12 @@ function useAllPages<Cursor>(
 }
 
 /** Returns the sorted rows, without the entries that were deleted or restored since they were loaded. */
-function currentRows(infos: ReadonlyMap<number, RowInfo>, isTrash: boolean, order: EntryOrder | undefined): Rows {
-  const { entries } = useDrive.getState();
+function currentRows(
+  entries: ReadonlyMap<number, DriveEntry>,
+  infos: ReadonlyMap<number, RowInfo>,
+  isTrash: boolean,
+  order: EntryOrder | undefined,
+): Rows {
   const shown = [...infos].flatMap(([id, { atMs, sizeBytes }]) => {
     const entry = entries.get(id);
     if (entry === undefined || isTrashed(entry) !== isTrash) return [];

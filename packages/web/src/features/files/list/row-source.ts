@@ -59,7 +59,7 @@ export interface RowSource {
   readonly isOutdated?: boolean;
   /** Whether the list is embedded in a larger page. The details panel then floats over that page. */
   readonly isEmbedded?: boolean;
-  /** Set in History: the time at which the entries are shown. */
+  /** Set in History: the time at which the entries are shown. The rows are then ids of past entries. */
   readonly atMs?: number | undefined;
   /** Opens a folder, if that should not lead to the folder's own page. */
   readonly openFolder?: (id: number) => void;

@@ -57,8 +57,13 @@ export interface DriveEntry {
   readonly editorsMayLink?: boolean | undefined;
   /** The entry's own locks that have not expired. */
   readonly locks?: readonly Lock[];
-  /** Set if this is the entry as it was at an earlier time. `id` and `parentId` are then negated (`past-entry.ts`). */
+  /** Set only in a `PastEntry`. */
   readonly past?: Past;
+}
+
+/** An entry as it was at an earlier time. It has the id of the present entry, and can only be read. */
+export interface PastEntry extends DriveEntry {
+  readonly past: Past;
 }
 
 /** The time at which an entry is shown in History, and how the entry has changed since. */
@@ -115,6 +120,10 @@ export function entryFromWire(wire: Entry): DriveEntry {
     editorsMayLink: wire.editorsMayLink,
     locks: wire.locks.filter(({ isLapsed }) => !isLapsed),
   };
+}
+
+export function isPast(entry: DriveEntry): entry is PastEntry {
+  return entry.past !== undefined;
 }
 
 export function isTrashed({ trashedAtMs }: DriveEntry): boolean {

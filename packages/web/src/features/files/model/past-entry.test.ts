@@ -14,11 +14,9 @@ test("a past entry replaces that of another time, but never the present one", ()
     entryAt(file("later", 8n), 2000),
     entryAt(file("first", 3n), 1000),
   ]);
-  expect(entriesOf([5, -5]).map(({ name, parentId }) => [name, parentId])).toEqual([
-    ["now", 2],
-    ["first", -2],
-  ]);
-  expect(requestFor(-5, 1000)).toEqual({ entryId: 5n, atMs: 1000n });
+  expect(entriesOf([5])).toMatchObject([{ id: 5, parentId: 2, name: "now" }]);
+  expect(entriesOf([5], 1000)).toMatchObject([{ id: 5, parentId: 2, name: "first" }]);
+  expect(requestFor(5, 1000)).toEqual({ entryId: 5n, atMs: 1000n });
 });
 
 test("the URLs of a file include the time only if the file is no longer the same", () => {

@@ -4,7 +4,7 @@
  */
 import { isHoldfastError } from "@holdfast/base";
 import { drive } from "../../../lib/rpc.ts";
-import { compareEntries, entryFromWire, noParentId, type DriveEntry } from "../model/entry.ts";
+import { compareEntries, entryFromWire, isPast, noParentId, type DriveEntry, type PastEntry } from "../model/entry.ts";
 import { entryAt, requestFor } from "../model/past-entry.ts";
 import { resolvePath } from "./relative-path.ts";
 
@@ -48,7 +48,7 @@ const pageRows = 200;
  */
 export async function entriesAround(file: DriveEntry, signal: AbortSignal): Promise<readonly DriveEntry[]> {
   if (file.parentId === noParentId) return [];
-  if (file.past !== undefined) return pastEntriesAround(file, file.past.atMs, signal);
+  if (isPast(file)) return pastEntriesAround(file, signal);
   const list = async (offset: number, limit: number) => {
     const page = await drive.listFolder({ folderId: BigInt(file.parentId), offset, limit }, { signal });
     return { entries: page.entries.map(entryFromWire), totalCount: page.totalCount };
@@ -67,8 +67,9 @@ export async function entriesAround(file: DriveEntry, signal: AbortSignal): Prom
 }
 
 /** The past is paged only by cursor, so this reads up to the file, and keeps its page and the two adjacent pages. */
-async function pastEntriesAround(file: DriveEntry, atMs: number, signal: AbortSignal): Promise<readonly DriveEntry[]> {
-  const request = { folderId: BigInt(-file.parentId), atMs: BigInt(atMs), limit: pageRows };
+async function pastEntriesAround(file: PastEntry, signal: AbortSignal): Promise<readonly DriveEntry[]> {
+  const { atMs } = file.past;
+  const request = { folderId: BigInt(file.parentId), atMs: BigInt(atMs), limit: pageRows };
   let pages: (readonly DriveEntry[])[] = [];
   let cursor: Uint8Array = new Uint8Array();
   do {

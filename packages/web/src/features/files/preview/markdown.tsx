@@ -65,7 +65,7 @@ function useFollowLink(findFile: FindFile): FollowLink {
     // in a new tab.
     else if (isNewTab || useOverlays.getState().dialog !== undefined) window.open(entryAddress(entry));
     else if (entry.kind === "folder" && entry.past !== undefined)
-      await navigate(historyRoute(-entry.id, { at: entry.past.atMs }));
+      await navigate(historyRoute(entry.id, { at: entry.past.atMs }));
     else if (entry.kind === "folder") await navigate({ to: "/f/$folderId", params: { folderId: String(entry.id) } });
     else await navigate({ to: ".", search: (before) => ({ ...before, preview: entry.id }), hash });
   };

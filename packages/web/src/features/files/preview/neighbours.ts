@@ -1,7 +1,6 @@
 import { useEffect, useRef } from "react";
 import { contentUrl } from "../../../lib/addresses.ts";
-import { useDrive } from "../drive-store.ts";
-import type { Rows } from "../model/rows.ts";
+import { loadedEntries } from "../drive-store.ts";
 import type { RowSource } from "../list/row-source.ts";
 import { viewerOf } from "./viewer.ts";
 
@@ -19,25 +18,26 @@ const sideMax = 6;
  * Finds the files next to the open file, and preloads the adjacent images. The list behind the viewer scrolls to the
  * open file, which loads the rows around it.
  */
-export function useNeighbours({ rows }: RowSource, openId: number): Neighbours {
+export function useNeighbours(source: RowSource, openId: number): Neighbours {
+  const { rows, atMs } = source;
   const row = rows.rowOf(openId);
-  const before = row === undefined ? [] : filesBeside(rows, row, -1);
-  const after = row === undefined ? [] : filesBeside(rows, row, 1);
+  const before = row === undefined ? [] : filesBeside(source, row, -1);
+  const after = row === undefined ? [] : filesBeside(source, row, 1);
   const [previousId] = before;
   const [nextId] = after;
   useEffect(() => {
-    const { entries } = useDrive.getState();
+    const entries = loadedEntries(atMs);
     for (const id of [nextId, previousId]) {
       const entry = id === undefined ? undefined : entries.get(id);
       if (entry !== undefined && viewerOf(entry) === "picture") new Image().src = contentUrl(entry, true);
     }
-  }, [nextId, previousId]);
+  }, [nextId, previousId, atMs]);
   return { ids: [...before.toReversed(), openId, ...after], previousId, nextId };
 }
 
 /** Returns the files on one side of a row, nearest first. It skips folders, and stops at a row that is not loaded. */
-function filesBeside(rows: Rows, row: number, step: 1 | -1): readonly number[] {
-  const { entries } = useDrive.getState();
+function filesBeside({ rows, atMs }: RowSource, row: number, step: 1 | -1): readonly number[] {
+  const entries = loadedEntries(atMs);
   const ids: number[] = [];
   for (let at = row + step; at >= 0 && ids.length < sideMax; at += step) {
     const id = rows.idAt(at);

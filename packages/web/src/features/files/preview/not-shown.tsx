@@ -4,7 +4,7 @@ import { versionUrl } from "../../../lib/addresses.ts";
 import { t } from "../../../lib/i18n.ts";
 import { Button } from "../../../ui/button.tsx";
 import { save } from "../start-download.ts";
-import { useDrive } from "../drive-store.ts";
+import { useLoadedEntry } from "../drive-store.ts";
 import { downloadEntries } from "../download.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { TypeTile } from "../../../ui/type-tile.tsx";
@@ -12,8 +12,9 @@ import styles from "./not-shown.module.css";
 
 /** Explains why a file has no preview, and offers to download it. */
 export function NotShown({ entry, reason }: { readonly entry: DriveEntry; readonly reason: string }): ReactNode {
-  const isOlderVersion = useDrive(({ entries }) => entries.get(entry.id)?.versionId !== entry.versionId);
-  const download = () => (isOlderVersion ? save(versionUrl(entry)) : void downloadEntries([entry.id]));
+  const atMs = entry.past?.atMs;
+  const isOlderVersion = useLoadedEntry(entry.id, atMs)?.versionId !== entry.versionId;
+  const download = () => (isOlderVersion ? save(versionUrl(entry)) : void downloadEntries([entry.id], atMs));
   return (
     <div className={styles["place"]}>
       <TypeTile entry={entry} className={styles["tile"]} />

@@ -5,8 +5,9 @@ import { Button, IconButton } from "../../../ui/button.tsx";
 import { openDialog, openMenu } from "../../../ui/overlay-store.ts";
 import { useIsNarrow } from "../../../ui/hooks/use-media.ts";
 import { CommentsButton } from "../../comments/comments-button.tsx";
+import { downloadAction } from "../actions.ts";
 import { downloadEntries } from "../download.ts";
-import { useDrive } from "../drive-store.ts";
+import { useDrive, useLoadedEntry } from "../drive-store.ts";
 import type { EntryAction, List } from "../list/row-source.ts";
 import { actionsFor } from "../selected-entries.ts";
 import styles from "./preview.module.css";
@@ -24,7 +25,7 @@ export interface OpenFile extends SidePanels {
 export function actionsOf({ list, id }: OpenFile): readonly (EntryAction & { readonly onSelect: () => void })[] {
   const rename = (entryId: number) => openDialog({ kind: "rename", entryId });
   return actionsFor(list.source, [id])
-    .filter(({ isListOnly, run }) => isListOnly !== true && run !== downloadEntries)
+    .filter((action) => action.isListOnly !== true && action !== downloadAction)
     .map((action) => ({ ...action, onSelect: () => void action.run([id], { ...list, rename }, "pointer") }));
 }
 
@@ -32,7 +33,8 @@ export function actionsOf({ list, id }: OpenFile): readonly (EntryAction & { rea
 export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode {
   const isNarrow = useIsNarrow();
   const { isOpen: isDetailsOpen, toggle: toggleDetails } = file.details;
-  const entry = useDrive((state) => state.entries.get(file.id));
+  const { atMs } = file.list.source;
+  const entry = useLoadedEntry(file.id, atMs);
   // Subscribes to the starred entries, because they determine whether Star or Remove star is offered.
   useDrive((state) => state.starredIds);
   const actions = actionsOf(file);
@@ -74,7 +76,7 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
           <Ellipsis size={18} />
         </IconButton>
       )}
-      <Button look="primary" aria-label={t("Download")} onClick={() => void downloadEntries([file.id])}>
+      <Button look="primary" aria-label={t("Download")} onClick={() => void downloadEntries([file.id], atMs)}>
         <Download size={18} strokeWidth={1.75} />
         <span className={styles["wide"]}>{t("Download")}</span>
       </Button>

@@ -8,14 +8,14 @@ import { useOverlays } from "../../../ui/overlay-store.ts";
 import { CommentedFile } from "../../comments/commented-file.tsx";
 import { commentsPanel } from "../../comments/focus.ts";
 import { recordOpening } from "../start-download.ts";
-import { useDrive } from "../drive-store.ts";
+import { loadedEntries } from "../drive-store.ts";
 import { PastLabel } from "../history/past-marks.tsx";
 import { ListFailure } from "../list/list-states.tsx";
 import { isTrashed, type DriveEntry } from "../model/entry.ts";
 import { missingContentText } from "../model/past-entry.ts";
 import { formatPlayingTime } from "../model/playing-time.ts";
 import { isSelected } from "../model/selection.ts";
-import type { List } from "../list/row-source.ts";
+import type { List, RowSource } from "../list/row-source.ts";
 import { revealEntry, useSelection } from "../selection-store.ts";
 import { focusTarget } from "../grid/use-list-focus.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
@@ -124,7 +124,9 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
               {panels.details.isOpen && !isFullScreen && <DetailsPanel source={source} onOpen={onOpen} />}
             </Suspense>
           </div>
-          {neighbours.ids.length > 1 && <Strip ids={neighbours.ids} openId={openId} onOpen={onOpen} />}
+          {neighbours.ids.length > 1 && (
+            <Strip ids={neighbours.ids} atMs={source.atMs} openId={openId} onOpen={onOpen} />
+          )}
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>
@@ -231,15 +233,15 @@ function SideButton({ side, id, onOpen }: SideButtonProps): ReactNode {
   );
 }
 
-interface StripProps {
+interface StripProps extends Pick<RowSource, "atMs"> {
   readonly ids: readonly number[];
   readonly openId: number;
   readonly onOpen: (id: number) => void;
 }
 
 /** Thumbnails of the neighbouring files. */
-function Strip({ ids, openId, onOpen }: StripProps): ReactNode {
-  const { entries } = useDrive.getState();
+function Strip({ ids, atMs, openId, onOpen }: StripProps): ReactNode {
+  const entries = loadedEntries(atMs);
   const strip = useRef<HTMLElement>(null);
   useEffect(() => {
     strip.current?.querySelector("[aria-current=true]")?.scrollIntoView({ inline: "center", block: "nearest" });

@@ -7,7 +7,7 @@ import { Button } from "../../../ui/button.tsx";
 import { openDialog, useOverlays } from "../../../ui/overlay-store.ts";
 import { fields, isWithin, useWindowEvent } from "../../../ui/hooks/use-window-event.ts";
 import { isTrashed, type DriveEntry } from "../model/entry.ts";
-import { useMay } from "../permissions.ts";
+import { useMayAlter } from "../permissions.ts";
 import { shortcutOf } from "../grid/use-grid-keyboard.ts";
 import { NotShown } from "./not-shown.tsx";
 import styles from "./text-frame.module.css";
@@ -57,7 +57,7 @@ export function TextFrame({ entry, text, widthPx, children }: TextFrameProps): R
 
 function EditButton({ entry, encoding }: { readonly entry: DriveEntry; readonly encoding: Encoding }): ReactNode {
   const isVersionShown = useOverlays(({ dialog }) => dialog?.kind === "version");
-  const mayEdit = useMay("edit", entry.id) && !isLinkPage && !isVersionShown && !isTrashed(entry);
+  const mayEdit = useMayAlter("edit", entry) && !isLinkPage && !isVersionShown && !isTrashed(entry);
   const edit = () => openDialog({ kind: "editor", entryId: entry.id, encoding });
   useWindowEvent("keydown", (event) => {
     const { menu, dialog } = useOverlays.getState();

@@ -1,7 +1,7 @@
 import { useRef } from "react";
 import { failureOf, useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
-import { storeEntries, useDrive } from "../drive-store.ts";
+import { storeEntries, useLoadedEntry } from "../drive-store.ts";
 import { entryAt, requestFor } from "../model/past-entry.ts";
 
 /**
@@ -9,7 +9,7 @@ import { entryAt, requestFor } from "../model/past-entry.ts";
  * time that is shown.
  */
 export function useEntry(id: number, atMs?: number) {
-  const stored = useDrive((state) => state.entries.get(id));
+  const stored = useLoadedEntry(id, atMs);
   const entry = stored?.past?.atMs === atMs ? stored : undefined;
   // If the entry was in the store and has disappeared, it was deleted, so it is not loaded again.
   const knownId = useRef<number>(undefined);

@@ -1,12 +1,12 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { EntryKind, EntrySchema, PastStateSchema, Role } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
-import { entryAt } from "../../model/past-entry.ts";
+import { pastEntryFromWire } from "../../model/past-entry.ts";
 import { isRestorable, restoreSteps } from "./restore-steps.ts";
 
 function pastItem(past: MessageInitShape<typeof PastStateSchema>, more: { kind?: EntryKind; role?: Role } = {}) {
   const fields = { entryId: 7n, parentId: 3n, name: "Plan", kind: EntryKind.FILE, versionId: 9n };
-  return entryAt(create(EntrySchema, { ...fields, past: create(PastStateSchema, past), ...more }), 1000);
+  return pastEntryFromWire(create(EntrySchema, { ...fields, past: create(PastStateSchema, past), ...more }), 1000);
 }
 const folder = { kind: EntryKind.FOLDER };
 
