@@ -14,7 +14,7 @@ import { MoveDialog } from "../features/files/dialogs/move-dialog.tsx";
 import { VersionNameDialog } from "../features/files/versions/version-name-dialog.tsx";
 import { PasswordDialog } from "../features/security/password-dialog.tsx";
 import { MenuHost } from "../ui/menu-host.tsx";
-import { openDialog, useOverlays } from "../ui/overlay-store.ts";
+import { openDialog, useOverlays, type OpenDialog } from "../ui/overlay-store.ts";
 import { usePasswordQuestion } from "../ui/password-question.ts";
 import { Toasts } from "../ui/toasts.tsx";
 import { TooltipHost } from "../ui/tooltip-host.tsx";
@@ -65,28 +65,53 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
       <TooltipHost />
       <Toasts />
       {isPasswordRequested && <PasswordDialog />}
-      {dialog?.kind === "newFolder" && <NewFolderDialog parentId={dialog.parentId} />}
-      {dialog?.kind === "newFile" && <NewFileDialog dialog={dialog} />}
-      {dialog?.kind === "rename" && <RenameDialog entryId={dialog.entryId} />}
-      {dialog?.kind === "move" && <MoveDialog ids={dialog.ids} fromId={dialog.fromId} rootId={rootId} />}
-      {dialog?.kind === "copy" && <MoveDialog ids={dialog.ids} rootId={rootId} />}
-      <Suspense fallback={null}>
-        {dialog?.kind === "editor" && account !== undefined && (
-          <Editor account={account} entryId={dialog.entryId} encoding={dialog.encoding} />
-        )}
-        {dialog?.kind === "share" && <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />}
-        {dialog?.kind === "transfer" && <TransferDialog entryId={dialog.entryId} />}
-        {dialog?.kind === "extract" && <ExtractDialog ids={dialog.ids} rootId={rootId} />}
-        {dialog?.kind === "rewind" && <RewindOverlay dialog={dialog} />}
-        {dialog?.kind === "version" && <VersionViewer entryId={dialog.entryId} versionId={dialog.versionId} />}
+      <Suspense key={dialog?.kind} fallback={null}>
+        {dialog !== undefined && <DialogOfKind dialog={dialog} account={account} rootId={rootId} />}
       </Suspense>
       <Suspense fallback={null}>{extractionIds.length > 0 && <Extractions ids={extractionIds} />}</Suspense>
-      {dialog?.kind === "versionName" && <VersionNameDialog dialog={dialog} />}
-      {dialog?.kind === "confirm" && <ConfirmDialog dialog={dialog} />}
-      {dialog?.kind === "refusals" && <RefusalsDialog dialog={dialog} />}
-      {dialog?.kind === "shortcuts" && <ShortcutsDialog />}
     </>
   );
+}
+
+interface DialogOfKindProps {
+  readonly dialog: OpenDialog;
+  readonly account: string | undefined;
+  readonly rootId: number;
+}
+
+function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode {
+  switch (dialog.kind) {
+    case "newFolder":
+      return <NewFolderDialog parentId={dialog.parentId} />;
+    case "newFile":
+      return <NewFileDialog dialog={dialog} />;
+    case "rename":
+      return <RenameDialog entryId={dialog.entryId} />;
+    case "move":
+      return <MoveDialog ids={dialog.ids} fromId={dialog.fromId} rootId={rootId} />;
+    case "copy":
+      return <MoveDialog ids={dialog.ids} rootId={rootId} />;
+    case "editor":
+      return account !== undefined && <Editor account={account} entryId={dialog.entryId} encoding={dialog.encoding} />;
+    case "share":
+      return <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />;
+    case "transfer":
+      return <TransferDialog entryId={dialog.entryId} />;
+    case "extract":
+      return <ExtractDialog ids={dialog.ids} rootId={rootId} />;
+    case "rewind":
+      return <RewindOverlay dialog={dialog} />;
+    case "version":
+      return <VersionViewer entryId={dialog.entryId} versionId={dialog.versionId} />;
+    case "versionName":
+      return <VersionNameDialog dialog={dialog} />;
+    case "confirm":
+      return <ConfirmDialog dialog={dialog} />;
+    case "refusals":
+      return <RefusalsDialog dialog={dialog} />;
+    case "shortcuts":
+      return <ShortcutsDialog />;
+  }
 }
 
 /** Reopens the editor if this tab has an unsaved draft, for example after a reload or after the user signs in again. */

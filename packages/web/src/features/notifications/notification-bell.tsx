@@ -1,6 +1,7 @@
 import { safeInteger } from "@holdfast/base";
 import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
+import type { ListNotificationsResponse } from "@holdfast/proto/sharing/v1/activity";
 import { Link, linkOptions } from "@tanstack/react-router";
 import { Bell } from "lucide-react";
 import { lazy, Suspense, useEffect, useId, useRef, useState, type ReactNode } from "react";
@@ -73,29 +74,43 @@ export function NotificationBell(): ReactNode {
           <>
             <h2>{t("Notifications")}</h2>
             {answer === "failed" && <p>{t("Your notifications could not be loaded.")}</p>}
-            {all?.length === 0 && (
-              <p>
-                {t(
-                  "No notifications yet. You will be notified here when someone shares an item with you or sends you files.",
-                )}
-              </p>
+            {loaded !== undefined && (
+              <NotificationList answer={loaded} newAfter={newAfter} onFollow={() => panel.current?.hidePopover()} />
             )}
-            <ul>
-              {all?.map((notification) => (
-                <li key={notification.number}>
-                  <Item
-                    notification={notification}
-                    isNew={notification.number > newAfter}
-                    onFollow={() => panel.current?.hidePopover()}
-                  />
-                </li>
-              ))}
-            </ul>
-            {loaded?.canSendEmails === true && <EmailChoice wantsEmails={loaded.wantsEmails} />}
           </>
         )}
       </div>
       <Suspense>{hasWarned && <Warnings revision={loaded} />}</Suspense>
+    </>
+  );
+}
+
+interface NotificationListProps {
+  readonly answer: ListNotificationsResponse;
+  /** Notifications with a higher number are marked as new. */
+  readonly newAfter: bigint;
+  readonly onFollow: () => void;
+}
+
+function NotificationList({ answer, newAfter, onFollow }: NotificationListProps): ReactNode {
+  const { notifications, canSendEmails, wantsEmails } = answer;
+  return (
+    <>
+      {notifications.length === 0 && (
+        <p>
+          {t(
+            "No notifications yet. You will be notified here when someone shares an item with you or sends you files.",
+          )}
+        </p>
+      )}
+      <ul>
+        {notifications.map((notification) => (
+          <li key={notification.number}>
+            <Item notification={notification} isNew={notification.number > newAfter} onFollow={onFollow} />
+          </li>
+        ))}
+      </ul>
+      {canSendEmails && <EmailChoice wantsEmails={wantsEmails} />}
     </>
   );
 }

@@ -29,16 +29,9 @@ import { reloadAccess, useAccess, type EntryAccess } from "./use-access.ts";
 
 /** Shows who has access to a file or folder. The owner and managers can also change that access here. */
 export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNode {
-  const { entry, error: entryError } = useEntry(entryId);
-  const { data, error: accessError } = useAccess(entryId);
-  const error = accessError ?? entryError;
-  // If the entry is no longer found, the data from the previous response is outdated and must not be shown.
-  const isGone = isHoldfastError(error, "notFound");
-  const access = isGone ? undefined : data;
+  const { entry, access, mayShare, mayLink, isLoading, problem } = useSharedEntry(entryId);
   const input = useRef<HTMLInputElement>(null);
   const popup = useRef<HTMLDivElement>(null);
-  const mayShare = !isGone && includesRole(access?.role ?? entry?.role ?? roles.owner, roles.manager);
-  const mayLink = mayShare || access?.mayLink === true;
   const { change, outcome, showOutcome, formerManager } = useShareChange(entryId);
   return (
     <Dialog.Root open onOpenChange={(isOpen) => !isOpen && closeDialog()}>
@@ -51,14 +44,14 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
           initialFocus={() => (matchMedia("(hover: none)").matches ? null : input.current) ?? popup.current}
         >
           <Head entry={entry} mayShare={mayLink} />
-          <div className={styles["body"]} aria-busy={data === undefined && error === null}>
+          <div className={styles["body"]} aria-busy={isLoading}>
             {mayShare && <AddForm entryId={entryId} input={input} popup={popup} onShared={showOutcome} />}
             {outcome}
             {mayShare && <AccessRequests entryId={entryId} onAnswered={showOutcome} />}
             {mayShare && <AccessReview entryId={entryId} formerManager={formerManager} />}
-            {error !== null && (
+            {problem !== "" && (
               <p role="alert" className={styles["problem"]}>
-                {isGone ? t("This item was deleted, or you no longer have access to it.") : problemOf(error)}
+                {problem}
               </p>
             )}
             {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
@@ -74,6 +67,20 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
       </Dialog.Portal>
     </Dialog.Root>
   );
+}
+
+/** Loads an entry and the people who can access it, and works out what the user may change. */
+function useSharedEntry(entryId: number) {
+  const { entry, error: entryError } = useEntry(entryId);
+  const { data, error: accessError } = useAccess(entryId);
+  const error = accessError ?? entryError;
+  // If the entry is no longer found, the data from the previous response is outdated and must not be shown.
+  const isGone = isHoldfastError(error, "notFound");
+  const access = isGone ? undefined : data;
+  const mayShare = !isGone && includesRole(access?.role ?? entry?.role ?? roles.owner, roles.manager);
+  const mayLink = mayShare || access?.mayLink === true;
+  const problem = isGone ? t("This item was deleted, or you no longer have access to it.") : problemOf(error);
+  return { entry, access, mayShare, mayLink, isLoading: data === undefined && error === null, problem };
 }
 
 /**

@@ -96,9 +96,7 @@ export function CommandForm(props: CommandFormProps): ReactNode {
   const [typed, setTyped] = useState("");
   const formId = useId();
   const requestIdFor = useRequestId();
-  const question = isIncomplete ? undefined : (props.question ?? (command && questionOf(command)));
-  const answer = usePrediction(question);
-  const isAllowed = question === undefined || (answer.isCurrent && answer.prediction?.refusal === "");
+  const { question, answer, isAllowed, isRefused } = useVerdict(props);
   const isTyped = props.wordToType === undefined || typed.trim() === props.wordToType;
   const { mutate, error, isPending } = useMutation({
     mutationFn: async () => {
@@ -125,7 +123,7 @@ export function CommandForm(props: CommandFormProps): ReactNode {
       <form id={formId} className={styles["form"]} onSubmit={submit}>
         {children}
         {question !== undefined && <PredictionView answer={answer} isRefusalOnly={props.leavesReplicas === true} />}
-        {force !== undefined && (force.isOn || (answer.prediction?.refusal ?? "") !== "") && (
+        {force !== undefined && (force.isOn || isRefused) && (
           <label className={styles["check"]}>
             <input type="checkbox" checked={force.isOn} onChange={(event) => force.onChange(event.target.checked)} />
             {force.label}
@@ -144,6 +142,15 @@ export function CommandForm(props: CommandFormProps): ReactNode {
       </form>
     </FormFrame>
   );
+}
+
+/** Asks the leader to predict a form's command. Until the answer arrives, the command is not allowed. */
+function useVerdict(props: CommandFormProps) {
+  const { command, isIncomplete } = props;
+  const question = isIncomplete ? undefined : (props.question ?? (command && questionOf(command)));
+  const answer = usePrediction(question);
+  const isAllowed = question === undefined || (answer.isCurrent && answer.prediction?.refusal === "");
+  return { question, answer, isAllowed, isRefused: (answer.prediction?.refusal ?? "") !== "" };
 }
 
 /**

@@ -75,22 +75,15 @@ function describeData(cluster: Cluster, trashedCount: number, atRisk: FilesAtRis
   const { chunks, files, nodes } = cluster;
   const shortage = shortageOf(cluster);
   const allFiles = describeFiles(files.total, trashedCount);
-  const have = (count: number) => formatItems(count, "chunk has", "chunks have");
-  if (chunks.missing > 0) {
-    const isAnyAway = nodes.some(({ liveness, intent }) => liveness !== "live" || intent === "failed");
-    const parity = cluster.protection?.hasStripes === true ? " and can’t be computed from parity" : "";
-    return {
-      tone: "crit",
-      text: "Some files can't be read.",
-      basis: `${have(chunks.missing)} no replica on a node that is online${parity}${isAnyAway ? "" : ", although no node is offline"}.`,
-    };
-  }
+  if (chunks.missing > 0) return describeMissingChunks(cluster);
   if (nodes.some(({ liveness }) => liveness === "unknown"))
     return {
       tone: "unknown",
       text: "Waiting for the nodes to report.",
       basis:
-        chunks.under === 0 ? "No missing data has been found so far." : `${have(chunks.under)} ${shortage} so far.`,
+        chunks.under === 0
+          ? "No missing data has been found so far."
+          : `${chunksHave(chunks.under)} ${shortage} so far.`,
     };
   const basis = [chunks.under > 0 && cluster.protection?.sentence, reportsText(nodes)].filter(Boolean).join(" ");
   const readable = files.total === 0 ? "" : `${allFiles} can be read. `;
@@ -105,18 +98,33 @@ function describeData(cluster: Cluster, trashedCount: number, atRisk: FilesAtRis
     return {
       tone: "warn",
       text: `${readable}${atRisk?.hasMore === true ? "At least " : ""}${formatItems(shortCount, "file has", "files have")} ${shortage}.`,
-      basis: `${have(chunks.under)} ${shortage}. ${basis}`,
+      basis: `${chunksHave(chunks.under)} ${shortage}. ${basis}`,
     };
   if (chunks.under > 0)
     return {
       tone: "warn",
-      text: `${readable}${have(chunks.under)} ${shortage}.`,
+      text: `${readable}${chunksHave(chunks.under)} ${shortage}.`,
       basis,
     };
-  if (chunks.corrupt > 0) return { tone: "warn", text: `${readable}${have(chunks.corrupt)} a damaged replica.`, basis };
+  if (chunks.corrupt > 0)
+    return { tone: "warn", text: `${readable}${chunksHave(chunks.corrupt)} a damaged replica.`, basis };
   if (nodes.length === 0) return { tone: "warn", text: "No node has joined yet.", basis: "Add a node to store files." };
   if (files.total === 0) return { tone: "ok", text: "No files yet.", basis };
   return { tone: "ok", text: `${allFiles} ${fullProtectionText(cluster)}.`, basis };
+}
+
+function describeMissingChunks({ chunks, nodes, protection }: Cluster): Headline {
+  const isAnyAway = nodes.some(({ liveness, intent }) => liveness !== "live" || intent === "failed");
+  const parity = protection?.hasStripes === true ? " and can’t be computed from parity" : "";
+  return {
+    tone: "crit",
+    text: "Some files can't be read.",
+    basis: `${chunksHave(chunks.missing)} no replica on a node that is online${parity}${isAnyAway ? "" : ", although no node is offline"}.`,
+  };
+}
+
+function chunksHave(count: number): string {
+  return formatItems(count, "chunk has", "chunks have");
 }
 
 /** Completes a sentence about all files, when every chunk has the protection of its storage class. */

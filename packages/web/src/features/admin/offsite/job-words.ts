@@ -85,15 +85,16 @@ export function outcomeOf({ state, result }: Job, report?: FolderRestoreReport):
   ];
   if (state === JobState.FAILED) return { tone: "crit", word: "failed", sentences };
   if (state === JobState.CANCELLED) return { tone: "unknown", word: "cancelled", sentences };
-  const hasWarnings =
-    (result?.snapshot?.missingChunkCount ?? 0n) > 0n ||
-    (result?.verification?.problems.length ?? 0) > 0 ||
-    (result?.verification?.damagedSnapshotIds.length ?? 0) > 0 ||
-    (result?.pruning?.obstacle ?? "") !== "" ||
-    (report?.failureCount ?? 0n) > 0n;
+  const hasWarnings = (result !== undefined && hasProblems(result)) || (report?.failureCount ?? 0n) > 0n;
   return hasWarnings
     ? { tone: "warn", word: "finished with warnings", sentences }
     : { tone: "ok", word: "finished", sentences };
+}
+
+function hasProblems({ snapshot, verification, pruning }: JobResult): boolean {
+  const damageCount =
+    verification === undefined ? 0 : verification.problems.length + verification.damagedSnapshotIds.length;
+  return damageCount > 0 || (snapshot?.missingChunkCount ?? 0n) > 0n || (pruning?.obstacle ?? "") !== "";
 }
 
 function resultSentences({ error, snapshot, verification, pruning }: JobResult): readonly string[] {

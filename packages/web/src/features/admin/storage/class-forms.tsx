@@ -55,12 +55,7 @@ export function FolderClassForm({ request }: { readonly request: ClassRequest & 
   });
   const [chosenClass, setChosenClass] = useState(request.storageClass);
   const [isImmediate, setImmediate] = useState(request.isImmediate === true);
-  const listed = useFolderClasses().data?.folders.find((folder) =>
-    entryId === 0 ? folder.owner === owner.trim() && folder.path === path : Number(folder.entryId) === entryId,
-  );
-  const knownName = useDrive((state) => state.entries.get(entryId)?.name);
-  const name = listed?.path ?? (knownName === "" ? "My files" : knownName);
-  const currentClass = listed === undefined || listed.isInherited ? "" : listed.storageClass;
+  const { name, currentClass } = useFolderClass({ entryId, owner, path });
   const storageClass = chosenClass ?? currentClass;
   const isSame = storageClass === currentClass;
   const hasFolder = entryId === 0 ? owner.trim() !== "" && path !== "" : !isVirtualFolder(entryId);
@@ -87,6 +82,17 @@ export function FolderClassForm({ request }: { readonly request: ClassRequest & 
       />
     </CommandForm>
   );
+}
+
+/** Returns a folder's name if it is known, and its own class, which is empty if the folder inherits one. */
+function useFolderClass({ entryId, owner, path }: FolderPlace) {
+  const listed = useFolderClasses().data?.folders.find((folder) =>
+    entryId === 0 ? folder.owner === owner.trim() && folder.path === path : Number(folder.entryId) === entryId,
+  );
+  const knownName = useDrive((state) => state.entries.get(entryId)?.name);
+  const name = listed?.path ?? (knownName === "" ? "My files" : knownName);
+  const currentClass = listed === undefined || listed.isInherited ? "" : listed.storageClass;
+  return { name, currentClass };
 }
 
 /** Administrators cannot browse the files of other accounts, so they enter the path of such a folder. */

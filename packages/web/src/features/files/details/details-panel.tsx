@@ -1,14 +1,13 @@
-import { includesRole, isVirtualFolder, roles, sumOf } from "@holdfast/base";
+import { sumOf } from "@holdfast/base";
 import { useNavigate } from "@tanstack/react-router";
 import { Boxes, Download, History, MessageSquare, X } from "lucide-react";
 import { type ReactNode } from "react";
-import { isLinkPage } from "../../../lib/base-path.ts";
 import { kindName } from "../../../lib/file-kind.ts";
 import { formatMoment, formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { useNow } from "../../../ui/hooks/use-now.ts";
-import { isGuest, useSession } from "../../auth/session.ts";
+import { useSession } from "../../auth/session.ts";
 import { AccessSummary } from "../../sharing/access-summary.tsx";
 import { ActivityList } from "../activity/activity-list.tsx";
 import { formatItemCount } from "../model/item-text.ts";
@@ -34,6 +33,7 @@ import { itemCountOf, type List, type RowSource } from "../list/row-source.ts";
 import { toggleDetails, useSelection } from "../selection-store.ts";
 import { noThreadId } from "../use-preview-address.ts";
 import { VersionTimeline } from "../versions/version-timeline.tsx";
+import { sectionsOf, type Sections } from "./sections.ts";
 
 interface DetailsPanelProps {
   readonly source: RowSource;
@@ -98,13 +98,7 @@ interface EntryDetailsProps {
 function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<DetailsPanelProps, "onOpen">): ReactNode {
   const tags = useTags(entry);
   const isFile = entry.kind === "file";
-  const isInTrash = isTrashed(entry);
-  const isRoot = entry.parentId === noParentId;
-  const hasAccountDetails = !isInTrash && !isLinkPage && entry.past === undefined;
-  const openHistory = useOpenHistory();
-  const hasComments = useMayAlter("comment", entry) && isFile && !isInTrash;
-  const isOwned = !isGuest() && !isVirtualFolder(entry.id) && includesRole(entry.role ?? roles.owner, roles.owner);
-  const count = entry.openThreadCount ?? 0;
+  const sections = sectionsOf(entry);
   return (
     <div className={styles["body"]}>
       <div className={`${styles["picture"]} ${isFile ? "" : styles["folder"]}`}>
@@ -113,35 +107,51 @@ function EntryDetails({ entry, place, onOpen }: EntryDetailsProps & Pick<Details
       <h2 className={styles["name"]}>{entry.name === "" ? t("My files") : entry.name}</h2>
       <p className={styles["muted"]}>{(isFile ? fileSummary(entry, tags) : folderSummary(entry)).join(" · ")}</p>
       {entry.past !== undefined && <PastNotes past={entry.past} />}
-      {isFile && !isLinkPage && !isGuest() && entry.past === undefined && <ReplicaStatus entry={entry} />}
-      {hasAccountDetails && <LockNote entryId={entry.id} />}
-      {hasAccountDetails && !isVirtualFolder(entry.id) && <LifecycleNote entry={entry} />}
-      {!isRoot && !isInTrash && (
+      {sections.replicas && <ReplicaStatus entry={entry} />}
+      {sections.locks && <LockNote entryId={entry.id} />}
+      {sections.lifecycle && <LifecycleNote entry={entry} />}
+      <EntryButtons entry={entry} sections={sections} onOpen={onOpen} />
+      {sections.access && <AccessSummary entry={entry} />}
+      <Facts entry={entry} place={place} tags={tags} />
+      {sections.checksum && <Checksum entry={entry} />}
+      {sections.keepReplaced && <KeepReplaced folderId={entry.id} />}
+      {sections.versions && <VersionTimeline entry={entry} />}
+      {sections.activity && <ActivityList entryId={entry.id} />}
+    </div>
+  );
+}
+
+interface EntryButtonsProps extends Pick<DetailsPanelProps, "onOpen"> {
+  readonly entry: DriveEntry;
+  readonly sections: Sections;
+}
+
+function EntryButtons({ entry, sections, onOpen }: EntryButtonsProps): ReactNode {
+  const openHistory = useOpenHistory();
+  const hasComments = useMayAlter("comment", entry) && entry.kind === "file" && !isTrashed(entry);
+  const count = entry.openThreadCount ?? 0;
+  return (
+    <>
+      {sections.download && (
         <Button className={styles["download"] ?? ""} onClick={() => void downloadEntries([entry.id], entry.past?.atMs)}>
           <Download size={18} strokeWidth={1.75} />
           {t("Download")}
         </Button>
       )}
-      {!isFile && hasAccountDetails && !isVirtualFolder(entry.id) && (
+      {sections.folderButtons && (
         <Button className={styles["download"] ?? ""} onClick={() => openHistory(entry.id)}>
           <History size={18} strokeWidth={1.75} />
           {t("History")}
         </Button>
       )}
-      {!isFile && hasAccountDetails && !isVirtualFolder(entry.id) && <StorageClassButton folderId={entry.id} />}
+      {sections.folderButtons && <StorageClassButton folderId={entry.id} />}
       {hasComments && (
         <Button className={styles["download"] ?? ""} onClick={() => onOpen(entry.id, noThreadId)}>
           <MessageSquare size={18} strokeWidth={1.75} />
           {count === 0 ? t("Comments") : t("Comments ({count, number} open)", { count })}
         </Button>
       )}
-      {!isRoot && hasAccountDetails && <AccessSummary entry={entry} />}
-      <Facts entry={entry} place={place} tags={tags} />
-      {isFile && (entry.past === undefined || entry.sha256 !== "") && <Checksum entry={entry} />}
-      {!isFile && hasAccountDetails && isOwned && <KeepReplaced folderId={entry.id} />}
-      {isFile && hasAccountDetails && <VersionTimeline entry={entry} />}
-      {hasAccountDetails && !isGuest() && !isVirtualFolder(entry.id) && <ActivityList entryId={entry.id} />}
-    </div>
+    </>
   );
 }
 

@@ -85,13 +85,7 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
 
   return (
     <div
-      className={[
-        styles["grid"],
-        hasNotes ? styles["noted"] : "",
-        showsAuthors ? styles["authored"] : "",
-        source.dateTitle === undefined ? "" : styles["dated"],
-        actions.some(({ rowLabel }) => rowLabel) ? styles["withButtons"] : "",
-      ].join(" ")}
+      className={gridClassesOf(source)}
       ref={grid}
       role="grid"
       tabIndex={-1}
@@ -151,6 +145,17 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
       </div>
     </div>
   );
+}
+
+/** Returns the CSS classes that lay out the columns which a source needs. */
+function gridClassesOf({ infoOf, showsAuthors, dateTitle, actions }: RowSource): string {
+  return [
+    styles["grid"],
+    infoOf === undefined ? "" : styles["noted"],
+    showsAuthors ? styles["authored"] : "",
+    dateTitle === undefined ? "" : styles["dated"],
+    actions.some(({ rowLabel }) => rowLabel) ? styles["withButtons"] : "",
+  ].join(" ");
 }
 
 /** Deselects entries that are no longer in the list, and moves the focus to the entry that took their place. */

@@ -36,13 +36,10 @@ interface TimelineProps {
 
 /** The controls that choose a time: the chart, its slider and buttons, and the people who made the changes. */
 export function Timeline(props: TimelineProps): ReactNode {
-  const { folderId, bounds, changer } = props;
+  const { bounds, changer } = props;
   const [{ from, to }, changeSearch] = useHistorySearch();
   const range = from === undefined || to === undefined ? bounds : fitRange({ fromMs: from, toMs: to }, bounds);
-  const { fromMs, toMs, periodMs, count } = periodsOf(range, bounds);
-  const counting = useChanges({ folderId, fromMs, toMs, count, changer });
-  const counted = counting.data;
-  const isDenied = failureOf(counting.error)?.kind === "denied";
+  const { counted, chart, isDenied } = useChart(props, range);
   const searchFor = (chosenMs: number) => ({
     at: chosenMs,
     ...rangeSearch(rangeShowing(range, chosenMs, bounds), bounds),
@@ -52,7 +49,6 @@ export function Timeline(props: TimelineProps): ReactNode {
   const zoom = (next: TimeRange) => changeSearch(rangeSearch(fitRange(next, bounds), bounds));
   const openSpan = (span: TimeRange) => changeSearch(searchAround(span, bounds));
   const [isOpen, setOpen] = useState(true);
-  const emptyText = isDenied ? t("Only editors can see the chart of changes.") : problemOf(counting.failureReason);
   return (
     <section className={styles["timeline"]} aria-label={t("Choose a time")}>
       <div className={styles["main"]}>
@@ -69,8 +65,7 @@ export function Timeline(props: TimelineProps): ReactNode {
         </div>
         {isOpen && (
           <ChangeChart
-            counted={counted ?? { fromMs, periodMs, periods: Array.from({ length: count }, () => noChanges) }}
-            emptyText={counted === undefined ? emptyText : t("No changes in this period")}
+            {...chart}
             atMs={atMs}
             endMs={bounds.toMs}
             onChoose={(chosenMs, isSliding) => (isSliding === true ? preview : choose)(clampTime(chosenMs, bounds))}
@@ -91,6 +86,19 @@ export function Timeline(props: TimelineProps): ReactNode {
       )}
     </section>
   );
+}
+
+/** Counts the changes in a range. Until they are known, `chart` has empty periods and says why. */
+function useChart({ folderId, bounds, changer }: TimelineProps, range: TimeRange) {
+  const { fromMs, toMs, periodMs, count } = periodsOf(range, bounds);
+  const { data: counted, error, failureReason } = useChanges({ folderId, fromMs, toMs, count, changer });
+  const isDenied = failureOf(error)?.kind === "denied";
+  const problem = isDenied ? t("Only editors can see the chart of changes.") : problemOf(failureReason);
+  const chart = {
+    counted: counted ?? { fromMs, periodMs, periods: Array.from({ length: count }, () => noChanges) },
+    emptyText: counted === undefined ? problem : t("No changes in this period"),
+  };
+  return { counted, chart, isDenied };
 }
 
 interface ZoomButtonsProps extends Pick<TimelineProps, "bounds" | "atMs"> {

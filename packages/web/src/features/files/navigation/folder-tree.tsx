@@ -118,7 +118,7 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
         {...(isExpandable ? { "aria-expanded": isExpanded } : {})}
         data-id={id}
         data-parent={parentId}
-        tabIndex={isCurrent || (context.currentId === undefined && (isRoot || (isTop && isGuest()))) ? 0 : -1}
+        tabIndex={isTabStop(id, isTop, context) ? 0 : -1}
         className={[
           styles["line"],
           isTop ? styles["root"] : "",
@@ -149,6 +149,11 @@ function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
       )}
     </li>
   );
+}
+
+/** The Tab key reaches the current folder, or the root if no folder is current. A guest's tree has no root. */
+function isTabStop(id: number, isTop: boolean, { currentId, rootId }: TreeContext): boolean {
+  return currentId === undefined ? id === rootId || (isTop && isGuest()) : id === currentId;
 }
 
 interface TwistyProps {

@@ -17,7 +17,6 @@ interface Steps extends Neighbours {
 export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onClose }: Steps): void {
   const commandOf = (event: KeyboardEvent): (() => unknown) | undefined => {
     const pressed = shortcutOf(event);
-    const player = document.querySelector<HTMLMediaElement>("[role=dialog] :is(video, audio)");
     // In the find bar, Escape closes only the bar.
     if (isWithin(event, "[role=dialog] [role=search]")) return undefined;
     if (isWithin(event, pressed === "Escape" ? `${draftPin}, ${commentsPanel}` : draftPin)) return undefined;
@@ -27,16 +26,7 @@ export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onC
       const id = pressed === "ArrowLeft" ? previousId : nextId;
       return id === undefined || isWithin(event, "video, audio, [role=table]") ? undefined : () => onOpen(id);
     }
-    if (pressed === " " && player !== null && !isWithin(event, "video, audio, button, summary"))
-      return () => (player.paused ? player.play().catch(ignoringInstancesOf(DOMException)) : player.pause());
-    if (pressed.toLowerCase() === "f" && (file.isPicture || isFullScreen())) return toggleFullScreen;
-    if (pressed.toLowerCase() === "c" && file.comments.isAllowed)
-      return file.comments.isOpen ? focusNewComment : () => file.comments.open();
-    if (pressed === "Ctrl+Z") return undo;
-    if (event.key === "Enter" && event.altKey) return file.details.toggle;
-    return isWithin(event, "aside")
-      ? undefined
-      : actionsOf(file).find(({ shortcut }) => shortcut === pressed)?.onSelect;
+    return fileCommandOf(file, event);
   };
   useCapturedKeys((event) => {
     const { menu, dialog } = useOverlays.getState();
@@ -45,4 +35,18 @@ export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onC
     event.preventDefault();
     if (!event.repeat || event.key.startsWith("Arrow")) command();
   });
+}
+
+/** Returns the command for a key that acts on the open file, as opposed to a key that leaves the file. */
+function fileCommandOf(file: OpenFile, event: KeyboardEvent): (() => unknown) | undefined {
+  const pressed = shortcutOf(event);
+  const player = document.querySelector<HTMLMediaElement>("[role=dialog] :is(video, audio)");
+  if (pressed === " " && player !== null && !isWithin(event, "video, audio, button, summary"))
+    return () => (player.paused ? player.play().catch(ignoringInstancesOf(DOMException)) : player.pause());
+  if (pressed.toLowerCase() === "f" && (file.isPicture || isFullScreen())) return toggleFullScreen;
+  if (pressed.toLowerCase() === "c" && file.comments.isAllowed)
+    return file.comments.isOpen ? focusNewComment : () => file.comments.open();
+  if (pressed === "Ctrl+Z") return undo;
+  if (event.key === "Enter" && event.altKey) return file.details.toggle;
+  return isWithin(event, "aside") ? undefined : actionsOf(file).find(({ shortcut }) => shortcut === pressed)?.onSelect;
 }

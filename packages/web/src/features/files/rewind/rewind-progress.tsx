@@ -83,11 +83,7 @@ export function RewindProgress({ rewindId, onStarted, onClose }: RewindProgressP
         <div role="status">
           {rewind !== undefined && <Status rewind={rewind} isWaiting={query.failureReason !== null} />}
         </div>
-        {isRunning && (
-          <progress className={styles["progress"]} value={rewind.progress} aria-label={stateTitle(rewind)} />
-        )}
-        {rewind !== undefined && <CountTiles counts={rewind.counts} />}
-        {rewind !== undefined && !isRunning && <Leftovers rewind={rewind} />}
+        {rewind !== undefined && <Results rewind={rewind} />}
         {problem !== "" && (
           <p className={styles["problem"]} role="alert">
             {problem}
@@ -95,6 +91,18 @@ export function RewindProgress({ rewindId, onStarted, onClose }: RewindProgressP
         )}
       </div>
     </Modal>
+  );
+}
+
+/** Shows how much a rewind has done so far and, once it has ended, what it has left unchanged. */
+function Results({ rewind }: { readonly rewind: Rewind }): ReactNode {
+  const isRunning = rewind.state === RewindState.RUNNING;
+  return (
+    <>
+      {isRunning && <progress className={styles["progress"]} value={rewind.progress} aria-label={stateTitle(rewind)} />}
+      <CountTiles counts={rewind.counts} />
+      {!isRunning && <Leftovers rewind={rewind} />}
+    </>
   );
 }
 

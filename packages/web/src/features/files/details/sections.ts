@@ -1,0 +1,30 @@
+import { includesRole, isVirtualFolder, roles } from "@holdfast/base";
+import { isLinkPage } from "../../../lib/base-path.ts";
+import { isGuest } from "../../auth/session.ts";
+import { isPast, isTrashed, noParentId, type DriveEntry } from "../model/entry.ts";
+
+/** For each optional section of the details panel, whether it is shown. */
+export type Sections = Readonly<ReturnType<typeof sectionsOf>>;
+
+/** Decides which sections of the details panel apply to an entry and to the current user. */
+export function sectionsOf(entry: DriveEntry) {
+  const isFile = entry.kind === "file";
+  const isRoot = entry.parentId === noParentId;
+  // Most sections ask the server about the present entry, which the visitors of a link may not do.
+  const canQuery = !isLinkPage && !isPast(entry);
+  const isLive = canQuery && !isTrashed(entry);
+  const isStored = isLive && !isVirtualFolder(entry.id);
+  const isStoredFolder = isStored && !isFile;
+  return {
+    replicas: isFile && canQuery && !isGuest(),
+    locks: isLive,
+    lifecycle: isStored,
+    download: !isRoot && !isTrashed(entry),
+    folderButtons: isStoredFolder,
+    access: isLive && !isRoot,
+    checksum: isFile && (!isPast(entry) || entry.sha256 !== ""),
+    keepReplaced: isStoredFolder && !isGuest() && includesRole(entry.role ?? roles.owner, roles.owner),
+    versions: isLive && isFile,
+    activity: isStored && !isGuest(),
+  };
+}
