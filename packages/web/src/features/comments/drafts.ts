@@ -5,6 +5,7 @@
 import { parseObject } from "@holdfast/base";
 import { create } from "zustand";
 import { tryStorage } from "../../lib/browser-storage.ts";
+import { castDraft, produce } from "../../lib/produce.ts";
 import { randomHex } from "../../lib/random.ts";
 import { useChrome } from "../../ui/chrome-store.ts";
 import type { Mention } from "./model/mentions.ts";
@@ -81,9 +82,10 @@ function keep(key: string, draft: Draft | undefined): void {
 }
 
 function remember(key: string, draft: Draft | undefined): void {
-  const drafts = new Map(useDrafts.getState());
-  if (draft === undefined) drafts.delete(key);
-  else drafts.set(key, draft);
+  const drafts = produce(useDrafts.getState(), (all) => {
+    if (draft === undefined) all.delete(key);
+    else all.set(key, castDraft(draft));
+  });
   useDrafts.setState(drafts, true);
 }
 

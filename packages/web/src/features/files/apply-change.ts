@@ -1,4 +1,5 @@
 /** Applies a single entry's change to the drive store, including the rows of the affected folders. */
+import { produce, castDraft } from "../../lib/produce.ts";
 import { useDrive } from "./drive-store.ts";
 import { compareEntries, isTrashed, noParentId, mergeEntry, type DriveEntry } from "./model/entry.ts";
 import { withChangeAt, withInsertedId, withoutId } from "./model/folder-pages.ts";
@@ -35,18 +36,19 @@ export function applyEntry(
       if (before !== undefined) countChild(entries, before.parentId, -1);
       countChild(entries, entry.parentId, 1);
     }
-    const folders = new Map(state.folders);
-    for (const parentId of new Set([change.sourceParentId, before?.parentId ?? noParentId, entry.parentId])) {
-      const folder = folders.get(parentId);
-      if (folder === undefined) continue;
-      const without =
-        parentId === change.sourceParentId || parentId === before?.parentId ? withoutId(folder, entry.id) : folder;
-      const placed =
-        parentId === entry.parentId && !isInTrash
-          ? withInsertedId(without, entry.id, (knownId) => isBefore(entry, entries.get(knownId)))
-          : without;
-      folders.set(parentId, withChangeAt(placed, change.atIndex));
-    }
+    const folders = produce(state.folders, (all) => {
+      for (const parentId of new Set([change.sourceParentId, before?.parentId ?? noParentId, entry.parentId])) {
+        const folder = state.folders.get(parentId);
+        if (folder === undefined) continue;
+        const without =
+          parentId === change.sourceParentId || parentId === before?.parentId ? withoutId(folder, entry.id) : folder;
+        const placed =
+          parentId === entry.parentId && !isInTrash
+            ? withInsertedId(without, entry.id, (knownId) => isBefore(entry, entries.get(knownId)))
+            : without;
+        all.set(parentId, castDraft(withChangeAt(placed, change.atIndex)));
+      }
+    });
     return { folders, tick: state.tick + 1 };
   });
 }
@@ -57,11 +59,12 @@ export function applyGone(gone: { readonly id: number; readonly parentId: number
   const parentIds = new Set([gone.parentId, entries.get(gone.id)?.parentId ?? gone.parentId]);
   if (entries.delete(gone.id)) countChild(entries, gone.parentId, -1);
   useDrive.setState((state) => {
-    const folders = new Map(state.folders);
-    for (const parentId of parentIds) {
-      const folder = folders.get(parentId);
-      if (folder !== undefined) folders.set(parentId, withChangeAt(withoutId(folder, gone.id), gone.atIndex));
-    }
+    const folders = produce(state.folders, (all) => {
+      for (const parentId of parentIds) {
+        const folder = state.folders.get(parentId);
+        if (folder !== undefined) all.set(parentId, castDraft(withChangeAt(withoutId(folder, gone.id), gone.atIndex)));
+      }
+    });
     return { folders, tick: state.tick + 1 };
   });
 }

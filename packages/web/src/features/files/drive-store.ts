@@ -147,17 +147,3 @@ export function noteSharingChange(): void {
 export function noteChange(): void {
   useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
 }
-
-/** Highlights entries until `unmarkFresh` is called. */
-export function markFresh(ids: readonly number[]): void {
-  if (ids.length === 0) return;
-  useDrive.setState((state) => ({ fresh: new Set([...state.fresh, ...ids]) }));
-}
-
-export function unmarkFresh(ids: readonly number[]): void {
-  useDrive.setState((state) => {
-    const fresh = new Set(state.fresh);
-    for (const id of ids) fresh.delete(id);
-    return { fresh };
-  });
-}

@@ -1,5 +1,6 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Change } from "@holdfast/proto/master/v1/watch";
+import { produce } from "../../lib/produce.ts";
 import { drive } from "../../lib/rpc.ts";
 import { delay } from "../../lib/time.ts";
 import { entriesOf, storeTotals, useDrive } from "./drive-store.ts";
@@ -51,16 +52,12 @@ async function loadTotals(folderId: number): Promise<void> {
  * first row is a folder. It also applies to the first page, which carries the listed folder's own totals.
  */
 function outdateFolderRows(): void {
-  useDrive.setState(({ folders }) => {
-    const outdated = new Map(folders);
-    for (const [id, folder] of folders) {
-      const pages = new Map(folder.pages);
+  const folders = produce(useDrive.getState().folders, (all) => {
+    for (const { pages } of all.values())
       for (const [number, page] of pages) {
         const startsWithFolder = entriesOf(page.ids.slice(0, 1))[0]?.kind === "folder";
-        if (number === 0 || startsWithFolder) pages.set(number, { ...page, isStale: true });
+        if (number === 0 || startsWithFolder) page.isStale = true;
       }
-      outdated.set(id, { ...folder, pages });
-    }
-    return { folders: outdated };
   });
+  useDrive.setState({ folders });
 }

@@ -1,18 +1,10 @@
 import { ignoringInstancesOf, safeInteger } from "@holdfast/base";
 import type { Change } from "@holdfast/proto/master/v1/watch";
+import { produce, castDraft } from "../../lib/produce.ts";
 import { after } from "../../lib/time.ts";
 import { useAppPasswordUses } from "../security/app-password-uses.ts";
 import { applyEntry, applyGone } from "./apply-change.ts";
-import {
-  entriesOf,
-  markFresh,
-  noteChange,
-  noteSharingChange,
-  setFolderPages,
-  storeEntries,
-  unmarkFresh,
-  useDrive,
-} from "./drive-store.ts";
+import { entriesOf, noteChange, noteSharingChange, setFolderPages, storeEntries, useDrive } from "./drive-store.ts";
 import type { FeedMessage } from "./follow-feed.ts";
 import { retryFolder } from "./load-folder.ts";
 import { entryFromWire } from "./model/entry.ts";
@@ -56,9 +48,12 @@ export function takeMessage(message: FeedMessage): void {
  */
 function outdateFolders({ isReset, index }: FeedMessage): void {
   useDrive.setState((state) => {
-    const folders = new Map(state.folders);
-    for (const [id, folder] of folders)
-      folders.set(id, isReset ? withAllStale({ ...folder, changedAtIndex: index }) : withFeedFrom(folder, index));
+    const folders = produce(state.folders, (all) => {
+      for (const [id, folder] of state.folders) {
+        const outdated = isReset ? withAllStale({ ...folder, changedAtIndex: index }) : withFeedFrom(folder, index);
+        all.set(id, castDraft(outdated));
+      }
+    });
     return { folders, changeCount: state.changeCount + 1 };
   });
 }
@@ -85,8 +80,17 @@ function applyChanges(changes: readonly Change[], atIndex: number): void {
   if (changes.length > 0) noteChange();
   const fresh = touched.filter((id) => !takeOwnChange(id));
   if (fresh.length === 0 || fresh.length > highlightedMax) return;
-  markFresh(fresh);
-  after(highlightMs, () => unmarkFresh(fresh));
+  setFresh(fresh, true);
+  after(highlightMs, () => setFresh(fresh, false));
+}
+
+function setFresh(ids: readonly number[], isFresh: boolean): void {
+  const fresh = produce(useDrive.getState().fresh, (all) => {
+    for (const id of ids)
+      if (isFresh) all.add(id);
+      else all.delete(id);
+  });
+  useDrive.setState({ fresh });
 }
 
 /**

@@ -1,4 +1,5 @@
 import { t } from "../../lib/i18n.ts";
+import { produce } from "../../lib/produce.ts";
 import { drive } from "../../lib/rpc.ts";
 import { runBulkAction, type BulkAction } from "./bulk-action.ts";
 import { entriesOf, useDrive } from "./drive-store.ts";
@@ -26,12 +27,11 @@ export function setStars(ids: readonly number[], isStarred: boolean): Promise<vo
           ),
     async act({ id }) {
       await drive.setStar({ entryId: BigInt(id), isStarred });
-      useDrive.setState((state) => {
-        const starredIds = new Set(state.starredIds);
-        if (isStarred) starredIds.add(id);
-        else starredIds.delete(id);
-        return { starredIds };
+      const starredIds = produce(useDrive.getState().starredIds, (starred) => {
+        if (isStarred) starred.add(id);
+        else starred.delete(id);
       });
+      useDrive.setState({ starredIds });
     },
   });
 }

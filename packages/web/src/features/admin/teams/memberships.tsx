@@ -3,6 +3,7 @@ import { membersAtOnceMax } from "@holdfast/base";
 import type { Group } from "@holdfast/proto/master/v1/teams";
 import { useState, type ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
+import { produce } from "../../../lib/produce.ts";
 import { problemOf, useQuery } from "../../../lib/query.ts";
 import form from "../actions/form.module.css";
 import { Problem } from "../actions/problem.tsx";
@@ -113,7 +114,7 @@ function ChecksDialog({ choices, presentIds, error, save, ...dialog }: ChecksDia
             <input
               type="checkbox"
               checked={changes.get(id) ?? present.has(id)}
-              onChange={({ target }) => setChanges(new Map(changes).set(id, target.checked))}
+              onChange={({ target }) => setChanges(produce(changes, (all) => void all.set(id, target.checked)))}
             />
             <span>
               {label} <span>{note}</span>

@@ -3,6 +3,7 @@ import { useMatch, useNavigate } from "@tanstack/react-router";
 import { Building2, ChevronRight, HardDrive, Users } from "lucide-react";
 import { useEffect, useState, type KeyboardEvent, type ReactNode } from "react";
 import { t } from "../../../lib/i18n.ts";
+import { produce } from "../../../lib/produce.ts";
 import { after } from "../../../lib/time.ts";
 import { isGuest } from "../../auth/session.ts";
 import { useDropTarget } from "../drag.ts";
@@ -42,12 +43,7 @@ export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: Fo
     if (ancestors !== undefined && ancestors.length > 0) setExpanded((known) => new Set([...known, ...ancestors]));
   }, [ancestors]);
   const setOpen = (id: number, isOpen: boolean) =>
-    setExpanded((known) => {
-      const next = new Set(known);
-      if (isOpen) next.add(id);
-      else next.delete(id);
-      return next;
-    });
+    setExpanded((known) => produce(known, (ids) => void (isOpen ? ids.add(id) : ids.delete(id))));
   const shownId = isTeamsPage ? teamFoldersId : isOutside ? undefined : currentId;
   const context: TreeContext = { rootId, currentId: shownId, expanded, setOpen, onChoose, disabledIds };
   return (
