@@ -24,6 +24,11 @@ export function safeInteger(wire: bigint | number): number {
   return value;
 }
 
+/** Parses an id from a URL or from user input. Returns undefined unless it is a positive number of up to 15 digits. */
+export function parseId(text: string): number | undefined {
+  return /^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined;
+}
+
 const eightBytes = new DataView(new ArrayBuffer(8));
 
 /**

@@ -1,4 +1,4 @@
-import { HoldfastError, ignoringKinds, normaliseName } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, normaliseName, parseId } from "@holdfast/base";
 import { Role, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
 import { isFolder, joinPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
@@ -71,7 +71,7 @@ async function findBelow(session: TrashSession, top: Trashed, names: readonly st
 
 /** Finds an entry inside a trashed folder by its id. */
 async function findById(session: TrashSession, all: readonly Trashed[], word: string): Promise<Trashed | undefined> {
-  if (!/^[1-9]\d{0,14}$/.test(word)) return undefined;
+  if (parseId(word) === undefined) return undefined;
   const getEntry = () => session.drive.getEntry({ entryId: BigInt(word) });
   const found = await withRetries(getEntry).catch(ignoringKinds("notFound"));
   if (found?.entry === undefined) return undefined;

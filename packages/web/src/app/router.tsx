@@ -27,7 +27,7 @@ const SharedByMePage = lazyRouteComponent(loadShared, "SharedByMePage");
 const OpenPage = lazyRouteComponent(() => import("../features/sharing/open-page.tsx"), "OpenPage");
 const StoragePage = lazyRouteComponent(() => import("../features/storage/storage-page.tsx"), "StoragePage");
 const ProfilePage = lazyRouteComponent(() => import("../features/security/profile-page.tsx"), "ProfilePage");
-const NotFoundPage = lazyRouteComponent(() => import("./not-found-page.tsx"), "NotFoundPage");
+const NotFoundPage = lazyRouteComponent(() => import("../ui/not-found-page.tsx"), "NotFoundPage");
 const SecurityPage = lazyRouteComponent(() => import("../features/security/security-page.tsx"), "SecurityPage");
 const ConnectPage = lazyRouteComponent(() => import("../features/devices/connect-page.tsx"), "ConnectPage");
 const OverviewPage = lazyRouteComponent(() => import("../features/admin/overview/overview-page.tsx"), "OverviewPage");

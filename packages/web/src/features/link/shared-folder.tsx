@@ -1,3 +1,4 @@
+import { parseId } from "@holdfast/base";
 import { useParams } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
@@ -9,15 +10,11 @@ import { DownloadButton, LinkHeading, sizeWords } from "./link-heading.tsx";
 import styles from "./link.module.css";
 import type { OpenLink } from "./visit.ts";
 
-/** Returns undefined unless the URL parameter is a positive whole number. */
-function parseFolderId(text = ""): number | undefined {
-  return /^[1-9]\d{0,14}$/.test(text) ? Number(text) : undefined;
-}
 /** Shows a public link's folder or one of its subfolders, using the same file list that signed-in users see. */
 export function SharedFolder({ link }: { readonly link: OpenLink }): ReactNode {
   const rootId = link.entryId;
   const params: { readonly folderId?: string } = useParams({ strict: false });
-  const folderId = useShownFolder(parseFolderId(params.folderId) ?? rootId);
+  const folderId = useShownFolder(parseId(params.folderId ?? "") ?? rootId);
   const folder = useDrive((state) => state.entries.get(folderId));
   const size = folder?.below && sizeWords({ ...folder.below, isFolder: true, sizeBytes: folder.sizeBytes });
   return (

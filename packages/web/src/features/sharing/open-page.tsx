@@ -1,4 +1,4 @@
-import { accessRequestLimits, isHoldfastError, must, roles } from "@holdfast/base";
+import { accessRequestLimits, isHoldfastError, must, parseId, roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { useNavigate, useParams, useSearch } from "@tanstack/react-router";
 import { useEffect, useState, type ReactNode } from "react";
@@ -27,7 +27,7 @@ import dialog from "./share-dialog.module.css";
  */
 export function OpenPage(): ReactNode {
   const { entryId: typed = "" }: { readonly entryId?: string } = useParams({ strict: false });
-  const entryId = /^[1-9]\d{0,14}$/.test(typed) ? BigInt(typed) : undefined;
+  const entryId = parseId(typed) === undefined ? undefined : BigInt(typed);
   const query = useQuery({
     queryKey: ["entry to open", typed],
     queryFn: async () =>

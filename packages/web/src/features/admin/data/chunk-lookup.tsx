@@ -1,4 +1,4 @@
-import { safeInteger } from "@holdfast/base";
+import { parseId, safeInteger } from "@holdfast/base";
 import type { GetChunkLedgerResponse, LedgerEntry } from "@holdfast/proto/fleet/v1/fleet";
 import { useContext, useEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { formatClock, formatDay, formatMoment } from "../../../lib/format.ts";
@@ -51,7 +51,7 @@ export function ChunkLookup({ chunkId, onChange }: ChunkLookupProps): ReactNode 
   }, [chunkId]);
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    const wanted = /^[1-9]\d{0,14}$/.test(text.trim()) ? BigInt(text.trim()) : undefined;
+    const wanted = parseId(text.trim()) === undefined ? undefined : BigInt(text.trim());
     setMalformed(wanted === undefined);
     if (wanted !== undefined && wanted === chunkId) void refetch();
     onChange(wanted);

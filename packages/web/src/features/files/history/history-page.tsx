@@ -1,4 +1,4 @@
-import { dayMs, type ErrorKind } from "@holdfast/base";
+import { dayMs, parseId, type ErrorKind } from "@holdfast/base";
 import { useNavigate, useParams } from "@tanstack/react-router";
 import { Download, History, RotateCcw } from "lucide-react";
 import { useMemo, type ReactNode } from "react";
@@ -9,6 +9,7 @@ import { failureOf } from "../../../lib/query.ts";
 import { nowMs } from "../../../lib/time.ts";
 import { pageTitle } from "../../../ui/brand.tsx";
 import { Button, IconButton } from "../../../ui/button.tsx";
+import { NotFoundPage } from "../../../ui/not-found-page.tsx";
 import { Sheet, SheetTitle } from "../../../ui/sheet.tsx";
 import { useNow } from "../../../ui/hooks/use-now.ts";
 import { isGuest, useSession } from "../../auth/session.ts";
@@ -32,8 +33,12 @@ import { usePastSource } from "./use-past-source.tsx";
 export function HistoryPage(): ReactNode {
   const { folderId: text } = useParams({ from: "/inside/history/$folderId" });
   const rootId = useSession((state) => state.signedIn?.rootId ?? 0);
-  // No entry has the largest id, so the server answers "not found" for a malformed id.
-  const folderId = /^\d{1,15}$/.test(text) ? Number(text) || rootId : Number.MAX_SAFE_INTEGER - 1;
+  const folderId = text === "0" ? rootId : parseId(text);
+  return folderId === undefined ? <NotFoundPage /> : <HistoryWithJob folderId={folderId} />;
+}
+
+/** Chooses the time to show, and follows the rewind that the URL names. */
+function HistoryWithJob({ folderId }: { readonly folderId: number }): ReactNode {
   const [{ at, job }, changeSearch] = useHistorySearch();
   const overview = useOverview(folderId);
   const failure = failureOf(overview.failureReason);

@@ -1,4 +1,4 @@
-import { roles } from "@holdfast/base";
+import { parseId, roles } from "@holdfast/base";
 import type { ListTrashResponse } from "@holdfast/proto/drive/v1/drive";
 import { useNavigate, useParams } from "@tanstack/react-router";
 import { RotateCcw, Trash2 } from "lucide-react";
@@ -8,6 +8,7 @@ import { drive } from "../../../lib/rpc.ts";
 import { Button } from "../../../ui/button.tsx";
 import { EmptyNote } from "../../../ui/empty-note.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
+import { NotFoundPage } from "../../../ui/not-found-page.tsx";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { useIsNarrow } from "../../../ui/hooks/use-media.ts";
 import { useTeamFolders } from "../../sharing/team-client.ts";
@@ -63,19 +64,10 @@ interface TrashLocation {
 /** The page at `/trash`, `/trash/team/:teamFolderId` and `/trash/:folderId`. */
 export function TrashPage(): ReactNode {
   const params: { readonly folderId?: string; readonly teamFolderId?: string } = useParams({ strict: false });
-  const [folderId, teamFolderId] = [idOf(params.folderId), idOf(params.teamFolderId)];
+  const [folderId, teamFolderId] = [parseId(params.folderId ?? ""), parseId(params.teamFolderId ?? "")];
+  const hasIdText = (params.folderId ?? params.teamFolderId) !== undefined;
+  if (hasIdText && (folderId ?? teamFolderId) === undefined) return <NotFoundPage />;
   return <Trash key={`${folderId} ${teamFolderId}`} folderId={folderId} teamFolderId={teamFolderId} />;
-}
-
-/**
- * An id that no entry has. A malformed id in the URL is replaced with this value, so that the server answers "not
- * found".
- */
-const unusedId = Number.MAX_SAFE_INTEGER;
-
-function idOf(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  return /^[1-9]\d{0,14}$/.test(text) ? Number(text) : unusedId;
 }
 
 function Trash(location: TrashLocation): ReactNode {

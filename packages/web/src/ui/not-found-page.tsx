@@ -1,13 +1,13 @@
 import { useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
-import { pageTitle } from "../ui/brand.tsx";
-import { Button } from "../ui/button.tsx";
-import { EmptyNote } from "../ui/empty-note.tsx";
-import { Sheet, SheetTitle } from "../ui/sheet.tsx";
+import { pageTitle } from "./brand.tsx";
+import { Button } from "./button.tsx";
+import { EmptyNote } from "./empty-note.tsx";
+import { Sheet, SheetTitle } from "./sheet.tsx";
 import { t } from "../lib/i18n.ts";
 import styles from "./not-found-page.module.css";
 
-/** The page for any URL that matches no route. */
+/** The page for any URL that matches no route, or that contains a malformed id. */
 export function NotFoundPage(): ReactNode {
   const navigate = useNavigate();
   return (
