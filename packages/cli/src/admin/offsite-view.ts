@@ -77,7 +77,7 @@ function wordOf(schema: DescEnum, value: number): string {
     .replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-const phaseTexts: Readonly<Record<number, string>> = {
+const phaseTexts: Readonly<Partial<Record<JobProgress_Phase, string>>> = {
   [JobProgress_Phase.OPENING]: "opening the target",
   [JobProgress_Phase.METADATA]: "copying the metadata",
   [JobProgress_Phase.COPYING]: "copying files",

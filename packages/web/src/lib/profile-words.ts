@@ -1,5 +1,5 @@
 import { roles } from "@holdfast/base";
-import type { Profile } from "@holdfast/proto/model/v1/model";
+import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import { t } from "./i18n.ts";
 
 type Named = Pick<Profile, "name" | "email" | "isGuest">;
@@ -19,7 +19,7 @@ export function nameFor(profile: Named | undefined, ownEmail: string): string {
   return profile?.email === ownEmail ? t("you") : nameOf(profile);
 }
 
-const roleWords = new Map<number | undefined, string>([
+const roleWords = new Map<Role | undefined, string>([
   [roles.viewer, t("can view")],
   [roles.commenter, t("can comment")],
   [roles.editor, t("can edit")],
@@ -28,6 +28,6 @@ const roleWords = new Map<number | undefined, string>([
 ]);
 
 /** Describes a role, such as "can view" or "can edit". The owner role occurs only in the shares of team folders. */
-export function formatRole(role: number | undefined): string {
+export function formatRole(role: Role | undefined): string {
   return roleWords.get(role) ?? t("unknown role");
 }

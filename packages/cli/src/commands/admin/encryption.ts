@@ -18,7 +18,7 @@ import { anyText, duration, yesOption, type Value } from "../../values.ts";
 const helpPage = "administration/encrypt-data-at-rest";
 const machineArgument = { machine: { value: anyText("MACHINE", "machine"), help: "the name of a machine" } } as const;
 
-const protections: Readonly<Record<number, { readonly name: string; readonly label: string }>> = {
+const protections: Readonly<Partial<Record<Protection, { readonly name: string; readonly label: string }>>> = {
   [Protection.HOLDFAST]: { name: "holdfast", label: "encrypted by Holdfast" },
   [Protection.DM_CRYPT]: { name: "dm-crypt", label: "on dm-crypt" },
   [Protection.NOT_ENCRYPTED]: { name: "none", label: "not encrypted" },

@@ -20,7 +20,7 @@ import { anyText } from "../../values.ts";
 const ownerHelp = "an e-mail address or the name of a team folder, as it was at the time of the snapshot";
 const snapshotOption = { value: anyText("ID"), help: "the id of a snapshot, or its beginning (default: the newest)" };
 
-const kindNames: Readonly<Record<number, string>> = {
+const kindNames: Readonly<Partial<Record<SnapshotItem_Kind, string>>> = {
   [SnapshotItem_Kind.ACCOUNT]: "account",
   [SnapshotItem_Kind.TEAM_FOLDER]: "team folder",
   [SnapshotItem_Kind.FOLDER]: "folder",

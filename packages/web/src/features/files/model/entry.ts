@@ -1,5 +1,12 @@
 import { safeInteger, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
-import { EntryKind, type Author, type Entry, type Lock, type PastState } from "@holdfast/proto/model/v1/model";
+import {
+  EntryKind,
+  type Author,
+  type Entry,
+  type Lock,
+  type PastState,
+  type Role,
+} from "@holdfast/proto/model/v1/model";
 import { formatSize } from "../../../lib/format.ts";
 import { t } from "../../../lib/i18n.ts";
 
@@ -41,8 +48,8 @@ export interface DriveEntry {
   readonly unreadable?: UnreadableReason | undefined;
   /** The id of the user or team folder that owns the entry. */
   readonly ownerId?: number;
-  /** The user's role, which is one of `roles`. It is undefined for the user's own entries. */
-  readonly role?: number | undefined;
+  /** The user's role. It is undefined for the user's own entries. */
+  readonly role?: Role | undefined;
   /** Whether the entry is shared directly, rather than through a parent folder. */
   readonly isShared?: boolean | undefined;
   /** Whether the entry itself has a public link. */
