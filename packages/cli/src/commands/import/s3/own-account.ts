@@ -1,6 +1,7 @@
 /** Notices that the source is the account that is being imported into, which would duplicate every version. */
 import { isHoldfastError } from "@holdfast/base";
 import { parseXmlTexts, type S3Access } from "@holdfast/offsite/node";
+import { findEntry } from "../../../remote-path.ts";
 import type { Session } from "../../../session.ts";
 import { withRetries } from "../../../transfer/retry.ts";
 import { Source } from "./source.ts";
@@ -18,11 +19,12 @@ export async function isOwnAccount(session: Session, access: S3Access, signal: A
   const [names = [], dates = []] = ["Name", "CreationDate"].map((field) =>
     texts.get(`ListAllMyBucketsResult/Buckets/Bucket/${field}`),
   );
-  const { entries } = await withRetries(() => session.drive.listFolder({}, { signal }), signal);
-  return entries.some(
-    ({ name, createdAtMs }) =>
-      Date.parse(dates[names.indexOf(name)] ?? "") === Number(createdAtMs - (createdAtMs % 1000n)),
-  );
+  for (const [position, name] of names.entries()) {
+    const createdAtMs = (await findEntry(session, `/${name}`))?.createdAtMs;
+    if (createdAtMs !== undefined && Date.parse(dates[position] ?? "") === Number(createdAtMs - (createdAtMs % 1000n)))
+      return true;
+  }
+  return false;
 }
 
 async function ownKeyIds({ security }: Session, signal: AbortSignal): Promise<readonly string[]> {

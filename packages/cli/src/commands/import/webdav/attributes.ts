@@ -43,7 +43,7 @@ export function reportDeletions({ inventory, journal, report }: Job): void {
 
 /** Reports the parts of a Nextcloud or ownCloud account that are outside its folders. */
 export async function reportAccountData(job: Job): Promise<void> {
-  const { source, report, signal } = job;
+  const { source, report } = job;
   if (source.account === undefined) return;
   const { product, basePath, userSegment } = source.account;
   const trashPath = product === "nextcloud" ? `trashbin/${userSegment}/trash` : `trash-bin/${userSegment}`;
@@ -55,9 +55,16 @@ export async function reportAccountData(job: Job): Promise<void> {
       count === undefined ? "the trash could not be listed" : `${counted(count, "item")} in the trash`,
     );
   report.notImported("/", reasons.otherData, "the whole account");
-  if (product === "nextcloud") return;
-  // Only Infinite Scale has this API. It keeps project spaces and received shares outside the personal folder.
-  const drives = await readJson(source.client, `${basePath}/graph/v1.0/me/drives`, signal).catch(ignoreHoldfastError);
+  if (product !== "nextcloud") await reportSpaces(job, basePath);
+}
+
+/** Only Infinite Scale has this API. It keeps project spaces and received shares outside the personal folder. */
+async function reportSpaces({ source, report, signal }: Job, basePath: string): Promise<void> {
+  const drives = await readJson(source.client, `${basePath}/graph/v1.0/me/drives`, signal).catch((thrown: unknown) => {
+    if (!isHoldfastError(thrown) || thrown.kind === "cancelled") throw thrown;
+    if (thrown.kind !== "notFound") report.notImported("/", reasons.space, "the spaces could not be listed");
+    return undefined;
+  });
   for (const drive of Array.isArray(drives?.["value"]) ? (drives["value"] as readonly (Drive | null)[]) : [])
     if (drive?.driveType === "project" || drive?.driveType === "mountpoint")
       report.notImported(String(drive.name), reasons.space, String(drive.root?.webDavUrl));

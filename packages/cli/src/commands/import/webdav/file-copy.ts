@@ -1,6 +1,6 @@
 import { buffer } from "node:stream/consumers";
 import { Readable } from "node:stream";
-import { counted, isHoldfastError, must, packedFileBytesMax } from "@holdfast/base";
+import { counted, ignoringKinds, isHoldfastError, must, packedFileBytesMax } from "@holdfast/base";
 import { formatTime } from "../../../output.ts";
 import type { FileProgress } from "../../../progress.ts";
 import { readerOfStream } from "../../../transfer/byte-reader.ts";
@@ -44,10 +44,9 @@ export class FileCopy {
 
   /** Returns the stored file. Throws `nameTaken` or `versionConflict` if it was changed in Holdfast meanwhile. */
   async run(): Promise<StoredVersion & Stamp> {
-    const { source, journal, settings, signal } = this.#job;
-    const { path, properties } = this.#file;
-    const list = () => versionsOf(source, properties, signal);
-    const versions = settings.versions === "skip" ? [] : await this.#job.limitSource(list, signal);
+    const { journal, settings } = this.#job;
+    const { path } = this.#file;
+    const versions = settings.versions === "skip" ? [] : await this.#listVersions();
     if (settings.versions !== "skip") await this.#storeOlder(versions, versionsMax[settings.versions]);
     const current = await this.#storeCurrent().catch((thrown: unknown) => {
       if (!this.#isHeadUnfinished || !(thrown instanceof FinalError)) throw thrown;
@@ -58,6 +57,16 @@ export class FileCopy {
     const head = must(this.#head, "the file was stored");
     journal.recordCopied(path, fingerprintOf(current), head.versionId);
     return head;
+  }
+
+  /** If the source refuses to list the versions, this is reported, and only the current content is imported. */
+  async #listVersions(): Promise<readonly SourceVersion[]> {
+    const { source, report, limitSource, signal } = this.#job;
+    const list = () => versionsOf(source, this.#file.properties, signal);
+    const versions = await limitSource(list, signal).catch(ignoringKinds("denied"));
+    if (versions === undefined)
+      report.notImported(readablePath(this.#file.path), reasons.olderVersions, "the source refused to list them");
+    return versions ?? [];
   }
 
   async #storeOlder(versions: readonly SourceVersion[], countMax: number): Promise<void> {

@@ -81,6 +81,16 @@ describe("what is imported", () => {
     },
   );
 
+  test("versions and spaces that the source refuses to list are reported", async () => {
+    const source = await startSource({ "/a": { content: "a" } }, "infiniteScale");
+    source.intercept = ({ url = "" }, response) =>
+      /\/(meta|graph)\//.test(url) && (response.writeHead(403).end(), true);
+    const result = await target.run(source);
+    expect(result).toMatchObject({ code: 0, copied: ["/a"] });
+    expect(result.left).toContain("olderVersions /a");
+    expect(result.text).toContain("the spaces could not be listed");
+  });
+
   test.each([
     { sizeBytes: 1, code: 8 },
     { sizeBytes: 60_000, code: 6 },

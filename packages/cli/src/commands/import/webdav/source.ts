@@ -120,7 +120,10 @@ export function statOf(client: SourceClient, path: string, signal: AbortSignal):
   }, signal);
 }
 
-/** Lists the versions of a file, oldest first. The list is empty if the server does not offer them to this account. */
+/**
+ * Lists the versions of a file, oldest first. The list is empty if the server keeps no versions. Throws `denied` if this
+ * account may not see them.
+ */
 export async function versionsOf(
   { client, account }: Source,
   { fileId }: Properties,
@@ -141,6 +144,6 @@ export async function versionsOf(
     }
     return versions;
   };
-  const versions = (await withSourceRetries(list, signal).catch(ignoringKinds("notFound", "denied"))) ?? [];
+  const versions = (await withSourceRetries(list, signal).catch(ignoringKinds("notFound"))) ?? [];
   return versions.toSorted((a, b) => (a.modifiedAtMs ?? 0) - (b.modifiedAtMs ?? 0) || (a.path < b.path ? -1 : 1));
 }
