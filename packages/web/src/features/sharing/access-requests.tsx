@@ -35,7 +35,7 @@ export function AccessRequests({ entryId, onAnswered }: AccessRequestsProps): Re
     useDrive((state) => state.notificationChangeCount),
   );
   const requests = query.data?.requests ?? [];
-  if (requests.length === 0) return null;
+  if (requests.length === 0 && query.error === null) return null;
   const answered = (message: string) => {
     // The row is about to disappear, and the focus must stay in the dialog.
     section.current?.closest<HTMLElement>("[role=dialog]")?.focus();
@@ -44,6 +44,11 @@ export function AccessRequests({ entryId, onAnswered }: AccessRequestsProps): Re
   return (
     <section ref={section} className={styles["requests"]} aria-labelledby={titleId}>
       <h3 id={titleId}>{t("Access requests")}</h3>
+      {query.error !== null && (
+        <p role="alert" className={dialog["problem"]}>
+          {problemOf(query.error)}
+        </p>
+      )}
       <ul>
         {requests.map((request) => (
           <RequestRow key={`${request.requester?.id} ${request.role}`} request={request} onAnswered={answered} />
