@@ -5,6 +5,7 @@ import { useId, useRef, useState, type ReactNode } from "react";
 import { t } from "../../lib/i18n.ts";
 import { isStopped, obstacleOf } from "../../lib/link-words.ts";
 import { nameOf } from "../../lib/profile-words.ts";
+import { problemOf } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
 import { HelpLink } from "../../ui/help-link.tsx";
 import { noteChange, useDrive } from "../files/drive-store.ts";
@@ -148,7 +149,8 @@ export function PublicSummary({ entry, mayShare }: { entry: DriveEntry; mayShare
 }
 
 function PublicAddress({ entryId, hasUrl }: { readonly entryId: number; readonly hasUrl: boolean }): ReactNode {
-  const { data } = useLinks(entryId);
+  const { data, error } = useLinks(entryId);
+  if (error !== null) return <p className={styles["obstacle"]}>{problemOf(error)}</p>;
   const all = [...(data?.links ?? []), ...(data?.inheritedLinks ?? [])].filter(({ bucket }) => bucket !== undefined);
   const link = all.find((one) => obstacleOf(one) === "") ?? all[0];
   if (link === undefined) return null;
