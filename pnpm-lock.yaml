@@ -127,7 +127,7 @@ catalogs:
       specifier: 19.3.0
       version: 19.3.0
     '@types/react-dom':
-      specifier: ^19.0.0
+      specifier: 19.3.0
       version: 19.3.0
     '@types/snappyjs':
       specifier: 0.7.1
@@ -195,6 +195,9 @@ catalogs:
     libheif-js:
       specifier: 1.23.2
       version: 1.23.2
+    lru-cache:
+      specifier: 11.6.8
+      version: 11.6.8
     lucide-react:
       specifier: 1.75.0
       version: 1.75.0
@@ -885,6 +888,9 @@ importers:
       level:
         specifier: 'catalog:'
         version: 10.0.0
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.6.8
       snappyjs:
         specifier: 'catalog:'
         version: 0.7.0
@@ -3728,6 +3734,10 @@ packages:
 
   lru-cache@10.4.3:
     resolution: {integrity: sha512-JNAzZcXrCt42VGLuYz0zfAzDfAvJWW6AfYlDBQyDV5DClI2m5sAmK+OIO7s59XfsRsWHp02jAJrRadPRGTt6SQ==}
+
+  lru-cache@11.6.8:
+    resolution: {integrity: sha512-i5hM0ZXY5JtjWdztpdosleuUR+K6aeGoSVFH/Z7lDjIqUnnBtE/2HtDUvlunLvWM1o/iGRUmjzV6mN1iDgtCyA==}
+    engines: {node: 20 || >=22}
 
   lucide-react@1.75.0:
     resolution: {integrity: sha512-piesXAZIXru9d5lHBoM6cPHOBs5+QkMx+3EXwG3xWJ7qdViuz92JtYN0u9jMB6jt+2WbQrwhvJGdMwGnL3EOfA==}
@@ -6880,6 +6890,8 @@ snapshots:
   long@5.3.2: {}
 
   lru-cache@10.4.3: {}
+
+  lru-cache@11.6.8: {}
 
   lucide-react@1.75.0(@types/react@19.3.0)(react@19.3.1):
     dependencies:

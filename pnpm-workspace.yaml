@@ -62,7 +62,7 @@ catalog:
   "@types/qrcode": 1.5.6
   "@types/react": 19.3.0
   "@types/snappyjs": 0.7.1
-  "@types/react-dom": ^19.0.0
+  "@types/react-dom": 19.3.0
   "@vitejs/plugin-react": 6.3.0
   "@zip.js/zip.js": 2.24.0
   "@zxcvbn-ts/language-common": 4.1.3
@@ -84,6 +84,7 @@ catalog:
   jschardet: 4.1.0
   level: 10.0.0
   libheif-js: 1.23.2
+  lru-cache: 11.6.8
   lucide-react: 1.75.0
   marked: 18.4.2
   mediabunny: 1.64.0

@@ -11,6 +11,7 @@ import {
 import { failureOf, startSharedSpan, type Span } from "@holdfast/observability";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import { PackedExtentSchema, type WrittenChunk } from "@holdfast/proto/master/v1/content";
+import { createCache, type Cache } from "@holdfast/runtime";
 import { crc32 } from "@node-rs/crc32";
 import { chunkContentOf } from "./chunk-writer.ts";
 import type { FileWriterOptions } from "./file-writer.ts";
@@ -55,11 +56,15 @@ const noBytes = new Uint8Array(0);
 export class GroupWriter {
   readonly #options: GroupWriterOptions;
   readonly #queue: GroupQueue<Member>;
-  /** Maps each actor to the time at which its last ungrouped command was answered. */
-  readonly #answeredAtMs = new Map<string, number>();
+  /** The actors whose last ungrouped command was answered within `seriesGapMsMax`. */
+  readonly #actorsInSeries: Cache<string, true>;
 
   constructor(options: GroupWriterOptions) {
     this.#options = options;
+    this.#actorsInSeries = createCache({
+      sizeMax: seriesCountMax,
+      expiry: { clock: options.clock, afterMs: seriesGapMsMax },
+    });
     this.#queue = new GroupQueue(options, (group) => this.#run(group));
   }
 
@@ -125,9 +130,9 @@ export class GroupWriter {
    * would still need a pack of its own later.
    */
   #isWorthStaging({ options, sizeBytes }: Member): boolean {
-    const { masters, clock } = this.#options;
+    const { masters } = this.#options;
     if (sizeBytes <= inlineContentBytesMax || sizeBytes > stagedContentBytesMax || !masters.takesStaged()) return false;
-    return clock.monotonicMs() - (this.#answeredAtMs.get(options.actor) ?? -Infinity) <= seriesGapMsMax;
+    return this.#actorsInSeries.has(options.actor);
   }
 
   /**
@@ -174,8 +179,7 @@ export class GroupWriter {
 
   async #commitAlone({ command, options, answer }: Member, chunk: WrittenChunk | undefined): Promise<void> {
     const result = await this.#options.masters.execute(command, options);
-    if (this.#answeredAtMs.size >= seriesCountMax) this.#answeredAtMs.clear();
-    this.#answeredAtMs.set(options.actor, this.#options.clock.monotonicMs());
+    this.#actorsInSeries.set(options.actor, true);
     answer.resolve(result);
     if (chunk !== undefined && !usesChunk(result)) this.#options.chunks.release([chunk]);
   }

@@ -2,6 +2,7 @@ export { alignedInterval, untilNextMultipleMs } from "./aligned-interval.ts";
 export { alignmentBytes, allocateAligned, isAligned, markAligned } from "./aligned-memory.ts";
 export { ballastFileName } from "./ballast/ballast.ts";
 export { maintainBallast, type MaintainedBallast } from "./ballast/maintain-ballast.ts";
+export { createCache, type Cache } from "./cache.ts";
 export { createLimit, forEachConcurrently, mapAhead, TaskPool, type Limit } from "./concurrency.ts";
 export { FairSemaphore } from "./fair-semaphore.ts";
 export { linkAbort } from "./linked-abort.ts";

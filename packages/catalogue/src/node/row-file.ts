@@ -3,6 +3,7 @@ import { readSync } from "node:fs";
 import { mkdir, open, unlink, type FileHandle } from "node:fs/promises";
 import path from "node:path";
 import { compareBytes, equalBytes, HoldfastError, must, plainBytes } from "@holdfast/base";
+import { createCache } from "@holdfast/runtime";
 import { toDiskError } from "@holdfast/runtime/node";
 import { checksumOfRow } from "../format/row-checksums.ts";
 import { rowsIn } from "../format/snapshot-rows.ts";
@@ -33,8 +34,8 @@ export class RowFile implements SortedRows {
   readonly #folder: string;
   readonly #key = randomBytes(32);
   readonly #blocks: Block[] = [];
-  /** Decrypted blocks by number, least recently used first. */
-  readonly #cache = new Map<number, Rows>();
+  /** Decrypted blocks by number. */
+  readonly #cache = createCache<number, Rows>({ sizeMax: cachedBlocksMax });
   #sizeBytes = 0;
 
   private constructor(file: FileHandle, folder: string) {
@@ -114,9 +115,7 @@ export class RowFile implements SortedRows {
 
   #rowsOf(number: number): Rows {
     const rows = this.#cache.get(number) ?? this.#read(number);
-    this.#cache.delete(number);
     this.#cache.set(number, rows);
-    if (this.#cache.size > cachedBlocksMax) this.#cache.delete(must(this.#cache.keys().next().value, "it is full"));
     return rows;
   }
 

@@ -1,6 +1,6 @@
 import { type HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { Disk, DiskFile, Timers } from "@holdfast/runtime";
+import { createCache, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
 import type { ChunkTail } from "./chunk-file.ts";
 import type { ChunkIndex } from "./chunk-index.ts";
 import { chunkFileName, type ChunkPaths } from "./chunk-paths.ts";
@@ -10,8 +10,10 @@ import type { Quarantine } from "./quarantine.ts";
 import type { KeyedMutex } from "./keyed-mutex.ts";
 import { OpenFiles } from "./open-files.ts";
 import { noSuchReplica, replicaSetAside, tooBusy } from "./store-errors.ts";
-import { TailCache } from "./tail-cache.ts";
 import { readTail, readVerified } from "./verified-reader.ts";
+
+/** The tail of a 4 MiB chunk takes about 1 KiB, so the cached tails use about 1 MiB. */
+const tailsMax = 1024;
 
 export interface StoredReplicasOptions {
   readonly disk: Disk;
@@ -33,7 +35,8 @@ export interface StoredReplicasOptions {
 /** Reads and verifies the files of replicas, and moves damaged replicas to quarantine. */
 export class StoredReplicas {
   readonly #options: StoredReplicasOptions;
-  readonly #tails = new TailCache();
+  /** The verified footers and checksum tables of recently read files, which save a disk read for each range. */
+  readonly #tails = createCache<string, ChunkTail>({ sizeMax: tailsMax });
   readonly #openFiles: OpenFiles;
   #activeReadCount = 0;
 
@@ -98,13 +101,13 @@ export class StoredReplicas {
    * from the disk.
    */
   async tailOf(chunk: HeldChunk, openFile?: DiskFile): Promise<ChunkTail> {
-    const cached = this.#tails.get(chunk);
+    const cached = this.#tails.get(chunkFileName(chunk));
     if (cached !== undefined) return cached;
     const file = openFile ?? (await this.#open(chunk));
     try {
       const tail = await readTail(file, { ...chunk, clusterId: this.#options.clusterId() });
       if (!tail.ok) throw await this.handleDamage(chunk, tail.error);
-      this.#tails.set(chunk, tail.value);
+      this.#tails.set(chunkFileName(chunk), tail.value);
       return tail.value;
     } finally {
       if (openFile === undefined) await file.close();
@@ -138,13 +141,13 @@ export class StoredReplicas {
 
   /** Removes cached checksums, so that the next read takes them from disk. */
   dropCached(key: ChunkKey): void {
-    this.#tails.delete(key);
+    this.#tails.delete(chunkFileName(key));
   }
 
   /** Removes a replica from the inventory and the cache, and closes its file. */
   forget(key: ChunkKey): void {
     this.#options.index.remove(key);
-    this.#tails.delete(key);
+    this.#tails.delete(chunkFileName(key));
     this.#openFiles.close(key);
   }
 

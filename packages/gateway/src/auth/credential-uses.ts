@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { hourMs, minuteMs, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RecordUseSchema } from "@holdfast/proto/master/v1/app_passwords";
-import type { Clock, Random } from "@holdfast/runtime";
+import { createCache, type Cache, type Clock, type Random } from "@holdfast/runtime";
 import { newRequestId } from "../fs/request-id.ts";
 import { actorOf } from "../fs/requester.ts";
 import type { Caller } from "../fs/caller.ts";
@@ -25,11 +25,12 @@ const notedMax = 10_000;
  */
 export class CredentialUses {
   readonly #deps: CredentialUsesDeps;
-  /** Maps the hex hash of each credential to the monotonic time at which its use was last recorded. */
-  readonly #notedAtMs = new Map<string, number>();
+  /** The hex hashes of the credentials whose use was recorded within the last `intervalMsMin`. */
+  readonly #noted: Cache<string, true>;
 
   constructor(deps: CredentialUsesDeps) {
     this.#deps = deps;
+    this.#noted = createCache({ sizeMax: notedMax, expiry: { clock: deps.clock, afterMs: intervalMsMin } });
   }
 
   /** Notes a request. `ip` is the client's address, or undefined if a proxy hides it. */
@@ -37,11 +38,8 @@ export class CredentialUses {
     const { atMs, address } = caller.lastUse;
     if (address === (ip ?? "") && this.#deps.clock.wallMs() - atMs < sameAddressIntervalMs) return;
     const key = toHex(caller.tokenSha256);
-    const nowMs = this.#deps.clock.monotonicMs();
-    const notedAtMs = this.#notedAtMs.get(key);
-    if (notedAtMs !== undefined && nowMs - notedAtMs < intervalMsMin) return;
-    if (this.#notedAtMs.size >= notedMax) this.#notedAtMs.clear();
-    this.#notedAtMs.set(key, nowMs);
+    if (this.#noted.has(key)) return;
+    this.#noted.set(key, true);
     this.#record(caller, ip ?? "").catch((thrown: unknown) => {
       this.#deps.logger.warn("gateway.use_not_recorded", { reason: String(thrown) });
     });

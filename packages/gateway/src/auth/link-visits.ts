@@ -20,8 +20,8 @@ import {
 } from "@holdfast/proto/master/v1/public_buckets";
 import { ForgetAttemptsSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { CorsRule } from "@holdfast/proto/model/v1/objects";
+import { createCache, type Cache } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
-import { evictOldest } from "../fs/evict-oldest.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
@@ -106,11 +106,12 @@ type VisitsDeps = Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "attem
 /** Identifies the visitors of links. Links are never cached, so the masters authorise every request. */
 export class LinkVisits {
   readonly #deps: VisitsDeps;
-  /** The hash of the password that was last verified for each link and IP address, oldest first. */
-  readonly #remembered = new Map<string, { readonly hash: string; readonly untilMs: number }>();
+  /** The hash of the password that was last verified for each link and IP address. */
+  readonly #remembered: Cache<string, string>;
 
   constructor(deps: VisitsDeps) {
     this.#deps = deps;
+    this.#remembered = createCache({ sizeMax: rememberedMax, expiry: { clock: deps.clock, afterMs: rememberedMs } });
   }
 
   /** Resolves the link and its visitor. Errors: notFound, unauthenticated (wrong password), tooBusy, unavailable. */
@@ -202,12 +203,11 @@ export class LinkVisits {
 
   /** Verifies the link's password. Guesses are rate-limited as at sign-in, per link and per IP address. */
   async #requirePassword(link: ResolveLinkResponse, request: VisitorRequest, scope: RequestScope): Promise<void> {
-    const { masters, hasher, attempts, pace, clock, random } = this.#deps;
+    const { masters, hasher, attempts, pace, random } = this.#deps;
     const { password, ip } = request;
     const key = `${link.linkId} ${ip}`;
     const hash = toHex(tokenSha256(`${link.passwordHash} ${password}`));
-    const known = this.#remembered.get(key);
-    if (known?.hash === hash && known.untilMs > clock.monotonicMs()) return;
+    if (this.#remembered.get(key) === hash) return;
     // Forget the remembered password, because other people at the same IP address could otherwise test guesses against
     // it without a rate limit.
     this.#remembered.delete(key);
@@ -223,8 +223,7 @@ export class LinkVisits {
       actor: taskActors.signIn,
     };
     await masters.execute({ case: "forgetAttempts", value }, options);
-    this.#remembered.set(key, { hash, untilMs: clock.monotonicMs() + rememberedMs });
-    evictOldest(this.#remembered, rememberedMax);
+    this.#remembered.set(key, hash);
   }
 }
 

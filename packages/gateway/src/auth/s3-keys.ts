@@ -13,9 +13,8 @@ import {
   ListAllS3KeysRequestSchema,
   ResealS3KeySchema,
 } from "@holdfast/proto/master/v1/app_passwords";
-import { FairSemaphore } from "@holdfast/runtime";
+import { createCache, FairSemaphore } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
-import { evictOldest } from "../fs/evict-oldest.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { newRequestId } from "../fs/request-id.ts";
 import { Requester } from "../fs/requester.ts";
@@ -48,8 +47,8 @@ const knownMax = 10_000;
 /** Manages the app passwords that sign S3 requests (ADR 65). `AppPasswords` lists and revokes them. */
 export class S3Keys {
   readonly #deps: S3KeysDeps;
-  /** Maps each key id that was valid at its last lookup to the id's hash in hex. The oldest lookup comes first. */
-  readonly #known = new Map<string, string>();
+  /** Maps each key id that was valid at its last lookup to the id's hash in hex. */
+  readonly #known = createCache<string, string>({ sizeMax: knownMax });
   /**
    * The decrypted key of each caller. The map is weak, so a secret stays in memory only while the session cache holds
    * the caller.
@@ -164,7 +163,6 @@ export class S3Keys {
       return undefined;
     }
     this.#known.set(accessKeyId, toHex(hash));
-    evictOldest(this.#known, knownMax);
     return this.#keys.get(caller);
   }
 

@@ -1,6 +1,6 @@
 import { toHex } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
-import type { Clock } from "@holdfast/runtime";
+import { createCache, type Cache, type Clock } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
 import { evictOldest } from "../fs/evict-oldest.ts";
 
@@ -29,7 +29,7 @@ const goneKeptMax = 10_000;
 export class SessionCache {
   readonly #clock: Clock;
   readonly #limits: SessionCacheLimits;
-  readonly #sessions = new Map<string, Cached>();
+  readonly #sessions: Cache<string, Cached>;
   /**
    * The sessions that have ended, oldest first. The list prevents a delayed response from putting an ended session back
    * into the cache.
@@ -46,6 +46,7 @@ export class SessionCache {
   constructor(clock: Clock, limits: SessionCacheLimits) {
     this.#clock = clock;
     this.#limits = limits;
+    this.#sessions = createCache({ sizeMax: limits.sessionsMax });
   }
 
   /**
@@ -64,9 +65,7 @@ export class SessionCache {
   put(caller: Caller, askedAtMs: number): void {
     const key = toHex(caller.tokenSha256);
     if (this.#gone.has(key) || askedAtMs <= this.#accountChangedAtMs || askedAtMs < this.#clearedAtMs) return;
-    this.#sessions.delete(key);
     this.#sessions.set(key, { caller, storedAtMs: askedAtMs });
-    evictOldest(this.#sessions, this.#limits.sessionsMax);
   }
 
   /** Forgets a session, so that the masters are asked about it again. */
@@ -105,7 +104,7 @@ export class SessionCache {
   /** Removes an account's sessions. The id 0 stands for all guests. */
   #forgetAccount(userId: bigint): void {
     this.#accountChangedAtMs = this.#clock.monotonicMs();
-    for (const [key, { caller }] of this.#sessions)
+    for (const [key, { caller }] of [...this.#sessions])
       if (Number(userId) === 0 ? caller.isGuest === true : caller.userId === userId) this.#sessions.delete(key);
   }
 }

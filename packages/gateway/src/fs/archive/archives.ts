@@ -5,9 +5,9 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError, mayUseOwn, phrase, toHex, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import { ArchiveManifestSchema, type ArchiveManifest } from "@holdfast/proto/drive/v1/drive";
 import type { TreeEntry } from "@holdfast/proto/master/v1/archives";
+import { createCache } from "@holdfast/runtime";
 import type { FileSystemDeps } from "../deps.ts";
 import { callerAt, isLimitedToFolder, type Caller } from "../caller.ts";
-import { evictOldest } from "../evict-oldest.ts";
 import type { ByteRange, RequestScope } from "../ports.ts";
 import { openFile } from "../read-file.ts";
 import { Requester } from "../requester.ts";
@@ -109,11 +109,9 @@ export interface Archives {
 
 /** Implements `Archives`. */
 export function createArchives(deps: FileSystemDeps): Archives {
-  const opened = new Map<string, LaidOutArchive>();
+  const opened = createCache<string, LaidOutArchive>({ sizeMax: openArchivesMax });
   const remember = (archiveId: string, archive: LaidOutArchive): LaidOutArchive => {
-    opened.delete(archiveId);
     opened.set(archiveId, archive);
-    evictOldest(opened, openArchivesMax);
     return archive;
   };
   const load = async (caller: Caller, archiveId: string, scope: RequestScope): Promise<LaidOutArchive> => {

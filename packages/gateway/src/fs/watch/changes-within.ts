@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { ignoringKinds, must } from "@holdfast/base";
 import { ChangeSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
+import { createCache } from "@holdfast/runtime";
 import type { Requester } from "../requester.ts";
 
 const knownMax = 10_000;
@@ -21,7 +22,7 @@ export class ChangesWithin {
   readonly #requester: Requester;
   readonly #folderId: bigint;
   /** Caches the results of `#insideSince`. It is cleared whenever a folder moves. */
-  readonly #known = new Map<bigint, bigint | undefined>();
+  readonly #known = createCache<bigint, { readonly sinceIndex: bigint | undefined }>({ sizeMax: knownMax });
 
   constructor(requester: Requester) {
     this.#requester = requester;
@@ -73,7 +74,8 @@ export class ChangesWithin {
    */
   async #insideSince(folderId: bigint, atLeastIndex: bigint): Promise<bigint | undefined> {
     if (folderId === 0n) return undefined;
-    if (this.#known.has(folderId)) return this.#known.get(folderId);
+    const known = this.#known.get(folderId);
+    if (known !== undefined) return known.sinceIndex;
     const sinceIndex = await this.#requester
       .query("getEntry", { entryId: folderId, atLeastIndex })
       .then(
@@ -83,8 +85,7 @@ export class ChangesWithin {
             .reduce((latest, { revision }) => (revision > latest ? revision : latest), 0n),
         ignoringKinds("notFound"),
       );
-    if (this.#known.size >= knownMax) this.#known.clear();
-    this.#known.set(folderId, sinceIndex);
+    this.#known.set(folderId, { sinceIndex });
     return sinceIndex;
   }
 }
