@@ -16,7 +16,7 @@ const failed = await runSteps([
   { name: "translations", command: process.execPath, parameters: ["tools/translations.ts", "--verify"] },
   { name: "unused code and dependencies (knip)", command: "knip", parameters: ["--no-progress"] },
   {
-    name: "tidy, vocabulary, and defect patches",
+    name: "tidy, vocabulary, dependencies, and defect patches",
     command: "vitest",
     parameters: [
       "run",
@@ -26,6 +26,7 @@ const failed = await runSteps([
       "dot",
       "tools/tidy.test.ts",
       "tools/vocabulary.test.ts",
+      "tools/dependencies.test.ts",
       "tests/defects",
     ],
   },

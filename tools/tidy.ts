@@ -37,7 +37,8 @@ interface BannedText {
 const isTest = (file: string): boolean =>
   /\.(test|contract)\.tsx?$/.test(file) || file.includes("/test/") || file.startsWith("tests/");
 const isTool = (file: string): boolean => file.startsWith("tools/");
-const isProduct = (file: string): boolean =>
+/** Returns whether a file belongs to a package, and is neither a test nor code that supports tests. */
+export const isProduct = (file: string): boolean =>
   file.startsWith("packages/") && !isTest(file) && !file.includes("/testing/");
 const needsPorts = (file: string): boolean => !mayTouchMachine(file) && !isTest(file);
 
