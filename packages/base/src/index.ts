@@ -19,6 +19,18 @@ export {
 export type { AccessTarget, AccountPrincipal, Action, HeldShare, LinkPrincipal, Principal } from "./access.ts";
 export { accessRequestLimits, itemPath } from "./access-requests.ts";
 export { brandingLimits, logoTooLargeMessage } from "./branding.ts";
+export { appPasswordIdOf, formatCredentialId, parseCredentialId, type Confirmable } from "./formats/credential-id.ts";
+export { gatewaysHeader } from "./formats/gateways-header.ts";
+export type {
+  EncryptResult,
+  InitResult,
+  MachineAwaitingUnlock,
+  MasterKnowledge,
+  RecoveredCounts,
+  RestoredAccess,
+  RestoreStart,
+  UnlockReview,
+} from "./formats/script-messages.ts";
 export { escapeHtml } from "./wording/escape-html.ts";
 export {
   controllerActor,
@@ -97,7 +109,12 @@ export {
   type PresetName,
 } from "./preset-names.ts";
 export { isoSecondText, spanText, utcMinuteText } from "./wording/span-text.ts";
-export { fitsInReserve, masterReserveBytes, masterReserveBytesDefault } from "./limits/disk-reserve.ts";
+export {
+  fitsInReserve,
+  masterReserveBytes,
+  masterReserveBytesDefault,
+  placementFillMax,
+} from "./limits/disk-reserve.ts";
 export {
   errorKinds,
   errorReasonOf,

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import type { DescService } from "@bufbuild/protobuf";
 import { type Client, createClient, type Interceptor } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
-import { HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
+import { gatewaysHeader, HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { LifecycleService } from "@holdfast/proto/drive/v1/lifecycle";
@@ -150,7 +150,7 @@ function followGateways(profile: Target): Interceptor {
       ...request,
       url: `${profile.server}/${request.service.typeName}/${request.method.name}`,
     });
-    const named = response.header.get("Holdfast-Gateways");
+    const named = response.header.get(gatewaysHeader);
     if (named === null || named === known) return response;
     known = named;
     // The list is only needed for failover, so the command continues if the profile cannot be written.

@@ -1,13 +1,9 @@
-import { adviceText, describeSuspension, type SuspensionReason } from "@holdfast/base";
+import { adviceText, describeSuspension, type RecoveredCounts, type RestoredAccess } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { helpPages } from "./help-pages.ts";
 
 /** The result of `restoreMaster` in packages/master. */
-export type Restored = BackupHeader &
-  Readonly<Record<"fileCount" | "replacedCount" | "movedCount" | "deletedCount" | "damagedCount", number>> & {
-    readonly suspension?: SuspensionReason;
-    readonly accessThroughMs?: number;
-  };
+export type Restored = BackupHeader & RecoveredCounts & RestoredAccess;
 
 /** Returns the lines that tell the administrator what a restore has recovered, and what it could not recover. */
 export function describeRestore(restored: Restored, hasRecoveryRecords: boolean): readonly string[] {

@@ -24,3 +24,6 @@ export const masterReserveBytesDefault = 256 << 20;
 export function masterReserveBytes(totalBytes: number, reserveBytesMax = masterReserveBytesDefault): number {
   return Math.min(reserveBytesMax, 0.05 * totalBytes);
 }
+
+/** A node accepts no new replicas once more than this fraction of its capacity is in use. */
+export const placementFillMax = 0.9;

@@ -39,7 +39,6 @@ export { OneMorePlan } from "./chunks/placement/one-more.ts";
 export { PartnerOrder } from "./chunks/placement/partner-order.ts";
 export {
   blockedNodes,
-  placementFillMax,
   placementObstacle,
   placementPartners,
   planPlacement,
@@ -187,7 +186,6 @@ export {
   decideEndRestore,
   decideRestoredReplicas,
   decideStartRestore,
-  type RestoreStart,
 } from "./restore/decide.ts";
 export { clusterRestoreTable, isRestoring, type ClusterRestore } from "./restore/state.ts";
 export { decideInitialise, etagSuffixFor, replicationMax } from "./setup/initialise.ts";

@@ -7,7 +7,7 @@ import {
   type MethodImpl,
 } from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
-import { HoldfastError, ignoreHoldfastError, must } from "@holdfast/base";
+import { gatewaysHeader, HoldfastError, ignoreHoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Gateway } from "../gateway.ts";
 import { clientOf, type Caller } from "../fs/caller.ts";
@@ -78,7 +78,7 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
   info.onSignedIn(caller);
   const { gateways } = gateway.addresses();
   // Clients fail over to one of these gateways when this one is offline.
-  if (gateways.length > 0 && !response.headersSent) response.setHeader("Holdfast-Gateways", gateways.join(" "));
+  if (gateways.length > 0 && !response.headersSent) response.setHeader(gatewaysHeader, gateways.join(" "));
   return caller;
 }
 

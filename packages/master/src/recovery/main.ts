@@ -1,8 +1,7 @@
 import { createReadStream, existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, parseChecksummed } from "@holdfast/base";
-import type { RestoreStart } from "@holdfast/domain/cluster";
+import { HoldfastError, parseChecksummed, type RestoreStart } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import {
   answerParent,

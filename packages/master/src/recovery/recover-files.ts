@@ -1,4 +1,4 @@
-import { taskActors, type SuspensionReason } from "@holdfast/base";
+import { taskActors, type RecoveredCounts, type SuspensionReason } from "@holdfast/base";
 import { encodeBatch } from "@holdfast/domain";
 import type { LogPosition } from "@holdfast/domain/accounts";
 import { listMachines, recoveryPosition, type MachineRow } from "@holdfast/domain/cluster";
@@ -25,15 +25,8 @@ interface State {
   readonly machine: ProjectionsStateMachine;
 }
 
-/** Counts what the recovery records added to a backup. A moved or deleted folder may be counted as a single item. */
-export interface RecoveredFiles {
-  /** The number of files that the backup lacked. */
-  readonly fileCount: number;
-  readonly replacedCount: number;
-  readonly movedCount: number;
-  readonly deletedCount: number;
-  /** The number of recovery records that could not be read. */
-  readonly damagedCount: number;
+/** The outcome of applying the recovery records to a backup. */
+export interface RecoveredFiles extends RecoveredCounts {
   /** See `RecoveryTree.knownVersionId`. */
   readonly knownVersionId: number;
 }

@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError, type SuspensionReason } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, type MasterKnowledge } from "@holdfast/base";
 import type { LogPosition } from "@holdfast/domain/accounts";
 import { usageTable } from "@holdfast/domain/kernel";
 import { readerOf } from "@holdfast/domain/store";
@@ -6,29 +6,6 @@ import { findIdentity, findLostIdentity, openSurvivor, restoreIdentity, type Sur
 import { noteRepair } from "../application/stored-tables.ts";
 import { judgeLossless, judgeSurvivor } from "./judge-recovery.ts";
 import { type RecoveryOptions, type State, openState, lastChangeAtMs, leadAlone } from "./offline-master.ts";
-
-/** A summary of the data that a master has in its log and tables. */
-export interface MasterKnowledge {
-  readonly id: number;
-  readonly otherIds: readonly number[];
-  readonly fileCount: number;
-  /** The wall-clock time of the last applied entry. */
-  readonly lastChangeAtMs: number;
-  /**
-   * The term and index of the master's last log entry. The log with the higher term is newer. If the terms are equal,
-   * the longer log is newer.
-   */
-  readonly lastTerm: number;
-  readonly lastIndex: number;
-  /** The number of entries in the master's log that `fileCount` and `lastChangeAtMs` do not reflect yet. */
-  readonly unappliedCount: number;
-  /** Describes any damage to the master's log that may have destroyed acknowledged entries. Empty if there is none. */
-  readonly logDamage: string;
-  /**
-   * The reason why the recovery suspended all credentials. It is undefined in a dry run, or if nothing was suspended.
-   */
-  readonly suspension: SuspensionReason | undefined;
-}
 
 interface RecoveryRequest {
   /** If true, the recovery only reports what data the master has, and neither applies nor discards any log entry. */

@@ -1,5 +1,5 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import { HoldfastError, must, type SuspensionReason } from "@holdfast/base";
+import { HoldfastError, must, type RestoredAccess, type RestoreStart } from "@holdfast/base";
 import { dataFormat, oldestDataFormat, tooOldError } from "@holdfast/catalogue/format";
 import {
   chunkTable,
@@ -7,7 +7,6 @@ import {
   etagSuffixFor,
   listAllMachines,
   machineChanged,
-  type RestoreStart,
 } from "@holdfast/domain/cluster";
 import { newestFeatureLevel, replicationOf, type DomainEvent } from "@holdfast/domain/kernel";
 import { readerOf, type TableReader } from "@holdfast/domain/store";
@@ -32,15 +31,6 @@ interface RestoreSources {
 
 /** The most chunks that one `replicasForgotten` event lists. */
 const forgottenChunksMax = 512;
-
-interface RestoredAccess {
-  /** The reason why the restore suspended all credentials, or undefined if nothing was suspended. */
-  readonly suspension: SuspensionReason | undefined;
-  /**
-   * The time up to which access changes were replayed, in milliseconds since 1970, or undefined if none were replayed.
-   */
-  readonly accessThroughMs: number | undefined;
-}
 
 /**
  * Creates master 1 in a new folder from a decrypted backup and a file of recovery records. The new master can become

@@ -1,5 +1,5 @@
 /** The pure decisions and messages of a restore from an off-site backup. */
-import { counted, formatBytes, utcMinuteText } from "@holdfast/base";
+import { counted, formatBytes, placementFillMax, utcMinuteText } from "@holdfast/base";
 import type { Snapshot } from "@holdfast/offsite/core";
 
 /** A disk that this machine stores data on. */
@@ -20,8 +20,6 @@ export interface SpaceRequest {
   readonly canOthersJoin: boolean;
 }
 
-/** Nodes accept no replicas once a disk is this full; see `placementFillMax` in packages/master. */
-const fillMax = 0.9;
 /** Each master stores its tables and a snapshot file, and needs room to replace that file. */
 const metadataCopiesPerMaster = 3;
 const listedSnapshotsMax = 30;
@@ -43,7 +41,7 @@ export function judgeSpace(
     };
   const neededBytes = metadataBytes + snapshot.chunkBytes * replicaCount;
   const usableBytes = disks.reduce(
-    (sum, disk) => sum + Math.max(0, disk.freeBytes - (1 - fillMax) * disk.sizeBytes),
+    (sum, disk) => sum + Math.max(0, disk.freeBytes - (1 - placementFillMax) * disk.sizeBytes),
     0,
   );
   if (snapshot.chunkBytes === 0 || neededBytes <= usableBytes) return undefined;

@@ -2,7 +2,14 @@
 import { existsSync } from "node:fs";
 import { readdir, rename, rm, stat, statfs } from "node:fs/promises";
 import path from "node:path";
-import { adviceText, describeSuspension, HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
+import {
+  adviceText,
+  describeSuspension,
+  HoldfastError,
+  ignoreSystemError,
+  isHoldfastError,
+  type RestoreStart,
+} from "@holdfast/base";
 import { selectSnapshot, type Snapshot } from "@holdfast/offsite";
 import { askScript, syncFolder } from "@holdfast/runtime/node";
 import { createAuthority, retireSecrets } from "@holdfast/trust";
@@ -154,8 +161,7 @@ async function buildMaster(
   snapshot: Snapshot,
   folder: string,
 ): Promise<Restored> {
-  // See `RestoreStart` in packages/master.
-  const start = {
+  const start: RestoreStart = {
     snapshotId: snapshot.id,
     snapshotAtMs: snapshot.createdAtMs,
     replication,

@@ -5,7 +5,14 @@
 import { existsSync, readdirSync, realpathSync, statfsSync } from "node:fs";
 import { mkdir, open, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { formatBytes, HoldfastError, ignoreMissingFile, ignoreSystemError, parseObject } from "@holdfast/base";
+import {
+  formatBytes,
+  HoldfastError,
+  ignoreMissingFile,
+  ignoreSystemError,
+  parseObject,
+  type EncryptResult,
+} from "@holdfast/base";
 import {
   addFolderKey,
   conversionFileOf,
@@ -54,16 +61,6 @@ export interface ConvertOptions {
   readonly onProgress: (movedBytes: number, totalBytes: number) => void;
 }
 
-/** The outcome of `holdfast encrypt`. */
-export interface Converted {
-  /** The folders that this command encrypted. The list is empty if there was nothing to do. */
-  readonly folders: readonly string[];
-  readonly fileCount: number;
-  readonly bytes: number;
-  /** Whether these folders had files before, of which traces remain on the disk. */
-  readonly hadData: boolean;
-}
-
 /** The name of a folder while its files are being moved. */
 function unencryptedPathOf(folder: string): string {
   return `${folder}.unencrypted`;
@@ -73,7 +70,7 @@ function unencryptedPathOf(folder: string): string {
  * Encrypts a stopped machine's folders, or continues an interrupted conversion. Errors: `invalidArgument` (a folder
  * cannot be encrypted), `precondition`, `denied` (wrong key), `noSpace`, `diskFailed`, `cancelled`.
  */
-export async function convertMachine(options: ConvertOptions): Promise<Converted> {
+export async function convertMachine(options: ConvertOptions): Promise<EncryptResult> {
   const { dataPath, report } = options;
   const store = new KeyStore(dataPath);
   const resumed = await readConversion(dataPath);

@@ -1,11 +1,18 @@
 // `holdfast encrypt` and `holdfast unlock` run this program with an `EncryptionRequest` in JSON as its only argument. It
 // shares their terminal, so the backup key never passes through an argument or the environment.
 import { existsSync } from "node:fs";
-import { errorMessageOf, formatBytes, HoldfastError, isSystemError, withInstalledCommands } from "@holdfast/base";
+import {
+  errorMessageOf,
+  formatBytes,
+  HoldfastError,
+  isSystemError,
+  withInstalledCommands,
+  type MachineAwaitingUnlock,
+} from "@holdfast/base";
 import { answerParent, installedCommands, makeFilesPrivate, readConfigFile, toDiskError } from "@holdfast/runtime/node";
 import type { KeySource } from "./ask-backup-key.ts";
 import { convertMachine } from "./convert.ts";
-import { obtainDiskKey, reviewWaiting, unlockWithBackupKey, type Waiting } from "./unlock-command.ts";
+import { obtainDiskKey, reviewWaiting, unlockWithBackupKey } from "./unlock-command.ts";
 
 interface EncryptionRequest {
   readonly action: "encrypt" | "encryptVolume" | "unlock" | "check" | "print" | "review";
@@ -14,7 +21,7 @@ interface EncryptionRequest {
   readonly config?: string;
   readonly keyFile?: string;
   readonly moreData?: readonly string[];
-  readonly approved?: readonly Waiting[];
+  readonly approved?: readonly MachineAwaitingUnlock[];
 }
 
 const progressIntervalMs = process.stderr.isTTY ? 200 : 30_000;

@@ -3,7 +3,13 @@ import { existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, ignoreMissingFile, parseObject } from "@holdfast/base";
+import {
+  HoldfastError,
+  ignoreMissingFile,
+  parseObject,
+  type MachineAwaitingUnlock,
+  type UnlockReview,
+} from "@holdfast/base";
 import { ReviewWaitingRequestSchema } from "@holdfast/proto/encryption/v1/encryption";
 import { addFolderKey, becomeUser, refuseConverting } from "@holdfast/runtime/node";
 import { pidName } from "../run-lock.ts";
@@ -13,14 +19,6 @@ import { openWithBackupKey, type KeyRecord } from "./disk-key.ts";
 import { examineFolder, refuseUnusable } from "./examine-folder.ts";
 import { KeyStore } from "./key-store.ts";
 import { openMasterLink } from "./master-link.ts";
-
-/** A machine that is waiting for approval. `WaitingMachine` in encryption.proto documents the fields. */
-export interface Waiting {
-  readonly machineId: number;
-  readonly name: string;
-  readonly address: string;
-  readonly lastHost: string;
-}
 
 /**
  * Unlocks a folder with the backup key. An unlocked folder needs no key, unless `checksKey` is set. The machine then
@@ -68,15 +66,11 @@ export async function obtainDiskKey(source: KeySource, report: (line: string) =>
   return hexOf((await awaitKey({ ...options, access: await store.readAccess() })).key);
 }
 
-/** What the masters know about the other encrypted machines. */
-export type Review =
-  /** This machine cannot approve others, because it has no master. */
-  | { readonly kind: "noMaster" }
-  | { readonly kind: "noAnswer"; readonly isRunning: boolean }
-  | { readonly kind: "answered"; readonly waiting: readonly Waiting[]; readonly silentNames: readonly string[] };
-
 /** Approves machines at every master that answers, and returns the machines that are still waiting. */
-export async function reviewWaiting(dataPath: string, approved: readonly Waiting[]): Promise<Review> {
+export async function reviewWaiting(
+  dataPath: string,
+  approved: readonly MachineAwaitingUnlock[],
+): Promise<UnlockReview> {
   becomeOwnerOf(dataPath);
   const text = await readFile(path.join(dataPath, "machine.json"), "utf8").catch(ignoreMissingFile);
   const { secret, masterIds } = parseObject(text ?? "") ?? {};

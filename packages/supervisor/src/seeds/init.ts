@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, type InitResult } from "@holdfast/base";
 import { askSeed } from "./channel.ts";
 import { describeFailures, judgeFounding, membersIn, type SeedAnswer } from "./plan.ts";
 
@@ -13,16 +13,6 @@ export interface InitOptions {
   /** How long to wait for all seeds to answer, and then for all of them to join. */
   readonly timeoutMs: number;
   readonly report: (line: string) => void;
-}
-
-/** The outcome of `holdfast init`. */
-export interface InitResult {
-  /** False if the cluster already existed. */
-  readonly isCreated: boolean;
-  /** The seed that created the cluster, or one that already belongs to it. */
-  readonly seed: string;
-  /** The seeds that had not joined the new cluster when the time was up. */
-  readonly missingSeeds: readonly string[];
 }
 
 /**

@@ -1,7 +1,7 @@
 // `holdfast init` runs this program with the arguments SECRET_FILE TIMEOUT_MS SEED...
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, type InitResult } from "@holdfast/base";
 import { answerParent } from "@holdfast/runtime/node";
-import { initCluster, type InitResult } from "./init.ts";
+import { initCluster } from "./init.ts";
 import { parseSeeds } from "./plan.ts";
 
 async function main([secretFile = "", timeoutMs, ...entries]: readonly string[]): Promise<InitResult> {

@@ -1,6 +1,6 @@
 import { Code, ConnectError, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-web";
-import { errorKindOfStatusCode, errorKinds, errorReasonOf, HoldfastError } from "@holdfast/base";
+import { errorKindOfStatusCode, errorKinds, errorReasonOf, gatewaysHeader, HoldfastError } from "@holdfast/base";
 import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { basePath, pageMark } from "./base-path.ts";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
@@ -87,7 +87,7 @@ export const transport = createConnectTransport({
     (next) => async (request) => {
       request.header.set(...pageMark);
       const response = await next(request);
-      gatewayUrls = response.header.get("Holdfast-Gateways")?.split(" ") ?? gatewayUrls;
+      gatewayUrls = response.header.get(gatewaysHeader)?.split(" ") ?? gatewayUrls;
       return response;
     },
   ],

@@ -1,4 +1,4 @@
-import { findByEmail, formatBytes, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
+import { findByEmail, formatBytes, formatCredentialId, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
 import type { User } from "@holdfast/proto/master/v1/users";
 import { defineCommand, type CommandContext } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
@@ -24,7 +24,7 @@ export const userLs = defineCommand({
   async run(_given, { output }) {
     const session = await openSession();
     const suspendedIds = await readSuspendedIds(session);
-    const isSuspended = ({ userId }: User): boolean => suspendedIds.has(`account-${userId}`);
+    const isSuspended = ({ userId }: User): boolean => suspendedIds.has(formatCredentialId("account", userId));
     const { users, activities } = await withRetries(() => session.admin.listUsers({}));
     const accounts = users.map((user, position) => {
       const activity = activities[position];

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { counted, formatBytes, listWords } from "@holdfast/base";
+import { counted, formatBytes, listWords, type EncryptResult, type UnlockReview } from "@holdfast/base";
 import { defineCommand, type CommandContext } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { localDataFolder } from "../../local/data-folder.ts";
@@ -17,19 +17,6 @@ const keyFile = {
   value: localEntry,
   help: "read the backup key from this file (default: ask for it, or read it from standard input)",
 } as const;
-
-/** The script's answers. The types of the same names in packages/supervisor/src/encryption document the fields. */
-interface Converted {
-  readonly folders: readonly string[];
-  readonly fileCount: number;
-  readonly bytes: number;
-  readonly hadData: boolean;
-}
-type Waiting = Readonly<Record<"name" | "address" | "lastHost", string>>;
-type Review =
-  | { readonly kind: "noMaster" }
-  | { readonly kind: "noAnswer"; readonly isRunning: boolean }
-  | { readonly kind: "answered"; readonly waiting: readonly Waiting[]; readonly silentNames: readonly string[] };
 
 /** Runs one action of the script. */
 type Ask = <Answer>(action: string, fields?: object) => Promise<Answer>;
@@ -63,7 +50,7 @@ export const encrypt = defineCommand({
     const { output } = context;
     const { dataPath, ask } = await openScript(given, context);
     const moreData = given.moreData.map((folder) => path.resolve(folder));
-    const converted = await ask<Converted>(given.volume ? "encryptVolume" : "encrypt", { moreData });
+    const converted = await ask<EncryptResult>(given.volume ? "encryptVolume" : "encrypt", { moreData });
     const { folders, fileCount, bytes, hadData } = converted;
     output.document(converted);
     const say = (text: string): void => output.line(withOwnCommands(text));
@@ -123,7 +110,7 @@ async function approveOthers(
   const startedAtMs = performance.now();
   for (let hasSaidSo = false; ; await delay(pollMs, undefined, { signal })) {
     const isLate = performance.now() - startedAtMs >= wait;
-    const review = await ask<Review>("review");
+    const review = await ask<UnlockReview>("review");
     if (review.kind === "noMaster") break;
     for (const machine of review.kind === "answered" ? review.waiting : []) {
       const { name, address, lastHost } = machine;
@@ -150,7 +137,7 @@ async function approveOthers(
 }
 
 /** Returns why more machines may still ask to be unlocked, or undefined if none will. */
-function explainWaiting(review: Exclude<Review, { kind: "noMaster" }>): string | undefined {
+function explainWaiting(review: Exclude<UnlockReview, { kind: "noMaster" }>): string | undefined {
   if (review.kind === "noAnswer")
     return review.isRunning
       ? "No master has answered yet."

@@ -1,18 +1,11 @@
 import path from "node:path";
-import { HoldfastError, listWords } from "@holdfast/base";
+import { HoldfastError, listWords, type InitResult } from "@holdfast/base";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { anyText, commaList, duration, localEntry } from "../../values.ts";
 import { machineOptions } from "./start.ts";
 
 const script = path.resolve(import.meta.dirname, "../../../../supervisor/src/seeds/main.ts");
-
-/** The script's answer. `InitResult` in packages/supervisor documents the fields. */
-interface InitResult {
-  readonly isCreated: boolean;
-  readonly seed: string;
-  readonly missingSeeds: readonly string[];
-}
 
 export const init = defineCommand({
   name: "init",

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { adviceText, describeSuspension, HoldfastError, type SuspensionReason } from "@holdfast/base";
+import { adviceText, describeSuspension, HoldfastError, type MasterKnowledge } from "@holdfast/base";
 import { defineCommand } from "../../command.ts";
 import { UsageError } from "../../exit-code.ts";
 import { localDataFolder } from "../../local/data-folder.ts";
@@ -10,19 +10,6 @@ import { formatTime, withOwnCommands } from "../../output.ts";
 import { localFolder, wholeNumber, yesOption } from "../../values.ts";
 
 const script = path.resolve(import.meta.dirname, "../../../../master/src/recovery/main.ts");
-
-/** The master's state, as the recovery script reports it. `MasterKnowledge` in packages/master documents the fields. */
-interface Knowledge {
-  readonly id: number;
-  readonly otherIds: readonly number[];
-  readonly fileCount: number;
-  readonly lastChangeAtMs: number;
-  readonly lastTerm: number;
-  readonly lastIndex: number;
-  readonly unappliedCount: number;
-  readonly logDamage: string;
-  readonly suspension?: SuspensionReason;
-}
 
 export const masterRecover = defineCommand({
   name: "master recover",
@@ -53,7 +40,7 @@ export const masterRecover = defineCommand({
         `Run this command as the owner of ${data}, for example with "sudo -u holdfast". Otherwise Holdfast would not be able to read the new files.`,
       );
     const place = discardFrom === undefined ? [data] : [data, String(discardFrom)];
-    const known = (await askScript(script, ["inspect", ...place])) as Knowledge;
+    const known = (await askScript(script, ["inspect", ...place])) as MasterKnowledge;
     for (const line of describe(known)) output.line(line);
     if (discardFrom !== undefined) output.line(`Entry ${discardFrom} and all later changes will be discarded.`);
     if (dryRun) return output.document({ ...known, isRecovered: false });
@@ -62,7 +49,7 @@ export const masterRecover = defineCommand({
       if ((await terminal.ask('Type "recover" to continue: ')).trim() !== "recover")
         throw new HoldfastError("cancelled", "Nothing was changed.");
     }
-    const recovered = (await askScript(script, ["recover", ...place])) as Knowledge;
+    const recovered = (await askScript(script, ["recover", ...place])) as MasterKnowledge;
     output.document({ ...recovered, isRecovered: true });
     const others = known.otherIds.length === 0 ? "" : ". The other masters rejoin when they start with empty folders";
     output.line(
@@ -84,7 +71,7 @@ async function findOnlyMaster(): Promise<string> {
   throw new UsageError(`${dataPath} contains ${found}. Specify the folder of the surviving master with --data.`);
 }
 
-function describe(known: Knowledge): readonly string[] {
+function describe(known: MasterKnowledge): readonly string[] {
   const { id, otherIds, fileCount, lastChangeAtMs, lastTerm, lastIndex, unappliedCount, logDamage } = known;
   const others = new Intl.ListFormat("en").format(otherIds.map((other) => `master-${other}`));
   return [

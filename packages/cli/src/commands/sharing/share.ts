@@ -1,5 +1,6 @@
 import {
   counted,
+  formatCredentialId,
   HoldfastError,
   ignoringKinds,
   listWords,
@@ -125,7 +126,8 @@ type SuspensionTest = (share: Share) => boolean;
 /** Returns a function that tells whether a share was suspended after a restore. */
 async function readShareSuspensions(session: Session): Promise<SuspensionTest> {
   const suspendedIds = await readSuspendedIds(session);
-  return ({ entryId, grantee }) => suspendedIds.has(`share-${entryId}-${grantee?.id}`);
+  return ({ entryId, grantee }) =>
+    grantee !== undefined && suspendedIds.has(formatCredentialId("share", entryId, grantee.id));
 }
 
 function markedShareDocument(share: Share, isSuspended: SuspensionTest): Record<string, unknown> {

@@ -1,5 +1,5 @@
 /** Confirms credentials that were suspended by a restore, and checks who may do so (ADR 80). */
-import { must, ok, type AccountPrincipal } from "@holdfast/base";
+import { appPasswordIdOf, must, ok, parseCredentialId, type AccountPrincipal, type Confirmable } from "@holdfast/base";
 import { managedLink } from "../../changes/sharing/link-access.ts";
 import { isOwnerOf } from "../../changes/objects/object-lock.ts";
 import { aliveEntry, findFor } from "../../tree/access/access.ts";
@@ -15,7 +15,6 @@ import { currentEpoch, type Credential } from "../../kernel/suspension.ts";
 import { personOf, usersTable } from "../../kernel/users.ts";
 import type { Table, TableReader, Tables } from "../../store/tables.ts";
 import { appPasswordsOf } from "../app-passwords/decide.ts";
-import { appPasswordIdOf, parseCredentialId, type Confirmable } from "./credential-id.ts";
 
 type Confirmation = Omit<EventOf<"credentialsConfirmed">, "kind">;
 

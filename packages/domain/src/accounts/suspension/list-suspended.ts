@@ -1,7 +1,9 @@
 /** Lists the credentials that a restore has suspended, for the users who can confirm them (ADR 80). */
 import {
+  appPasswordIdOf,
   encodePhrase,
   englishOf,
+  formatCredentialId,
   joinSentences,
   listWords,
   must,
@@ -37,7 +39,6 @@ import { idsIn } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { appPasswordsOf, isS3Key } from "../app-passwords/decide.ts";
 import { ownsLifecycle } from "./confirm.ts";
-import { appPasswordIdOf, formatCredentialId } from "./credential-id.ts";
 
 /** The query yields to other work after checking this many rows. */
 const sliceRows = 200;

@@ -1,5 +1,5 @@
 /** The decisions of a restore of the whole cluster from an off-site snapshot (ADR 99). */
-import { storageClasses, sumOf } from "@holdfast/base";
+import { storageClasses, sumOf, type RestoreStart } from "@holdfast/base";
 import type { DecideContext } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { clusterTable, replicationOf } from "../../kernel/state.ts";
@@ -12,18 +12,6 @@ import { copySetTable, type CopySetRow } from "../chunks/tables.ts";
 import { backupKeyTable, listAllMachines, machineChanged } from "../machines/state.ts";
 import { listNodes } from "../nodes/tables.ts";
 import { isRestoring, replicationGoalOf } from "./state.ts";
-
-/** What the restored cluster starts with. */
-export interface RestoreStart {
-  readonly snapshotId: string;
-  readonly snapshotAtMs: number;
-  /** The number of replicas that the administrator has asked for. By default, the old cluster's class is kept. */
-  readonly replication?: number | undefined;
-  /** The number of nodes that the restored cluster has at first. It keeps fewer replicas until enough nodes have joined. */
-  readonly nodeCount: number;
-  /** The public key of the backup key that opened the snapshot. */
-  readonly backupRecipient: string;
-}
 
 /** Counts the needed chunks that have no confirmed replica and are in no stripe. */
 export function countWithoutReplicas(tables: TableReader): Pick<CopySetRow, "heldCount" | "heldBytes"> {

@@ -1,4 +1,4 @@
-import { must } from "@holdfast/base";
+import { must, type RestoreStart } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { checkChunks, rows } from "../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, testChunkSizeBytes } from "../../testing/domain-world.ts";
@@ -10,7 +10,7 @@ import { chunkAvailability } from "../chunks/availability.ts";
 import { chunkTable, nodeBucketTable } from "../chunks/tables.ts";
 import { listNodes } from "../nodes/tables.ts";
 import { backupKeyTable } from "../machines/state.ts";
-import { decideEndRestore, decideRestoredReplicas, decideStartRestore, type RestoreStart } from "./decide.ts";
+import { decideEndRestore, decideRestoredReplicas, decideStartRestore } from "./decide.ts";
 import { clusterRestoreTable, isRestoring, replicationGoalOf } from "./state.ts";
 
 const newNodeId = 4;

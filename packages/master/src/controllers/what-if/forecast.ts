@@ -1,5 +1,5 @@
-import { secondMs, sumOf } from "@holdfast/base";
-import { countMachines, holdsFileData, nodesOf, placementFillMax, type CountedSet } from "@holdfast/domain/cluster";
+import { placementFillMax, secondMs, sumOf } from "@holdfast/base";
+import { countMachines, holdsFileData, nodesOf, type CountedSet } from "@holdfast/domain/cluster";
 import { ReplicaCounter, type ReplicaCounts } from "../replication/replica-counter.ts";
 import { isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 

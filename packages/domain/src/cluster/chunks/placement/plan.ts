@@ -1,4 +1,4 @@
-import { assert, ok, type Result } from "@holdfast/base";
+import { assert, ok, placementFillMax, type Result } from "@holdfast/base";
 import type { Refusal } from "../../../kernel/decision.ts";
 import type { PlacementNode } from "../../nodes/placement-nodes.ts";
 import { drawKey, mix } from "./draw.ts";
@@ -17,9 +17,6 @@ export interface PlacementRequest {
   /** These nodes are used only when there are fewer than `replicasMin` others. */
   readonly avoidNodeIds: readonly number[];
 }
-
-/** A node accepts no new replicas once more than this fraction of its capacity is in use. */
-export const placementFillMax = 0.9;
 
 /**
  * The number of other nodes with which a node shares chunks. Keeping it small limits the number of distinct copy sets

@@ -1,5 +1,5 @@
 /** The ids that clients use to refer to suspended credentials. See `holdfast.master.v1.SuspendedCredential`. */
-import { toHex } from "@holdfast/base";
+import { toHex } from "../bytes/bytes.ts";
 
 /** A credential that can be confirmed. An app password or an S3 key is identified by a prefix of its hash. */
 export type Confirmable =
@@ -19,7 +19,7 @@ export function appPasswordIdOf(tokenSha256: Uint8Array): string {
 /** Returns the id of a link, a share, a folder's lifecycle rules or an account, such as "share-12-3". */
 export function formatCredentialId(
   kind: Exclude<Confirmable["kind"], "appPassword">,
-  ...ids: readonly number[]
+  ...ids: readonly (number | bigint)[]
 ): string {
   return [kind, ...ids].join("-");
 }
