@@ -99,6 +99,9 @@ function DialogOfKind({ dialog, account, rootId }: DialogOfKindProps): ReactNode
       return <TransferDialog entryId={dialog.entryId} />;
     case "extract":
       return <ExtractDialog ids={dialog.ids} rootId={rootId} />;
+    case "extraction":
+      // `Extractions` shows this dialog, because it already follows the progress.
+      return null;
     case "rewind":
       return <RewindOverlay dialog={dialog} />;
     case "version":

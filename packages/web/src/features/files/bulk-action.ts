@@ -8,7 +8,7 @@ import { subjectOf, type Subject } from "./model/item-text.ts";
 import { summarizeRefusals } from "./model/refusals.ts";
 
 /** An action that is applied to several entries, with the messages that report its outcome. */
-export interface BulkAction {
+export interface BulkAction<Item extends DriveEntry = DriveEntry> {
   /** Returns the success message, such as "Moved 3 items to Photos". If this is omitted, only failures are shown. */
   readonly done?: (subject: Subject) => string;
   /** Returns the progress message for a slow action on several entries. */
@@ -16,7 +16,7 @@ export interface BulkAction {
   /** Returns the error message, such as "3 items could not be moved". */
   readonly refused: (subject: Subject) => string;
   /** Executes the action for one entry. Throws if the action fails. */
-  readonly act: (entry: DriveEntry) => Promise<unknown>;
+  readonly act: (entry: Item) => Promise<unknown>;
   /** Reverts the action. Receives the entries as they were before the action. */
   readonly undo?: (done: readonly DriveEntry[]) => Promise<void>;
 }
@@ -28,7 +28,10 @@ const progressEveryMs = 500;
  * Runs an action on several entries. Successes are reported in a toast with an Undo button. Failures are reported in a
  * second toast, which names each failed entry and gives the reason.
  */
-export async function runBulkAction(entries: readonly DriveEntry[], action: BulkAction): Promise<void> {
+export async function runBulkAction<Item extends DriveEntry>(
+  entries: readonly Item[],
+  action: BulkAction<Item>,
+): Promise<void> {
   if (entries.length === 0) return;
   const done: DriveEntry[] = [];
   const refusals: Refusal[] = [];
