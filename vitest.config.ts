@@ -1,7 +1,10 @@
 import { defineConfig } from "vitest/config";
+import { filePatternsOf, systemProjects } from "./tools/test-tiers.ts";
 
 /** Set by `npm run soak`. */
 const soakSeed = process.env["SOAK_SEED"];
+/** Set by the test runner when it runs a whole tier. */
+const tierName = process.env["TEST_TIER"];
 
 const exclude = ["**/node_modules/**", "**/dist/**", ...(soakSeed === undefined ? ["**/*.soak.*.test.ts"] : [])];
 const setupFiles = ["tools/test-setup.ts"];
@@ -78,13 +81,14 @@ export default defineConfig({
           execArgv: [...execArgv, "--import", import.meta.resolve("./tests/defects/src/load.ts")],
         },
       },
-      ...["process", "network", "browser"].map((name) => ({
+      ...systemProjects.map((name) => ({
         test: {
           name,
           ...common,
           provide: { startsProcesses: true },
           expect,
-          include: [`{packages,tests}/**/*.${name}.test.ts`],
+          include: filePatternsOf(name, tierName).include,
+          exclude: [...exclude, ...filePatternsOf(name, tierName).exclude],
           testTimeout: 300_000,
           hookTimeout: 120_000,
           fileParallelism: false,

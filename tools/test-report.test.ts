@@ -1,7 +1,7 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "./run-steps.ts";
-import { addTallies, describeCosts, describeTally, tallyReport, type TestReport } from "./test-report.ts";
+import { addTallies, describeBudget, describeCosts, describeTally, tallyReport, type TestReport } from "./test-report.ts";
 
 const empty: TestReport = {
   numPassedTests: 0,
@@ -61,6 +61,14 @@ describe("the summary of npm test", () => {
     const one = { passed: 1, failed: 1, skipped: 0, failures: ["a"] };
     const two = { passed: 2, failed: 1, skipped: 3, failures: ["b"] };
     expect(addTallies([one, two])).toEqual({ passed: 3, failed: 2, skipped: 3, failures: ["a", "b"] });
+  });
+
+  it("compares a tier's processor time with its budget on two cores", () => {
+    const tier = { command: "npm test", budgetMinutes: 6, projects: [] };
+    expect(describeBudget(tier, { processorMs: 720_000, tookMs: 400_000 })).toBe(
+      "npm test took 400 s and used 720 s of processor time, which is within its budget of 720 s (6 minutes on 2 cores).",
+    );
+    expect(describeBudget(tier, { processorMs: 725_000, tookMs: 100_000 })).toContain("5 s over its budget");
   });
 
   it("lists what every file cost, by processor time", () => {

@@ -1,5 +1,6 @@
 import path from "node:path";
 import { root } from "./run-steps.ts";
+import { budgetCores, type Tier } from "./test-tiers.ts";
 
 /** The test results of one project in vitest.config.ts, or of all projects together. */
 export interface TestTally {
@@ -72,6 +73,15 @@ export function describeCosts(files: readonly FileCost[]): string {
     "processor  elapsed",
     ...rows.map(({ name, processorMs, tookMs }) => `${seconds(processorMs)}${seconds(tookMs)}  ${name}`),
   ].join("\n");
+}
+
+/** Compares a tier's cost with its budget. The processor time depends less on other programs than the elapsed time. */
+export function describeBudget({ command, budgetMinutes }: Tier, cost: Omit<FileCost, "name">): string {
+  const budgetSeconds = budgetMinutes * 60 * budgetCores;
+  const usedSeconds = Math.round(cost.processorMs / 1_000);
+  const verdict = usedSeconds > budgetSeconds ? `${usedSeconds - budgetSeconds} s over` : "within";
+  const budget = `its budget of ${budgetSeconds} s (${budgetMinutes} minutes on ${budgetCores} cores)`;
+  return `${command} took ${Math.round(cost.tookMs / 1_000)} s and used ${usedSeconds} s of processor time, which is ${verdict} ${budget}.`;
 }
 
 /** Adds up several tallies. */

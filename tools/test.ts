@@ -3,9 +3,11 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { ensurePageBuilt } from "../packages/supervisor/src/page-build.ts";
+import { measureProcessorTime } from "./processor-time.ts";
 import { exitOnSignals, root, runStep } from "./run-steps.ts";
 import {
   addTallies,
+  describeBudget,
   describeCosts,
   describeTally,
   tallyReport,
@@ -13,84 +15,43 @@ import {
   type TestReport,
   type TestTally,
 } from "./test-report.ts";
+import { tiers } from "./test-tiers.ts";
 
-/** The projects that wait for real time. `network` runs first, then the others from longest to shortest. */
-const waitingProjects = ["network", "process", "browser", "io"];
-/** The projects that only compute. None of their tests depends on timing. */
+/**
+ * The lanes run side by side, and each runs its projects one after another. `browser` follows `network`, because
+ * Chromium fails new requests with ERR_NETWORK_CHANGED whenever this machine gains or loses an address, even requests
+ * to 127.0.0.1.
+ */
+const lanes = [["network", "browser"], ["io", "process"], ["sim", "defect"], ["unit"]];
+
+/** The projects that only compute. None of their tests depends on timing, so they run at a low priority. */
 const computingProjects = ["sim", "unit", "defect"];
-const projects = [...waitingProjects, ...computingProjects];
 
-/**
- * The number of concurrent jobs. Process and browser tests spend about a third of their time waiting, so three jobs
- * keep two cores busy on average. A CPU-bound project runs in the background to use any idle time.
- */
-const jobsAtOnce = 3;
-
-/** A project or, if `shard` is set (for example to "1/2"), a subset of its files. */
-interface Job {
-  readonly project: string;
-  readonly shard?: string;
-}
-
-/**
- * These projects run their files sequentially, so they would finish long after the other projects if they were not
- * split.
- */
-const halvedProjects = ["process", "browser"];
-
-/**
- * Returns the jobs for the chosen projects. If several projects are chosen, the longest ones are split in two so that
- * no core is left idle. The longest are those in `halvedProjects`, or `io` if neither of them is chosen.
- */
-function jobsOf(chosen: readonly string[]): Job[] {
-  const halved = halvedProjects.some((project) => chosen.includes(project)) ? halvedProjects : ["io"];
-  return chosen.flatMap((project): Job[] =>
-    halved.includes(project) && chosen.length > 1 ? ["1/2", "2/2"].map((shard) => ({ project, shard })) : [{ project }],
-  );
-}
-
-/**
- * Runs the jobs in order, several at a time. Browser jobs wait until `network` has finished, because Chromium fails new
- * requests with ERR_NETWORK_CHANGED whenever this machine gains or loses an address, even requests to 127.0.0.1.
- */
-async function runJobs(jobs: readonly Job[], run: TestRun): Promise<readonly TestTally[]> {
-  const waiting = [...jobs];
+async function runLane(projects: readonly string[], run: TestRun): Promise<TestTally> {
   const tallies: TestTally[] = [];
-  let networkJob: Promise<TestTally> | undefined;
-  const work = async (ownProjects: readonly string[]): Promise<void> => {
-    const own = () => waiting.filter(({ project }) => ownProjects.includes(project));
-    while (own().length > 0) {
-      const job = own().find(({ project }) => project !== "browser" || networkJob === undefined);
-      if (job === undefined) {
-        await networkJob;
-        continue;
-      }
-      waiting.splice(waiting.indexOf(job), 1);
-      let running = runJob(job, run);
-      if (job.project === "network") networkJob = running = running.finally(() => (networkJob = undefined));
-      tallies.push(await running);
-    }
-  };
-  await Promise.all([...Array.from({ length: jobsAtOnce }, () => work(projects)), work(computingProjects)]);
-  return tallies;
+  for (const project of projects) tallies.push(await runProject(project, run));
+  return addTallies(tallies);
 }
 
-/** Runs a job. Additional command-line arguments filter the tests, as they do in vitest. */
-async function runJob({ project, shard }: Job, run: TestRun): Promise<TestTally> {
+/** Runs a project's tests. Additional command-line arguments filter the tests, as they do in vitest. */
+async function runProject(name: string, run: TestRun): Promise<TestTally> {
   const startedAtMs = performance.now();
-  const name = shard === undefined ? project : `${project} ${shard}`;
-  const report = path.join(run.folder, `${name.replaceAll(/\W/g, "-")}.json`);
+  const report = path.join(run.folder, `${name}.json`);
   const costsFile = `${report}.costs`;
   const step = {
     name,
     command: "vitest",
-    environment: { TEST_COSTS_FILE: costsFile },
-    isInBackground: computingProjects.includes(project) && !run.isAlone,
+    environment: {
+      TEST_COSTS_FILE: costsFile,
+      ...(run.tierName !== undefined && { TEST_TIER: run.tierName }),
+      // These tests spend about a third of their time waiting, and would otherwise finish long after all others.
+      ...(run.tierName === "system" && name === "browser" && { VITEST_MAX_WORKERS: "2" }),
+    },
+    isInBackground: computingProjects.includes(name) && !run.isAlone,
     parameters: [
       "run",
       "--project",
-      project,
-      ...(shard === undefined ? [] : ["--shard", shard]),
+      name,
       "--passWithNoTests",
       "--reporter",
       "default",
@@ -114,7 +75,9 @@ interface TestRun {
   /** Where reports are written. */
   readonly folder: string;
   readonly filters: readonly string[];
-  /** Whether this is the only job, in which case its output is printed immediately. */
+  /** The tier to which the run is limited, if any. */
+  readonly tierName: keyof typeof tiers | undefined;
+  /** Whether only one project runs, in which case its output is printed immediately. */
   readonly isAlone: boolean;
 }
 
@@ -132,18 +95,30 @@ async function readCosts(file: string): Promise<readonly FileCost[]> {
 
 async function main(): Promise<number> {
   const words = process.argv.slice(2);
+  const tierName = words.includes("--system") ? "system" : "first";
+  const { projects } = tiers[tierName];
+  const options = ["system", ...projects].map((name) => `--${name}`);
+  const unknown = words.find((word) => word.startsWith("--") && !options.includes(word));
+  if (unknown !== undefined) {
+    console.error(`There is no option ${unknown}. Use parts of file names, or these options: ${options.join(", ")}.`);
+    return 2;
+  }
   const named = projects.filter((project) => words.includes(`--${project}`));
-  const chosen = named.length === 0 ? projects : named;
+  const chosen: readonly string[] = named.length === 0 ? projects : named;
+  const filters = words.filter((word) => !word.startsWith("--"));
+  const isWholeTier = named.length === 0 && filters.length === 0;
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-test-"));
-  const run: TestRun = {
-    folder,
-    filters: words.filter((word) => !word.startsWith("--")),
-    isAlone: chosen.length === 1,
-  };
+  // A project or a file that is asked for by name runs regardless of its tier.
+  const run: TestRun = { folder, filters, tierName: isWholeTier ? tierName : undefined, isAlone: chosen.length === 1 };
   let total: TestTally;
   try {
     await ensurePageBuilt(root, process.execPath, console.log);
-    total = addTallies(await runJobs(jobsOf(chosen), run));
+    const startedAtMs = performance.now();
+    const endMeasurement = measureProcessorTime({ isSampled: isWholeTier });
+    const chosenLanes = lanes.map((lane) => lane.filter((project) => chosen.includes(project)));
+    total = addTallies(await Promise.all(chosenLanes.map((lane) => runLane(lane, run))));
+    const cost = { processorMs: endMeasurement(), tookMs: performance.now() - startedAtMs };
+    if (isWholeTier) console.log(describeBudget(tiers[tierName], cost));
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

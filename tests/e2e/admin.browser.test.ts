@@ -83,7 +83,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
       expect((await shown.fleet()).tasks).toEqual([]);
     });
 
-    // `npm test` covers a refusal in admin-pages.browser.test.ts, and removes a node in fleet-commands.sim.test.ts.
+    // CI covers a refusal in admin-pages.browser.test.ts, and removes a node in fleet-commands.sim.test.ts.
     if (inject("isSoak"))
       test("a refusal shows its reason and disables the button; a drained node is removed after typing its name", async () => {
         await choose("node-4", "Remove…");
@@ -107,7 +107,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
         await row("node-4").waitFor({ state: "detached" });
       });
 
-    // `npm test` covers maintenance in admin-pages.browser.test.ts, and these commands in admin-fleet.io.test.ts.
+    // CI covers maintenance in admin-pages.browser.test.ts, and these commands in admin-fleet.io.test.ts.
     if (inject("isSoak"))
       test("maintenance, marking as failed, and zone changes are sent as entered", async () => {
         await pauseRepair(true);
@@ -217,7 +217,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
       await page.waitForURL("**/admin/nodes/node-777");
     });
 
-    // `npm test` drains with the mouse above, and uses such a dialog by keyboard in replace-node.browser.test.ts.
+    // CI drains with the mouse above, and uses such a dialog by keyboard in replace-node.browser.test.ts.
     if (inject("isSoak"))
       test("a node can be drained with the keyboard alone, and the focus returns to its menu button", async () => {
         await shown.fillDisks();
@@ -256,7 +256,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
     await expect.poll(() => collaborator.page.getByRole("button", { name: "Add a node" }).count()).toBe(0);
   });
 
-  // `npm test` runs axe on this page in page.browser.test.ts, and on a dialog and a task in replace-node.browser.test.ts.
+  // CI runs axe on this page in page.browser.test.ts, and on a dialog and a task in replace-node.browser.test.ts.
   for (const theme of inject("isSoak") ? (["light", "dark"] as const) : []) {
     test(`the page, its dialogs and its tasks pass the accessibility checks in the ${theme} theme`, async () => {
       await shown.fillDisks();
@@ -277,7 +277,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the Admin overview", () => {
     });
   }
 
-  // `npm test` checks this page on a phone in page.browser.test.ts, and checks a dialog in
+  // CI checks this page on a phone in page.browser.test.ts, and checks a dialog in
   // replace-node.browser.test.ts.
   if (inject("isSoak"))
     test("at 360 px the page, its menus and its dialogs fit", async () => {

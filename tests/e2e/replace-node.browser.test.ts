@@ -85,7 +85,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the Ad
     expect([await stateOf("node-4"), await stateOf("node-5")]).toEqual(["stopped", "running"]);
   });
 
-  // `npm test` covers this refusal in admin-fleet.io.test.ts, and the display of refusals in admin-pages.browser.test.ts.
+  // CI covers this refusal in admin-fleet.io.test.ts, and the display of refusals in admin-pages.browser.test.ts.
   if (inject("isSoak"))
     test("a refused local replacement shows the reason, and the option is hidden if nodes cannot be started", async () => {
       await shown.fillDisks();

@@ -110,7 +110,7 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     }
   }
 
-  // `npm test` runs only the tests after this loop, which cover plain HTTP and both nginx configurations.
+  // CI runs only the tests after this loop, which cover plain HTTP and both nginx configurations.
   for (const kind of inject("isSoak") ? proxyKinds : []) {
     test.skipIf(isMissing.get(kind))(`${kind}, with a minimal configuration over plain HTTP`, async () => {
       const proxy = await startProxy(kind, leastConfigurations[kind], cluster.port);

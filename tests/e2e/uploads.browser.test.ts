@@ -126,7 +126,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads in the web app", () => {
     expect(sha256(await stored("large.bin"))).toBe(sha256(bytes));
   });
 
-  // In `npm test`, upload-queue.test.ts covers retries.
+  // In CI, upload-queue.test.ts covers retries.
   if (inject("isSoak"))
     test("failed requests are retried automatically", async () => {
       let failCount = 0;
@@ -171,7 +171,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads in the web app", () => {
     ["before the upload is resumed", "127.0.0.1", true],
     ["during an upload over plain HTTP", "drive.lan", false],
   ] as const;
-  // In `npm test`, upload-queue.test.ts covers a change during an upload.
+  // In CI, upload-queue.test.ts covers a change during an upload.
   test.each(inject("isSoak") ? changes : changes.slice(0, 1))(
     "a file that changes %s but keeps its size and date is stored with its new content",
     async (name, host, isReloaded) => {
@@ -343,7 +343,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads in the web app", () => {
     expect(await shown.names("/Shelf/Manual")).toHaveLength(7);
   });
 
-  // In `npm test`, upload-queue.test.ts and the Storage page test cover cancelling.
+  // In CI, upload-queue.test.ts and the Storage page test cover cancelling.
   if (inject("isSoak"))
     test("a cancelled upload leaves nothing behind", async () => {
       const { page } = visitor;

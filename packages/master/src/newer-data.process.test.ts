@@ -29,7 +29,7 @@ async function lastSegmentOf(cluster: ProcessMasters, id: number): Promise<strin
 }
 
 test("masters refuse data of a newer version and change nothing; the newer version can continue", async () => {
-  // `npm test` covers a whole group in newer-log.sim.test.ts.
+  // CI covers a whole group in newer-log.sim.test.ts.
   const cluster = (masters = await ProcessMasters.create(inject("isSoak") ? 3 : 1));
   cluster.startAll();
   await cluster.leader();
@@ -103,7 +103,7 @@ test("a master that finds an event of a newer version exits with a message, and 
   expect(code).toBe(2);
 });
 
-// `npm test` covers the same behaviour in set-aside.sim.test.ts.
+// CI covers the same behaviour in set-aside.sim.test.ts.
 if (inject("isSoak"))
   test("a master with an unusable log keeps it while there is no leader, and can be stopped meanwhile", async () => {
     const cluster = (masters = await ProcessMasters.create(3));

@@ -36,7 +36,7 @@ function execute(cluster: ProcessMasters, requestId: string, command: CommandIni
   });
 }
 
-// `npm test` covers the same behaviour in server.sim.test.ts, and with real processes in its chaos runs.
+// CI covers the same behaviour in server.sim.test.ts, and with real processes in its chaos runs.
 if (inject("isSoak"))
   test("real masters: execute, read, survive kill -9 of the leader under load and of all masters, and stop cleanly", async () => {
     const cluster = (masters = await ProcessMasters.create(3));

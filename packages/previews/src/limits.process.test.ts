@@ -246,7 +246,7 @@ async function filesBelow(folder: string): Promise<readonly string[]> {
 
 const photoCount = 2000;
 
-// This runs only in the soak. In `npm test`, job-queue.test.ts covers the order.
+// This runs only in the soak. In CI, job-queue.test.ts covers the order.
 if (inject("isSoak"))
   test(`${photoCount} photos asked for at once are all shown, the last ones first`, async () => {
     const thumbnails = await open({ limits: { waitMsMax: 280_000 } });
@@ -266,7 +266,7 @@ if (inject("isSoak"))
     expect(half.filter((index) => index >= photoCount / 2).length).toBeGreaterThan(photoCount * 0.4);
   });
 
-// This runs only in the soak. In `npm test`, job-queue.test.ts covers the lanes, and documents.process.test.ts covers a
+// This runs only in the soak. In CI, job-queue.test.ts covers the lanes, and documents.process.test.ts covers a
 // cancelled job.
 if (inject("isSoak"))
   test("a brief job runs beside a slow one in the background, and frees its worker when it is aborted", async () => {

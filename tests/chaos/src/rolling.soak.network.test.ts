@@ -1,5 +1,5 @@
 /**
- * Restarts and replaces three machines in turn, trusting nothing but `/readyz`. `npm test` covers the rule in
+ * Restarts and replaces three machines in turn, trusting nothing but `/readyz`. CI covers the rule in
  * readiness/plan.test.ts, and the stop of one machine in health-port.process.test.ts.
  */
 import { setTimeout as delay } from "node:timers/promises";

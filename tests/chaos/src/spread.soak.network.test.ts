@@ -1,5 +1,5 @@
 /**
- * `npm test` covers joining a real node in local-nodes.process.test.ts, mutual TLS in trust.io.test.ts, and the
+ * CI covers joining a real node in local-nodes.process.test.ts, mutual TLS in trust.io.test.ts, and the
  * masters' refusals in decide-certificate.test.ts and fleet-commands.sim.test.ts.
  */
 import { type ChildProcess, spawn } from "node:child_process";

@@ -71,7 +71,7 @@ async function uploadDuring(
 }
 
 describe("kill -9 in the middle of uploads loses nothing acknowledged", () => {
-  // The short chaos runs of `npm test` kill masters and chunkservers under load, but no gateway.
+  // The short chaos runs of CI kill masters and chunkservers under load, but no gateway.
   const inSoak: [string, string[]][] = [
     ["the leader", ["leader", "leader"]],
     ["chunkservers", ["node-1", "node-3", "node-2"]],

@@ -54,7 +54,7 @@ async function hashOf(client: EdgeClient, entryId: bigint): Promise<string> {
     .digest("hex");
 }
 
-// In `npm test`, the last test in this file covers reads, refused writes and recovery on a real full disk.
+// In CI, the last test in this file covers reads, refused writes and recovery on a real full disk.
 if (inject("isSoak"))
   it.skipIf(!isRoot)(
     "on a full disk, reads work, writes are refused, no process keeps crashing, and writes resume when space is freed",
@@ -117,7 +117,7 @@ async function makeRoomAndUseIt(origin: string): Promise<void> {
   expect([response.status, await response.text()]).toEqual([201, expect.anything()]);
 }
 
-// `npm test` covers the reserves in chunk-trash.sim.test.ts and server.sim.test.ts, and deletion on a real full disk in
+// CI covers the reserves in chunk-trash.sim.test.ts and server.sim.test.ts, and deletion on a real full disk in
 // the test below.
 if (inject("isSoak"))
   it.skipIf(!isRoot)(

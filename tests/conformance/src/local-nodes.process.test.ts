@@ -150,7 +150,7 @@ describe("holdfast node start", () => {
     await waitForLiveness(client, "far", Liveness.LIVE);
   });
 
-  // `npm test` covers this refusal in joining.sim.test.ts. The tests above cover other refusals with real processes.
+  // CI covers this refusal in joining.sim.test.ts. The tests above cover other refusals with real processes.
   if (inject("isSoak"))
     it("is refused with another cluster's token, and in another cluster's data folder", async () => {
       const [one, other] = [shared, await started()];

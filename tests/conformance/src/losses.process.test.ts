@@ -139,7 +139,7 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   expect(await keysIn("new")).toEqual(keys);
 });
 
-// `npm test` covers a restore in the test above, and the post-recovery rules in replicas.test.ts and recovery.test.ts.
+// CI covers a restore in the test above, and the post-recovery rules in replicas.test.ts and recovery.test.ts.
 if (inject("isSoak"))
   it("a restore keeps a last replica that the backup marks for removal, and a node that joined later", async () => {
     const folder = await mkdtemp(path.join(tmpdir(), "holdfast-losses-"));

@@ -52,7 +52,7 @@ test("npm start shows thumbnails, to users who may read the file", async () => {
   expect(answer.status).toBe(404);
 });
 
-// `npm test` covers many concurrent thumbnails and a deleted cache in limits.process.test.ts.
+// CI covers many concurrent thumbnails and a deleted cache in limits.process.test.ts.
 if (inject("isSoak"))
   test("serves many thumbnails concurrently while the gateway is killed and its cache is deleted", async () => {
     const files = await Promise.all(Array.from({ length: 200 }, (_, index) => store(`${index}.psd`)));

@@ -8,7 +8,7 @@ import { type CollectedSpan, startTraceCollector, type TraceCollector } from "./
 /** Every file, folder and bucket of this test has this word in its name. */
 const word = "confidential";
 
-// In `npm test`, packages/rpc/src/binding/call-spans.io.test.ts covers the calls between processes.
+// In CI, packages/rpc/src/binding/call-spans.io.test.ts covers the calls between processes.
 const layouts = [{ name: "one process", flags: [] as readonly string[] }];
 if (inject("isSoak")) layouts.push({ name: "separate processes", flags: separateProcesses });
 

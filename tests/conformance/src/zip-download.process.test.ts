@@ -38,7 +38,7 @@ afterAll(async () => {
 
 const hasCurl = spawnSync("curl", ["--version"]).error === undefined;
 
-// `npm test` continues a zip at another gateway in archive-routes.io.test.ts.
+// CI continues a zip at another gateway in archive-routes.io.test.ts.
 if (inject("isSoak"))
   it.skipIf(!hasCurl)(
     `a zip download resumes after its gateway is killed${hasCurl ? "" : " (no curl here)"}`,

@@ -26,7 +26,7 @@ const flags = [
 ];
 
 /**
- * Whether the browser's JavaScript optimiser is turned off. It is off in `npm test`, where pages close too soon to
+ * Whether the browser's JavaScript optimiser is turned off. It is off in CI, where pages close too soon to
  * benefit from it, and on in soak runs and benchmarks.
  */
 const isShortLived = process.env["VITEST"] !== undefined && process.env["SOAK_SEED"] === undefined;

@@ -4,7 +4,7 @@ import type { Outcome } from "./run-case.ts";
 import { runSweep, sweepTable } from "./run-sweep.ts";
 
 /**
- * This test runs one case, and `npm run soak` runs them all. `npm test` also covers damaged rows in
+ * This test runs one case, and `npm run soak` runs them all. CI also covers damaged rows in
  * damaged-tables.defect.test.ts, a damaged Raft log in log-damage.io.test.ts, and a truncated backup in
  * losses.process.test.ts.
  */

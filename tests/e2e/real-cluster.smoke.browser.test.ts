@@ -119,7 +119,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
       expect([...visitor.problems, ...pageProblems]).toEqual([]);
     });
 
-    // `npm test` covers offline nodes and paused repair in admin.browser.test.ts, and real repairs in its chaos runs.
+    // CI covers offline nodes and paused repair in admin.browser.test.ts, and real repairs in its chaos runs.
     if (inject("isSoak"))
       test("shows correct figures while the cluster recovers from a killed node and a killed leader", async () => {
         const { page, edge } = witnesses;
@@ -167,7 +167,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
         await page.getByRole("img", { name: "Healthy", exact: true }).waitFor();
       }, 900_000);
 
-    // `npm test` covers an offline master in headline.test.ts.
+    // CI covers an offline master in headline.test.ts.
     if (inject("isSoak"))
       test("names a master that cannot be reached", async () => {
         const { page } = witnesses;
@@ -186,7 +186,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
       });
   });
 
-  // `npm test` kills masters during uploads in its chaos runs, and has retries of parts in upload-queue.test.ts.
+  // CI kills masters during uploads in its chaos runs, and has retries of parts in upload-queue.test.ts.
   if (inject("isSoak"))
     test("an upload succeeds although the leader dies", async () => {
       const { page } = visitor;
@@ -209,7 +209,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
     const { page } = visitor;
     await page.goto("/admin/timeline?q=master");
     const events = page.getByRole("region", { name: /^Events/ });
-    // `npm test` covers crash events in npm-start.process.test.ts, and election events in fleet-answers.sim.test.ts.
+    // CI covers crash events in npm-start.process.test.ts, and election events in fleet-answers.sim.test.ts.
     const expected = inject("isSoak")
       ? [/master-\d crashed and was restarted/, /master-\d stopped responding/]
       : [/master-\d/];
