@@ -393,6 +393,9 @@ importers:
       '@holdfast/tests-conformance':
         specifier: workspace:*
         version: link:../tests/conformance
+      '@holdfast/tests-harness':
+        specifier: workspace:*
+        version: link:../tests/harness
       sharp:
         specifier: 'catalog:'
         version: 0.35.6(@types/node@26.6.6)
@@ -1106,12 +1109,12 @@ importers:
       '@holdfast/tests-defects':
         specifier: workspace:*
         version: link:../defects
+      '@holdfast/tests-harness':
+        specifier: workspace:*
+        version: link:../harness
       '@holdfast/tests-linearizability':
         specifier: workspace:*
         version: link:../linearizability
-      testcontainers:
-        specifier: 'catalog:'
-        version: 12.2.0(bare-buffer@3.7.1)
 
   tests/conformance:
     dependencies:
@@ -1133,6 +1136,9 @@ importers:
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../../packages/proto
+      '@holdfast/tests-harness':
+        specifier: workspace:*
+        version: link:../harness
 
   tests/defects: {}
 
@@ -1150,12 +1156,30 @@ importers:
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../../packages/proto
-      '@holdfast/tests-conformance':
+      '@holdfast/tests-harness':
         specifier: workspace:*
-        version: link:../conformance
+        version: link:../harness
       playwright-core:
         specifier: 'catalog:'
         version: 1.65.1
+
+  tests/harness:
+    dependencies:
+      '@connectrpc/connect':
+        specifier: 'catalog:'
+        version: 2.2.0(@bufbuild/protobuf@2.17.0)
+      '@connectrpc/connect-node':
+        specifier: 'catalog:'
+        version: 2.2.0(@bufbuild/protobuf@2.17.0)(@connectrpc/connect@2.2.0(@bufbuild/protobuf@2.17.0))
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../../packages/base
+      '@holdfast/proto':
+        specifier: workspace:*
+        version: link:../../packages/proto
+      testcontainers:
+        specifier: 'catalog:'
+        version: 12.2.0(bare-buffer@3.7.1)
 
   tests/linearizability: {}
 

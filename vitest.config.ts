@@ -1,5 +1,9 @@
+import { tmpdir, userInfo } from "node:os";
 import { defineConfig } from "vitest/config";
 import { filePatternsOf, systemProjects } from "./tools/test-tiers.ts";
+
+// Masters record their starts in this folder, which would otherwise be in the home folder of whoever runs the tests.
+process.env["XDG_STATE_HOME"] = `${tmpdir()}/holdfast-test-state-${userInfo().uid}`;
 
 /** Set by `npm run soak`. */
 const soakSeed = process.env["SOAK_SEED"];
@@ -40,7 +44,7 @@ const expect = { poll: { timeout: 30_000, interval: 100 } };
 const pureTimeoutMs = 1_200_000;
 const pureTimeouts = { testTimeout: pureTimeoutMs, hookTimeout: pureTimeoutMs, expect: { poll: { timeout: 60_000 } } };
 
-/** A test's file suffix selects its project and says which resources it may use (CONTRIBUTING.md, "Tests"). */
+/** A test's file suffix selects its project and says which resources it may use (docs/internals/testing.md). */
 export default defineConfig({
   test: {
     provide: { isSoak: soakSeed !== undefined, seed: Number(soakSeed ?? 1) },
@@ -85,6 +89,7 @@ export default defineConfig({
         test: {
           name,
           ...common,
+          globalSetup: name === "process" ? ["tests/harness/src/start-shared-cluster.ts"] : [],
           provide: { startsProcesses: true },
           expect,
           include: filePatternsOf(name, tierName).include,

@@ -1,5 +1,4 @@
 import { appendFileSync } from "node:fs";
-import { tmpdir, userInfo } from "node:os";
 import fc from "fast-check";
 import { afterAll, expect, inject, vi } from "vitest";
 import { measureProcessorTime } from "./processor-time.ts";
@@ -15,9 +14,6 @@ declare module "vitest" {
     startsProcesses?: boolean;
   }
 }
-
-// Masters record their starts in this folder, which would otherwise be in the home folder of whoever runs the tests.
-process.env["XDG_STATE_HOME"] = `${tmpdir()}/holdfast-test-state-${userInfo().uid}`;
 
 fc.configureGlobal({ seed: inject("seed") });
 

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import type { LocalCluster } from "@holdfast/tests-conformance";
+import type { LocalMachine } from "@holdfast/tests-harness";
 import { cpuMsOf } from "./process-tree.ts";
 
 export interface Measurement {
@@ -14,10 +14,10 @@ export interface Measurement {
 const names = ["supervisor", "gateway-1", "master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4"];
 
 /** Reads the peak resident memory of every process of the cluster from the kernel. */
-export async function measureMemory(cluster: LocalCluster, when: string): Promise<readonly Measurement[]> {
+export async function measureMemory(cluster: LocalMachine, when: string): Promise<readonly Measurement[]> {
   const measurements: Measurement[] = [];
   for (const name of names) {
-    const pid = await cluster.pid(name);
+    const pid = await cluster.pidOf(name);
     if (pid === undefined) continue;
     const status = await readFile(`/proc/${pid}/status`, "utf8").catch(() => "");
     const peak = Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1] ?? 0) / 1024;
@@ -33,8 +33,8 @@ export async function measureMemory(cluster: LocalCluster, when: string): Promis
 }
 
 /** Processor time that all processes of the cluster have used so far. */
-export async function cpuSeconds(cluster: LocalCluster): Promise<number> {
-  const pid = await cluster.pid("supervisor");
+export async function cpuSeconds(cluster: LocalMachine): Promise<number> {
+  const pid = await cluster.pidOf("supervisor");
   if (pid === undefined) throw new Error("the cluster has ended");
   return cpuMsOf([pid]) / 1000;
 }

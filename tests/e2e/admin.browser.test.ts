@@ -1,4 +1,4 @@
-import { freePort } from "@holdfast/tests-conformance";
+import { freePort } from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";

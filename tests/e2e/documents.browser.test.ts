@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { signIn as signInToEdge } from "@holdfast/tests-conformance";
+import { signIn as signInToEdge } from "@holdfast/tests-harness";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { openThumbnailsForTest } from "../../packages/previews/src/testing/thumbnails-for-test.ts";

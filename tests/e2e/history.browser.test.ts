@@ -4,7 +4,7 @@ import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { dayMs, hourMs, must, roles } from "@holdfast/base";
 import { RewindState } from "@holdfast/proto/rewind/v1/model";
 import { GetRewindResponseSchema } from "@holdfast/proto/rewind/v1/rewind";
-import { signIn } from "@holdfast/tests-conformance";
+import { signIn } from "@holdfast/tests-harness";
 import type { Locator, Page, Route } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { axeFindings, axeFindingsInBothThemes } from "./src/accessibility.ts";

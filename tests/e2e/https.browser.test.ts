@@ -11,7 +11,7 @@ import {
   smallestCluster,
   startLocalCluster,
   testUser,
-} from "@holdfast/tests-conformance";
+} from "@holdfast/tests-harness";
 import { beforeEach, describe, expect, inject, onTestFinished, test } from "vitest";
 import { createSiteAuthority, issueSiteCertificate } from "../../packages/trust/src/index.ts";
 import { axeFindings } from "./src/accessibility.ts";

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { type EdgeClient, signIn } from "@holdfast/tests-conformance";
+import { type EdgeClient, signIn } from "@holdfast/tests-harness";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from "vitest";
 import { threePages } from "../../packages/previews/src/testing/files-of-each-kind.ts";

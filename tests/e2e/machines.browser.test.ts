@@ -3,12 +3,12 @@ import { rm } from "node:fs/promises";
 import path from "node:path";
 import {
   freePort,
+  type LocalMachine,
   signIn as signInByApi,
   startLocalCluster,
   testUser,
   withoutWaits,
-  type LocalCluster,
-} from "@holdfast/tests-conformance";
+} from "@holdfast/tests-harness";
 import { expect, onTestFinished, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { dropFiles, goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
@@ -23,7 +23,7 @@ async function start(
   name: string,
   flags: readonly string[],
   token = "",
-): Promise<LocalCluster & { readonly url: string }> {
+): Promise<LocalMachine & { readonly url: string }> {
   const port = await freePort();
   const url = `http://${name}.test:${port}`;
   const machine = await startLocalCluster({
@@ -32,7 +32,7 @@ async function start(
     environment: { HOLDFAST_JOIN: token },
   });
   onTestFinished(() => machine.destroy());
-  return { ...machine, url };
+  return Object.assign(machine, { url });
 }
 
 test.skipIf(mustSkipBrowser("machines"))(
@@ -98,7 +98,7 @@ test.skipIf(mustSkipBrowser("machines"))(
 
     await page.getByRole("link", { name: "Holdfast" }).first().click();
     await rowOf(page, "old.bin").waitFor();
-    await cellar.killEverything();
+    await cellar.kill();
     await page.getByRole("button", { name: "Switch server" }).click();
     await page.waitForURL(`${attic.url}/signin`);
     await signIn(page, testUser, attic.url);

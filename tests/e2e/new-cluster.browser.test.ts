@@ -1,4 +1,4 @@
-import { signIn as signInClient } from "@holdfast/tests-conformance";
+import { signIn as signInClient } from "@holdfast/tests-harness";
 import { expect, onTestFinished, test } from "vitest";
 import { collaborator, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { signIn as signInToEdge } from "@holdfast/tests-conformance";
+import { signIn as signInToEdge } from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { collaborator, startPageCluster } from "../../packages/web/dev/cluster.ts";

@@ -7,7 +7,7 @@ import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import type { Page, Route } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { toPseudoLanguage } from "../../packages/i18n/src/tooling/index.ts";
-import { mustSkipBrowser, rowOf } from "./src/browser.ts";
+import { goWithin, mustSkipBrowser, rowOf } from "./src/browser.ts";
 import { buildPage } from "./src/built-page.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 import { findTextFaults } from "./src/text-faults.ts";
@@ -111,10 +111,12 @@ describe.skipIf(mustSkipBrowser("pseudo-language"))(
       await visitor.leave();
     });
 
-    const listPages = ["/", "/recent", "/starred", "/teams", "/shared", "/shared-by-me", "/trash", "/search?q=design"];
+    const listPages = ["/recent", "/", "/starred", "/teams", "/shared", "/shared-by-me", "/trash", "/search?q=design"];
     test.for([...listPages, "/storage", "/profile", "/security", "/connect", "/nowhere"])("%s", async (path) => {
-      await page.goto(path);
-      await page.getByRole("main").waitFor();
+      const shownText = () => page.getByRole("main").innerText();
+      const previousText = await shownText();
+      await goWithin(page, path);
+      await expect.poll(shownText).not.toBe(previousText);
       await expectNoFaults();
     });
 

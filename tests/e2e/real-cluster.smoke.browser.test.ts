@@ -4,13 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { must } from "@holdfast/base";
-import {
-  CommandLine,
-  type LocalCluster,
-  separateProcesses,
-  signIn,
-  startLocalCluster,
-} from "@holdfast/tests-conformance";
+import { CommandLine, type LocalMachine, separateProcesses, signIn, startLocalCluster } from "@holdfast/tests-harness";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
@@ -22,7 +16,7 @@ const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).dig
 
 /** The tests run in order on a cluster of real processes, starting with the setup link. */
 describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluster", () => {
-  let cluster: LocalCluster;
+  let cluster: LocalMachine;
   let browser: Browser;
   let visitor: Visitor;
   let folder: string;
@@ -132,7 +126,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
         const command = { command: { case: "setHousekeeping" as const, value: { isRepairPaused: true } } };
         await edge.admin.changeFleet({ requestId: randomBytes(16).toString("hex"), command });
 
-        await cluster.kill(name);
+        await cluster.killRole(name);
         // Stop the node through the API, because the supervisor would otherwise restart it.
         await edge.admin.stopLocalNode({ name });
         await headline(`${name} is not responding.`);
@@ -144,7 +138,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
         expect(short.chunks.short).toBeGreaterThan(0);
 
         const first = await leader();
-        await cluster.kill(first.name);
+        await cluster.killRole(first.name);
         await expect.poll(async () => (await leader()).term, { timeout: 60_000 }).toBeGreaterThan(first.term);
         // The page must show what the new leader says.
         await page.reload();
@@ -173,7 +167,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
         const { page } = witnesses;
         const name = (await leader()).name === "master-3" ? "master-2" : "master-3";
         const warning = page.getByText(`${name} cannot be reached. If another master fails,`);
-        const pid = must(await cluster.pid(name), "the master runs");
+        const pid = must(await cluster.pidOf(name), "the master runs");
         process.kill(pid, "SIGSTOP");
         try {
           await headline(`${name} is offline.`);
@@ -200,7 +194,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the web app on a real cluste
       const firstPart = page.waitForRequest(/\/parts\//);
       await dropPaths(page, [path.join(folder, "late.bin")]);
       await firstPart;
-      await cluster.kill(leader.name);
+      await cluster.killRole(leader.name);
       await rowOf(page, "late.bin").waitFor({ timeout: 90_000 });
       expect(sha256(await downloaded("late.bin"))).toBe(sha256(bytes));
     });

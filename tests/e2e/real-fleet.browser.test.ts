@@ -1,32 +1,30 @@
-import { createHash, randomBytes } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import path from "node:path";
-import { CommandLine, startLocalCluster, testUser, withoutWaits, type LocalCluster } from "@holdfast/tests-conformance";
+import { randomBytes } from "node:crypto";
+import {
+  type EdgeClient,
+  type LocalMachine,
+  signIn,
+  startLocalCluster,
+  testUser,
+  withoutWaits,
+} from "@holdfast/tests-harness";
+import { callCommand } from "@holdfast/tests-harness/commands";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { launchBrowser, mustSkipBrowser, openVisitor, signInByCookie, type Visitor } from "./src/browser.ts";
 
-const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
-
 /** The tests run in order on a cluster of real processes. */
 describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real cluster", () => {
-  let cluster: LocalCluster;
+  let cluster: LocalMachine;
   let browser: Browser;
   let visitor: Visitor;
   let page: Page;
-  let holdfast: CommandLine;
-  let folder: string;
+  let admin: EdgeClient;
   const content = randomBytes(15_000_000);
 
   beforeAll(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "holdfast-fleet-"));
     cluster = await startLocalCluster({ flags: [...withoutWaits, "--masters", "1", "--chunk-size-bytes", "1048576"] });
-    holdfast = new CommandLine(path.join(folder, "profile"));
-    const login = ["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"];
-    await holdfast.ok(login, { input: testUser.password });
-    await writeFile(path.join(folder, "kept.bin"), content);
-    await holdfast.ok(["put", path.join(folder, "kept.bin"), "/kept.bin"]);
+    admin = await signIn(cluster.origin);
+    expect((await admin.put("kept.bin", content)).status).toBe(201);
     browser = await launchBrowser();
     visitor = await openVisitor(browser, { url: cluster.origin });
     page = visitor.page;
@@ -38,10 +36,16 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real clus
     expect(visitor.problems).toEqual([]);
     await browser.close();
     await cluster.destroy();
-    await rm(folder, { recursive: true, force: true });
   });
 
   const dialog = () => page.getByRole("dialog");
+  const nodesNow = async () => (await admin.admin.getStatus({})).status?.nodes ?? [];
+
+  async function expectFileIntact(): Promise<void> {
+    await callCommand(admin, "admin", "health", "--wait", "--timeout", "120s", "--strict");
+    const { entry } = await admin.drive.getEntry({ path: "/kept.bin" });
+    expect(content.equals(await (await admin.get(entry?.entryId ?? 0n)).bytes())).toBe(true);
+  }
 
   async function choose(node: string, action: string): Promise<void> {
     await page.getByRole("button", { name: `Actions on ${node}` }).click();
@@ -71,16 +75,12 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real clus
     await dialog().getByLabel("Type node-2 to confirm").fill("node-2");
     await dialog().getByRole("button", { name: "Remove permanently" }).click();
     await page.locator("[data-node='node-2']").waitFor({ state: "detached" });
-    await holdfast.ok(["admin", "health", "--wait", "--timeout", "120s", "--strict"]);
-    const { stdout } = await holdfast.ok(["get", "/kept.bin", "-"]);
-    expect(sha256(stdout)).toBe(sha256(content));
-    const { nodes } = (await holdfast.ok(["admin", "status", "--json"])).json<{ nodes: { name: string }[] }>();
+    await expectFileIntact();
+    const nodes = await nodesNow();
     expect(nodes.map(({ name }) => name).sort()).toEqual(["node-1", "node-3", "node-4", "node-5"]);
   });
 
   test("a node is replaced by a local one, which gets its name and replicas; the old node is removed and the file is complete", async () => {
-    const nodesNow = async () =>
-      (await holdfast.ok(["admin", "status", "--json"])).json<{ nodes: { name: string; nodeId: number }[] }>().nodes;
     const idOf = async (name: string) => (await nodesNow()).find((node) => node.name === name)?.nodeId;
     const oldId = await idOf("node-1");
     await choose("node-1", "Replace…");
@@ -94,9 +94,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real clus
     await page.getByRole("button", { name: "Stop the removed node in the folder node-1" }).click();
     await expect.poll(() => cluster.isRunning("node-1"), { timeout: 20_000 }).toBe(false);
     expect(await cluster.isRunning("node-6")).toBe(true);
-    await holdfast.ok(["admin", "health", "--wait", "--timeout", "120s", "--strict"]);
-    const { stdout } = await holdfast.ok(["get", "/kept.bin", "-"]);
-    expect(sha256(stdout)).toBe(sha256(content));
+    await expectFileIntact();
     expect((await nodesNow()).map(({ name }) => name).sort()).toEqual(["node-1", "node-3", "node-4", "node-5"]);
   });
 
@@ -106,11 +104,9 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the Admin pages on a real clus
     await page.getByLabel("Storage only").check();
     await page.getByRole("button", { name: "Generate join command" }).click();
     await page.getByText("unused, valid for").waitFor();
-    const listed = (await holdfast.ok(["admin", "node", "join-token", "ls", "--json"])).json<{
-      joinTokens: { joinTokenId: number; label: string }[];
-    }>();
-    expect(listed.joinTokens.map(({ label }) => label)).toEqual(["replaces node-1", ""]);
-    await holdfast.ok(["admin", "node", "join-token", "revoke", "--all"]);
+    const { documents } = await callCommand(admin, "admin", "node", "join-token", "ls");
+    expect(documents).toMatchObject([{ joinTokens: [{ label: "replaces node-1" }, { label: "" }] }]);
+    await callCommand(admin, "admin", "node", "join-token", "revoke", "--all");
     await page.getByText("unused, valid for").waitFor({ state: "detached" });
     await page.getByRole("link", { name: "Overview" }).click();
   });

@@ -5,12 +5,12 @@ import path from "node:path";
 import {
   CommandLine,
   type EdgeClient,
-  type LocalCluster,
+  type LocalMachine,
   signIn as signInByApi,
   smallestCluster,
   startLocalCluster,
   testUser,
-} from "@holdfast/tests-conformance";
+} from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { dropPaths, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn } from "./src/browser.ts";
@@ -31,7 +31,7 @@ const isMissing = new Map(proxyKinds.map((kind) => [kind, mustSkipProxy(kind)]))
 
 /** Uses the web app through each proxy over plain HTTP, where browsers disable several features. */
 describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", () => {
-  let cluster: LocalCluster;
+  let cluster: LocalMachine;
   let browser: Browser;
   let folder: string;
   let commandLine: CommandLine;

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { type EdgeClient, signIn } from "@holdfast/tests-conformance";
+import { type EdgeClient, signIn } from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { collaborator, startPageCluster } from "../../packages/web/dev/cluster.ts";

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { isComplete, prepareSeededMachines, signIn, testUser, untilShown } from "@holdfast/tests-conformance";
+import { isComplete, SeededCluster, signIn, testUser, untilShown } from "@holdfast/tests-harness";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { axeFindingsInBothThemes } from "./src/accessibility.ts";
@@ -9,11 +9,11 @@ const chunkBytes = 4 * 1024 * 1024;
 
 /** Starts three machines, stores four videos in a folder and one file beside it, and signs the browser in. */
 async function start() {
-  const machines = await prepareSeededMachines(3);
-  for (const number of [1, 2, 3]) machines.start(number);
-  expect((await machines.init()).code).toBe(0);
-  await machines.untilPrinted(1, "Holdfast is ready");
-  const api = await signIn(machines.origin(1));
+  const cluster = await SeededCluster.prepare(3);
+  for (const number of [1, 2, 3]) cluster.machine(number).start();
+  expect((await cluster.init()).code).toBe(0);
+  await cluster.machine(1).untilReady();
+  const api = await signIn(cluster.machine(1).origin);
   const untilComplete = () => untilShown(api, "three machines", (overview) => isComplete(["m1", "m2", "m3"], overview));
   await untilComplete();
   const parentId = (await api.drive.createFolder({ name: "Videos" })).entry?.entryId ?? 0n;
@@ -22,10 +22,10 @@ async function start() {
   await untilComplete();
   const browser = await launchBrowser();
   onTestFinished(() => browser.close());
-  const visitor = await openVisitor(browser, { url: machines.origin(1) });
+  const visitor = await openVisitor(browser, { url: cluster.machine(1).origin });
   visitor.page.setDefaultTimeout(60_000);
   await signInByCookie(visitor, testUser);
-  return { ...visitor, machines, untilComplete, folderPath: `/f/${parentId}` };
+  return { ...visitor, cluster, untilComplete, folderPath: `/f/${parentId}` };
 }
 
 /** Checks that the current view is accessible, and that nothing sticks out of a phone's screen. */
@@ -122,7 +122,7 @@ test.skipIf(mustSkipBrowser("storage classes"))(
   "a folder and the cluster are converted to parity and back, and the pages show the protection throughout",
   { timeout: 600_000 },
   async () => {
-    const { page, problems, machines, untilComplete, folderPath } = await start();
+    const { page, problems, cluster, untilComplete, folderPath } = await start();
     const { section, press } = controlsOf(page);
     await page.goto("/admin/storage");
     await convertFolder(page);
@@ -136,7 +136,7 @@ test.skipIf(mustSkipBrowser("storage classes"))(
     await page.getByText(/^Protected by parity/).click();
     await page.getByText("This file can survive the failure of 1 more machine.").waitFor();
 
-    await machines.kill(3);
+    await cluster.machine(3).kill();
     await page.getByText(/^Reduced protection/).waitFor();
     await page.getByText("This file could become unavailable if one more machine fails.").waitFor();
     await inspect(page);
@@ -160,7 +160,7 @@ test.skipIf(mustSkipBrowser("storage classes"))(
     await section("Predicted effect").getByRole("alert").waitFor();
     await press("Cancel");
 
-    machines.start(3);
+    cluster.machine(3).start();
     await untilComplete();
     await convertBack(page);
     expect(problems).toEqual([]);

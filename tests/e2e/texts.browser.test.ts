@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { roles } from "@holdfast/base";
-import { signIn as signInToEdge, type EdgeClient } from "@holdfast/tests-conformance";
+import { type EdgeClient, signIn as signInToEdge } from "@holdfast/tests-harness";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";

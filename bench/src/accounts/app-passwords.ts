@@ -1,4 +1,4 @@
-import { percentile } from "@holdfast/tests-conformance";
+import { percentile } from "@holdfast/tests-harness";
 import { startSimulatedGateway } from "../../../packages/gateway/src/testing/simulated-gateway.ts";
 import type { Measurement } from "../measurement.ts";
 

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { type EdgeClient, type LocalCluster, percentile, signIn, spread } from "@holdfast/tests-conformance";
+import { type EdgeClient, type LocalMachine, percentile, signIn, spread } from "@holdfast/tests-harness";
 import { type Measurement, measureMemory } from "../measurement.ts";
 
 const signInsPerSecond = 50;
@@ -15,7 +15,7 @@ const clientCount = 4;
  * Compares upload speed with and without a load of 50 sign-ins per second. The cluster must trust 127.0.0.1 as a proxy,
  * because each sign-in comes from a different address.
  */
-export async function measureSignIns(cluster: LocalCluster): Promise<readonly Measurement[]> {
+export async function measureSignIns(cluster: LocalMachine): Promise<readonly Measurement[]> {
   const client = await signIn(cluster.origin);
   const password = "a long passphrase";
   for (let number = 0; number < accountCount; number++)

@@ -8,7 +8,7 @@ import {
   signIn,
   startLocalCluster,
   testBackupKey,
-} from "@holdfast/tests-conformance";
+} from "@holdfast/tests-harness";
 import { cpuSeconds, type Measurement } from "../measurement.ts";
 
 const fileBytes = 64 * 1024 ** 2;

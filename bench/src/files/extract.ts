@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { percentile } from "@holdfast/tests-conformance";
+import { percentile } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import { cpuMsOfEach } from "../process-tree.ts";
 import { costOf, describeGoal, startSite, type Cost } from "../rewind/site.ts";

@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
-import { freePort, percentile } from "@holdfast/tests-conformance";
+import { freePort, percentile } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import { cpuMsOf, cpuMsOfEach, untilAtRest } from "../process-tree.ts";
 import { expectSame, forEachItem } from "../versus/connection.ts";

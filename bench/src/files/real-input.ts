@@ -4,7 +4,7 @@ import { copyFile, mkdir, mkdtemp, open, readdir, rm, stat, writeFile } from "no
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { CommandLine, type LocalCluster, testUser } from "@holdfast/tests-conformance";
+import { CommandLine, type LocalMachine, testUser } from "@holdfast/tests-harness";
 import { type Measurement, measureMemory } from "../measurement.ts";
 
 const mebibyte = 1024 * 1024;
@@ -22,7 +22,7 @@ export interface RealInputOptions {
  * transfers the folder again while one process of each kind is killed.
  */
 export async function measureRealInput(
-  cluster: LocalCluster,
+  cluster: LocalMachine,
   options: RealInputOptions,
 ): Promise<readonly Measurement[]> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-real-"));
@@ -107,12 +107,12 @@ async function largeFile(holdfast: CommandLine, folder: string, gibibytes: numbe
   return [up, down];
 }
 
-async function killEachKind(cluster: LocalCluster): Promise<readonly string[]> {
+async function killEachKind(cluster: LocalMachine): Promise<readonly string[]> {
   const killed: string[] = [];
   for (const name of ["master-1", "node-2", "gateway-1", "master-2", "master-3"]) {
     await delay(2_500);
-    if ((await cluster.pid(name)) !== undefined) {
-      await cluster.kill(name);
+    if ((await cluster.pidOf(name)) !== undefined) {
+      await cluster.killRole(name);
       killed.push(name);
     }
   }

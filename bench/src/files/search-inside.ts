@@ -3,14 +3,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { IndexState } from "@holdfast/proto/drive/v1/drive";
 import { Role } from "@holdfast/proto/model/v1/model";
 import {
+  type EdgeClient,
   percentile,
   signIn,
   signInAsNewUser,
   spread,
   startLocalCluster,
   testUser,
-  type EdgeClient,
-} from "@holdfast/tests-conformance";
+} from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import { concurrently } from "./small-files.ts";
 

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import path from "node:path";
 import { fillNames, openForFilling } from "@holdfast/master/testing/scale";
-import { percentile, signIn, spread, startLocalCluster, waitFor, type LocalCluster } from "@holdfast/tests-conformance";
+import { type LocalMachine, percentile, signIn, spread, startLocalCluster, waitFor } from "@holdfast/tests-harness";
 import { measureMemory, type Measurement } from "../measurement.ts";
 
 const words = "Invoice Résumé holiday notes Straße budget draft report kitchen letter index scan plan tax garden".split(
@@ -23,7 +23,7 @@ function nameOf(position: number): string {
 }
 
 /** Measures the time to the first page of results at the gateway, for each keystroke of a typed name. */
-export async function measureSearch(empty: LocalCluster, entryCount: number): Promise<readonly Measurement[]> {
+export async function measureSearch(empty: LocalMachine, entryCount: number): Promise<readonly Measurement[]> {
   await stopAndFill(empty, entryCount);
   const startedAtMs = performance.now();
   const cluster = await startLocalCluster({ dataPath: empty.dataPath });
@@ -68,7 +68,7 @@ export async function measureSearch(empty: LocalCluster, entryCount: number): Pr
   }
 }
 
-async function stopAndFill(cluster: LocalCluster, entryCount: number): Promise<void> {
+async function stopAndFill(cluster: LocalMachine, entryCount: number): Promise<void> {
   const { drive, rootId } = await signIn(cluster.origin);
   const { entry } = await drive.getEntry({ entryId: rootId });
   await cluster.stop();

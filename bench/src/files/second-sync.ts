@@ -1,13 +1,14 @@
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
-import { type EdgeClient, type LocalCluster, signIn, SyncFolder, Workplace } from "@holdfast/tests-conformance";
+import { SyncFolder, Workplace } from "@holdfast/tests-conformance";
+import { type EdgeClient, type LocalMachine, signIn } from "@holdfast/tests-harness";
 import { cpuSeconds, type Measurement } from "../measurement.ts";
 import { concurrently } from "./small-files.ts";
 
 const filesPerFolder = 500;
 
 /** Downloads small files with nextcloudcmd, and then times a sync without changes and a sync with one changed file. */
-export async function measureSecondSync(cluster: LocalCluster, fileCount: number): Promise<readonly Measurement[]> {
+export async function measureSecondSync(cluster: LocalMachine, fileCount: number): Promise<readonly Measurement[]> {
   if (!existsSync("/usr/bin/nextcloudcmd")) {
     console.log("skipped: second-sync needs nextcloudcmd");
     return [];

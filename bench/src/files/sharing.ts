@@ -1,7 +1,13 @@
 import { sharedWithMeId } from "@holdfast/base";
 import { Role } from "@holdfast/proto/model/v1/model";
-import { percentile, signIn, signInAsNewUser, spread } from "@holdfast/tests-conformance";
-import type { EdgeClient, LocalCluster } from "@holdfast/tests-conformance";
+import {
+  type EdgeClient,
+  type LocalMachine,
+  percentile,
+  signIn,
+  signInAsNewUser,
+  spread,
+} from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 
 const entriesPerShare = 100;
@@ -17,7 +23,7 @@ type Trial = (timed: (request: () => Promise<unknown>) => Promise<void>, round: 
  * Measures the cost of sharing at the gateway in three cases: a user with `shareCount` shares, a share with
  * `shareCount` users, and a shared folder with 100 × `shareCount` items. Each measurement alternates with its baseline.
  */
-export async function measureSharing(cluster: LocalCluster, shareCount: number): Promise<readonly Measurement[]> {
+export async function measureSharing(cluster: LocalMachine, shareCount: number): Promise<readonly Measurement[]> {
   const entryCount = shareCount * entriesPerShare;
   const owner = await signIn(cluster.origin);
   const [collaborator, other] = [await signInAsNewUser(owner), await signInAsNewUser(owner)];

@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { type EdgeClient, type LocalCluster, signIn, spread } from "@holdfast/tests-conformance";
+import { type EdgeClient, type LocalMachine, signIn, spread } from "@holdfast/tests-harness";
 import { type Measurement, measureMemory } from "../measurement.ts";
 
 const clientCount = 16;
 
 /** Uploads small files with 16 clients: in chunks (16 KiB), inline (1 KiB), and empty (only metadata). */
-export async function measureSmallFiles(cluster: LocalCluster, files: number): Promise<readonly Measurement[]> {
+export async function measureSmallFiles(cluster: LocalMachine, files: number): Promise<readonly Measurement[]> {
   const client = await signIn(cluster.origin);
   const measurements: Measurement[] = [];
   for (const [label, sizeBytes] of [

@@ -3,13 +3,13 @@ import { createHash, randomBytes } from "node:crypto";
 import { mkdtemp, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CommandLine, type LocalCluster, signIn, testUser } from "@holdfast/tests-conformance";
+import { CommandLine, type LocalMachine, signIn, testUser } from "@holdfast/tests-harness";
 import { cpuSeconds, type Measurement, measureMemory } from "../measurement.ts";
 
 const mebibyte = 1024 * 1024;
 
 /** Uploads and downloads a large file with the command line and over HTTP, and compares its hash. */
-export async function measureTransfer(cluster: LocalCluster, gibibytes: number): Promise<readonly Measurement[]> {
+export async function measureTransfer(cluster: LocalMachine, gibibytes: number): Promise<readonly Measurement[]> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-bench-"));
   const sizeBytes = Math.round(gibibytes * 1024 * mebibyte);
   const megabytes = sizeBytes / 1e6;

@@ -1,6 +1,6 @@
 import { randomBytes, randomFillSync } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { type EdgeClient, waitFor } from "@holdfast/tests-conformance";
+import { type EdgeClient, waitFor } from "@holdfast/tests-harness";
 import { Connection } from "../versus/connection.ts";
 import { DriveRequests } from "./drive-requests.ts";
 

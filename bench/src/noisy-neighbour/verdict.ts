@@ -1,4 +1,4 @@
-import { percentile } from "@holdfast/tests-conformance";
+import { percentile } from "@holdfast/tests-harness";
 import { largeTransfers, type RequestKind, type Sample, shortRequests } from "./ordinary-account.ts";
 
 const ratioMax = 3;

@@ -5,7 +5,7 @@ import { copyFile, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
-import { type EdgeClient, percentile, signIn, spread, waitFor } from "@holdfast/tests-conformance";
+import { type EdgeClient, percentile, signIn, spread, waitFor } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import { cpuMsOf, cpuMsOfEach } from "../process-tree.ts";
 import { printReport } from "../report.ts";

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { freePorts } from "@holdfast/tests-conformance";
+import { freePorts } from "@holdfast/tests-harness";
 import { ProcessCluster } from "../../../packages/raft/test/process-cluster.ts";
 
 /** The number of clients that `etcdctl check perf` uses for each load, according to its help text. */

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { RewindState } from "@holdfast/proto/rewind/v1/model";
-import { percentile, signInAsNewUser, spread } from "@holdfast/tests-conformance";
+import { percentile, signInAsNewUser, spread } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import { DriveRequests } from "../noisy-neighbour/drive-requests.ts";
 import { Connection, expectSame } from "../versus/connection.ts";

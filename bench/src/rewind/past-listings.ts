@@ -1,4 +1,4 @@
-import { percentile, spread } from "@holdfast/tests-conformance";
+import { percentile, spread } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import { cpuMsOf } from "../process-tree.ts";
 import { expectSame } from "../versus/connection.ts";

@@ -1,6 +1,6 @@
 /** Compares ordinary changes with a build that does not record the history. */
 import { randomBytes } from "node:crypto";
-import { percentile, spread } from "@holdfast/tests-conformance";
+import { percentile, spread } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import {
   clientCount,

@@ -5,7 +5,7 @@ import { fromJsonString } from "@bufbuild/protobuf";
 import { deviceIdOf } from "@holdfast/base";
 import { PutFilesResponseSchema } from "@holdfast/proto/drive/v1/drive";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { type EdgeClient, signInAsNewUser } from "@holdfast/tests-conformance";
+import { type EdgeClient, signInAsNewUser } from "@holdfast/tests-harness";
 import { DriveRequests } from "../noisy-neighbour/drive-requests.ts";
 import { cpuMsOf, untilAtRest } from "../process-tree.ts";
 import { type Connection, forEachItem } from "../versus/connection.ts";

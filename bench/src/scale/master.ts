@@ -4,7 +4,7 @@ import { createWriteStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { freePorts } from "@holdfast/tests-conformance";
+import { freePorts } from "@holdfast/tests-harness";
 import type { ProbeAnswer, ProbeQuestion } from "./probe.ts";
 
 const mainPath = path.resolve(import.meta.dirname, "../../../packages/master/src/main.ts");

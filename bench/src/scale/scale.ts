@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { must } from "@holdfast/base";
 import { scaleCapacityBytes, scaleChunkBytes, type ScaleSize } from "@holdfast/master/testing/scale";
 import { Liveness } from "@holdfast/proto/model/v1/model";
-import { percentile, spread } from "@holdfast/tests-conformance";
+import { percentile, spread } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import { makeCluster, placeOf, type ScaleCluster } from "./cluster.ts";
 import { idsBetween, ScaleFleet } from "./fleet.ts";

@@ -5,6 +5,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { IndexState } from "@holdfast/proto/drive/v1/drive";
 import { Role } from "@holdfast/proto/model/v1/model";
 import {
+  type EdgeClient,
+  type LocalMachine,
   percentile,
   signIn,
   signInAsNewUser,
@@ -12,9 +14,7 @@ import {
   spread,
   startLocalCluster,
   testUser,
-  type EdgeClient,
-  type LocalCluster,
-} from "@holdfast/tests-conformance";
+} from "@holdfast/tests-harness";
 import { concurrently } from "../files/small-files.ts";
 import { cpuSeconds, type Measurement } from "../measurement.ts";
 import { readCorpus } from "./corpus.ts";
@@ -94,7 +94,7 @@ async function fill(admin: EdgeClient, texts: SampleTexts, documentCount: number
   return emails;
 }
 
-async function measureKinds(cluster: LocalCluster, people: readonly EdgeClient[], texts: SampleTexts, who: string) {
+async function measureKinds(cluster: LocalMachine, people: readonly EdgeClient[], texts: SampleTexts, who: string) {
   const measurements: Measurement[] = [];
   const allMs: number[] = [];
   for (const [kind, textOf] of Object.entries(kinds)) {

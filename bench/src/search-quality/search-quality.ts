@@ -1,7 +1,7 @@
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { IndexState } from "@holdfast/proto/drive/v1/drive";
-import { signIn, smallestCluster, startLocalCluster, type EdgeClient } from "@holdfast/tests-conformance";
+import { type EdgeClient, signIn, smallestCluster, startLocalCluster } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import { readCorpus, type CorpusFile } from "./corpus.ts";
 import { queries, type Query } from "./queries.ts";

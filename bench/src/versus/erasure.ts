@@ -2,9 +2,7 @@
 import { randomBytes } from "node:crypto";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { type EdgeClient, waitFor } from "@holdfast/tests-conformance";
-import type { Lan } from "../../../tests/chaos/src/cluster/lan.ts";
-import { runCommand } from "../../../tests/chaos/src/cluster/run-command.ts";
+import { type EdgeClient, type Lan, runCommand, waitFor } from "@holdfast/tests-harness";
 import { cpuMsOf, untilAtRest } from "../process-tree.ts";
 import { describeMachine, describeSteal } from "../report.ts";
 import { forEachItem } from "./connection.ts";

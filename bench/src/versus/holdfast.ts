@@ -2,7 +2,7 @@
 import { execFile, execFileSync } from "node:child_process";
 import path from "node:path";
 import { promisify } from "node:util";
-import { type EdgeClient, freePorts, signIn, testUser } from "@holdfast/tests-conformance";
+import { type EdgeClient, freePorts, signIn, testUser } from "@holdfast/tests-harness";
 import { processTree } from "../process-tree.ts";
 import { openDrive } from "./http-api.ts";
 import type { Machine, Network } from "./network.ts";

@@ -1,5 +1,5 @@
 /** The workloads' requests in Holdfast's own HTTP API. */
-import type { EdgeClient } from "@holdfast/tests-conformance";
+import type { EdgeClient } from "@holdfast/tests-harness";
 import { Connection, expectSame } from "./connection.ts";
 import { binaryContent, deepFolder, type FileApi } from "./store.ts";
 

@@ -1,9 +1,7 @@
 /** The three machines on which every store runs, and a way to put distance between them. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { Lan } from "../../../tests/chaos/src/cluster/lan.ts";
-import { clearLeftovers } from "../../../tests/chaos/src/cluster/leftovers.ts";
-import { runCommand } from "../../../tests/chaos/src/cluster/run-command.ts";
+import { clearLeftovers, Lan, runCommand } from "@holdfast/tests-harness";
 
 export interface Machine {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** The workloads' requests in S3. All stores get exactly the same requests. */
 import { crc32 } from "node:zlib";
-import { waitFor } from "@holdfast/tests-conformance";
+import { waitFor } from "@holdfast/tests-harness";
 import { Connection, expectSame, forEachItem, type Response } from "./connection.ts";
 import { type Content, mebibyte, newContent, newName } from "./content.ts";
 import { type Credentials, type S3Call, SigningClient } from "./signing-client.ts";

@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { waitFor } from "@holdfast/tests-conformance";
+import { waitFor } from "@holdfast/tests-harness";
 import type { Connection } from "./connection.ts";
 import type { Content } from "./content.ts";
 

@@ -1,5 +1,6 @@
 import path from "node:path";
-import { percentile, startTraceCollector } from "@holdfast/tests-conformance";
+import { startTraceCollector } from "@holdfast/tests-conformance";
+import { percentile } from "@holdfast/tests-harness";
 import { startHoldfast, thisBuild } from "./holdfast.ts";
 import { namesOf } from "./results.ts";
 import { runComparison, type Runs, type StoreRun } from "./runs.ts";

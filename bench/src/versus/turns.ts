@@ -1,7 +1,7 @@
 /** Runs the workloads on several stores in turn, and measures each store's rate, latency and processor time. */
 import { execFileSync } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
-import { percentile } from "@holdfast/tests-conformance";
+import { percentile } from "@holdfast/tests-harness";
 import { cpuMsOf, mainThreadCpuMsOf } from "../process-tree.ts";
 import { Connection, WrongAnswer } from "./connection.ts";
 import type { Network } from "./network.ts";

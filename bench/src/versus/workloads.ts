@@ -1,5 +1,5 @@
 /** The rows of the benchmark: what the clients do, and for how long. */
-import { waitFor } from "@holdfast/tests-conformance";
+import { waitFor } from "@holdfast/tests-harness";
 import { makeTree } from "../files/real-input.ts";
 import { type Connection, expectSame, forEachItem } from "./connection.ts";
 import { type Content, mebibyte, newContent, newName, withEtag } from "./content.ts";

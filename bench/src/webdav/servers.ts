@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { freePort, signIn, startLocalCluster, type EdgeClient } from "@holdfast/tests-conformance";
+import { type EdgeClient, freePort, signIn, startLocalCluster } from "@holdfast/tests-harness";
 import { startServer, type Place } from "../versus/store.ts";
 
 export interface DavServer {
@@ -27,7 +27,7 @@ export async function startHoldfast({ folder, cleanup }: Place): Promise<DavServ
   cleanup.defer(() => cluster.destroy());
   const api = await signIn(cluster.origin);
   const { password } = await api.security.createAppPassword({ name: "bench" });
-  const pid = (await cluster.pid("supervisor")) ?? 0;
+  const pid = (await cluster.pidOf("supervisor")) ?? 0;
   const credentials = { user: api.email, password };
   return { name: "Holdfast", origin: cluster.origin, rootPath: "/dav/", pid, credentials, api };
 }

@@ -5,7 +5,7 @@ import { chmod, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises"
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
-import { percentile, spread, type EdgeClient } from "@holdfast/tests-conformance";
+import { type EdgeClient, percentile, spread } from "@holdfast/tests-harness";
 import type { Measurement } from "../measurement.ts";
 import { cpuMsOf, cpuMsOfEach, memoryOf } from "../process-tree.ts";
 import { Connection, type Request, type Response } from "../versus/connection.ts";

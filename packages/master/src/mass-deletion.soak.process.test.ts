@@ -9,7 +9,7 @@ import {
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { afterEach, expect, test } from "vitest";
-import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
+import { waitFor } from "../../../tests/harness/src/wait-for.ts";
 import { ProcessMasters } from "../test/process-masters.ts";
 import { principalOfUser } from "./testing/wire-principal.ts";
 

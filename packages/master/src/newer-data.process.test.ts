@@ -12,7 +12,7 @@ import { openRaftNode, type LogIndex, type PeerId, type StateMachine } from "@ho
 import { withNewerRecord } from "@holdfast/raft/testing";
 import { createNodeClock, createNodeDisk, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
 import { afterEach, expect, inject, test } from "vitest";
-import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
+import { waitFor } from "../../../tests/harness/src/wait-for.ts";
 import { ProcessMasters, testClusterId } from "../test/process-masters.ts";
 
 let masters: ProcessMasters | undefined;

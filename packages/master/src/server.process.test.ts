@@ -11,7 +11,7 @@ import { ListFolderRequestSchema } from "@holdfast/proto/master/v1/entries";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { afterEach, expect, inject, test } from "vitest";
-import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
+import { waitFor } from "../../../tests/harness/src/wait-for.ts";
 import { ProcessMasters } from "../test/process-masters.ts";
 import { principalOfUser } from "./testing/wire-principal.ts";
 

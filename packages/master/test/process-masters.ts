@@ -12,7 +12,7 @@ import { GetMasterStatusRequestSchema, type GetMasterStatusResponse } from "@hol
 import { createLeaderCaller, type LeaderCaller, type Network } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";
-import { freePorts } from "../../../tests/conformance/src/free-port.ts";
+import { freePorts } from "../../../tests/harness/src/free-port.ts";
 
 const mainPath = new URL("../src/main.ts", import.meta.url).pathname;
 const pollMs = 25;

@@ -7,7 +7,7 @@ import { homedir, tmpdir } from "node:os";
 import path from "node:path";
 import { AwsClient } from "aws4fetch";
 import { vi } from "vitest";
-import { freePort } from "../../../tests/conformance/src/free-port.ts";
+import { freePort } from "../../../tests/harness/src/free-port.ts";
 import type { S3Access } from "../src/node/s3-access.ts";
 
 const programs = path.join(homedir(), ".cache/holdfast-s3-clients/servers/bin");

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { addAndRead, startMember } from "./counter.ts";
-import { freePort } from "../../../tests/conformance/src/free-port.ts";
+import { freePort } from "../../../tests/harness/src/free-port.ts";
 
 type Member = Awaited<ReturnType<typeof startMember>>;
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePort } from "../../../tests/conformance/src/free-port.ts";
+import { freePort } from "../../../tests/harness/src/free-port.ts";
 import type { MemberCommand, MemberOptions, MemberReport } from "./member-protocol.ts";
 
 type Report<Kind extends MemberReport["kind"]> = Extract<MemberReport, { kind: Kind }>;

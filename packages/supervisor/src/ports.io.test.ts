@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, test } from "vitest";
-import { freePort } from "../../../tests/conformance/src/free-port.ts";
+import { freePort } from "../../../tests/harness/src/free-port.ts";
 import { chooseS3Port, requirePort } from "./ports.ts";
 
 test("an S3 port that is in use is an error only if it was requested explicitly", async () => {

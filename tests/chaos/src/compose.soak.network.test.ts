@@ -7,19 +7,19 @@ import type { GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import {
   type EdgeClient,
   freePorts,
+  hasCommand,
   isComplete,
+  runCommand,
   signIn,
   testUser,
   untilShown,
   waitFor,
-} from "@holdfast/tests-conformance";
+} from "@holdfast/tests-harness";
+import { containersMissing, provideImage } from "@holdfast/tests-harness/containers";
 import { expect, onTestFinished, test } from "vitest";
 import { S3Client } from "../../../packages/gateway/src/testing/s3-client.ts";
-import { containersMissing } from "./cluster/container-driver.ts";
-import { hasCommand, runCommand } from "./cluster/run-command.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../../compose");
-const image = "holdfast:compose";
 const project = `hf${process.pid}x0`;
 const names = ["machine-1", "machine-2", "machine-3"];
 const portVariables = ["PORT", "SECOND_PORT", "THIRD_PORT", "S3_PORT", "SECOND_S3_PORT", "THIRD_S3_PORT"];
@@ -47,6 +47,7 @@ function createFileChecker(): (client: EdgeClient, sizeBytes?: number) => Promis
 }
 
 test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 900_000 }, async ({ task }) => {
+  const image = await provideImage();
   const ports = await freePorts(portVariables.length);
   const compose = (words: string): Promise<string> =>
     runCommand([
@@ -56,7 +57,6 @@ test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 
   const connect = (name: string): Promise<EdgeClient> => signIn(`http://127.0.0.1:${ports[names.indexOf(name)]}`);
   const untilReady = (name: string): Promise<void> =>
     waitFor(`${name} to be ready`, async () => (await compose(`logs ${name}`)).includes("Holdfast is ready"), 180_000);
-  await runCommand([path.join(folder, "make-image.sh"), image]);
   onTestFinished(async () => {
     if (task.result?.state === "fail") process.stdout.write(await compose("logs"));
     await compose("down --volumes --timeout 0");
@@ -103,13 +103,13 @@ test.skipIf(missing !== undefined)(
   "compose/s3.yaml has its bucket once it is healthy",
   { timeout: 900_000 },
   async () => {
+    const image = await provideImage();
     const [port, s3Port] = await freePorts(2);
     const compose = (words: string): Promise<string> =>
       runCommand([
         ...["env", `HOLDFAST_IMAGE=${image}`, `HOLDFAST_PORT=${port}`, `HOLDFAST_S3_PORT=${s3Port}`],
         ...[...program, "--file", path.join(folder, "s3.yaml"), "--project-name", `${project}s3`, ...words.split(" ")],
       ]);
-    await runCommand([path.join(folder, "make-image.sh"), image]);
     onTestFinished(async () => void (await compose("down --volumes --timeout 0")), 120_000);
     await compose("up --detach");
     await waitFor("a healthy container", async () => (await compose("ps")).includes("(healthy)"), 180_000);

@@ -1,5 +1,5 @@
+import { containersMissing } from "@holdfast/tests-harness/containers";
 import { expect, it } from "vitest";
-import { containersMissing } from "./cluster/container-driver.ts";
 import { tableOf } from "./report-table.ts";
 import { runChaos } from "./run-chaos.ts";
 

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from "node:crypto";
 import { Liveness } from "@holdfast/proto/model/v1/model";
-import { type EdgeClient, separateProcesses, signIn, startLocalCluster, waitFor } from "@holdfast/tests-conformance";
+import { type EdgeClient, separateProcesses, signIn, startLocalCluster, waitFor } from "@holdfast/tests-harness";
 import { expect, it, onTestFinished } from "vitest";
 import { type Acknowledged, findLosses } from "./uploading-client.ts";
 
@@ -49,7 +49,7 @@ it("a chunkserver that stays away is reported as down, its chunks are repaired, 
   await untilFullyReplicated(client);
   expect((await victim())?.usedBytes).toBeGreaterThan(0);
 
-  await cluster.kill("node-2");
+  await cluster.killRole("node-2");
   await untilEvent(client, "NodeDown");
   expect((await victim())?.liveness).toBe(Liveness.DEAD);
   await untilFullyReplicated(client);

@@ -3,9 +3,8 @@
  * readiness/plan.test.ts, and the stop of one machine in health-port.process.test.ts.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { signIn, waitFor, type EdgeClient } from "@holdfast/tests-conformance";
+import { type EdgeClient, Lan, signIn, waitFor } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Lan } from "./cluster/lan.ts";
 import { runLoad, type LoadResult } from "./rolling/balanced-load.ts";
 import { gatewayPort, Pods } from "./rolling/pods.ts";
 import { findLosses, type Acknowledged } from "./uploading-client.ts";
@@ -28,7 +27,7 @@ describe.skipIf(missing !== undefined)("three machines behind a load balancer", 
     let last = "";
     const isReady = async (): Promise<boolean> => {
       const answer = await pods.readiness(name);
-      if (answer !== last) pods.output += `${new Date().toISOString()} ${name}: /readyz: ${answer}\n`;
+      if (answer !== last) console.log(`${new Date().toISOString()} ${name}: /readyz: ${answer}`);
       last = answer;
       return answer === "ready";
     };
@@ -39,7 +38,7 @@ describe.skipIf(missing !== undefined)("three machines behind a load balancer", 
   async function restart(name: string, whileStopped?: () => Promise<void>): Promise<void> {
     await pods.stop(name);
     await whileStopped?.();
-    pods.start(name);
+    pods.machine(name).start();
     const updateRecord = async (): Promise<void> => {
       const isStarted = async () => !/no answer|is starting/.test(await pods.readiness(name));
       await waitFor(`${name} to start`, isStarted, 300_000);
@@ -65,15 +64,15 @@ describe.skipIf(missing !== undefined)("three machines behind a load balancer", 
 
   beforeAll(async () => {
     pods = await Pods.create(names);
-    for (const name of names) pods.start(name);
+    for (const name of names) pods.machine(name).start();
     const isWaiting = async () => (await pods.readiness("pod-0")).includes("init");
     await waitFor("/readyz to ask for holdfast init", isWaiting, 300_000);
-    expect(await pods.init()).toBe(0);
+    await pods.init();
     await Promise.all(names.map(untilReady));
   }, timeout);
 
   afterAll(async () => {
-    console.log(pods.output);
+    console.log(pods.log());
     await pods.destroy();
   });
 
@@ -87,7 +86,7 @@ describe.skipIf(missing !== undefined)("three machines behind a load balancer", 
 
   test("no acknowledged file is lost if each volume is emptied as soon as the previous machine is ready", async () => {
     const { failures } = await underLoad(async () => {
-      for (const name of names) await restart(name, () => pods.emptyVolume(name));
+      for (const name of names) await restart(name, () => pods.machine(name).wipe());
     });
     expect(failures).toEqual([]);
   });

@@ -2,18 +2,14 @@
  * CI covers joining a real node in local-nodes.process.test.ts, mutual TLS in trust.io.test.ts, and the
  * masters' refusals in decide-certificate.test.ts and fleet-commands.sim.test.ts.
  */
-import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { decodeJoinToken, encodeJoinToken, type JoinToken } from "@holdfast/base";
-import { waitFor, withoutWaits } from "@holdfast/tests-conformance";
+import { CommandLine, Lan, Machine, testUser, testUserVariables, withoutWaits } from "@holdfast/tests-harness";
 import { afterEach, expect, it } from "vitest";
-import { Lan } from "./cluster/lan.ts";
 
-const root = path.resolve(import.meta.dirname, "../../..");
-const user = { email: "ada@example.org", password: "correct horse battery" };
 const missing = await Lan.missing();
 if (missing !== undefined) console.log(`skipped: a cluster on two machines (${missing})`);
 
@@ -21,46 +17,6 @@ const cleanups: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
-
-/** A program that runs in a host's network, with its output. */
-class Program {
-  readonly exited: Promise<number>;
-  output = "";
-  readonly stdout: Buffer[] = [];
-  readonly #child: ChildProcess;
-
-  constructor(
-    command: readonly string[],
-    options: { readonly input?: string; readonly environment?: NodeJS.ProcessEnv },
-  ) {
-    const [program = "", ...parameters] = command;
-    const env = { ...process.env, HOLDFAST_PARENT_PID: String(process.pid), ...options.environment };
-    this.#child = spawn(program, parameters, { cwd: root, env });
-    this.#child.stdout?.on("data", (part: Buffer) => {
-      this.stdout.push(part);
-      this.output += part.toString();
-    });
-    this.#child.stderr?.on("data", (part: Buffer) => (this.output += part.toString()));
-    this.#child.stdin?.end(options.input ?? "");
-    this.exited = new Promise((resolve) => this.#child.once("close", (code) => resolve(code ?? -1)));
-  }
-
-  async says(words: string): Promise<void> {
-    await waitFor(
-      `"${words}"`,
-      () => {
-        if (this.#child.exitCode !== null) throw new Error(`it ended: ${this.output}`);
-        return this.output.includes(words);
-      },
-      60_000,
-    );
-  }
-
-  async stop(): Promise<void> {
-    this.#child.kill("SIGTERM");
-    await this.exited;
-  }
-}
 
 /** A cluster of `npm start` on one virtual host, and a second host that can reach it. */
 class World {
@@ -72,30 +28,27 @@ class World {
     this.folder = folder;
   }
 
-  run(host: "home" | "far", words: readonly string[], options: ConstructorParameters<typeof Program>[1] = {}): Program {
-    const program = new Program(this.lan.inside(host, [process.execPath, ...words]), {
-      ...options,
-      environment: { XDG_CONFIG_HOME: path.join(this.folder, "profile"), ...options.environment },
-    });
-    cleanups.push(() => program.stop());
-    return program;
+  /** Starts a script of the checkout on a host, with the data folder that is called `name`. */
+  run(host: "home" | "far", name: string, words: readonly string[], variables = {}): Machine {
+    const dataPath = this.path(name);
+    const environment = { XDG_CONFIG_HOME: this.path("profile"), ...variables };
+    const plan = () => ({ command: [process.execPath, ...words, "--data", dataPath], environment });
+    const machine = new Machine({ name: host, driver: this.lan, dataPath, plan });
+    cleanups.push(() => machine.destroy());
+    return machine.start();
   }
 
   async holdfast(words: readonly string[], input = ""): Promise<Buffer> {
-    const program = this.run("home", ["packages/cli/src/main.ts", ...words], { input });
-    if ((await program.exited) !== 0) throw new Error(`holdfast ${words.join(" ")}: ${program.output}`);
-    return Buffer.concat(program.stdout);
+    const wrapper = this.lan.inside("home", []);
+    return (await new CommandLine(this.path("profile")).ok(words, { input, wrapper })).stdout;
   }
 
   async start(): Promise<void> {
     const shape = [...withoutWaits, "--masters", "3", "--chunkservers", "3", "--chunk-size-bytes", "1048576"];
-    const where = ["--data", path.join(this.folder, "data"), "--advertise-host", this.lan.addressOf("home")];
-    const cluster = this.run("home", ["packages/supervisor/src/main.ts", ...where, ...shape], {
-      environment: { DFS_DEFAULT_USER_EMAIL: user.email, DFS_DEFAULT_USER_PASSWORD: user.password },
-    });
-    await cluster.says("Holdfast is ready");
-    const login = ["login", "--server", "http://127.0.0.1:8080", "--email", user.email, "--password-stdin"];
-    await this.holdfast(login, user.password);
+    const words = ["packages/supervisor/src/main.ts", "--advertise-host", this.lan.addressOf("home"), ...shape];
+    await this.run("home", "data", words, testUserVariables).untilReady();
+    const login = ["login", "--server", "http://127.0.0.1:8080", "--email", testUser.email, "--password-stdin"];
+    await this.holdfast(login, testUser.password);
   }
 
   /** Creates a join token and decodes it. */
@@ -109,10 +62,10 @@ class World {
   }
 
   /** Runs `holdfast node start` on the second host. */
-  node(name: string, token?: JoinToken): Program {
+  node(name: string, token?: JoinToken): Machine {
     const join = token === undefined ? [] : ["--join", encodeJoinToken(token), "--name", name];
-    const words = ["node", "start", "--data", this.path(name), "--listen", `${this.lan.addressOf("far")}:0`, ...join];
-    return this.run("far", ["packages/cli/src/main.ts", ...words]);
+    const words = ["node", "start", "--listen", `${this.lan.addressOf("far")}:0`, ...join];
+    return this.run("far", name, ["packages/cli/src/main.ts", ...words]);
   }
 
   path(...names: readonly string[]): string {
@@ -122,7 +75,7 @@ class World {
   async refused(name: string, token?: JoinToken): Promise<string> {
     const node = this.node(name, token);
     expect(await node.exited).not.toBe(0);
-    return node.output;
+    return node.output();
   }
 }
 
@@ -144,7 +97,7 @@ it.skipIf(missing !== undefined)(
     expect(token.authorityFingerprint).toMatch(/^[0-9a-f]{32}$/);
 
     const far = world.node("far", token);
-    await far.says("Connected to the leader");
+    await far.untilPrinted("Connected to the leader");
     const content = randomBytes(6 << 20);
     await writeFile(world.path("kept.bin"), content);
     await world.holdfast(["put", world.path("kept.bin"), "/kept.bin"]);
@@ -164,7 +117,7 @@ it.skipIf(missing !== undefined)(
     );
 
     const thief = world.node("thief", await world.token());
-    await thief.says("Connected to the leader");
+    await thief.untilPrinted("Connected to the leader");
     await thief.stop();
     const identityFile = world.path("thief", "node.json");
     const own = await readFile(identityFile, "utf8");

@@ -1,13 +1,13 @@
 import {
   type EdgeClient,
-  type LocalCluster,
+  type LocalMachine,
   separateProcesses,
   signIn,
   signInAsNewUser,
   smallestCluster,
   startLocalCluster,
   waitFor,
-} from "@holdfast/tests-conformance";
+} from "@holdfast/tests-harness";
 import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
 import { type Acknowledged, findLosses, uploadUntil } from "./uploading-client.ts";
 
@@ -15,7 +15,7 @@ import { type Acknowledged, findLosses, uploadUntil } from "./uploading-client.t
 const sizesBytes = [0, 1_000, 40_000, 1024 * 1024 + 17, 2_500_000];
 const flags = ["--chunk-size-bytes", "1048576", ...(inject("isSoak") ? [] : smallestCluster)];
 
-let cluster: LocalCluster;
+let cluster: LocalMachine;
 let admin: EdgeClient;
 beforeAll(async () => {
   cluster = await startLocalCluster({ flags: [...flags, ...separateProcesses] });
@@ -35,8 +35,8 @@ async function leaderName(): Promise<string> {
 
 /** Kills a process, and waits until the supervisor has started it again. */
 async function killAndAwaitRestart(name: string): Promise<void> {
-  const killed = await cluster.kill(name);
-  await waitFor(`${name} to be back`, async () => ![undefined, killed].includes(await cluster.pid(name)));
+  const killed = await cluster.killRole(name);
+  await waitFor(`${name} to be back`, async () => ![undefined, killed].includes(await cluster.pidOf(name)));
   expect(cluster.output()).toContain(`${name} exited (signal SIGKILL); restarting it in 1 s`);
 }
 
@@ -90,7 +90,7 @@ describe("kill -9 in the middle of uploads loses nothing acknowledged", () => {
   // The last test, because it ends the cluster.
   it("all processes are killed at once, and the cluster restarts as a single process", async () => {
     const client = await signInAsNewUser(admin);
-    const acknowledged = await uploadDuring(client, () => cluster.killEverything());
+    const acknowledged = await uploadDuring(client, () => cluster.kill());
     const again = await startLocalCluster({ dataPath: cluster.dataPath, port: cluster.port, flags });
     try {
       expect(await findLosses(client, acknowledged)).toEqual([]);

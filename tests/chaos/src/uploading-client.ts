@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import type { EdgeClient } from "@holdfast/tests-conformance";
+import type { EdgeClient } from "@holdfast/tests-harness";
 
 /** An acknowledged file. */
 export interface Acknowledged {

@@ -5,28 +5,25 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
+import { CommandLine, type SharedCluster, testUser, useSharedCluster, waitFor } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, describe, expect, inject, it } from "vitest";
 import { ignoreMissingFile } from "../../../packages/base/src/expected-errors.ts";
 import { startBreakingLine } from "./breaking-line.ts";
-import { CommandLine } from "./command-line.ts";
-import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
 
-let cluster: LocalCluster;
+let cluster: SharedCluster;
 let folder: string;
 let holdfast: CommandLine;
 
 beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), "holdfast-cli-"));
-  cluster = await startLocalCluster({ flags: ["--small"] });
+  cluster = await useSharedCluster();
   holdfast = new CommandLine(path.join(folder, "profile"));
-  await holdfast.ok(["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"], {
+  await holdfast.ok(["login", "--server", cluster.origin, "--email", cluster.user.email, "--password-stdin"], {
     input: `${testUser.password}\n`,
   });
 });
 
 afterAll(async () => {
-  await cluster.destroy();
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -103,16 +100,16 @@ describe("holdfast on the command line", () => {
     await holdfast.ok(["put", "-", "/b.txt"], { input: "other\n" });
     expect(String((await holdfast.ok(["cat", "/a.txt", "/b.txt"])).stdout)).toBe("two\nother\n");
     expect((await holdfast.run(["frobnicate"])).code).toBe(2);
-    const login = ["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"];
+    const login = ["login", "--server", cluster.origin, "--email", cluster.user.email, "--password-stdin"];
     const wrong = await new CommandLine(path.join(folder, "stranger")).run(login, { input: "wrong password" });
     expect(wrong.code).toBe(5);
     expect(wrong.stderr).not.toContain("wrong password");
   });
 
   it("asks for the code that was sent, and an administrator finds it in the outbox", async () => {
-    expect(cluster.output()).toContain("Unless you have set up e-mail or SMS");
+    const environment = { HOLDFAST_SERVER: cluster.origin, HOLDFAST_TOKEN: cluster.admin.token };
     const [email, input] = ["karen@example.org", "a long passphrase"];
-    await holdfast.ok(["user", "create", email, "--password", input, "--channels", "email"]);
+    await holdfast.ok(["user", "create", email, "--password", input, "--channels", "email"], { environment });
     const karen = new CommandLine(path.join(folder, "karen"));
     const words = ["login", "--server", cluster.origin, "--email", email, "--password-stdin"];
     const asked = await karen.run([...words, "--json"], { input });
@@ -121,7 +118,9 @@ describe("holdfast on the command line", () => {
     // The gateway stores the message in the background, and writes this file afterwards.
     const file = path.join(cluster.dataPath, "run", "outbox.json");
     await waitFor("the outbox file", () => existsSync(file));
-    const outbox = (await holdfast.ok(["admin", "outbox", "--json"])).json<{ messages: Record<string, string>[] }>();
+    const outbox = (await holdfast.ok(["admin", "outbox", "--json"], { environment })).json<{
+      messages: Record<string, string>[];
+    }>();
     expect(outbox.messages).toMatchObject([{ channel: "email", to: email, at: expect.stringMatching(/^\d{4}-/) }]);
     expect(JSON.parse(await readFile(file, "utf8"))).toEqual(outbox);
     expect((await stat(file)).mode & 0o777).toBe(0o600);

@@ -3,10 +3,8 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { CommandLine, separateProcesses, signIn, startLocalCluster } from "@holdfast/tests-harness";
 import { expect, onTestFinished, test } from "vitest";
-import { CommandLine } from "./command-line.ts";
-import { signIn } from "./edge-client.ts";
-import { separateProcesses, startLocalCluster } from "./local-cluster.ts";
 
 const [folderCount, filesPerFolder] = [40, 200];
 
@@ -38,9 +36,9 @@ test.skipIf(spawnSync("which", ["zip"]).status !== 0)(
 
     const extracting = holdfast("extract", "/tree.zip", "/out", "--json");
     await untilStored(500);
-    await cluster.kill("gateway-1");
+    await cluster.killRole("gateway-1");
     await untilStored(4000);
-    await cluster.kill(await leaderName());
+    await cluster.killRole(await leaderName());
 
     const result = (await extracting).json<Record<string, unknown>>();
     expect(result).toMatchObject({ state: "done", notices: [] });

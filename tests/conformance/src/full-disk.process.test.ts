@@ -5,10 +5,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { Liveness } from "@holdfast/proto/model/v1/model";
+import { type EdgeClient, separateProcesses, signIn, startLocalCluster, waitFor } from "@holdfast/tests-harness";
 import { afterEach, expect, inject, it } from "vitest";
-import { type EdgeClient, signIn } from "./edge-client.ts";
-import { separateProcesses, startLocalCluster } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
@@ -72,7 +70,7 @@ if (inject("isSoak"))
 
       const free = await fill(folder);
       await waitFor("a writer to be told", async () => (await client.put("during", bytes)).status === 507);
-      await cluster.kill("node-1");
+      await cluster.killRole("node-1");
       await delay(fullMs);
       expect(await hashOf(client, entryId)).toBe(sha256);
       const { status } = await client.admin.getStatus({});

@@ -2,10 +2,15 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { request, type IncomingMessage } from "node:http";
+import {
+  freePort,
+  separateProcesses,
+  signIn,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+} from "@holdfast/tests-harness";
 import { expect, inject, onTestFinished, test } from "vitest";
-import { signIn } from "./edge-client.ts";
-import { freePort } from "./free-port.ts";
-import { separateProcesses, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 
 const shapes = [{ name: "one process", flags: [] as readonly string[] }];
 if (inject("isSoak")) shapes.push({ name: "separate processes", flags: separateProcesses });

@@ -3,8 +3,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
+import { smallestCluster, startLocalCluster } from "@holdfast/tests-harness";
 import { expect, onTestFinished, test } from "vitest";
-import { smallestCluster, startLocalCluster } from "./local-cluster.ts";
 
 /** The only libraries that an idle machine may load. Every other library must be imported on first use (ADR 95). */
 const neededLibraries = [
@@ -44,7 +44,7 @@ test("an idle machine loads only the code that it needs, and releases the memory
   const cluster = await startLocalCluster({ flags: smallestCluster, isWithoutUser: true, environment });
   onTestFinished(() => cluster.destroy());
   // A release of memory ends by turning huge pages off.
-  const statusFile = `/proc/${await cluster.pid("supervisor")}/status`;
+  const statusFile = `/proc/${await cluster.pidOf("supervisor")}/status`;
   if (existsSync(statusFile))
     await expect.poll(() => readFileSync(statusFile, "utf8"), { timeout: 60_000 }).not.toMatch(/^THP_enabled:\s*1/m);
 

@@ -3,11 +3,17 @@ import { cp, mkdtemp, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { Liveness } from "@holdfast/proto/model/v1/model";
+import {
+  type EdgeClient,
+  type LocalMachine,
+  type LocalMachineOptions,
+  type Machine,
+  signIn,
+  startLocalCluster,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { afterAll, afterEach, beforeAll, describe, expect, inject, it } from "vitest";
-import { type EdgeClient, signIn } from "./edge-client.ts";
-import { type LocalCluster, type LocalClusterOptions, startLocalCluster } from "./local-cluster.ts";
-import { NodeStart } from "./node-start.ts";
-import { waitFor } from "./wait-for.ts";
+import { connected, startNode } from "./node-start.ts";
 
 const small = ["--masters", "1", "--chunkservers", "2", "--replication", "2"];
 const cleanups: (() => Promise<unknown>)[] = [];
@@ -16,14 +22,14 @@ afterEach(async () => {
 });
 
 /** A cluster shared by the tests that do not need to stop the cluster or count its nodes. */
-let shared: { readonly cluster: LocalCluster; readonly client: EdgeClient };
+let shared: { readonly cluster: LocalMachine; readonly client: EdgeClient };
 beforeAll(async () => {
   const cluster = await startLocalCluster({ flags: small });
   shared = { cluster, client: await signIn(cluster.origin) };
 });
 afterAll(() => shared.cluster.destroy());
 
-async function started(options: LocalClusterOptions = {}): Promise<{ cluster: LocalCluster; client: EdgeClient }> {
+async function started(options: LocalMachineOptions = {}): Promise<{ cluster: LocalMachine; client: EdgeClient }> {
   const cluster = await startLocalCluster({ flags: small, ...options });
   cleanups.push(() => cluster.destroy());
   return { cluster, client: await signIn(cluster.origin) };
@@ -43,9 +49,9 @@ async function waitForLiveness(client: EdgeClient, name: string, liveness: Liven
   );
 }
 
-function nodeStart(words: readonly string[]): NodeStart {
-  const node = new NodeStart(words);
-  cleanups.push(() => node.stop());
+function nodeStart(dataPath: string, ...flags: readonly string[]): Machine {
+  const node = startNode(dataPath, ...flags);
+  cleanups.push(() => node.destroy());
   return node;
 }
 
@@ -102,35 +108,35 @@ describe("holdfast node start", () => {
     const data = (name: string): string => path.join(folder, name);
     const { joinToken } = await client.admin.createJoinToken({ label: "a test" });
 
-    const first = nodeStart([
+    const first = nodeStart(
+      data("far"),
       "--join",
       joinToken,
-      "--data",
-      data("far"),
+
       "--name",
       "far",
       "--zone",
       "z",
       "--rack",
       "r",
-    ]);
-    await first.isIn();
+    );
+    await first.untilPrinted(connected);
     expect((await nodesOf(client)).get("far")).toMatchObject({ zone: "z", rack: "r" });
 
-    const used = nodeStart(["--join", joinToken, "--data", data("second")]);
+    const used = nodeStart(data("second"), "--join", joinToken);
     expect(await used.exited).toBe(5);
-    expect(used.output).toContain("was used by far");
-    const inUse = nodeStart(["--data", data("far")]);
+    expect(used.output()).toContain("was used by far");
+    const inUse = nodeStart(data("far"));
     expect(await inUse.exited).toBe(4);
-    expect(inUse.output).toContain("in use by another process");
+    expect(inUse.output()).toContain("in use by another process");
     await cp(data("far"), data("copy"), { recursive: true, filter: (source) => !source.endsWith("lock") });
-    const copied = nodeStart(["--data", data("copy")]);
+    const copied = nodeStart(data("copy"));
     expect(await copied.exited).toBe(4);
-    expect(copied.output).toContain("uses a copy of its data folder");
+    expect(copied.output()).toContain("uses a copy of its data folder");
 
     expect(await first.stop()).toBe(0);
-    const again = nodeStart(["--data", data("far"), "--zone", "z", "--rack", "r"]);
-    await again.isIn();
+    const again = nodeStart(data("far"), "--zone", "z", "--rack", "r");
+    await again.untilPrinted(connected);
     await waitForLiveness(client, "far", Liveness.LIVE);
     expect(await readFile(path.join(data("far"), "node.json"), "utf8")).not.toContain(joinToken.slice(-40));
 
@@ -140,13 +146,13 @@ describe("holdfast node start", () => {
     const requestId = randomBytes(16).toString("hex");
     await client.admin.changeFleet({ requestId, command: { command: removal } });
     expect(await again.exited).toBe(4);
-    expect(again.output).toContain("removed");
-    const returned = nodeStart(["--data", data("far")]);
+    expect(again.output()).toContain("removed");
+    const returned = nodeStart(data("far"));
     expect(await returned.exited).toBe(4);
-    expect(returned.output).toContain("removed");
+    expect(returned.output()).toContain("removed");
     const token = (await client.admin.createJoinToken({})).joinToken;
-    const replacement = nodeStart(["--join", token, "--data", data("new"), "--name", "far"]);
-    await replacement.isIn();
+    const replacement = nodeStart(data("new"), "--join", token, "--name", "far");
+    await replacement.untilPrinted(connected);
     await waitForLiveness(client, "far", Liveness.LIVE);
   });
 
@@ -158,12 +164,12 @@ describe("holdfast node start", () => {
       cleanups.push(() => rm(folder, { recursive: true, force: true }));
       const tokenOf = async ({ client }: { readonly client: EdgeClient }): Promise<string> =>
         (await client.admin.createJoinToken({})).joinToken;
-      const node = nodeStart(["--join", await tokenOf(one), "--data", folder, "--name", "wanderer"]);
-      await node.isIn();
+      const node = nodeStart(folder, "--join", await tokenOf(one), "--name", "wanderer");
+      await node.untilPrinted(connected);
       expect(await node.stop()).toBe(0);
-      const foreign = nodeStart(["--join", await tokenOf(other), "--data", folder]);
+      const foreign = nodeStart(folder, "--join", await tokenOf(other));
       expect(await foreign.exited).toBe(1);
-      expect(foreign.output).toContain("belongs to cluster");
+      expect(foreign.output()).toContain("belongs to cluster");
       expect((await other.client.admin.getStatus({})).status?.nodes.length).toBe(2);
     });
 });

@@ -2,12 +2,19 @@ import { randomBytes } from "node:crypto";
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, truncate } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import {
+  CommandLine,
+  destroyAfterTest,
+  type EdgeClient,
+  freePort,
+  LocalMachine,
+  separateProcesses,
+  signIn,
+  startLocalCluster,
+  waitFor,
+  withoutWaits,
+} from "@holdfast/tests-harness";
 import { expect, inject, it, onTestFinished } from "vitest";
-import { CommandLine } from "./command-line.ts";
-import { signIn, type EdgeClient } from "./edge-client.ts";
-import { freePort } from "./free-port.ts";
-import { runSupervisor, separateProcesses, startLocalCluster, withoutWaits } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
 
 /** The flags of every start. In a soak each role has a process of its own. */
 const common = [
@@ -60,11 +67,10 @@ async function untilMastersAgree(client: EdgeClient): Promise<void> {
 }
 
 async function refusedStart(dataPath: string, ...flags: readonly string[]): Promise<string> {
-  const { child, exited, output } = runSupervisor({ dataPath, port: await freePort(), flags: [...shape, ...flags] });
-  onTestFinished(() => void child.kill());
-  expect(await exited).toBe(1);
-  await waitFor("its reason", () => output().includes("cannot start"));
-  return output();
+  const machine = destroyAfterTest(new LocalMachine({ dataPath, port: await freePort(), flags: [...shape, ...flags] }));
+  await machine.start().untilPrinted("cannot start");
+  expect(await machine.exited).toBe(1);
+  return machine.output();
 }
 
 it("two masters are lost and one recovers; then all are lost, and backups bring the files back", async () => {
@@ -82,7 +88,7 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   const recover = ["master", "recover", "--data", at("data/master-2")];
   expect(await first.holdfast(...recover, "--yes")).toMatchObject({ code: 4 });
   await untilMastersAgree(first.client);
-  await first.cluster.killEverything();
+  await first.cluster.kill();
 
   await lose("data", 1, 3);
   expect(await first.holdfast(...recover)).toMatchObject({ code: 2, stderr: expect.stringContaining("--yes") });

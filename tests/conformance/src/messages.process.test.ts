@@ -3,11 +3,9 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { CommandLine, type LocalMachine, startLocalCluster, testUser, waitFor } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startMailServer, type MailServer } from "../../../packages/gateway/src/testing/mail-server.ts";
-import { CommandLine } from "./command-line.ts";
-import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
 
 const texts: { readonly headers: IncomingHttpHeaders; readonly body: string }[] = [];
 const smsProvider = createServer((request, response) => {
@@ -21,7 +19,7 @@ const smsProvider = createServer((request, response) => {
 
 let mail: MailServer;
 let folder: string;
-let cluster: LocalCluster;
+let cluster: LocalMachine;
 beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), "holdfast-messages-"));
   mail = await startMailServer();

@@ -5,10 +5,9 @@ import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
+import { freePort, smallestCluster, startLocalCluster } from "@holdfast/tests-harness";
 import { expect, onTestFinished, test } from "vitest";
 import { condaBin } from "./clients/s3-workplace.ts";
-import { freePort } from "./free-port.ts";
-import { smallestCluster, startLocalCluster } from "./local-cluster.ts";
 
 const run = promisify(execFile);
 const mcPath = path.join(condaBin, "mc");

@@ -3,15 +3,20 @@ import { readFileSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { getPriority, tmpdir } from "node:os";
 import path from "node:path";
+import {
+  CommandLine,
+  type LocalMachine,
+  type RunOptions,
+  signIn,
+  smallestCluster,
+  startLocalCluster,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { afterAll, assert, beforeAll, expect, onTestFinished, test } from "vitest";
 import { hasServers, startMinio } from "../../../packages/offsite/test/s3-servers.ts";
-import { CommandLine, type RunOptions } from "./command-line.ts";
-import { signIn } from "./edge-client.ts";
-import { smallestCluster, startLocalCluster, type LocalCluster } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
 
 let folder: string;
-let cluster: LocalCluster;
+let cluster: LocalMachine;
 let token: string;
 
 const holdfast = (line: string, environment: RunOptions["environment"] = {}) =>
@@ -24,7 +29,7 @@ const containing = (text: string): unknown => expect.stringContaining(text);
 
 /** Returns the ids of the processes that run jobs. */
 async function jobPids(): Promise<readonly number[]> {
-  const pid = await cluster.pid("supervisor");
+  const pid = await cluster.pidOf("supervisor");
   const children = (await readFile(`/proc/${pid}/task/${pid}/children`, "utf8")).match(/\d+/g) ?? [];
   const commands = await Promise.all(
     children.map((child) => readFile(`/proc/${child}/cmdline`, "utf8").catch(() => "")),

@@ -3,9 +3,8 @@ import { chmod, copyFile, mkdtemp, readdir, readFile, rm, stat, writeFile } from
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
+import { type LocalMachine, separateProcesses, signIn, startLocalCluster, testUser } from "@holdfast/tests-harness";
 import { afterEach, describe, expect, it } from "vitest";
-import { signIn } from "./edge-client.ts";
-import { type LocalCluster, separateProcesses, startLocalCluster, testUser } from "./local-cluster.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 const nobody = 65_534;
@@ -73,12 +72,12 @@ async function probe(wanted: object): Promise<Findings> {
   return JSON.parse(stdout) as Findings;
 }
 
-async function processesOf({ dataPath }: LocalCluster): Promise<readonly number[]> {
+async function processesOf({ dataPath }: LocalMachine): Promise<readonly number[]> {
   const names = (await readdir(path.join(dataPath, "run"))).filter((name) => name.endsWith(".pid"));
   return Promise.all(names.map(async (name) => Number(await readFile(path.join(dataPath, "run", name), "utf8"))));
 }
 
-async function investigate(cluster: LocalCluster): Promise<Findings> {
+async function investigate(cluster: LocalMachine): Promise<Findings> {
   const ports = JSON.parse(await readFile(path.join(cluster.dataPath, "run", "ports.json"), "utf8")) as object;
   const addresses = Object.entries(ports).map(([name, port]) => ({ name, address: `127.0.0.1:${port}` }));
   const paths = (await innerServices()).flatMap(({ name, methods }) => methods.map((method) => `/${name}/${method}`));
@@ -97,7 +96,7 @@ async function investigate(cluster: LocalCluster): Promise<Findings> {
 /** gRPC status codes. */
 const [ok, unimplemented, unauthenticated] = ["0", "12", "16"];
 
-async function expectNothingGivenAway(cluster: LocalCluster): Promise<void> {
+async function expectNothingGivenAway(cluster: LocalMachine): Promise<void> {
   const found = await investigate(cluster);
   expect(found.uid).toBe(nobody);
   expect(found.readableFiles).toEqual([]);
@@ -129,7 +128,7 @@ describe.skipIf(!canBeNobody)("another user of the machine", () => {
     await expectNothingGivenAway(cluster);
     // This test passes the password in the supervisor's environment; the launcher does not (npm-start.process.test.ts).
     for (const name of ["master-1", "node-1", "gateway-1"])
-      expect(await readFile(`/proc/${await cluster.pid(name)}/environ`, "utf8")).not.toContain(testUser.password);
+      expect(await readFile(`/proc/${await cluster.pidOf(name)}/environ`, "utf8")).not.toContain(testUser.password);
   });
 
   it("gets nothing from one process either, not even after the upgrade of an old cluster without certificates", async () => {

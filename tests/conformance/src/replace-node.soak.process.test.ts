@@ -2,12 +2,18 @@ import { randomBytes } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import {
+  CommandLine,
+  type EdgeClient,
+  type LocalMachine,
+  type Machine,
+  signIn,
+  startLocalCluster,
+  testUser,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { afterEach, expect, it } from "vitest";
-import { CommandLine } from "./command-line.ts";
-import { type EdgeClient, signIn } from "./edge-client.ts";
-import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
-import { NodeStart } from "./node-start.ts";
-import { waitFor } from "./wait-for.ts";
+import { connected, startNode } from "./node-start.ts";
 
 const small = ["--masters", "1", "--chunkservers", "4", "--replication", "3", "--chunk-size-bytes", "1048576"];
 const fileBytes = 12 << 20;
@@ -25,13 +31,13 @@ interface NodeSeen {
 
 /** A small cluster with a file, used through the command line. */
 class World {
-  readonly cluster: LocalCluster;
+  readonly cluster: LocalMachine;
   readonly #folder: string;
   readonly #holdfast: CommandLine;
   /** Used for polling, because the CLI would start a new process for every check. */
   readonly #client: EdgeClient;
 
-  constructor(cluster: LocalCluster, folder: string, client: EdgeClient) {
+  constructor(cluster: LocalMachine, folder: string, client: EdgeClient) {
     this.#client = client;
     this.cluster = cluster;
     this.#folder = folder;
@@ -64,12 +70,12 @@ class World {
   }
 
   /** Runs the printed command, as on a new machine. */
-  async join(line: string, folder: string): Promise<NodeStart> {
+  async join(line: string, folder: string): Promise<Machine> {
     const [, token = ""] = /^HOLDFAST_JOIN=(\S+) npx holdfast node start --data /.exec(line) ?? [];
     expect(token).toMatch(/^hfj_/);
-    const node = new NodeStart(["--join", token, "--data", path.join(this.#folder, folder)]);
-    cleanups.push(() => node.stop());
-    await node.isIn();
+    const node = startNode(path.join(this.#folder, folder), "--join", token);
+    cleanups.push(() => node.destroy());
+    await node.untilPrinted(connected);
     return node;
   }
 
@@ -108,7 +114,7 @@ it("a live node, then one whose machine is gone, are replaced; the other nodes k
   const before = await world.nodes();
 
   const newcomer = await world.join(await world.admin("node", "replace", "node-1"), "first");
-  expect(newcomer.output).toContain("as node-1 (node 5)");
+  expect(newcomer.output()).toContain("as node-1 (node 5)");
   await world.isOut("node-1.old");
   await world.isWhole();
   await world.holdsAs(before);

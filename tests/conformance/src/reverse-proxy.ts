@@ -4,8 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { freePort } from "./free-port.ts";
-import { waitFor } from "./wait-for.ts";
+import { freePort, waitFor } from "@holdfast/tests-harness";
 
 /**
  * The tested proxies. Each name is the language tag of the proxy's snippet in

@@ -2,21 +2,26 @@ import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
+import {
+  type EdgeClient,
+  isComplete,
+  isHealthy,
+  SeededCluster,
+  signIn,
+  untilShown,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { expect, test } from "vitest";
-import { signIn, type EdgeClient } from "./edge-client.ts";
-import { isComplete, isHealthy, prepareSeededMachines, untilShown, type SeededMachines } from "./seeded-machines.ts";
-import { waitFor } from "./wait-for.ts";
 
-const ready = "Holdfast is ready";
 const three = ["m1", "m2", "m3"];
 const timeout = 900_000;
 
-async function startThree(machines: SeededMachines): Promise<EdgeClient> {
-  for (const number of [1, 2, 3]) machines.start(number);
-  const codes = (await Promise.all([machines.init(), machines.init(), machines.init()])).map(({ code }) => code);
+async function startThree(cluster: SeededCluster): Promise<EdgeClient> {
+  for (const number of [1, 2, 3]) cluster.machine(number).start();
+  const codes = (await Promise.all([cluster.init(), cluster.init(), cluster.init()])).map(({ code }) => code);
   expect(codes.toSorted((left, right) => left - right)).toEqual([0, 4, 4]);
-  for (const number of [1, 2, 3]) await machines.untilPrinted(number, ready);
-  const client = await signIn(machines.origin(1));
+  for (const number of [1, 2, 3]) await cluster.machine(number).untilReady();
+  const client = await signIn(cluster.machine(1).origin);
   await untilShown(client, "three machines", (overview) => isComplete(three, overview));
   return client;
 }
@@ -33,70 +38,70 @@ async function upload(client: EdgeClient): Promise<(origin: string, token?: stri
   };
 }
 
-async function loseVolume(machines: SeededMachines, number: number): Promise<string> {
-  await machines.kill(number);
-  const oldPath = path.join(machines.folder, `old-${number}`);
-  await rename(machines.dataPath(number), oldPath);
+async function loseVolume(cluster: SeededCluster, number: number): Promise<string> {
+  await cluster.machine(number).kill();
+  const oldPath = path.join(cluster.folder, `old-${number}`);
+  await rename(cluster.machine(number).dataPath, oldPath);
   return oldPath;
 }
 
 test("every machine in turn loses its volume and is replaced", { timeout }, async () => {
-  const machines = await prepareSeededMachines(3);
-  const client = await startThree(machines);
+  const cluster = await SeededCluster.prepare(3);
+  const client = await startThree(cluster);
   const check = await upload(client);
   for (const number of [1, 2, 3]) {
-    await loseVolume(machines, number);
-    machines.start(number);
-    expect((await machines.init("--if-needed", "--json")).json()).toMatchObject({ isCreated: false });
-    await machines.untilPrinted(number, ready);
-    const origin = machines.origin(number);
+    await loseVolume(cluster, number);
+    cluster.machine(number).start();
+    expect((await cluster.init("--if-needed", "--json")).json()).toMatchObject({ isCreated: false });
+    await cluster.machine(number).untilReady();
+    const origin = cluster.machine(number).origin;
     await untilShown({ ...client, origin }, `a new m${number}`, (overview) => isComplete(three, overview));
     await check(origin);
   }
 
   // The old volume turns up again, in place of the new one.
-  await machines.kill(1);
-  const old = machines.start(1, { HOLDFAST_DATA: path.join(machines.folder, "old-1") });
+  await cluster.machine(1).kill();
+  const old = cluster.machine(1).start({ dataPath: path.join(cluster.folder, "old-1") });
   expect(await old.exited).toBe(2);
   expect(old.output()).toContain("a new machine has replaced it");
-  machines.start(1);
+  cluster.machine(1).start();
   await untilShown(client, "the same three machines", (overview) => isComplete(three, overview));
 
-  const secret = (await readFile(machines.secretFile, "utf8")).trim();
-  const files = await readdir(machines.dataPath(2), { recursive: true, withFileTypes: true });
+  const secret = (await readFile(cluster.secretFile, "utf8")).trim();
+  const files = await readdir(cluster.machine(2).dataPath, { recursive: true, withFileTypes: true });
   for (const file of files.filter((each) => each.isFile() && !each.name.startsWith("ballast"))) {
     const content = await readFile(path.join(file.parentPath, file.name)).catch(() => Buffer.alloc(0));
     expect(content.includes(secret), file.name).toBe(false);
   }
 
   // Two volumes are lost at the same time, and one of them is found again.
-  await rm(path.join(machines.folder, "old-1"), { recursive: true });
-  await rm(path.join(machines.folder, "old-2"), { recursive: true });
-  await machines.kill(2);
-  await loseVolume(machines, 1);
-  const found = await loseVolume(machines, 2);
-  for (const number of [1, 2]) machines.start(number);
-  for (const number of [1, 2, 3]) await machines.untilPrinted(number, "lost the majority of its masters");
-  expect((await machines.init()).code).toBe(4);
-  await machines.kill(3);
-  expect((await machines.init("--if-needed", "--timeout", "2s")).code).toBe(7);
-  expect([1, 2].map((number) => existsSync(machines.dataPath(number)))).toEqual([false, false]);
-  await machines.kill(2);
-  await rename(found, machines.dataPath(2));
-  for (const number of [2, 3]) machines.start(number);
+  await rm(path.join(cluster.folder, "old-1"), { recursive: true });
+  await rm(path.join(cluster.folder, "old-2"), { recursive: true });
+  await cluster.machine(2).kill();
+  await loseVolume(cluster, 1);
+  const found = await loseVolume(cluster, 2);
+  for (const number of [1, 2]) cluster.machine(number).start();
+  for (const number of [1, 2, 3]) await cluster.machine(number).untilPrinted("lost the majority of its masters");
+  expect((await cluster.init()).code).toBe(4);
+  await cluster.machine(3).kill();
+  expect((await cluster.init("--if-needed", "--timeout", "2s")).code).toBe(7);
+  expect([1, 2].map((number) => existsSync(cluster.machine(number).dataPath))).toEqual([false, false]);
+  await cluster.machine(2).kill();
+  await rename(found, cluster.machine(2).dataPath);
+  for (const number of [2, 3]) cluster.machine(number).start();
   await untilShown(client, "the recovered cluster", (overview) => isComplete(three, overview));
-  await check(machines.origin(1));
+  await check(cluster.machine(1).origin);
 });
 
 test("a backup key that was not saved survives its machine, until it is deleted", { timeout }, async () => {
-  const machines = await prepareSeededMachines(3);
-  const client = { ...(await startThree(machines)), origin: machines.origin(2) };
+  const cluster = await SeededCluster.prepare(3);
+  const client = { ...(await startThree(cluster)), origin: cluster.machine(2).origin };
   const filesOf = (name: string): string[] =>
-    [1, 2, 3].map((number) => path.join(machines.dataPath(number), name)).filter((file) => existsSync(file));
-  const key = await readFile(path.join(machines.dataPath(1), "backup.key"), "utf8");
+    [1, 2, 3].map((number) => path.join(cluster.machine(number).dataPath, name)).filter((file) => existsSync(file));
+  const key = await readFile(path.join(cluster.machine(1).dataPath, "backup.key"), "utf8");
   await waitFor("two copies", () => filesOf("backup.key.copy").length === 2);
-  await loseVolume(machines, 1);
-  machines.start(1);
+  await loseVolume(cluster, 1);
+  cluster.machine(1).start();
   const { problems } = await untilShown(
     client,
     "the reminder",
@@ -112,40 +117,40 @@ test("a backup key that was not saved survives its machine, until it is deleted"
 });
 
 test("a backup key that was lost with its copies is reported, until there is a new key", { timeout }, async () => {
-  const machines = await prepareSeededMachines(3);
-  const client = { ...(await startThree(machines)), origin: machines.origin(3) };
-  const copies = [2, 3].map((number) => path.join(machines.dataPath(number), "backup.key.copy"));
+  const cluster = await SeededCluster.prepare(3);
+  const client = { ...(await startThree(cluster)), origin: cluster.machine(3).origin };
+  const copies = [2, 3].map((number) => path.join(cluster.machine(number).dataPath, "backup.key.copy"));
   await waitFor("two copies", () => copies.every((file) => existsSync(file)));
-  for (const number of [2, 3]) await machines.kill(number);
-  await loseVolume(machines, 1);
+  for (const number of [2, 3]) await cluster.machine(number).kill();
+  await loseVolume(cluster, 1);
   for (const file of copies) await rm(file);
-  for (const number of [1, 2, 3]) machines.start(number);
+  for (const number of [1, 2, 3]) cluster.machine(number).start();
   const untilKeyProblem = (kind: string) =>
     untilShown(client, kind, (overview) => {
       const kinds = overview.problems.map((problem) => problem.kind).filter((each) => each.startsWith("backup_key"));
       return isComplete(three, overview) && kinds.join() === kind;
     });
   await untilKeyProblem("backup_key_lost");
-  await machines.kill(2);
-  machines.start(2, { HOLDFAST_NEW_BACKUP_KEY: "true" });
+  await cluster.machine(2).kill();
+  cluster.machine(2).start({ environment: { HOLDFAST_NEW_BACKUP_KEY: "true" } });
   await untilKeyProblem("backup_key");
 });
 
 test("a cluster with many small files is recovered from one master", { timeout }, async () => {
-  const machines = await prepareSeededMachines(3);
-  const client = await startThree(machines);
+  const cluster = await SeededCluster.prepare(3);
+  const client = await startThree(cluster);
   const check = await upload(client);
   for (let number = 0; number < 1000; number++)
     expect((await client.put(`small-${number}`, randomBytes(140_000))).status).toBe(201);
   await untilShown(client, "all replicas", (overview) => isComplete(three, overview));
-  for (const number of [2, 3]) await loseVolume(machines, number);
-  await machines.kill(1);
-  const master = path.join(machines.dataPath(1), "master-1");
-  await machines.commandLine.ok(["master", "recover", "--data", master, "--yes"]);
+  for (const number of [2, 3]) await loseVolume(cluster, number);
+  await cluster.machine(1).kill();
+  const master = path.join(cluster.machine(1).dataPath, "master-1");
+  await cluster.commandLine.ok(["master", "recover", "--data", master, "--yes"]);
   const startedAtMs = performance.now();
-  for (const number of [1, 2, 3]) machines.start(number);
-  await machines.untilPrinted(2, ready);
-  const recovered = await signIn(machines.origin(2));
+  for (const number of [1, 2, 3]) cluster.machine(number).start();
+  await cluster.machine(2).untilReady();
+  const recovered = await signIn(cluster.machine(2).origin);
   console.log(`Users could sign in after ${Math.round(performance.now() - startedAtMs)} ms.`);
   await untilShown(recovered, "the recovered cluster", (overview) => isComplete(three, overview));
   console.log(`The cluster was complete after ${Math.round(performance.now() - startedAtMs)} ms.`);
@@ -153,38 +158,38 @@ test("a cluster with many small files is recovered from one master", { timeout }
 });
 
 test("a machine is added, removed, and joins again under its name with a new secret", { timeout }, async () => {
-  const machines = await prepareSeededMachines(3);
-  const client = await startThree(machines);
+  const cluster = await SeededCluster.prepare(3);
+  const client = await startThree(cluster);
   await upload(client);
-  await machines.kill(1);
-  machines.start(4);
-  await machines.untilPrinted(4, ready);
-  machines.start(1);
+  await cluster.machine(1).kill();
+  cluster.machine(4).start();
+  await cluster.machine(4).untilReady();
+  cluster.machine(1).start();
   const four = await untilShown(client, "four machines", (overview) => isComplete([...three, "m4"], overview));
   expect(four.machines.find(({ name }) => name === "m4")).toMatchObject({ wantsMaster: false, hasGateway: true });
 
   const environment = { HOLDFAST_SERVER: client.origin, HOLDFAST_TOKEN: client.token };
-  await machines.commandLine.ok(["admin", "machine", "remove", "m4", "--force", "--yes"], { environment });
-  await machines.untilPrinted(4, "An administrator removed this machine");
-  await machines.kill(4);
-  expect(await machines.start(4).exited).toBe(2);
+  await cluster.commandLine.ok(["admin", "machine", "remove", "m4", "--force", "--yes"], { environment });
+  await cluster.machine(4).untilPrinted("An administrator removed this machine");
+  await cluster.machine(4).kill();
+  expect(await cluster.machine(4).start().exited).toBe(2);
 
-  await rm(machines.dataPath(4), { recursive: true });
-  const oldSecretFile = path.join(machines.folder, "old-secret");
-  await rename(machines.secretFile, oldSecretFile);
-  await writeFile(machines.secretFile, randomBytes(32).toString("hex"));
-  const refused = machines.start(4, { HOLDFAST_JOIN_SECRET_FILE: oldSecretFile });
-  expect([await refused.exited, existsSync(machines.dataPath(4))]).toEqual([1, false]);
+  await rm(cluster.machine(4).dataPath, { recursive: true });
+  const oldSecretFile = path.join(cluster.folder, "old-secret");
+  await rename(cluster.secretFile, oldSecretFile);
+  await writeFile(cluster.secretFile, randomBytes(32).toString("hex"));
+  const refused = cluster.machine(4).start({ environment: { HOLDFAST_JOIN_SECRET_FILE: oldSecretFile } });
+  expect([await refused.exited, existsSync(cluster.machine(4).dataPath)]).toEqual([1, false]);
   expect(refused.output()).toContain("The secret in --join-secret-file was rejected");
-  machines.start(4);
+  cluster.machine(4).start();
   await untilShown(client, "m4 again", (overview) => isComplete([...three, "m4"], overview));
 });
 
 test("an old volume that holds the last replicas is still used after its replacement", { timeout }, async () => {
-  const machines = await prepareSeededMachines(3);
-  const client = await startThree(machines);
+  const cluster = await SeededCluster.prepare(3);
+  const client = await startThree(cluster);
   const environment = { HOLDFAST_SERVER: client.origin, HOLDFAST_TOKEN: client.token };
-  await machines.commandLine.ok(["admin", "replication", "1", "--yes"], { environment });
+  await cluster.commandLine.ok(["admin", "replication", "1", "--yes"], { environment });
   const check = await upload(client);
   const { status } = await untilShown(
     client,
@@ -193,16 +198,16 @@ test("an old volume that holds the last replicas is still used after its replace
       isHealthy(three, overview) && (overview.status?.nodes ?? []).some(({ chunkCount }) => chunkCount > 0n),
   );
   const number = Number(status?.nodes.find(({ chunkCount }) => chunkCount > 0n)?.name.slice(1));
-  const oldPath = await loseVolume(machines, number);
-  machines.start(number);
-  await machines.untilPrinted(number, ready);
+  const oldPath = await loseVolume(cluster, number);
+  cluster.machine(number).start();
+  await cluster.machine(number).untilReady();
   await untilShown(
     client,
     "missing chunks",
     (overview) => (overview.status?.chunks?.missing ?? 0n) > 0n && overview.status?.nodes.length === 4,
   );
 
-  const old = machines.start(5, { HOLDFAST_DATA: oldPath });
+  const old = cluster.machine(5).start({ dataPath: oldPath });
   expect(await old.exited).toBe(2);
   await untilShown(client, "the rescued chunks", (overview) => isHealthy(three, overview));
   await check(client.origin);
@@ -212,21 +217,23 @@ test(
   "a cluster that was created without seeds adopts them, and its first machine is replaced",
   { timeout },
   async () => {
-    const machines = await prepareSeededMachines(3);
-    machines.start(1, {
-      HOLDFAST_SEEDS: "",
-      HOLDFAST_JOIN_SECRET_FILE: "",
-      HOLDFAST_CHUNKSERVERS: "2",
-      HOLDFAST_MASTERS: "1",
+    const cluster = await SeededCluster.prepare(3);
+    cluster.machine(1).start({
+      environment: {
+        HOLDFAST_SEEDS: "",
+        HOLDFAST_JOIN_SECRET_FILE: "",
+        HOLDFAST_CHUNKSERVERS: "2",
+        HOLDFAST_MASTERS: "1",
+      },
     });
-    await machines.untilPrinted(1, ready);
-    const client = await signIn(machines.origin(1));
+    await cluster.machine(1).untilReady();
+    const client = await signIn(cluster.machine(1).origin);
     const check = await upload(client);
-    await machines.kill(1);
-    for (const number of [1, 2, 3]) machines.start(number);
+    await cluster.machine(1).kill();
+    for (const number of [1, 2, 3]) cluster.machine(number).start();
     await untilShown(client, "three machines", ({ tolerance }) => tolerance?.canLoseAny === true);
-    await loseVolume(machines, 1);
-    machines.start(1);
+    await loseVolume(cluster, 1);
+    cluster.machine(1).start();
     await untilShown(client, "a new m1", (overview) => isComplete(three, overview));
     await check(client.origin);
   },

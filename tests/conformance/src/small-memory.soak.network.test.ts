@@ -4,13 +4,20 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { Code, ConnectError } from "@connectrpc/connect";
+import {
+  canLimitMemory,
+  CommandLine,
+  createMemoryGroup,
+  type EdgeClient,
+  signIn,
+  signInAsNewUser,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { expect, it, onTestFinished } from "vitest";
 import { ordinaryLargeFiles, panorama, type LargeFile } from "../../../packages/previews/src/testing/large-files.ts";
-import { CommandLine } from "./command-line.ts";
-import { type EdgeClient, signIn, signInAsNewUser } from "./edge-client.ts";
-import { smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
-import { canLimitMemory, createMemoryGroup } from "./memory-group.ts";
-import { waitFor } from "./wait-for.ts";
 
 if (!canLimitMemory) console.log("skipped: a machine with 512 MiB (needs root, to create a control group)");
 

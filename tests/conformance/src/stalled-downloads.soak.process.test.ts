@@ -1,10 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { connect } from "node:net";
+import { signIn, startLocalCluster, waitFor } from "@holdfast/tests-harness";
 import { expect, onTestFinished, test } from "vitest";
-import { signIn } from "./edge-client.ts";
-import { startLocalCluster } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
 
 /** Reads the current or the highest resident memory of a process. */
 async function residentMiB(pid: number, field: "VmRSS" | "VmHWM"): Promise<number> {
@@ -25,7 +23,7 @@ test("600 stalled downloads through a link take at most 300 MiB, and the owner c
     body: JSON.stringify({ entryId }),
   });
   const { pathname } = new URL(((await created.json()) as { link: { address: string } }).link.address);
-  const pid = Number(await cluster.pid("supervisor"));
+  const pid = Number(await cluster.pidOf("supervisor"));
   const beforeMiB = await residentMiB(pid, "VmRSS");
   const sockets = Array.from({ length: 600 }, () => connect(cluster.port, "127.0.0.1").on("error", () => undefined));
   onTestFinished(() => sockets.forEach((socket) => socket.destroy()));

@@ -3,17 +3,17 @@ import { createServer } from "node:http";
 import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterEach, describe, expect, it, vi } from "vitest";
-import { CommandLine } from "./command-line.ts";
-import { type EdgeClient, signIn } from "./edge-client.ts";
-import { freePort } from "./free-port.ts";
 import {
-  type LocalCluster,
-  runSupervisor,
+  CommandLine,
+  type EdgeClient,
+  freePort,
+  LocalMachine,
   separateProcesses,
+  signIn,
   smallestCluster,
   startLocalCluster,
-} from "./local-cluster.ts";
+} from "@holdfast/tests-harness";
+import { afterEach, describe, expect, it, vi } from "vitest";
 
 const patience = { timeout: 60_000, interval: 250 };
 
@@ -28,7 +28,7 @@ async function temporaryFolder(): Promise<string> {
   return folder;
 }
 
-async function started(options: Parameters<typeof startLocalCluster>[0] = {}): Promise<LocalCluster> {
+async function started(options: Parameters<typeof startLocalCluster>[0] = {}): Promise<LocalMachine> {
   const cluster = await startLocalCluster(options);
   cleanups.push(() => cluster.destroy());
   return cluster;
@@ -39,8 +39,8 @@ async function refusal(
   port: number,
   flags: readonly string[] = [],
 ): Promise<{ code: number; output: string }> {
-  const supervisor = runSupervisor({ dataPath, port, flags });
-  return { code: await supervisor.exited, output: supervisor.output() };
+  await using machine = new LocalMachine({ dataPath, port, flags }).start();
+  return { code: await machine.exited, output: machine.output() };
 }
 
 describe("npm start refuses with a reason", () => {
@@ -106,7 +106,7 @@ describe("npm start refuses with a reason", () => {
 });
 
 /** The command line shows the default cluster in the documented format. */
-async function expectStatus({ origin, dataPath }: LocalCluster, token: string): Promise<void> {
+async function expectStatus({ origin, dataPath }: LocalMachine, token: string): Promise<void> {
   const environment = { HOLDFAST_SERVER: origin, HOLDFAST_TOKEN: token };
   const admin = (...words: readonly string[]) => new CommandLine(dataPath).ok(["admin", ...words], { environment });
   // The cluster is ready before all nodes have joined, and an election can begin at any time.
@@ -135,11 +135,11 @@ async function expectStatus({ origin, dataPath }: LocalCluster, token: string): 
 const roleNames = ["master-1", "master-2", "master-3", "node-1", "node-2", "node-3", "node-4", "gateway-1"];
 
 /** Stops a cluster that has pid files with these names, and checks that no process or pid file remains. */
-async function expectCleanStop(cluster: LocalCluster, names: readonly string[]): Promise<void> {
+async function expectCleanStop(cluster: LocalMachine, names: readonly string[]): Promise<void> {
   const pidFiles = async () =>
     (await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"));
   expect((await pidFiles()).sort()).toEqual(names.map((name) => `${name}.pid`).sort());
-  const pids = await Promise.all(names.map(cluster.pid));
+  const pids = await Promise.all(names.map((name) => cluster.pidOf(name)));
   expect(await cluster.stop()).toBe(0);
   for (const pid of pids) expect(() => process.kill(pid ?? 0, 0)).toThrow("ESRCH");
   expect(await pidFiles()).toEqual([]);
@@ -150,7 +150,7 @@ async function expectCleanStop(cluster: LocalCluster, names: readonly string[]):
  * Checks that the cluster has exactly these files, and then adds a small and a large file to both the cluster and
  * `files`.
  */
-async function expectFilesAndAddSome({ origin }: LocalCluster, files: Map<string, Buffer>): Promise<EdgeClient> {
+async function expectFilesAndAddSome({ origin }: LocalMachine, files: Map<string, Buffer>): Promise<EdgeClient> {
   const client = await signIn(origin);
   const { entries } = await client.drive.listFolder({});
   expect(entries.map(({ name }) => name).sort()).toEqual([...files.keys()].sort());
@@ -165,7 +165,7 @@ async function expectFilesAndAddSome({ origin }: LocalCluster, files: Map<string
 }
 
 /** Checks that each role reports its own metrics, although all roles share a process. */
-async function expectMetricsByRole(cluster: LocalCluster): Promise<void> {
+async function expectMetricsByRole(cluster: LocalMachine): Promise<void> {
   const read = async (name: string) => (await fetch(`${await cluster.healthOrigin(name)}/metrics`)).text();
   const readMasters = () => Promise.all(roleNames.filter((name) => name.startsWith("master")).map(read));
   // No master is the leader during an election.
@@ -181,6 +181,7 @@ describe("npm start", () => {
     const cluster = await started({ isWithoutUser: true, flags: smallestCluster });
     expect(cluster.output()).toMatch(/link works once\): http:\/\/127\.0\.0\.1:\d+\/setup\?token=\S{20,}/);
     expect(cluster.output()).toMatch(/ssh -L (\d+):127\.0\.0\.1:\1 /);
+    expect(cluster.output()).toContain("Unless you have set up e-mail or SMS");
     expect(cluster.output()).toContain(`S3 is at ${cluster.s3Endpoint} `);
     expect(await (await fetch(cluster.s3Endpoint)).text()).toContain("<Code>AccessDenied</Code>");
   });

@@ -3,12 +3,18 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { ZipEntry } from "node:zlib";
 import { GetObjectCommand, PutObjectCommand, S3Client } from "@aws-sdk/client-s3";
+import {
+  CommandLine,
+  type EdgeClient,
+  freePort,
+  type LocalMachine,
+  signIn,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { CommandLine } from "./command-line.ts";
-import { type EdgeClient, signIn } from "./edge-client.ts";
-import { freePort } from "./free-port.ts";
-import { type LocalCluster, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
 
 /** Every private name and password in this test contains this word. */
 const mark = "quokka";
@@ -16,7 +22,7 @@ const user = { email: `${mark}@${mark}.example`, password: `${mark} long passwor
 const phone = "+4915112345678";
 
 let folder: string;
-let cluster: LocalCluster;
+let cluster: LocalMachine;
 let admin: EdgeClient;
 let secrets: readonly string[];
 let bundleCount = 0;
@@ -158,7 +164,7 @@ test("only administrators get a bundle, even on the machine itself", async () =>
 
 // This test needs a longer timeout, because each of its three commands waits 30 seconds for machines that are dead.
 test("a bundle has the logs of every machine that answers, and of this machine alone without a leader", async () => {
-  const join = async (name: string): Promise<LocalCluster> => {
+  const join = async (name: string): Promise<LocalMachine> => {
     const { joinToken } = await admin.admin.createJoinToken({ givesKeys: true });
     const flags = ["--small", "--name", name, "--master", "yes", "--gateway", "yes"];
     const machine = await startLocalCluster({ flags, environment: { HOLDFAST_JOIN: joinToken } });
@@ -170,14 +176,14 @@ test("a bundle has the logs of every machine that answers, and of this machine a
     const { status } = await admin.admin.getStatus({});
     return status?.masters.filter(({ isLearner, appliedIndex }) => !isLearner && appliedIndex > 0n).length === 3;
   });
-  await shed.killEverything();
+  await shed.kill();
   const files = await bundle();
   const summary = { answeredNames: ["attic", "cellar"], notAnswering: [{ name: "shed" }] };
   const { answeredNames, notAnswering } = JSON.parse(files["bundle.json"] ?? "") as typeof summary;
   expect({ answeredNames: answeredNames.toSorted(), notAnswering }).toMatchObject(summary);
   expect(files["machines/attic/logs/node-1.log"]).toContain("chunkserver.joined");
 
-  await attic.killEverything();
+  await attic.kill();
   await waitFor("the leader to step down", async () => !(await fetch(`${cluster.origin}/readyz`)).ok);
   const alone = await bundle([], cluster.dataPath);
   expect(alone["bundle.json"]).toContain("The cluster did not answer");

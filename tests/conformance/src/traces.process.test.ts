@@ -1,8 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { CreateBucketCommand, GetObjectCommand, PutObjectCommand, S3Client } from "@aws-sdk/client-s3";
+import { type LocalMachine, separateProcesses, signIn, startLocalCluster, testUser } from "@holdfast/tests-harness";
 import { beforeAll, describe, expect, inject, it } from "vitest";
-import { signIn } from "./edge-client.ts";
-import { type LocalCluster, separateProcesses, startLocalCluster, testUser } from "./local-cluster.ts";
 import { type CollectedSpan, startTraceCollector, type TraceCollector } from "./trace-collector.ts";
 
 /** Every file, folder and bucket of this test has this word in its name. */
@@ -13,7 +12,7 @@ const layouts = [{ name: "one process", flags: [] as readonly string[] }];
 if (inject("isSoak")) layouts.push({ name: "separate processes", flags: separateProcesses });
 
 /** Uploads and downloads files through every protocol. Returns the secrets that were used. */
-async function useCluster({ origin, s3Endpoint }: LocalCluster): Promise<readonly string[]> {
+async function useCluster({ origin, s3Endpoint }: LocalMachine): Promise<readonly string[]> {
   const client = await signIn(origin);
   const read = async (sent: Promise<Response>): Promise<string> => (await sent).text();
   const { entryId } = JSON.parse(await read(client.put(`${word}.bin`, randomBytes(2 ** 20)))) as { entryId: string };

@@ -25,26 +25,30 @@ import {
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import {
+  CommandLine,
+  type CommandResult,
+  type SharedCluster,
+  testUser,
+  useSharedCluster,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { CommandLine, type CommandResult } from "./command-line.ts";
-import { type LocalCluster, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
 
-let cluster: LocalCluster;
+let cluster: SharedCluster;
 let folder: string;
 let holdfast: CommandLine;
 
 beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), "holdfast-walk-"));
-  cluster = await startLocalCluster({ flags: smallestCluster });
+  cluster = await useSharedCluster();
   holdfast = new CommandLine(path.join(folder, "profile"));
-  await holdfast.ok(["login", "--server", cluster.origin, "--email", testUser.email, "--password-stdin"], {
+  await holdfast.ok(["login", "--server", cluster.origin, "--email", cluster.user.email, "--password-stdin"], {
     input: testUser.password,
   });
 });
 
 afterAll(async () => {
-  await cluster.destroy();
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -236,9 +240,8 @@ describe("uploading and downloading folders", () => {
   });
 
   it.skipIf(!canMount)("reports a full and a read-only disk once", async () => {
-    await holdfast.ok(["put", "-", "/size.bin"], { input: Buffer.alloc(3 * 1024 * 1024, "y") });
-    await holdfast.ok(["mkdir", "-p", "/disk"]);
-    await holdfast.ok(["mv", "/size.bin", "/disk/size.bin"]);
+    const { entry } = await cluster.user.drive.createFolder({ name: "disk" });
+    await cluster.user.put("size.bin", Buffer.alloc(3 * 1024 * 1024, "y"), { parentId: entry?.entryId ?? 0n });
     const disk = path.join(folder, "disk");
     await mkdir(disk);
     execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "holdfast-walk", disk]);
@@ -255,7 +258,7 @@ describe("uploading and downloading folders", () => {
   });
 
   it.skipIf(process.platform !== "linux")("reports that standard output is full", async () => {
-    await holdfast.ok(["put", "-", "/out.txt"], { input: "x".repeat(100_000) });
+    await cluster.user.put("out.txt", Buffer.alloc(100_000, "x"));
     const full = await open("/dev/full", "w");
     await full.close();
     const main = path.resolve(import.meta.dirname, "../../../packages/cli/src/main.ts");
@@ -266,10 +269,10 @@ describe("uploading and downloading folders", () => {
   });
 
   it("finishes its work when the reader of its output ends early, unless it only prints", async () => {
-    await holdfast.ok(["put", "-", "/long.txt"], { input: "x".repeat(1_000_000) });
+    await cluster.user.put("long.txt", Buffer.alloc(1_000_000, "x"));
     const run = (...words: string[]) => holdfast.run(words, { isOutputClosed: true });
     expect(await run("cat", "/long.txt")).toMatchObject({ code: 0, stderr: "" });
     expect((await run("mkdir", "/early-1", "/early-2", "/no-parent/early-3", "--json")).code).toBe(3);
-    await holdfast.ok(["stat", "/early-2"]);
+    await cluster.user.drive.getEntry({ path: "/early-2" });
   });
 });

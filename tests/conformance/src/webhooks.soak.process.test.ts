@@ -6,14 +6,19 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { json } from "node:stream/consumers";
 import { promisify } from "node:util";
+import {
+  freePort,
+  separateProcesses,
+  signIn,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { expect, onTestFinished, test } from "vitest";
 import { Workplace } from "./clients/client.ts";
 import { openTofu, tofu } from "./clients/s3-settings.ts";
 import { condaBin, guideSnippet } from "./clients/s3-workplace.ts";
-import { signIn } from "./edge-client.ts";
-import { freePort } from "./free-port.ts";
-import { separateProcesses, smallestCluster, startLocalCluster, testUser } from "./local-cluster.ts";
-import { waitFor } from "./wait-for.ts";
 
 const mcPath = path.join(condaBin, "mc");
 const cliPath = path.resolve(import.meta.dirname, "../../../packages/cli/src/main.ts");
@@ -63,7 +68,7 @@ test.skipIf(!hasMc)(
         const { EventName, Key } = body as Record<string, string>;
         // The request during which both are killed is not accepted, so its event has to be sent again.
         if (accepted.size === names.length + 5 && victims.length > 0)
-          await Promise.all(victims.splice(0).map((name) => cluster.kill(name)));
+          await Promise.all(victims.splice(0).map((name) => cluster.killRole(name)));
         else accepted.add(`${EventName} ${Key}`);
         return response.end();
       });

@@ -1,11 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { type EdgeClient, readMetric, signIn, startLocalCluster, waitFor } from "@holdfast/tests-harness";
 import { expect, it } from "vitest";
-import { signIn, type EdgeClient } from "./edge-client.ts";
-import { startLocalCluster } from "./local-cluster.ts";
-import { readMetric } from "./read-metric.ts";
-import { waitFor } from "./wait-for.ts";
 
 type Ports = Readonly<Record<string, number>>;
 
@@ -41,7 +38,7 @@ it("masters that were killed and restarted list a folder with hundreds of items 
   try {
     const client = await signIn(cluster.origin);
     await fill(client, 0, 300);
-    await cluster.killEverything();
+    await cluster.kill();
   } finally {
     await cluster.stop();
   }

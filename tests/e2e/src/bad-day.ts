@@ -1,7 +1,7 @@
 /** A month in the life of a shared folder, which ends with ransomware on one computer. */
 import { randomUUID } from "node:crypto";
 import { dayMs, hourMs, minuteMs, must, roles, secondMs } from "@holdfast/base";
-import { signIn, waitFor } from "@holdfast/tests-conformance";
+import { signIn, waitFor } from "@holdfast/tests-harness";
 import { collaborator, seedAccount, startClusterPage, type ClusterPage } from "./cluster-page.ts";
 import { makeSampleFiles } from "./sample-files.ts";
 

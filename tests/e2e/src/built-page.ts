@@ -1,33 +1,26 @@
 import { execFile } from "node:child_process";
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { repository } from "@holdfast/tests-harness";
+import { ensurePageBuilt } from "../../../packages/supervisor/src/page-build.ts";
 
-const webFolder = fileURLToPath(new URL("../../../packages/web/", import.meta.url));
+const webFolder = join(repository, "packages/web");
 
 /** Output folder of `vite build`. */
 export const distFolder = join(webFolder, "dist");
 
-let built: Promise<void> | undefined;
+let built: Promise<string> | undefined;
 
 /** Builds the web app if its sources have changed. Each process checks only once. */
-export function ensureBuiltPage(): Promise<void> {
-  return (built ??= buildIfStale());
-}
-
-async function buildIfStale(): Promise<void> {
-  const builtAtMs = await stat(join(distFolder, "index.html")).then(
-    (found) => found.mtimeMs,
-    () => 0,
-  );
-  if (builtAtMs <= (await newestSourceMs())) await buildPage();
+export function ensureBuiltPage(): Promise<string> {
+  return (built ??= ensurePageBuilt(repository, process.execPath, console.log));
 }
 
 /** Runs `vite build` with additional arguments and environment variables. */
-export async function buildPage(flags: readonly string[] = [], variables: NodeJS.ProcessEnv = {}): Promise<void> {
+export async function buildPage(flags: readonly string[], variables: NodeJS.ProcessEnv): Promise<void> {
   const vite = join(webFolder, "node_modules/vite/bin/vite.js");
-  const options = { cwd: webFolder, env: { ...process.env, ...variables }, timeout: 120_000 };
+  const options = { cwd: webFolder, env: { ...process.env, ...variables } };
   await promisify(execFile)(process.execPath, [vite, "build", ...flags], options);
 }
 
@@ -41,16 +34,4 @@ export async function scriptThatExports(name: string): Promise<string> {
   for (const file of await readdir(assetsFolder))
     if (file.endsWith(".js") && exported.test(await readFile(join(assetsFolder, file), "utf8"))) return file;
   throw new Error(`No script of the web app exports ${name}.`);
-}
-
-async function newestSourceMs(): Promise<number> {
-  let newest = 0;
-  const imported = ["../base/src", "../proto/src", "../text/src", "../i18n/src", "../i18n/locales"];
-  for (const folder of ["src", "public", "build", ...imported, "."]) {
-    const items = await readdir(join(webFolder, folder), { recursive: folder !== ".", withFileTypes: true });
-    for (const item of items)
-      if (item.isFile() && !item.name.includes(".test."))
-        newest = Math.max(newest, (await stat(join(item.parentPath, item.name))).mtimeMs);
-  }
-  return newest;
 }

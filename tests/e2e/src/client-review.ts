@@ -1,6 +1,6 @@
 /** The story of a design studio that has a client review a logo. The manager and the client use the same kind of input. */
 import { must, roles } from "@holdfast/base";
-import { signIn } from "@holdfast/tests-conformance";
+import { signIn } from "@holdfast/tests-harness";
 import type { Locator, Page } from "playwright-core";
 import { expect } from "vitest";
 import { Requester } from "../../../packages/gateway/src/fs/requester.ts";

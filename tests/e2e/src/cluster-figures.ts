@@ -1,7 +1,7 @@
 import { statfs } from "node:fs/promises";
 import path from "node:path";
 import { formatBytes } from "@holdfast/base";
-import type { CommandLine, EdgeClient, LocalCluster } from "@holdfast/tests-conformance";
+import type { CommandLine, EdgeClient, LocalMachine } from "@holdfast/tests-harness";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { surveyDisks } from "../../chaos/src/verify/chunk-walker.ts";
@@ -21,7 +21,7 @@ interface Figures {
 
 /** A cluster started by `npm start` with three replicas and no trash, and the interfaces that report its state. */
 export interface Witnesses {
-  readonly cluster: LocalCluster;
+  readonly cluster: LocalMachine;
   /** A page that shows the Admin overview. */
   readonly page: Page;
   readonly holdfast: CommandLine;
@@ -55,7 +55,7 @@ export async function expectTrueFigures(witnesses: Witnesses, deadName = ""): Pr
   return counted;
 }
 
-async function countOnDisks({ dataPath }: LocalCluster, clusterId: string, deadName: string): Promise<Figures> {
+async function countOnDisks({ dataPath }: LocalMachine, clusterId: string, deadName: string): Promise<Figures> {
   const { replicas } = await surveyDisks(
     nodeNames.map((node) => ({ node, path: path.join(dataPath, node) })),
     clusterId,
@@ -155,7 +155,7 @@ function holdings(chunkCount: number, usedBytes: number): string {
   return `${chunkCount} ${chunkCount === 1 ? "chunk" : "chunks"}, ${formatBytes(usedBytes)}`;
 }
 
-async function isFree({ dataPath }: LocalCluster, freeBytes: number): Promise<boolean> {
+async function isFree({ dataPath }: LocalMachine, freeBytes: number): Promise<boolean> {
   const { bavail, bsize } = await statfs(dataPath);
   return Math.abs(freeBytes / (bavail * bsize) - 1) < 0.1;
 }

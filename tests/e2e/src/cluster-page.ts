@@ -3,7 +3,7 @@ import { isHoldfastError, must } from "@holdfast/base";
 import { FleetCommandSchema, GetFleetRequestSchema, type GetFleetResponse } from "@holdfast/proto/fleet/v1/fleet";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { Liveness, type Entry, type Node } from "@holdfast/proto/model/v1/model";
-import { waitFor } from "@holdfast/tests-conformance";
+import { waitFor } from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
 import { seedAccount, startPageCluster } from "../../../packages/web/dev/cluster.ts";
 import { launchBrowser, openVisitor, signInByCookie, type Visitor } from "./browser.ts";

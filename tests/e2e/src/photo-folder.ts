@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { signIn as signInToEdge, startLocalCluster, testUser } from "@holdfast/tests-conformance";
+import { signIn as signInToEdge, startLocalCluster, testUser } from "@holdfast/tests-harness";
 import { dropFiles, launchBrowser, openVisitor, signIn } from "./browser.ts";
 import { makeSampleFiles } from "./sample-files.ts";
 

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CommandLine, startLocalCluster, testUser } from "@holdfast/tests-conformance";
+import { CommandLine, startLocalCluster, testUser } from "@holdfast/tests-harness";
 import { dropPaths, launchBrowser, openVisitor, signIn } from "./browser.ts";
 
 declare global {

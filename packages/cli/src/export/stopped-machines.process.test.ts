@@ -3,8 +3,8 @@ import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFil
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { signIn } from "../../../../tests/conformance/src/edge-client.ts";
-import { startLocalCluster, testUser } from "../../../../tests/conformance/src/local-cluster.ts";
+import { signIn } from "../../../../tests/harness/src/edge-client.ts";
+import { startLocalCluster, testUser } from "../../../../tests/harness/src/local-machine.ts";
 import { exitCodeOf } from "../exit-code.ts";
 import { requireCommand } from "../find-command.ts";
 import { describeContent, localTree } from "../testing/local-tree.ts";
@@ -34,13 +34,13 @@ beforeAll(async () => {
   try {
     const client = await signIn(cluster.origin);
     for (const [name, bytes] of Object.entries(files)) expect((await client.put(name, bytes)).status).toBe(201);
-    const pid = (await cluster.pid("supervisor")) ?? NaN;
+    const pid = (await cluster.pidOf("supervisor")) ?? NaN;
     process.kill(pid, "SIGSTOP");
     cpSync(path.join(data, "master-1"), outdatedMaster, { recursive: true });
     process.kill(pid, "SIGCONT");
     expect((await client.put("late.txt", Buffer.from(lateText))).status).toBe(201);
   } finally {
-    await cluster.killEverything();
+    await cluster.kill();
   }
   // A power cut loses the latest writes to the tables, but not those to the log.
   const tables = path.join(data, "master-1", "projections");

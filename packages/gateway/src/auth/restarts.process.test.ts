@@ -7,12 +7,12 @@ import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { TOTP } from "otpauth";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { CommandLine } from "../../../../tests/conformance/src/command-line.ts";
-import { type LocalCluster, startLocalCluster, testUser } from "../../../../tests/conformance/src/local-cluster.ts";
+import { CommandLine } from "../../../../tests/harness/src/command-line.ts";
+import { type LocalMachine, startLocalCluster, testUser } from "../../../../tests/harness/src/local-machine.ts";
 import { S3Client, type S3Credentials } from "../testing/s3-client.ts";
 
 let dataPath: string;
-let cluster: LocalCluster;
+let cluster: LocalMachine;
 /** The authenticator app of the only administrator. */
 let app: TOTP;
 let s3Key: S3Credentials;

@@ -9,14 +9,14 @@ import { AdminService, SecurityService, SessionService } from "@holdfast/proto/d
 import { openLevelStore } from "@holdfast/runtime/node";
 import { TOTP } from "otpauth";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { CommandLine } from "../../../../tests/conformance/src/command-line.ts";
+import { CommandLine } from "../../../../tests/harness/src/command-line.ts";
 import {
-  type LocalCluster,
+  type LocalMachine,
   separateProcesses,
   smallestCluster,
   startLocalCluster,
-} from "../../../../tests/conformance/src/local-cluster.ts";
-import { waitFor } from "../../../../tests/conformance/src/wait-for.ts";
+} from "../../../../tests/harness/src/local-machine.ts";
+import { waitFor } from "../../../../tests/harness/src/wait-for.ts";
 import { startMailServer, type MailServer } from "../testing/mail-server.ts";
 import { S3Client } from "../testing/s3-client.ts";
 import { certificateFor } from "../testing/self-signed.ts";
@@ -37,7 +37,7 @@ const shownOnPurpose = [
 /** Matches the request and response fields that hold secrets, so that new fields are covered automatically. */
 const secretFields = /(password|token|ticket|secret|codes?|link|uri|joinToken|secretAccessKey)$/i;
 
-let cluster: LocalCluster;
+let cluster: LocalMachine;
 let mailServer: MailServer;
 let folder: string;
 /** A description of each secret, by its value. */
@@ -209,7 +209,7 @@ async function callTheRest(admin: string): Promise<void> {
 /** Returns the information about the cluster's processes that other processes of the same user can see. */
 async function processesInfo(): Promise<readonly string[]> {
   const names = (await readdir(path.join(cluster.dataPath, "run"))).filter((name) => name.endsWith(".pid"));
-  const pids = await Promise.all(names.map((name) => cluster.pid(name.slice(0, -4))));
+  const pids = await Promise.all(names.map((name) => cluster.pidOf(name.slice(0, -4))));
   const files = pids.flatMap((pid) => [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`]).filter(existsSync);
   return Promise.all(files.map((file) => readFile(file, "latin1")));
 }

@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { freePort } from "../../../../tests/conformance/src/free-port.ts";
+import { freePort } from "../../../../tests/harness/src/free-port.ts";
 import { answerWhileLocked } from "./locked-gateway.ts";
 
 test("a locked HTTPS gateway answers health checks, and shows no certificate to browsers", async () => {

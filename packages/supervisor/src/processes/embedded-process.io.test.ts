@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freePort } from "../../../../tests/conformance/src/free-port.ts";
+import { freePort } from "../../../../tests/harness/src/free-port.ts";
 import type { Crash } from "./crashes.ts";
 import { EmbeddedProcess } from "./embedded-process.ts";
 

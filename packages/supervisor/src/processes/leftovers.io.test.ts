@@ -4,7 +4,7 @@ import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { freePort } from "../../../../tests/conformance/src/free-port.ts";
+import { freePort } from "../../../../tests/harness/src/free-port.ts";
 import { claimDataDirectory } from "../data-directory.ts";
 import { killLeftovers } from "./leftovers.ts";
 import { openData } from "../open-data.ts";

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
-import { signIn, waitFor } from "@holdfast/tests-conformance";
+import { signIn, waitFor } from "@holdfast/tests-harness";
 import { makeContent, sha256Of } from "../workload/contents.ts";
 import { storeFile, type Fixture, type StoredFile } from "./fixture.ts";
 import type { RunningCluster } from "./running-cluster.ts";
@@ -77,16 +77,17 @@ export async function examineStart(cluster: RunningCluster): Promise<Finding> {
 function requireRunning(cluster: RunningCluster): void {
   const trouble = findTrouble(cluster);
   if (trouble !== undefined) throw new Verdict(trouble.kind, trouble.text);
-  if (!cluster.isReady) throw new Error(`not ready: ${cluster.output}`);
+  if (!cluster.isReady) throw new Error(`not ready: ${cluster.output()}`);
 }
 
-function findTrouble({ output, hasEnded }: RunningCluster): Finding | undefined {
+function findTrouble(cluster: RunningCluster): Finding | undefined {
+  const output = cluster.output();
   if (/^\s+at .+:\d+:\d+/m.test(output)) return { kind: "deadEnd", text: `a stack trace: ${output}` };
   const restarts = output.match(/^.*; restarting it in/gm) ?? [];
   if (restarts.length >= restartsMax) return { kind: "deadEnd", text: `a restart loop: ${restarts.at(-1)}` };
   const [refusal] = /^.*cannot (start|go on).*\n/m.exec(output) ?? [];
   if (refusal !== undefined) return { kind: "complaint", text: refusal.trim() };
-  return hasEnded ? { kind: "deadEnd", text: `it ended without a reason: ${output}` } : undefined;
+  return cluster.state === "down" ? { kind: "deadEnd", text: `it ended without a reason: ${output}` } : undefined;
 }
 
 async function checkFiles(cluster: RunningCluster, fixture: Fixture, { isRestored }: Expectation): Promise<void> {
@@ -164,7 +165,7 @@ async function checkWithFirstMasterLeading(
     const unready = await cluster.unreadyNames();
     if (paused === undefined || unready.length > 0 || (await cluster.raftGauge("master-1", "is_voter")) === 0)
       throw new Error(`master-1 can't be elected; not ready: ${unready.join(", ")}`);
-    const pid = await cluster.pidOf(paused);
+    const pid = await cluster.requirePid(paused);
     process.kill(pid, "SIGSTOP");
     try {
       await waitFor("another leader", async () => (await cluster.leader(paused)) !== undefined, 10_000);

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
-import { CommandLine, signIn, waitFor } from "@holdfast/tests-conformance";
+import { CommandLine, signIn, waitFor } from "@holdfast/tests-harness";
 import { makeContent, sha256Of } from "../workload/contents.ts";
 import type { Shape } from "./cases.ts";
 import { httpsFlags, RunningCluster } from "./running-cluster.ts";
@@ -42,8 +42,7 @@ export async function prepareFixture(dataPath: string, shape: Shape, seed: numbe
   const run = async <T>(flags: readonly string[], work: (cluster: RunningCluster) => Promise<T>): Promise<T> => {
     await using cluster = await RunningCluster.start(dataPath, shape, flags);
     cluster.token = token;
-    await waitFor("a start", () => cluster.isReady || cluster.hasEnded, timeoutMs);
-    if (!cluster.isReady) throw new Error(`An undamaged cluster did not start:\n${cluster.output}`);
+    await cluster.untilReady();
     return await work(cluster);
   };
 

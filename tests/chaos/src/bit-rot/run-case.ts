@@ -1,6 +1,6 @@
 import { cp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { CommandLine, separateProcesses } from "@holdfast/tests-conformance";
+import { CommandLine, separateProcesses } from "@holdfast/tests-harness";
 import { internalErrorsInDataFolder } from "../verify/internal-errors.ts";
 import { SeededChance } from "../workload/seeded-chance.ts";
 import type { SweepCase } from "./cases.ts";
@@ -111,7 +111,7 @@ async function startAndExamine(
   if (kind.needsHttps === true) {
     await using cluster = await RunningCluster.start(dataPath, shape, httpsFlags);
     const finding = await examineStart(cluster);
-    if (finding.kind !== "sound") return { ...finding, output: cluster.output };
+    if (finding.kind !== "sound") return { ...finding, output: cluster.output() };
   }
   const isFirstMasterLeading = shape.masterCount > 1 && damagedPaths.every((file) => file.startsWith("master-1/"));
   // A single process starts faster than seven, but separate processes are needed if the masters must be paused
@@ -123,7 +123,7 @@ async function startAndExamine(
   cluster.token = fixture.token;
   const isRestored = flags.includes("--restore");
   const finding = await examine(cluster, fixture, { isFirstMasterLeading, isRestored, requireRepaired });
-  return { ...finding, output: cluster.output };
+  return { ...finding, output: cluster.output() };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
-import { Lan } from "../cluster/lan.ts";
+import { Lan } from "@holdfast/tests-harness";
 import { listCases, type SweepCase } from "./cases.ts";
 import { unknownFiles } from "./file-kinds.ts";
 import { prepareFixture } from "./fixture.ts";

@@ -5,7 +5,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { waitFor } from "@holdfast/tests-conformance";
+import { waitFor } from "@holdfast/tests-harness";
 import { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { adoptClass, clusterFor, parityCountOf, type ParityClass } from "../stripes/parity-cluster.ts";

@@ -1,24 +1,32 @@
 import { randomBytes } from "node:crypto";
-import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { appendFile, mkdir, mkdtemp, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { readMetric, waitFor } from "@holdfast/tests-conformance";
+import {
+  clearLeftovers,
+  Cluster,
+  clusterFolderPrefix,
+  type Driver,
+  freePorts,
+  Lan,
+  Machine,
+  processDriver,
+  readMetric,
+  SmallDisk,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { internalErrorsInLog } from "../verify/internal-errors.ts";
 import type { CheckedCluster, UnexpectedExit } from "./checked-cluster.ts";
-import type { ClusterDriver } from "./cluster-driver.ts";
 import {
   addressesFileOf,
   clockFileOf,
   type ClusterShape,
+  type Endpoint,
   joinSecretFileOf,
   planProcess,
   processNames,
   roleOf,
 } from "./cluster-plan.ts";
-import { ContainerDriver } from "./container-driver.ts";
-import { clearLeftovers, clusterFolderPrefix } from "./leftovers.ts";
-import { ProcessDriver } from "./process-driver.ts";
-import { SmallDisk } from "./small-disk.ts";
 
 /** Defaults: 3 masters, 4 chunkservers, 2 gateways and 3 replicas. */
 export interface ChaosClusterOptions extends Partial<Omit<ClusterShape, "clusterId" | "basePath">> {
@@ -28,32 +36,40 @@ export interface ChaosClusterOptions extends Partial<Omit<ClusterShape, "cluster
   readonly smallDiskBytes?: number;
 }
 
-type ProcessState = "down" | "up" | "paused";
-
 const restartDelayMs = 1_000;
 /** The test stops waiting for a process after it has exited this many times. */
 const hopelessExits = 8;
 
-/** A cluster of real processes into which a test can inject faults. */
-export class ChaosCluster implements CheckedCluster {
+/** A cluster with one machine for each role, into which a test can inject faults. It restarts roles that crash. */
+export class ChaosCluster extends Cluster implements CheckedCluster {
   readonly shape: ClusterShape;
-  readonly names: readonly string[];
+  readonly driver: "process" | "container";
   /** The reasons why this machine cannot simulate network faults or full disks, or undefined if it can. */
   readonly missing: { readonly cut: string | undefined; readonly fullDisk: string | undefined };
   readonly unexpectedExits: UnexpectedExit[] = [];
-  readonly #driver: ClusterDriver;
-  readonly #states = new Map<string, ProcessState>();
+  readonly #endpointOf: (name: string) => Endpoint;
   /** The processes that should be running. Any other process was stopped on purpose. */
   readonly #wanted = new Set<string>();
   readonly #disks: ReadonlyMap<string, SmallDisk>;
   readonly #fullDisks = new Set<string>();
-  readonly #cuts = new Set<string>();
   #isClosing = false;
 
-  private constructor(shape: ClusterShape, driver: ClusterDriver, disks: ReadonlyMap<string, SmallDisk>) {
+  private constructor(
+    shape: ClusterShape,
+    { kind, driver, endpointOf }: Network,
+    disks: ReadonlyMap<string, SmallDisk>,
+  ) {
+    const machines = processNames(shape).map((name) => {
+      const paths = {
+        dataPath: path.join(shape.basePath, name),
+        logPath: path.join(shape.basePath, "run", `${name}.log`),
+      };
+      return new Machine({ name, driver, ...paths, plan: () => planProcess(shape, name, endpointOf) });
+    });
+    super(shape.basePath, driver, machines);
     this.shape = shape;
-    this.names = processNames(shape);
-    this.#driver = driver;
+    this.driver = kind;
+    this.#endpointOf = endpointOf;
     this.#disks = disks;
     const fullDisk = disks.size > 0 ? undefined : "needs root to mount small disks";
     this.missing = { cut: driver.cutMissing, fullDisk };
@@ -86,12 +102,12 @@ export class ChaosCluster implements CheckedCluster {
       for (const name of options.smallDisks ?? [])
         disks.set(name, await SmallDisk.mount(path.join(basePath, name), options.smallDiskBytes ?? 1 << 30));
     }
-    const driver = await (options.driver === "container" ? ContainerDriver.create(names) : ProcessDriver.create(names));
-    const cluster = new ChaosCluster(shape, driver, disks);
+    const network = await createNetwork(names, options.driver);
+    const cluster = new ChaosCluster(shape, network, disks);
     try {
       for (const gateway of cluster.ofRole("gateway")) {
         // The file has its own folder, because the gateway watches that folder for changes.
-        const { file, text } = addressesFileOf(shape, gateway, (name) => driver.endpoint(name));
+        const { file, text } = addressesFileOf(shape, gateway, network.endpointOf);
         await mkdir(path.dirname(file));
         await writeFile(file, text);
       }
@@ -107,10 +123,6 @@ export class ChaosCluster implements CheckedCluster {
     return cluster;
   }
 
-  get driver(): "process" | "container" {
-    return this.#driver.kind;
-  }
-
   ofRole(role: "master" | "node" | "gateway"): readonly string[] {
     return this.names.filter((name) => roleOf(name) === role);
   }
@@ -120,17 +132,13 @@ export class ChaosCluster implements CheckedCluster {
   }
 
   originOf(gateway: string): string {
-    const { host, port } = this.#driver.endpoint(gateway);
+    const { host, port } = this.#endpointOf(gateway);
     return `http://${host}:${port}`;
   }
 
   /** Returns the local path of a process's data, even if the process runs in a container. */
   dataPath(name: string): string {
     return path.join(this.shape.basePath, name);
-  }
-
-  stateOf(name: string): ProcessState {
-    return this.#states.get(name) ?? "down";
   }
 
   /** Processes whose disk can be filled. */
@@ -158,63 +166,36 @@ export class ChaosCluster implements CheckedCluster {
   }
 
   #healthUrl(name: string, path: string): string {
-    const { host, port, healthPort } = this.#driver.endpoint(name);
+    const { host, port, healthPort } = this.#endpointOf(name);
     return `http://${host}:${roleOf(name) === "gateway" ? port : healthPort}${path}`;
   }
 
   /** Starts a stopped process. From now on it is restarted if it dies. */
   async startProcess(name: string): Promise<void> {
     this.#wanted.add(name);
-    if (this.stateOf(name) !== "down" || this.#isClosing) return;
-    this.#states.set(name, "up");
-    const plan = planProcess(this.shape, name, (other) => this.#driver.endpoint(other));
-    await this.#driver.launch(plan, (how) => this.#ended(name, how));
-    await this.#applyCuts(name);
+    const machine = this.machine(name);
+    if (machine.state !== "down" || this.#isClosing) return;
+    void machine.start().exited.then((code) => this.#ended(name, `exit code ${code}`));
+    await machine.started;
+    await this.restoreCuts(name);
   }
 
   /** Sends SIGKILL and waits until the process has ended. It is not restarted. */
   async kill(name: string): Promise<void> {
-    await this.#end(name, "SIGKILL");
+    this.#wanted.delete(name);
+    await this.machine(name).kill();
   }
 
-  /** Sends SIGTERM and waits until the process has ended. It is not restarted. */
+  /** Sends SIGTERM, and throws unless the process ends within 30 seconds. It is not restarted. */
   async stop(name: string): Promise<void> {
-    await this.#end(name, "SIGTERM");
+    this.#wanted.delete(name);
+    const machine = this.machine(name);
+    await Promise.all([machine.stop(), waitFor(`${name} to stop`, () => machine.state === "down", 30_000)]);
   }
 
-  /** Sends SIGKILL to all processes at once. */
-  async killEverything(): Promise<void> {
-    await Promise.all(this.names.map((name) => this.kill(name)));
-  }
-
-  async pause(name: string): Promise<void> {
-    if (this.stateOf(name) !== "up") return;
-    await this.#driver.signal(name, "SIGSTOP");
-    this.#states.set(name, "paused");
-  }
-
-  async resume(name: string): Promise<void> {
-    if (this.stateOf(name) !== "paused") return;
-    await this.#driver.signal(name, "SIGCONT");
-    this.#states.set(name, "up");
-  }
-
-  /** Drops all packets from one host to another until `healNetwork`. */
-  async cut(from: string, to: string): Promise<void> {
-    const key = `${from} ${to}`;
-    if (this.#cuts.has(key)) return;
-    this.#cuts.add(key);
-    if (this.stateOf(to) !== "down" || this.driver === "process") await this.#drop(from, to);
-  }
-
-  async healNetwork(): Promise<void> {
-    const receivers = new Set([...this.#cuts].map((key) => key.split(" ")[1] ?? ""));
-    this.#cuts.clear();
-    for (const name of receivers) {
-      // A stopped container has no network and therefore no rules.
-      if (this.stateOf(name) !== "down" || this.driver === "process")
-        await this.#driver.inNetworkOf(name, ["iptables", "-w", "-F", "INPUT"]);
-    }
+  override async killEverything(): Promise<void> {
+    this.#wanted.clear();
+    await super.killEverything();
   }
 
   /** Fills the disk of a process until `freeDisk`. */
@@ -234,12 +215,12 @@ export class ChaosCluster implements CheckedCluster {
    */
   async setClockOffset(name: string, offsetMs: number): Promise<void> {
     await writeFile(clockFileOf(this.shape, name), String(offsetMs));
-    if (this.stateOf(name) === "up") await this.#driver.signal(name, "SIGUSR2");
+    if (this.machine(name).state === "up") await this.machine(name).signal("SIGUSR2");
   }
 
   /** Ends all faults: all processes run, and network, disks and clocks are normal. */
   async healEverything(): Promise<void> {
-    for (const name of this.names) await this.resume(name);
+    for (const machine of this.machines) await machine.resume();
     await this.healNetwork();
     for (const name of this.#fullDisks) await this.freeDisk(name);
     for (const name of this.names) {
@@ -249,42 +230,24 @@ export class ChaosCluster implements CheckedCluster {
   }
 
   async logEnd(name: string, lines: number): Promise<readonly string[]> {
-    const text = await this.#driver.logOf(name).catch((error: unknown) => String(error));
-    return text.trimEnd().split("\n").slice(-lines);
+    return this.machine(name).log().trimEnd().split("\n").slice(-lines);
   }
 
   async internalErrors(names = this.names): Promise<readonly string[]> {
-    const found: string[] = [];
-    for (const name of names) found.push(...internalErrorsInLog(name, await this.#driver.logOf(name)));
-    return found;
+    return names.flatMap((name) => internalErrorsInLog(name, this.machine(name).log()));
   }
 
-  async destroy(options: { readonly keepData?: boolean } = {}): Promise<void> {
+  override async destroy(options: { readonly keepData?: boolean } = {}): Promise<void> {
     this.#isClosing = true;
-    if (options.keepData === true && this.driver === "container") await this.#saveLogs();
-    await this.#driver.close();
+    await this.killEverything();
     for (const disk of this.#disks.values()) {
       if (options.keepData === true) await disk.keepCopy();
       await disk.unmount();
     }
-    if (options.keepData !== true) await rm(this.shape.basePath, { recursive: true, force: true });
-  }
-
-  async #saveLogs(): Promise<void> {
-    for (const name of this.names)
-      await writeFile(path.join(this.shape.basePath, "run", `${name}.log`), await this.#driver.logOf(name));
-  }
-
-  async #end(name: string, signal: "SIGKILL" | "SIGTERM"): Promise<void> {
-    this.#wanted.delete(name);
-    if (this.stateOf(name) === "down") return;
-    if (signal === "SIGTERM") await this.resume(name);
-    await this.#driver.signal(name, signal);
-    await waitFor(`${name} to be gone after ${signal}`, () => this.stateOf(name) === "down", 30_000);
+    await super.destroy(options);
   }
 
   #ended(name: string, how: string): void {
-    this.#states.set(name, "down");
     if (this.#isClosing || !this.#wanted.has(name)) return;
     this.#restartAfterAccident(name, how).catch((error: unknown) => {
       // The test continues; its final checks notice a missing process.
@@ -300,23 +263,28 @@ export class ChaosCluster implements CheckedCluster {
     await delay(restartDelayMs);
     if (this.#wanted.has(name)) await this.startProcess(name);
   }
+}
 
-  /**
-   * Applies the current network cuts to a process again, because a restarted container has a new network without any
-   * firewall rules.
-   */
-  async #applyCuts(name: string): Promise<void> {
-    if (this.driver === "process") return;
-    for (const key of this.#cuts) {
-      const [from = "", to = ""] = key.split(" ");
-      if (to === name) await this.#drop(from, to);
-    }
-  }
+interface Network {
+  readonly kind: "process" | "container";
+  readonly driver: Driver;
+  readonly endpointOf: (name: string) => Endpoint;
+}
 
-  async #drop(from: string, to: string): Promise<void> {
-    const { host } = this.#driver.endpoint(from);
-    await this.#driver.inNetworkOf(to, ["iptables", "-w", "-A", "INPUT", "-s", host, "-j", "DROP"]);
+/** Gives each process a container or a network namespace. Without namespaces, the processes share the loopback network. */
+async function createNetwork(names: readonly string[], kind: Network["kind"] = "process"): Promise<Network> {
+  if (kind === "container" || (await Lan.missing()) === undefined) {
+    // The container library takes a second to load.
+    const drivers = kind === "container" ? (await import("@holdfast/tests-harness/containers")).ContainerDriver : Lan;
+    const driver = await drivers.create(names);
+    return { kind, driver, endpointOf: (name) => ({ host: driver.addressOf(name), port: 7000, healthPort: 7001 }) };
   }
+  const ports = await freePorts(2 * names.length);
+  const endpointOf = (name: string): Endpoint => {
+    const [port = 0, healthPort = 0] = ports.slice(2 * names.indexOf(name));
+    return { host: processDriver.addressOf(name), port, healthPort };
+  };
+  return { kind, driver: processDriver, endpointOf };
 }
 
 async function isOk(url: string): Promise<boolean> {

@@ -1,6 +1,13 @@
 import path from "node:path";
+import type { Program } from "@holdfast/tests-harness";
 import { bulkOptions } from "../../../../packages/runtime/src/node/bulk-options.ts";
-import type { Endpoint, ProcessPlan } from "./cluster-driver.ts";
+
+/** The address and the ports at which a process listens. */
+export interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+  readonly healthPort: number;
+}
 
 /** The initial account. */
 export const chaosUser = { email: "chaos@example.org", password: "correct horse battery" } as const;
@@ -20,7 +27,7 @@ export interface ClusterShape {
   /** Names of planted defects; usually empty. */
   readonly planted: readonly string[];
   /**
-   * Chooses the checkout that a process runs (see `ProcessPlan.buildPath`). It is called each time the process starts.
+   * Chooses the checkout that a process runs, except in a container. It is called each time the process starts.
    */
   readonly buildPathOf?: (name: string) => string | undefined;
 }
@@ -65,7 +72,7 @@ export function addressesFileOf(shape: ClusterShape, gateway: string, endpointOf
 }
 
 /** Returns how to start a process. `endpointOf` returns the addresses of the others. */
-export function planProcess(shape: ClusterShape, name: string, endpointOf: (name: string) => Endpoint): ProcessPlan {
+export function planProcess(shape: ClusterShape, name: string, endpointOf: (name: string) => Endpoint): Program {
   const role = roleOf(name);
   const script = { master: "master", node: "chunkserver", gateway: "gateway" }[role];
   // Without `--import`, a program starts from its bundle, as it does for users. A checkout of another version may have
@@ -76,10 +83,12 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
       : ["--import", "./tests/chaos/src/cluster/preload.ts"];
   const parameters = { master: masterParameters, node: nodeParameters, gateway: gatewayParameters }[role];
   const dataPath = path.join(shape.basePath, name);
+  // Settings that are meant for `npm start` must not reach a single role.
+  const startSettings = Object.keys(process.env).filter((variable) => /^(HOLDFAST|DFS)_(?!PARENT_PID)/.test(variable));
   const runPath = path.join(shape.basePath, "run");
   return {
-    name,
     command: [
+      process.execPath,
       ...bulkOptions.nodeFlags,
       ...preload,
       `packages/${script}/src/main.ts`,
@@ -88,6 +97,7 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
       ...["--cluster-id", shape.clusterId, "--preset", "demo", "--trusted-network"],
     ],
     environment: {
+      ...Object.fromEntries(startSettings.map((variable) => [variable, undefined])),
       CHAOS_CLOCK_FILE: clockFileOf(shape, name),
       ...(shape.planted.length === 0 ? {} : { CHAOS_PLANTED: shape.planted.join(",") }),
       ...bulkOptions.environment,
@@ -95,9 +105,10 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
         ? { DFS_DEFAULT_USER_EMAIL: chaosUser.email, DFS_DEFAULT_USER_PASSWORD: chaosUser.password }
         : {}),
     },
-    buildPath: shape.buildPathOf?.(name),
-    folders: role === "gateway" ? [runPath] : [runPath, dataPath],
-    logPath: path.join(runPath, `${name}.log`),
+    folder: shape.buildPathOf?.(name),
+    mounts: role === "gateway" ? [runPath] : [runPath, dataPath],
+    // Ctrl+C must reach only the test, which then stops the processes.
+    isDetached: true,
   };
 }
 

@@ -6,6 +6,8 @@ export interface Figure {
 
 export interface FigureReport {
   readonly figures: readonly Figure[];
+  /** The cases that a run with a time limit has reached, such as "12 kills". */
+  readonly reached?: string;
   /** Broken guarantees. */
   readonly violations: readonly string[];
 }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { spread } from "@holdfast/tests-conformance";
+import { spread } from "@holdfast/tests-harness";
 import { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { leaderOf, statusOf } from "../leader-of.ts";
@@ -54,7 +54,11 @@ export async function measureLeaderKills(options: LeaderKillOptions): Promise<Fi
       // Record the time before the signal is sent. Only the next leader can acknowledge a request that starts after
       // this time.
       killedAtMs.push(performance.now());
-      if (options.isSilent) await cluster.pause(leader).then(() => delay(2_000));
+      if (options.isSilent)
+        await cluster
+          .machine(leader)
+          .pause()
+          .then(() => delay(2_000));
       await cluster.kill(leader);
       await delay(1_000);
       await cluster.startProcess(leader);

@@ -3,7 +3,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
 import { FailNodeSchema, FleetCommandSchema } from "@holdfast/proto/fleet/v1/fleet";
-import { percentile, spread } from "@holdfast/tests-conformance";
+import { percentile, spread } from "@holdfast/tests-harness";
 import { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { statusOf } from "../leader-of.ts";

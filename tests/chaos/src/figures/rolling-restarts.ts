@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { spread } from "@holdfast/tests-conformance";
+import { spread } from "@holdfast/tests-harness";
 import { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { rollingRestart } from "../nemesis/nemesis.ts";

@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { glob, mkdir, readFile, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { testUser } from "@holdfast/tests-conformance";
-import { runCommand } from "../cluster/run-command.ts";
+import { runCommand, testUser } from "@holdfast/tests-harness";
 
 export const repository = path.resolve(import.meta.dirname, "../../../..");
 export const imageRepository = "localhost/holdfast-soak";

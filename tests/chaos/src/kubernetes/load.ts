@@ -1,6 +1,6 @@
 import { hash, randomBytes, randomInt } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import type { EdgeClient } from "@holdfast/tests-conformance";
+import type { EdgeClient } from "@holdfast/tests-harness";
 import type { Acknowledged } from "../uploading-client.ts";
 
 /** A request that has ended. `failure` is undefined if it succeeded. */

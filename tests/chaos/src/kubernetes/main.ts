@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { containersMissing } from "../cluster/container-driver.ts";
-import { runCommand } from "../cluster/run-command.ts";
+import { runCommand } from "@holdfast/tests-harness";
+import { containersMissing, provideImage } from "@holdfast/tests-harness/containers";
 import { imageRepository, newBuild, repository } from "./installation.ts";
 
 const clusterScript = path.join(import.meta.dirname, "cluster.sh");
@@ -13,7 +13,7 @@ const clusterScript = path.join(import.meta.dirname, "cluster.sh");
 /** Saves two images in one archive: this checkout with the tag "old", and a copy with another version, "new". */
 async function saveImages(folder: string): Promise<string> {
   const [oldImage, newImage] = [`${imageRepository}:old`, `${imageRepository}:new`];
-  await runCommand([path.join(repository, "compose/make-image.sh"), oldImage]);
+  await runCommand(["docker", "tag", await provideImage(), oldImage]);
   const { version } = JSON.parse(await readFile(path.join(repository, "package.json"), "utf8")) as { version: string };
   await writeFile(path.join(folder, "release.json"), JSON.stringify({ version, commit: newBuild }));
   await writeFile(path.join(folder, "Dockerfile"), `FROM ${oldImage}\nCOPY release.json /usr/lib/holdfast/app/\n`);

@@ -1,8 +1,7 @@
 // Installs the Helm chart and follows its guides under load. It runs inside the test cluster (`cluster.sh enter`), and
 // takes the archive of images that main.ts has built.
 import { setTimeout as delay } from "node:timers/promises";
-import { signIn, spread } from "@holdfast/tests-conformance";
-import { runCommand } from "../cluster/run-command.ts";
+import { runCommand, signIn, spread } from "@holdfast/tests-harness";
 import { type Figure, figureTable } from "../figures/figure.ts";
 import { findLosses } from "../uploading-client.ts";
 import { Installation } from "./installation.ts";

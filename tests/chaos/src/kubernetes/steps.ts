@@ -6,7 +6,7 @@ import { createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { SessionService } from "@holdfast/proto/drive/v1/drive";
 import { type GetOverviewResponse, OverviewService } from "@holdfast/proto/machines/v1/machines";
-import { type EdgeClient, signIn, testUser, waitFor } from "@holdfast/tests-conformance";
+import { type EdgeClient, signIn, testUser, waitFor } from "@holdfast/tests-harness";
 import { imageRepository, type Installation, newBuild, repository } from "./installation.ts";
 
 const settleTimeoutMs = 300_000;

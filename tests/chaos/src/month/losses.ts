@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { cp, readdir, rename, rm } from "node:fs/promises";
-import { signIn, testUser } from "@holdfast/tests-conformance";
+import { signIn, testUser } from "@holdfast/tests-harness";
 import type { Host } from "./host.ts";
 import type { Site } from "./site.ts";
 import type { Experience } from "./users.ts";
@@ -41,7 +41,7 @@ export async function loseTwoMachines(site: Site): Promise<undefined> {
   await site.untilAnyCanFail();
   for (const host of [cellar, attic]) await host.cutPower();
   for (const host of [cellar, attic]) await host.lose(/./);
-  await slip.stop();
+  await slip.server.stop();
   const survivor = (await readdir(slip.path("data"))).find((name) => name.startsWith("master-"));
   await slip.run(site.line("holdfast master recover --data data/master-1", { "master-1": `${survivor} --yes` }));
   await site.restart(slip, "--gateway yes", "Starting slip");
@@ -61,7 +61,7 @@ export async function loseAllMasters(site: Site): Promise<undefined> {
   await site.users.write(9_000_000);
   await site.users.write(100);
   await restore(site, site.line("holdfast start --restore monday --restore-key-file holdfast.key"));
-  assert.match(attic.output, /Files found on the nodes: 2\./);
+  assert.match(attic.server.output(), /Files found on the nodes: 2\./);
   await site.signInWhenPossible(attic);
   await site.untilAnyCanFail();
 }
@@ -72,7 +72,7 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
     site,
     site.line("holdfast start --restore data/node-1 --restore-key-file holdfast.key --recover-account ada@example.org"),
   );
-  const token = /\/reset#(?:token=)?(\S+)/.exec(attic.output)?.[1];
+  const token = /\/reset#(?:token=)?(\S+)/.exec(attic.server.output())?.[1];
   const body = JSON.stringify({ token, password: testUser.password });
   await site.users.ask("/holdfast.drive.v1.SessionService/SetPasswordByLink", {
     method: "POST",
@@ -122,7 +122,7 @@ async function addBucketOfOtherSite(site: Site): Promise<void> {
   await site.admin("holdfast admin offsite add cloud s3://backups/holdfast --endpoint https://s3.example.org", {
     "https://s3.example.org": `http://${loft.address}:9000`,
   });
-  await loft.stop();
+  await loft.server.stop();
   [loft.environment, laptop.environment] = [loftEnvironment, laptopEnvironment];
 }
 
@@ -135,12 +135,12 @@ export async function rollBackAllMachines(site: Site): Promise<undefined> {
   await laptop.run("holdfast mkdir /linked");
   const url = (await laptop.run("holdfast share link /linked")).stdout.trim();
 
-  await Promise.all(site.servers.map((host) => host.stop()));
+  await Promise.all(site.servers.map((host) => host.server.stop()));
   for (const host of site.servers) await cp(host.path("data"), host.path("snapshot"), { recursive: true });
   await Promise.all(site.servers.map((host) => site.restart(host)));
   await laptop.run(`holdfast share links rm ${url}`);
 
-  await Promise.all(site.servers.map((host) => host.stop()));
+  await Promise.all(site.servers.map((host) => host.server.stop()));
   for (const host of site.servers) {
     await rm(host.path("data"), { recursive: true });
     await rename(host.path("snapshot"), host.path("data"));
@@ -162,7 +162,7 @@ export async function rollBackAllMachines(site: Site): Promise<undefined> {
 /** Deletes every master, and restores the cluster on a machine other than the first. */
 async function restore(site: Site, line: string): Promise<void> {
   const { cellar, attic, slip, laptop } = site.hosts;
-  for (const host of [attic, cellar, slip]) await host.stop();
+  for (const host of [attic, cellar, slip]) await host.server.stop();
   for (const host of site.servers) await host.lose(/^(master-|backups|retired)/);
   await cp(laptop.path("holdfast.key"), attic.path("holdfast.key"));
   await Promise.all([site.restart(cellar), site.restart(slip), attic.start(`${line} --host 0.0.0.0`)]);

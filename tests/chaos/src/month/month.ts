@@ -58,7 +58,7 @@ export async function runMonth(form: "short" | "whole", report: (line: string) =
           : `; ${seen.writes} writes, ${seen.failures.length} repeated, longest wait ${(seen.longestWaitMs / 1000).toFixed(1)} s`;
       report(`${title}: ${took}${load}; all ${site.users.files.size} files are right`);
     } catch (cause) {
-      for (const host of site.servers) report(`${host.name} said:\n${host.output}`);
+      for (const host of site.servers) report(`${host.name} said:\n${host.server.output()}`);
       throw new Error(`${title}: ${String(cause)}`, { cause });
     }
   }

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { copyFile, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { testUser, waitFor } from "@holdfast/tests-conformance";
-import { runCommand } from "../cluster/run-command.ts";
-import { repository } from "./host.ts";
+import { repository, runCommand, testUser, waitFor } from "@holdfast/tests-harness";
 import type { Site } from "./site.ts";
 import type { Experience } from "./users.ts";
 
@@ -58,7 +56,10 @@ export async function changeMasters(site: Site): Promise<Experience> {
   for (const host of [loft, shelf]) {
     await site.untilAnyCanFail();
     await site.admin("holdfast admin machine remove slip --force --yes", { slip: host.name });
-    await site.until(`${host.name} to hear of its removal`, () => host.output.includes("removed this machine"));
+    await site.until(`${host.name} to hear of its removal`, () =>
+      host.server.output().includes("removed this machine"),
+    );
+    await host.server.stop();
   }
   await site.untilAnyCanFail();
   return seen;
@@ -67,7 +68,7 @@ export async function changeMasters(site: Site): Promise<Experience> {
 export function moveOneAddress(site: Site): Promise<Experience> {
   const { attic } = site.hosts;
   return site.users.during(async () => {
-    await attic.stop();
+    await attic.server.stop();
     await attic.takeNewAddress();
     await site.restart(attic);
     await site.untilAnyCanFail();
@@ -78,7 +79,7 @@ export async function moveAllAddresses(site: Site): Promise<undefined> {
   const moves: string[] = [];
   for (const host of site.servers) {
     const { address } = host;
-    await host.stop();
+    await host.server.stop();
     await host.takeNewAddress();
     moves.push(`${address}=${host.address}`);
   }
@@ -115,7 +116,7 @@ export function endCertificate(site: Site): Promise<Experience> {
       slip.path("site.pem"),
     ]);
   return site.users.during(async () => {
-    await slip.stop();
+    await slip.server.stop();
     await issue("90 days ago 30 seconds");
     await site.restart(slip, "--gateway yes --tls-certificate site.pem --tls-key key.pem");
     await site.until("its end", ({ problems }) =>
@@ -123,7 +124,7 @@ export function endCertificate(site: Site): Promise<Experience> {
     );
     await issue("now");
     await site.until("the new one", ({ problems }) => problems.every(({ kind }) => kind !== "certificate_ending"));
-    await slip.stop();
+    await slip.server.stop();
     await site.restart(slip);
     await site.untilAnyCanFail();
   });
@@ -155,7 +156,7 @@ export async function upgrade(site: Site): Promise<Experience> {
   }
   return site.users.during(async () => {
     for (const host of site.servers) {
-      await host.stop();
+      await host.server.stop();
       host.checkout = next;
       assert.match((await host.run(site.line("holdfast --version"))).stdout, /^holdfast 99\./);
       await site.restart(host);
@@ -168,7 +169,7 @@ export async function upgrade(site: Site): Promise<Experience> {
       const files = globSync(cellar.path("data/master-*/projections.current"));
       return (await Promise.all(files.map((file) => readFile(file, "utf8")))).join().includes(" format 99 ");
     });
-    await cellar.stop();
+    await cellar.server.stop();
     cellar.checkout = repository;
     assert.match((await cellar.run("holdfast join", 1)).output, /written by a newer version/);
     cellar.checkout = next;

@@ -7,10 +7,8 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fromBinary, toJsonString } from "@bufbuild/protobuf";
 import { GetOverviewResponseSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
-import { signIn, testUser, waitFor } from "@holdfast/tests-conformance";
-import { Lan } from "../cluster/lan.ts";
-import { SmallDisk } from "../cluster/small-disk.ts";
-import { Host, repository } from "./host.ts";
+import { Lan, repository, signIn, SmallDisk, testUser, waitFor } from "@holdfast/tests-harness";
+import { Host } from "./host.ts";
 import { Users } from "./users.ts";
 
 const names = ["cellar", "attic", "slip", "loft", "shelf", "laptop"] as const;
@@ -58,7 +56,9 @@ export class Site {
     for (const name of names) {
       await mkdir(path.join(folder, name));
       const disk = cleanup.adopt(await SmallDisk.mount(path.join(folder, name), 1 << 30), (made) => made.unmount());
-      hosts[name] = cleanup.adopt(new Host(name, lan, disk), (made) => made.cutPower());
+      hosts[name] = cleanup.adopt(new Host(name, lan, disk), (made) =>
+        made.cutPower().then(() => made.server.destroy()),
+      );
     }
     return new Site(hosts as Hosts);
   }

@@ -1,6 +1,6 @@
 import { hash, randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { waitFor, type EdgeClient } from "@holdfast/tests-conformance";
+import { type EdgeClient, waitFor } from "@holdfast/tests-harness";
 
 const sizesBytes = [900, 20_000, 100_000];
 const pauseMs = 200;

@@ -101,9 +101,9 @@ export class Nemesis implements FaultSource {
       case "pauseMaster":
       case "pauseNode":
       case "pauseGateway":
-        await cluster.pause(first);
+        await cluster.machine(first).pause();
         await hold();
-        await cluster.resume(first);
+        await cluster.machine(first).resume();
         return first;
       case "cutPair":
       case "cutOneWay":

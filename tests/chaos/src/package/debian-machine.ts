@@ -4,8 +4,7 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { waitFor, type LoopDisk } from "@holdfast/tests-conformance";
-import { hasCommand, runCommand } from "../cluster/run-command.ts";
+import { hasCommand, type LoopDisk, runCommand, waitFor } from "@holdfast/tests-harness";
 
 /** The result of `debootstrap`, which is kept between runs because it takes minutes to create. */
 const baseFolder = path.join(tmpdir(), "holdfast-debian-bookworm");

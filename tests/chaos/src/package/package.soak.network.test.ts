@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { cp, mkdir, readdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { LoopDisk, loopDiskMissing, testBackupKey, testUser, waitFor } from "@holdfast/tests-conformance";
+import { LoopDisk, loopDiskMissing, testBackupKey, testUser, waitFor } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DebianMachine, debianMachineMissing } from "./debian-machine.ts";
 

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { hasCommand, runCommand } from "../cluster/run-command.ts";
+import { hasCommand, runCommand } from "@holdfast/tests-harness";
 
 /** The rule that tells the kernel to run arm64 programs with QEMU. It comes with qemu-user-static. */
 const ruleFile = "/usr/lib/binfmt.d/qemu-aarch64.conf";

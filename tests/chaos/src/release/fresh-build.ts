@@ -3,10 +3,7 @@ import { once } from "node:events";
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import { runCommand } from "../cluster/run-command.ts";
-
-/** The root of this checkout. */
-export const root = path.resolve(import.meta.dirname, "../../../..");
+import { repository, runCommand } from "@holdfast/tests-harness";
 
 /** The user "nobody". */
 const unprivilegedId = 65_534;
@@ -26,7 +23,7 @@ export interface Builder {
 export async function buildInFreshClone({ home, umask, environment }: Builder): Promise<string> {
   const clone = path.join(home, "holdfast");
   await mkdir(home, { recursive: true });
-  await runCommand(["git", "clone", "--quiet", "--depth", "1", `file://${root}`, clone]);
+  await runCommand(["git", "clone", "--quiet", "--depth", "1", `file://${repository}`, clone]);
   const isRoot = process.getuid?.() === 0;
   if (isRoot) await runCommand(["chown", "-R", `${unprivilegedId}:${unprivilegedId}`, home]);
   const registry = (await runCommand(["npm", "config", "get", "registry"])).trim();

@@ -1,8 +1,8 @@
 import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { runCommand } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { runCommand } from "../cluster/run-command.ts";
 import { createEmulatedRoot, emulated, emulationMissing } from "./emulated-root.ts";
 import { buildInFreshClone, root } from "./fresh-build.ts";
 import { startRelease, tryRelease } from "./try-release.ts";
@@ -71,14 +71,14 @@ test.runIf(isLinux && givenFolder === undefined)("a build in another folder give
 
 test.runIf(isLinux)("the tarball serves files, previews and search", { timeout }, async () => {
   expect(await runCommand(["env", "-i", "PATH=/usr/bin:/bin", program, "--version"])).toBe(`holdfast ${fullVersion}\n`);
-  await tryRelease(await startRelease([program, "start", "--data", path.join(scratch, "data")]), fullVersion);
+  await tryRelease(await startRelease([program, "start"], path.join(scratch, "data")), fullVersion);
 });
 
 /** Starts the release until it is ready, and stops it again. Returns the processor time that the start took. */
 async function processorSecondsToStart(dataFolder: string): Promise<number> {
-  const release = await startRelease([program, "start", "--data", dataFolder], { hasAccount: false });
+  const release = await startRelease([program, "start"], dataFolder, { hasAccount: false });
   const status = await readFile(`/proc/${release.pid}/stat`, "utf8");
-  await release.stop();
+  expect(await release.stop()).toBe(0);
   // These fields are the user and system times of the process and its children, in hundredths of a second.
   const times = status.replace(/.*\) /, "").split(" ").slice(11, 15);
   return times.reduce((sum, time) => sum + Number(time), 0) / 100;
@@ -97,8 +97,8 @@ test.runIf(cannotEmulate === undefined)("the arm64 package does the same work un
   expect(await runCommand(emulated(folder, ["sh", "-c", "uname -m; holdfast --version"]))).toBe(
     `aarch64\nholdfast ${fullVersion}\n`,
   );
-  const start = ["holdfast", "start", "--data", "/srv/holdfast", "--masters", "1", "--chunkservers", "1"];
+  const start = ["holdfast", "start", "--masters", "1", "--chunkservers", "1"];
   // The emulated processor is about twenty times slower, so it needs the setting that any slow machine would need.
   const flags = ["--replication", "1", "--preview-cpu-seconds", "300"];
-  await tryRelease(await startRelease(emulated(folder, [...start, ...flags])), fullVersion);
+  await tryRelease(await startRelease(emulated(folder, [...start, ...flags]), "/srv/holdfast"), fullVersion);
 });

@@ -1,54 +1,46 @@
 // A release leaves out many files of its libraries. These steps make it load every library that it still needs.
-import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
-import { type EdgeClient, freePort, signIn, testUser, waitFor } from "@holdfast/tests-conformance";
+import {
+  destroyAfterTest,
+  type EdgeClient,
+  freePort,
+  LocalMachine,
+  repository,
+  signIn,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { expect, onTestFinished } from "vitest";
 import { docxOf, pdfOf, run } from "../../../../packages/previews/src/testing/documents.ts";
 import { pricesXlsx, talkPptx } from "../../../e2e/src/sample-documents.ts";
-import { root } from "./fresh-build.ts";
 
 /** Emulated programs are about twenty times slower. */
 const timeoutMs = 900_000;
 
-/** A release that is ready. */
-export interface RunningRelease {
-  readonly origin: string;
-  readonly pid: number;
-  /** Stops it cleanly, and waits until it has exited. */
-  stop(): Promise<void>;
-}
-
 /** Runs `holdfast start` until the test ends, by default with an account for `testUser`. Flags are added to `command`. */
-export async function startRelease(command: readonly string[], { hasAccount = true } = {}): Promise<RunningRelease> {
-  const [program = "", ...words] = command;
-  const port = await freePort();
-  const user = { DFS_DEFAULT_USER_EMAIL: testUser.email, DFS_DEFAULT_USER_PASSWORD: testUser.password };
-  const child = spawn(program, [...words, "--port", String(port), "--s3-port", "0", "--ocr", "off"], {
-    env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", ...(hasAccount && user) },
-  });
-  const closed = once(child, "close");
-  onTestFinished(async () => {
-    child.kill("SIGKILL");
-    await closed;
-  });
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (part: Buffer) => (output += part.toString()));
-  const hasEnded = (): boolean => child.exitCode !== null || child.signalCode !== null;
-  await waitFor("the ready line", () => hasEnded() || output.includes("Holdfast is ready"), timeoutMs);
-  expect(output).toContain(`Holdfast is ready: http://127.0.0.1:${port}`);
-  expect(output).not.toMatch(/Building|Installing/);
-  const stop = async (): Promise<void> => {
-    child.kill("SIGTERM");
-    await closed;
-    expect(child.exitCode, output).toBe(0);
-  };
-  return { origin: `http://127.0.0.1:${port}`, pid: child.pid ?? 0, stop };
+export async function startRelease(
+  command: readonly string[],
+  dataPath: string,
+  { hasAccount = true } = {},
+): Promise<LocalMachine> {
+  // A release must need none of the variables that the launcher and the test runner set.
+  const unset = Object.fromEntries(
+    [...Object.keys(process.env), "HOLDFAST_PARENT_PID"].map((name) => [name, undefined]),
+  );
+  const environment = { ...unset, PATH: "/usr/sbin:/usr/bin:/sbin:/bin" };
+  const program = (flags: readonly string[]) => ({ command: [...command, ...flags], environment });
+  const options = { dataPath, program, timeoutMs, port: await freePort(), isWithoutUser: !hasAccount };
+  const release = destroyAfterTest(new LocalMachine(options));
+  // `unshare`, which starts the emulated release, does not pass SIGTERM on.
+  onTestFinished(() => release.kill());
+  await release.start().untilReady();
+  expect(release.output()).toContain(`Holdfast is ready: ${release.origin}`);
+  expect(release.output()).not.toMatch(/Building|Installing/);
+  return release;
 }
 
 async function upload(client: EdgeClient, name: string, bytes: Uint8Array): Promise<bigint> {
@@ -81,7 +73,7 @@ async function checkPreviews(client: EdgeClient): Promise<void> {
       Buffer.from(Uint32Array.of(58, 0, 54, 40, 1, 1, 0x18_0001, 0, 0, 0, 0, 0, 0, 0).buffer),
     ]),
   };
-  for (const name of samples) files[name] = await readFile(path.join(root, "packages/previews/testdata", name));
+  for (const name of samples) files[name] = await readFile(path.join(repository, "packages/previews/testdata", name));
   for (const [name, bytes] of Object.entries(files))
     expect((await derive(client, name, bytes, "thumbnail")).toString("latin1", 8, 12), name).toBe("WEBP");
 
@@ -96,7 +88,7 @@ async function checkPreviews(client: EdgeClient): Promise<void> {
 }
 
 /** Checks the web app, the documentation, a transfer, previews, search, and the version in the cluster's status. */
-export async function tryRelease({ origin }: RunningRelease, version: string): Promise<void> {
+export async function tryRelease({ origin }: LocalMachine, version: string): Promise<void> {
   const pages = { "/": "<script", "/help/": "Holdfast", "/third-party-notices.txt": "libvips" };
   for (const [page, words] of Object.entries(pages)) expect(await (await fetch(origin + page)).text()).toContain(words);
 

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { waitFor } from "@holdfast/tests-conformance";
+import { waitFor } from "@holdfast/tests-harness";
 import type { ChaosClusterOptions } from "../cluster/chaos-cluster.ts";
 import { statusOf } from "../leader-of.ts";
 import type { EdgeSession } from "../workload/edge-session.ts";

@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { SyncFolder, type EdgeClient, type SyncProgram, type Workplace } from "@holdfast/tests-conformance";
+import { SyncFolder, type SyncProgram, type Workplace } from "@holdfast/tests-conformance";
+import type { EdgeClient } from "@holdfast/tests-harness";
 
 const quotaBytes = 100_000;
 

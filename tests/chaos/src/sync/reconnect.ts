@@ -1,4 +1,4 @@
-import type { EdgeClient } from "@holdfast/tests-conformance";
+import type { EdgeClient } from "@holdfast/tests-harness";
 import type { Person } from "./person.ts";
 import type { Rewind } from "./rewinding-cluster.ts";
 

@@ -5,7 +5,7 @@
 import { cp, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CommandLine, signIn, startLocalCluster, testUser, type LocalCluster } from "@holdfast/tests-conformance";
+import { CommandLine, type LocalMachine, signIn, startLocalCluster, testUser } from "@holdfast/tests-harness";
 import { internalErrorsInDataFolder } from "../verify/internal-errors.ts";
 
 /**
@@ -26,14 +26,14 @@ const masterNames = ["master-1", "master-2", "master-3"];
 
 export class RewindingCluster {
   readonly basePath: string;
-  #cluster: LocalCluster;
+  #cluster: LocalMachine;
   /**
    * The internal errors that have been logged so far. They are collected before each rollback, because a rollback also
    * reverts the log files.
    */
   readonly #internalErrors = new Set<string>();
 
-  private constructor(basePath: string, cluster: LocalCluster) {
+  private constructor(basePath: string, cluster: LocalMachine) {
     [this.basePath, this.#cluster] = [basePath, cluster];
   }
 

@@ -8,7 +8,8 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { Role } from "@holdfast/proto/model/v1/model";
-import { signIn, SyncFolder, testUser, Workplace, type EdgeClient } from "@holdfast/tests-conformance";
+import { SyncFolder, Workplace } from "@holdfast/tests-conformance";
+import { type EdgeClient, signIn, testUser } from "@holdfast/tests-harness";
 import type { FigureReport } from "../figures/figure.ts";
 import { SeededChance } from "../workload/seeded-chance.ts";
 import { FailingComputer } from "./failing-computer.ts";
@@ -59,6 +60,7 @@ export async function runRewinds(options: SyncOptions): Promise<FigureReport> {
     scenario.violations.push(...(await cluster.internalErrors()));
     isSound = scenario.violations.length === 0;
     return {
+      reached: `${done.length} rewinds`,
       figures: [{ what: "rewinds", value: done.join(", ") }, ...scenario.figures()],
       violations: scenario.violations,
     };

@@ -2,7 +2,8 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { Role } from "@holdfast/proto/model/v1/model";
-import { signIn, SyncFolder, Workplace, type EdgeClient } from "@holdfast/tests-conformance";
+import { SyncFolder, Workplace } from "@holdfast/tests-conformance";
+import { type EdgeClient, signIn } from "@holdfast/tests-harness";
 import { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import type { FigureReport } from "../figures/figure.ts";
@@ -59,7 +60,7 @@ async function exercise(
   const ledger: Ledger = { saved: new Map(), discarded: new Set(), generations: new Map() };
   const balancer = new SeededChance(seed, "balancer");
   const originOf = () =>
-    cluster.originOf(balancer.pick(cluster.ofRole("gateway").filter((one) => cluster.stateOf(one) === "up")));
+    cluster.originOf(balancer.pick(cluster.ofRole("gateway").filter((one) => cluster.machine(one).state === "up")));
   const personAt = async (name: string, place: Workplace, drivePath: string): Promise<Person> => {
     const folder = await SyncFolder.open(place, { program: "nextcloudcmd", drivePath, originOf });
     return new Person(name, folder, new SeededChance(seed, name), ledger);
@@ -87,6 +88,7 @@ async function exercise(
   const requests = people.flatMap(({ folder }) => folder.proxy.requests);
   const byStatus = Map.groupBy(requests, ({ status }) => status ?? "none");
   return {
+    reached: `${killed.length} kills`,
     figures: [
       { what: "changes; conflict copies", value: `${total("changes")}; ${total("conflicts")}` },
       { what: "runs of nextcloudcmd; with an error", value: `${total("runs")}; ${total("failedRuns")}` },

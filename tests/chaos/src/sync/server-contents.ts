@@ -1,7 +1,7 @@
 /** Reads the owner's files through Holdfast's own API. Every file is downloaded and hashed. */
 import { hash } from "node:crypto";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
-import type { EdgeClient } from "@holdfast/tests-conformance";
+import type { EdgeClient } from "@holdfast/tests-harness";
 import type { Sha1, Tree } from "./judge.ts";
 
 type ListPage = (folderId: bigint, cursor: Uint8Array) => Promise<{ entries: Entry[]; cursor: Uint8Array }>;

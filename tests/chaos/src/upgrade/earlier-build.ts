@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { runCommand } from "../cluster/run-command.ts";
+import { runCommand } from "@holdfast/tests-harness";
 
 /** Unpacks and installs a commit of this repository. Returns its folder, which `cleanup` removes. */
 export async function installBuild(commit: string, cleanup: AsyncDisposableStack): Promise<string> {

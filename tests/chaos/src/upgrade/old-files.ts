@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { CommandLine } from "@holdfast/tests-conformance";
+import { CommandLine } from "@holdfast/tests-harness";
 import type { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import { sha256Of } from "../workload/contents.ts";

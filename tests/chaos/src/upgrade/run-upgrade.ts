@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { newestFeatureLevel } from "@holdfast/base";
-import { spread, waitFor } from "@holdfast/tests-conformance";
+import { spread, waitFor } from "@holdfast/tests-harness";
 import { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import { chaosUser } from "../cluster/cluster-plan.ts";
 import type { FigureReport } from "../figures/figure.ts";

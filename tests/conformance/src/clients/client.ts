@@ -3,7 +3,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { signInAsNewUser, type EdgeClient } from "../edge-client.ts";
+import { type EdgeClient, signInAsNewUser } from "@holdfast/tests-harness";
 
 /**
  * A client's checks, keyed by the names under which they appear in the client table. The checks run in order in a

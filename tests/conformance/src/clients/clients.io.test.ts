@@ -2,9 +2,9 @@
  * Tests real clients against an in-memory cluster. `clients.soak.network.test.ts` tests every client against real
  * processes.
  */
+import { signIn } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../../../../packages/gateway/src/testing/http-gateway.ts";
-import { signIn } from "../edge-client.ts";
 import { clientsByTable, davClients, s3Clients } from "./all-clients.ts";
 import { readClientTable, type TableHeading } from "./client-table.ts";
 import { allChecksOf, type Drive } from "./client.ts";

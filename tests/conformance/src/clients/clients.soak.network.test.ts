@@ -8,10 +8,8 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { getCACertificates, setDefaultCACertificates } from "node:tls";
+import { freePort, type LocalMachine, signIn, startLocalCluster } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { signIn } from "../edge-client.ts";
-import { freePort } from "../free-port.ts";
-import { startLocalCluster, type LocalCluster } from "../local-cluster.ts";
 import { documentedConfiguration, mustSkipProxy, proxyKinds, startProxy, type ReverseProxy } from "../reverse-proxy.ts";
 import { clientsByTable, davClients, s3Clients } from "./all-clients.ts";
 import { writeClientTable, type TableHeading } from "./client-table.ts";
@@ -27,7 +25,7 @@ function tryAll(clients: readonly Client[], drive: () => Drive): void {
 }
 
 describe("directly", () => {
-  let cluster: LocalCluster;
+  let cluster: LocalMachine;
   let drive: Drive;
   beforeAll(async () => {
     cluster = await startLocalCluster();
@@ -69,7 +67,7 @@ describe("directly", () => {
 });
 
 describe.skipIf(mustSkipProxy("nginx"))("behind nginx", () => {
-  let cluster: LocalCluster;
+  let cluster: LocalMachine;
   let proxy: ReverseProxy;
   let s3Proxy: ReverseProxy;
   let drive: Drive;
@@ -100,7 +98,7 @@ describe.skipIf(mustSkipProxy("nginx"))("behind nginx", () => {
 describe("over HTTPS", () => {
   const trusted = getCACertificates();
   let folder: string;
-  let cluster: LocalCluster;
+  let cluster: LocalMachine;
   let drive: Drive;
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-tls-"));

@@ -5,10 +5,8 @@
  */
 import { hash } from "node:crypto";
 import { paginateListObjectsV2, type S3 } from "@aws-sdk/client-s3";
+import { type LocalMachine, separateProcesses, signIn, startLocalCluster, waitFor } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { signIn } from "../edge-client.ts";
-import { separateProcesses, startLocalCluster, type LocalCluster } from "../local-cluster.ts";
-import { waitFor } from "../wait-for.ts";
 import { s3Clients } from "./all-clients.ts";
 import { allChecksOf, Workplace, type Client, type Drive } from "./client.ts";
 import { sdkOf } from "./s3-libraries.ts";
@@ -22,7 +20,7 @@ const sizesBytes = [100, 20_000, 300_000];
 /** Terraform needs more than seven minutes, because it waits for settings to settle and pauses after each failure. */
 const timeout = 900_000;
 
-let cluster: LocalCluster;
+let cluster: LocalMachine;
 let drive: Drive;
 let killCount = 0;
 
@@ -43,10 +41,10 @@ async function killLeaderAndNode(): Promise<void> {
   const names = [leader ?? "", `node-${(killCount++ % 4) + 1}`];
   await Promise.all(
     names.map(async (name) => {
-      const killed = await cluster.kill(name);
+      const killed = await cluster.killRole(name);
       await waitFor(
         `${name} to be back`,
-        async () => ![undefined, killed].includes(await cluster.pid(name)) && cluster.isRunning(name),
+        async () => ![undefined, killed].includes(await cluster.pidOf(name)) && cluster.isRunning(name),
       );
     }),
   );

@@ -1,10 +1,9 @@
-/** `npm run soak -- snapshots`: real backup tools copy a snapshot while its files keep changing. */
+/** Real backup tools copy a snapshot while its files keep changing. */
 import { existsSync } from "node:fs";
 import { chmod } from "node:fs/promises";
 import path from "node:path";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { signIn } from "../edge-client.ts";
-import { smallestCluster, startLocalCluster, type LocalCluster } from "../local-cluster.ts";
+import { useSharedCluster } from "@holdfast/tests-harness";
+import { expect, onTestFinished, test } from "vitest";
 import { Workplace } from "./client.ts";
 import { expectLocal, guideSnippet, largeContent, pythonBin, shell, smallFiles, type Tree } from "./s3-workplace.ts";
 
@@ -17,15 +16,10 @@ const tree: Tree = {
   large: largeContent(),
 };
 
-let cluster: LocalCluster;
-beforeAll(async () => {
-  cluster = await startLocalCluster({ flags: smallestCluster });
-});
-afterAll(() => cluster.destroy());
-
 /** Creates an account whose folder "/data" holds `tree`, and puts a signed-in `holdfast` command on the search path. */
 async function prepare() {
-  const workplace = await Workplace.open({ url: cluster.origin, admin: await signIn(cluster.origin) });
+  const cluster = await useSharedCluster();
+  const workplace = await Workplace.open({ url: cluster.origin, admin: cluster.admin });
   onTestFinished(() => workplace.close());
   const { api, environment, folder, davUrl, appPassword } = workplace;
   await chmod(await workplace.write("bin/holdfast", `#!/bin/sh\nexec ${process.execPath} ${cliMain} "$@"\n`), 0o755);

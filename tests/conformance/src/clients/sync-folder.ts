@@ -3,7 +3,7 @@ import { globSync } from "node:fs";
 import { mkdir, readdir, rm, utimes } from "node:fs/promises";
 import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import type { EdgeClient } from "../edge-client.ts";
+import type { EdgeClient } from "@holdfast/tests-harness";
 import type { Workplace } from "./client.ts";
 import { startRecordingProxy, type Recorded, type RecordingProxy } from "./recording-proxy.ts";
 

@@ -5,23 +5,13 @@ import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { text } from "node:stream/consumers";
+import { signIn, untilShown, waitFor } from "@holdfast/tests-harness";
 import { expect, test } from "vitest";
 import { addFolderKey, requireUnlocked } from "../../../../packages/runtime/src/node/index.ts";
 import { convertMachine } from "../../../../packages/supervisor/src/encryption/convert.ts";
 import { openWithBackupKey, parseBackupKey } from "../../../../packages/supervisor/src/encryption/disk-key.ts";
 import { KeyStore } from "../../../../packages/supervisor/src/encryption/key-store.ts";
-import { signIn } from "../edge-client.ts";
-import { untilShown } from "../seeded-machines.ts";
-import { waitFor } from "../wait-for.ts";
-import {
-  backupKey,
-  createDisk,
-  onLoopDisks,
-  otherKey,
-  ready,
-  SingleMachine,
-  untilPrinted,
-} from "./encrypted-machine.ts";
+import { backupKey, createDisk, onLoopDisks, otherKey, SingleMachine } from "./encrypted-machine.ts";
 
 const encryptScript = path.resolve(import.meta.dirname, "../../../../packages/supervisor/src/encryption/main.ts");
 const killer = `--import=${import.meta.resolve("./kill-at-sync.mjs")}`;
@@ -114,7 +104,7 @@ test(
 test("a machine is converted with its files, and then changes its backup key", onLoopDisks, async () => {
   const machine = await SingleMachine.create();
   const { disk, dataPath } = machine;
-  await untilPrinted(machine.start(), ready);
+  await machine.start().untilReady();
   const bytes = randomBytes(9e6);
   const client = await signIn(machine.origin);
   await client.put("file", bytes);
@@ -122,7 +112,7 @@ test("a machine is converted with its files, and then changes its backup key", o
   await waitFor("the backup key", () => existsSync(keyFile));
   const firstKey = await readFile(keyFile, "utf8");
   expect((await machine.run(["encrypt"], { input: firstKey })).stderr).toContain("Holdfast is already running");
-  await machine.kill("SIGTERM");
+  await machine.stop();
   expect((await machine.run(["encrypt"], { input: otherKey })).code).toBe(5);
   expect((await machine.run(["encrypt", "--key-file", keyFile])).stderr).toContain("must come from outside");
   const savedKeyFile = path.join(path.dirname(disk.path), "key");
@@ -134,7 +124,7 @@ test("a machine is converted with its files, and then changes its backup key", o
   expect((await machine.run(["encrypt"], { input: firstKey })).stdout.toString()).toContain("is now encrypted");
   expect((await stat(path.join(dataPath, "holdfast.json"))).mtimeMs).toBeCloseTo(mtimeMs, -1);
 
-  await untilPrinted(machine.start(["--new-backup-key"]), ready);
+  await machine.start({ flags: ["--new-backup-key"] }).untilReady();
   const kindsOf = (problems: readonly { readonly kind: string }[]) => problems.map(({ kind }) => kind);
   const { problems } = await untilShown(client, "a new key", (overview) => {
     const kinds = kindsOf(overview.problems);

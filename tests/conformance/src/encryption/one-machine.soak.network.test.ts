@@ -2,23 +2,9 @@ import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { CommandLine, freePort, signIn, testUser, untilShown, waitFor } from "@holdfast/tests-harness";
 import { expect, test } from "vitest";
-import { CommandLine } from "../command-line.ts";
-import { signIn } from "../edge-client.ts";
-import { freePort } from "../free-port.ts";
-import { testUser } from "../local-cluster.ts";
-import { untilShown } from "../seeded-machines.ts";
-import { waitFor } from "../wait-for.ts";
-import {
-  backupKey,
-  createDisk,
-  locked,
-  onLoopDisks,
-  otherKey,
-  ready,
-  SingleMachine,
-  untilPrinted,
-} from "./encrypted-machine.ts";
+import { backupKey, createDisk, locked, onLoopDisks, otherKey, SingleMachine } from "./encrypted-machine.ts";
 
 const photo = path.resolve(import.meta.dirname, "../../../../packages/previews/testdata/photo.avif");
 const mark = "kelpmarker";
@@ -69,9 +55,9 @@ test(
     const flags = ["--more-data", path.join(second.path, "more"), "--backup-interval-seconds", "2"];
     await machine.found(flags, { environment, isWithoutUser: true });
     const setupToken = (await readFile(path.join(dataPath, "run/setup-url"), "utf8")).trim().split("token=")[1] ?? "";
-    expect(machine.output()).toContain(`Create the first account with the link in ${dataPath}/run/setup-url`);
+    expect(machine.log()).toContain(`Create the first account with the link in ${dataPath}/run/setup-url`);
     await machine.kill();
-    await untilPrinted(machine.start(flags, { environment }), ready);
+    await machine.start({ flags, environment }).untilReady();
     const files = await useEveryFeature(machine, path.dirname(disk.path));
     const { machines, problems, encryption } = await untilShown(
       await signIn(machine.origin),
@@ -81,7 +67,7 @@ test(
     expect([encryption?.areAllEncrypted, machines[0]?.condition?.backupKeyFile]).toEqual([true, ""]);
     expect(problems.map(({ kind }) => kind)).toContain("unlock_needs_key");
     await machine.kill();
-    await untilPrinted(machine.start(["--recover-account", testUser.email], { environment }), ready);
+    await machine.start({ flags: ["--recover-account", testUser.email], environment }).untilReady();
 
     const read = async (name: string) => (await readFile(path.join(dataPath, name), "utf8")).trim();
     const secrets = [
@@ -100,13 +86,13 @@ test(
     await machine.kill();
     await Promise.all([disk.cutPower(), second.cutPower()]);
     expect((await disk.readImage()).includes("a control text")).toBe(true);
-    for (const found of [await disk.readImage(), await second.readImage(), Buffer.from(machine.output())])
+    for (const found of [await disk.readImage(), await second.readImage(), Buffer.from(machine.log())])
       expect([...secrets, diskKey].filter((secret) => found.includes(secret))).toEqual([]);
 
     const started = machine.start();
-    await untilPrinted(started, locked);
+    await started.untilPrinted(locked);
     expect((await machine.run(["unlock", "--wait", "0s"], { input: backupKey })).code).toBe(0);
-    await untilPrinted(started, ready);
+    await started.untilReady();
     const client = await signIn(machine.origin);
     for (const [name, bytes] of files) {
       const { entry } = await client.drive.getEntry({ path: `/${name}` });
@@ -119,7 +105,7 @@ test("a locked machine says so, and a wrong key changes nothing", onLoopDisks, a
   const machine = await SingleMachine.create();
   const { disk, dataPath } = machine;
   await machine.found();
-  await machine.kill("SIGTERM");
+  await machine.stop();
   await disk.reboot();
   const list = () => readdir(disk.path, { recursive: true });
   const before = await list();
@@ -127,16 +113,11 @@ test("a locked machine says so, and a wrong key changes nothing", onLoopDisks, a
   const healthPort = await freePort();
   const marker = path.join(path.dirname(disk.path), "marker");
   await writeFile(marker, dataPath);
-  const started = machine.start([
-    "--health-port",
-    String(healthPort),
-    "--marker-file",
-    marker,
-    "--unlock-command",
-    `echo ${otherKey}`,
-  ]);
-  await untilPrinted(started, "This backup key does not unlock this machine.");
-  await untilPrinted(started, locked);
+  const started = machine.start({
+    flags: ["--health-port", String(healthPort), "--marker-file", marker, "--unlock-command", `echo ${otherKey}`],
+  });
+  await started.untilPrinted("This backup key does not unlock this machine.");
+  await started.untilPrinted(locked);
   for (const url of [`http://127.0.0.1:${healthPort}/readyz`, `${machine.origin}/readyz`, `${machine.origin}/dav/`]) {
     const response = await fetch(url);
     expect([response.status, await response.text()]).toEqual([503, expect.stringContaining(locked)]);
@@ -155,11 +136,11 @@ test("a locked machine says so, and a wrong key changes nothing", onLoopDisks, a
       code: 4,
       stderr: expect.stringContaining("is encrypted and locked"),
     });
-  await machine.kill("SIGTERM");
+  await machine.stop();
   expect([await started.exited, await list()]).toEqual([0, before]);
 
-  await untilPrinted(machine.start(["--unlock-command", `echo ${backupKey}`]), ready);
-  expect(machine.output()).not.toContain("AGE-SECRET-KEY");
+  await machine.start({ flags: ["--unlock-command", `echo ${backupKey}`] }).untilReady();
+  expect(machine.log()).not.toContain("AGE-SECRET-KEY");
 });
 
 test(
@@ -169,7 +150,7 @@ test(
     const machine = await SingleMachine.create();
     const { disk, dataPath } = machine;
     await machine.found();
-    await machine.kill("SIGTERM");
+    await machine.stop();
     const unlockFolder = `${dataPath}.unlock`;
     const names = await readdir(unlockFolder);
     expect(names).toEqual(["disk-key.json", "disk-key.json.spare", "masters.json", "masters.json.spare"]);
@@ -189,8 +170,8 @@ test(
     ]) {
       await damage();
       await disk.reboot();
-      await untilPrinted(machine.start(["--unlock-command", `echo ${backupKey}`]), ready);
-      await machine.kill("SIGTERM");
+      await machine.start({ flags: ["--unlock-command", `echo ${backupKey}`] }).untilReady();
+      await machine.stop();
       expect([await readdir(unlockFolder), await readFile(path.join(unlockFolder, "disk-key.json"), "utf8")]).toEqual([
         names,
         record,
@@ -213,7 +194,7 @@ test(
     expect([await readdir(plain.disk.path), await readdir(disk.path)]).toEqual([["lost+found"], ["lost+found"]]);
 
     await machine.found();
-    await machine.kill("SIGTERM");
+    await machine.stop();
     await rename(dataPath, `${dataPath}.away`);
     expect(await machine.refusal()).toContain("contains no data, but");
     expect(existsSync(dataPath)).toBe(false);
@@ -228,8 +209,8 @@ test("the disk key of a volume is printed for cryptsetup, and its missing mount 
   const machine = await SingleMachine.create(await createDisk({ canEncrypt: false }));
   const { dataPath } = machine;
   expect((await machine.run(["encrypt", "--volume"], { input: backupKey })).code).toBe(0);
-  await untilPrinted(machine.start(), ready);
-  await machine.kill("SIGTERM");
+  await machine.start().untilReady();
+  await machine.stop();
   const diskKey = (await machine.run(["unlock", "--print"])).stdout.toString();
   expect(diskKey).toMatch(/^[0-9a-f]{128}$/);
   await rename(dataPath, `${dataPath}.unmounted`);

@@ -6,11 +6,17 @@ import { homedir, tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import type { S3 } from "@aws-sdk/client-s3";
+import {
+  CommandLine,
+  type LocalMachine,
+  type RunOptions,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { hasServers, startGarage, startMinio, type S3Server } from "../../../../packages/offsite/test/s3-servers.ts";
-import { CommandLine, type RunOptions } from "../command-line.ts";
-import { smallestCluster, startLocalCluster, testUser, type LocalCluster } from "../local-cluster.ts";
-import { waitFor } from "../wait-for.ts";
 import { clientOf, historiesOf, settingsOf, unlessMissing, type S3Account } from "./bucket-state.ts";
 import { startFaultyProxy, type FaultyProxy } from "./faulty-proxy.ts";
 
@@ -27,7 +33,7 @@ const oddKeys = [
   "x/y",
 ];
 
-let cluster: LocalCluster;
+let cluster: LocalMachine;
 let folder: string;
 let commandLine: CommandLine;
 let account: S3Account;

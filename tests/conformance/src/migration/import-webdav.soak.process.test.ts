@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
+import { signIn } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import {
   listingXml,
@@ -7,7 +8,6 @@ import {
   ScriptedNextcloud,
   type ScriptedItem,
 } from "../../../../packages/cli/src/testing/scripted-nextcloud.ts";
-import { signIn } from "../edge-client.ts";
 import { mustSkipPrograms, Workstation, type DatedFiles } from "./workstation.ts";
 
 describe.skipIf(mustSkipPrograms("rclone"))("holdfast import webdav", { timeout: 300_000 }, () => {

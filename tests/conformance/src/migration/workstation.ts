@@ -4,10 +4,15 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, utimes, writeFile } from "
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
+import {
+  freePort,
+  type LocalMachine,
+  smallestCluster,
+  startLocalCluster,
+  testUser,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { sourceAccount } from "../../../../packages/cli/src/testing/scripted-nextcloud.ts";
-import { freePort } from "../free-port.ts";
-import { smallestCluster, startLocalCluster, testUser, type LocalCluster } from "../local-cluster.ts";
-import { waitFor } from "../wait-for.ts";
 
 const main = path.resolve(import.meta.dirname, "../../../../packages/cli/src/main.ts");
 
@@ -23,11 +28,11 @@ export function mustSkipPrograms(...programs: readonly string[]): boolean {
 
 /** A user's shell, in which `holdfast` is signed in to a new cluster. */
 export class Workstation {
-  readonly cluster: LocalCluster;
+  readonly cluster: LocalMachine;
   readonly folder: string;
   readonly #children: ChildProcess[] = [];
 
-  private constructor(cluster: LocalCluster, folder: string) {
+  private constructor(cluster: LocalMachine, folder: string) {
     this.cluster = cluster;
     this.folder = folder;
   }

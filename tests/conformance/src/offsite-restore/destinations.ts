@@ -2,9 +2,9 @@
 import { readdir, rename, stat } from "node:fs/promises";
 import { connect, createServer, type Socket } from "node:net";
 import path from "node:path";
+import { freePort } from "@holdfast/tests-harness";
 import { expect, onTestFinished, type TestContext } from "vitest";
 import { hasServers, startMinio } from "../../../../packages/offsite/test/s3-servers.ts";
-import { freePort } from "../free-port.ts";
 
 export interface Destination {
   /** The argument of `admin offsite add`, `--restore` and `export`. */

@@ -1,13 +1,17 @@
 /** The fire drill: three machines are backed up under load, lose all their data, and are restored. */
 import { hash, randomBytes } from "node:crypto";
-import { rm } from "node:fs/promises";
 import path from "node:path";
+import {
+  type EdgeClient,
+  freePort,
+  isComplete,
+  SeededCluster,
+  signIn,
+  testUser,
+  untilShown,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { expect, test } from "vitest";
-import { signIn, type EdgeClient } from "../edge-client.ts";
-import { freePort } from "../free-port.ts";
-import { testUser } from "../local-cluster.ts";
-import { isComplete, prepareSeededMachines, untilShown, type SeededMachines } from "../seeded-machines.ts";
-import { waitFor } from "../wait-for.ts";
 import { destinationKinds, prepareDestination } from "./destinations.ts";
 import { davClientOf, fillCluster, type People } from "./fill.ts";
 import { contentsIn, contentsOf, takeInventory, type Inventory } from "./inventory.ts";
@@ -24,26 +28,26 @@ test.for(destinationKinds)(
   async (kind, { skip }) => {
     const folder = await makeTestFolder();
     const destination = await prepareDestination(kind, folder, { skip });
-    const machines = await prepareSeededMachines(3);
+    const cluster = await SeededCluster.prepare(3);
     const settings = { HOLDFAST_S3_PORT: String(await freePort()) };
-    const s3Endpoint = machines.origin(3).replace(/\d+$/, settings.HOLDFAST_S3_PORT);
-    for (const number of numbers) machines.start(number, settings);
-    expect(await machines.init()).toMatchObject({ code: 0 });
-    const ada = await untilHealthy(machines);
+    const s3Endpoint = cluster.machine(3).origin.replace(/\d+$/, settings.HOLDFAST_S3_PORT);
+    for (const number of numbers) cluster.machine(number).start({ environment: settings });
+    expect(await cluster.init()).toMatchObject({ code: 0 });
+    const ada = await untilHealthy(cluster);
     await ada.admin.createUser(bobUser);
-    const people: People = { ada, bob: await signIn(machines.origin(2), bobUser), s3Endpoint };
+    const people: People = { ada, bob: await signIn(cluster.machine(2).origin, bobUser), s3Endpoint };
     const credentials = await fillCluster(people, folder);
     const before = await takeInventory(people, credentials);
     const keyFile = await saveBackupKey(
-      numbers.map((number) => machines.dataPath(number)),
+      numbers.map((number) => cluster.machine(number).dataPath),
       folder,
     );
 
     const holdfast = commandsOf(await signIn(ada.origin), folder, destination.environment);
     await holdfast("admin", "offsite", "add", "away", destination.location, "--bandwidth", "20MB");
     const load = await withLoad(people.bob, () => holdfast("admin", "offsite", "run", "away"));
-    for (const number of numbers) await machines.kill(number);
-    for (const number of numbers) await rm(machines.dataPath(number), { recursive: true, maxRetries: 5 });
+    for (const number of numbers) await cluster.machine(number).kill();
+    for (const number of numbers) await cluster.machine(number).wipe();
 
     // All machines get the same settings, as the pods of a StatefulSet do, and only one of them may restore.
     const restore = {
@@ -51,15 +55,15 @@ test.for(destinationKinds)(
       HOLDFAST_RESTORE: destination.location,
       HOLDFAST_RESTORE_KEY_FILE: keyFile,
     };
-    for (const number of numbers) machines.start(number, { ...settings, ...restore });
-    await machines.untilPrinted(1, "The restore is complete");
-    const restoredAda = await untilHealthy(machines);
+    for (const number of numbers) cluster.machine(number).start({ environment: { ...settings, ...restore } });
+    await cluster.machine(1).untilPrinted("The restore is complete");
+    const restoredAda = await untilHealthy(cluster);
     const dav = davClientOf(restoredAda, credentials.appPassword);
-    await expect(signIn(machines.origin(2), bobUser)).rejects.toThrow(/suspended/);
+    await expect(signIn(cluster.machine(2).origin, bobUser)).rejects.toThrow(/suspended/);
     expect((await dav("GET", "/dav/synced.bin")).status).toBe(403);
-    expect((await fetch(`${machines.origin(1)}${credentials.linkPath}/download`)).ok).toBe(false);
+    expect((await fetch(`${cluster.machine(1).origin}${credentials.linkPath}/download`)).ok).toBe(false);
     await confirmAll(restoredAda);
-    const restored: People = { ada: restoredAda, bob: await signIn(machines.origin(2), bobUser), s3Endpoint };
+    const restored: People = { ada: restoredAda, bob: await signIn(cluster.machine(2).origin, bobUser), s3Endpoint };
     await confirmAll(restored.bob);
 
     const after = await takeInventory(restored, credentials);
@@ -82,9 +86,9 @@ test.for(destinationKinds)(
   },
 );
 
-async function untilHealthy(machines: SeededMachines): Promise<EdgeClient> {
-  for (const number of numbers) await machines.untilPrinted(number, "Holdfast is ready");
-  const ada = await signIn(machines.origin(1));
+async function untilHealthy(cluster: SeededCluster): Promise<EdgeClient> {
+  for (const number of numbers) await cluster.machine(number).untilReady();
+  const ada = await signIn(cluster.machine(1).origin);
   await untilShown(
     ada,
     "three machines",

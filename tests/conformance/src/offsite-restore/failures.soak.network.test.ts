@@ -2,13 +2,10 @@
 import { existsSync } from "node:fs";
 import { cp, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { signIn, untilShown, waitFor } from "@holdfast/tests-harness";
 import { expect, test } from "vitest";
-import { signIn } from "../edge-client.ts";
-import { readPid } from "../local-cluster.ts";
-import { untilShown } from "../seeded-machines.ts";
-import { waitFor } from "../wait-for.ts";
 import { destinationKinds, directoryIn, listFiles, prepareDestination } from "./destinations.ts";
-import { checkDownloads, commandsOf, makeTestFolder, RestoringMachine, startBackedUpCluster } from "./site.ts";
+import { checkDownloads, commandsOf, makeTestFolder, prepareEmptyMachine, startBackedUpCluster } from "./site.ts";
 
 const timeoutMs = 600_000;
 const sizes = [100, 20_000, 200_000, ...Array.from({ length: 6 }, () => 25_000_000)];
@@ -22,7 +19,7 @@ test(
     const living = await startBackedUpCluster(folder, destination, sizes);
     const backupFiles = await listFiles(destination.location);
     const { masters } = (await living.client.admin.getStatus({})).status ?? {};
-    const machine = await RestoringMachine.prepare(path.join(folder, "restored"));
+    const machine = await prepareEmptyMachine(path.join(folder, "restored"));
     const configFile = path.join(folder, "holdfast.conf");
     await writeFile(configFile, `restore = ${destination.location}\nrestore-key-file = ${living.keyFile}\n`);
     const exists = (name: string) => () => existsSync(path.join(machine.dataPath, name));
@@ -36,18 +33,18 @@ test(
       ...[10e6, 70e6, 140e6].map(holds),
     ];
     for (const [position, hasReached] of steps.entries()) {
-      machine.start("--small", ...(position % 2 === 0 ? ["--config", configFile] : []));
+      machine.start({ flags: ["--small", ...(position % 2 === 0 ? ["--config", configFile] : [])] });
       await waitFor(`step ${position}`, hasReached);
-      await machine.kill(position === 7 ? "SIGTERM" : "SIGKILL");
+      await (position === 7 ? machine.stop() : machine.kill());
     }
-    machine.start("--small");
+    machine.start({ flags: ["--small"] });
     const isComplete = async () =>
       (await readFile(path.join(machine.dataPath, "restore.json"), "utf8")).includes('"complete"');
     await waitFor("the end of the restore", isComplete);
     await machine.kill();
 
     await rm(living.keyFile);
-    machine.start("--config", configFile);
+    machine.start({ flags: ["--config", configFile] });
     await machine.untilPrinted("is already complete", "Holdfast is ready");
     const restored = await signIn(machine.origin);
     expect(await checkDownloads(restored, living.files)).toEqual(allIntact);
@@ -68,8 +65,10 @@ test.for(destinationKinds)(
     const destination = await prepareDestination(kind, folder, { skip });
     const { cluster, files, keyFile } = await startBackedUpCluster(folder, destination, sizes);
     await cluster.stop();
-    const machine = await RestoringMachine.prepare(path.join(folder, "restored"), destination.environment);
-    machine.start("--small", "--processes", "--restore", destination.location, "--restore-key-file", keyFile);
+    const machine = await prepareEmptyMachine(path.join(folder, "restored"), destination.environment);
+    machine.start({
+      flags: ["--small", "--processes", "--restore", destination.location, "--restore-key-file", keyFile],
+    });
     await machine.untilPrinted("The metadata has been restored");
     await destination.setConnected(false);
     await machine.untilPrinted("Holdfast is ready", "The restore is waiting");
@@ -91,14 +90,14 @@ test.for(destinationKinds)(
       "progress",
       ({ restore }) => restore === undefined || restore.missingBytes < restore.totalBytes,
     );
-    process.kill((await readPid(machine.dataPath, "master-1")) ?? NaN, "SIGKILL");
+    await machine.killRole("master-1");
     await destination.setConnected(false);
     await untilShown(client, "a new leader", () => true);
     await destination.setConnected(true);
     await machine.untilPrinted("The restore is complete");
     await holdfast("admin", "health", "--wait");
     expect(await checkDownloads(client, files)).toEqual(allIntact);
-    await machine.kill("SIGTERM");
+    await machine.stop();
   },
 );
 
@@ -116,19 +115,19 @@ test(
     await rm(largest);
     await writeFile(largest, bytes);
 
-    const machine = await RestoringMachine.prepare(path.join(folder, "restored"));
-    machine.start("--small", "--restore", destination.location, "--restore-key-file", keyFile);
+    const machine = await prepareEmptyMachine(path.join(folder, "restored"));
+    machine.start({ flags: ["--small", "--restore", destination.location, "--restore-key-file", keyFile] });
     await machine.untilPrinted("Holdfast is ready", "1 file could not be restored");
     const client = await signIn(machine.origin);
     await untilShown(client, "the loss", ({ problems }) => problems.some(({ kind }) => kind === "chunks_missing"));
     const states = await checkDownloads(client, files);
     expect(states.map((state) => typeof state === "number")).toEqual(
-      files.map(({ name }) => machine.output.includes(name)),
+      files.map(({ name }) => machine.output().includes(name)),
     );
     expect(states.filter((state) => state === "intact")).toHaveLength(files.length - 1);
 
-    await machine.kill("SIGTERM");
-    machine.start("--restore", path.join(folder, "copy"), "--restore-key-file", keyFile);
+    await machine.stop();
+    machine.start({ flags: ["--restore", path.join(folder, "copy"), "--restore-key-file", keyFile] });
     await machine.untilPrinted("Holdfast is ready", "The restore is complete");
     expect(await checkDownloads(client, files)).toEqual(allIntact);
   },
@@ -148,17 +147,18 @@ test(
     await client.put("later.txt", Buffer.from("after the first snapshot"));
     await holdfast("admin", "offsite", "run", "away");
     await cluster.stop();
-    const machine = await RestoringMachine.prepare(path.join(folder, "restored"));
+    const machine = await prepareEmptyMachine(path.join(folder, "restored"));
     const flags = ["--small", "--restore", destination.location, "--restore-key-file", keyFile, "--restore-snapshot"];
-    machine.start(...flags, "list");
+    machine.start({ flags: [...flags, "list"] });
     await machine.untilPrinted("You can choose one of these", "(2 files");
-    machine.start(...flags, /(\w{32}) .*\(2 files/.exec(machine.output)?.[1] ?? "");
+    await machine.exited;
+    machine.start({ flags: [...flags, /(\w{32}) .*\(2 files/.exec(machine.output())?.[1] ?? ""] });
     await machine.untilPrinted("The metadata has been restored");
     await destination.setConnected(false);
     await machine.untilPrinted("Holdfast is ready");
-    await machine.kill("SIGTERM");
+    await machine.stop();
 
-    machine.start("--abandon-restore");
+    machine.start({ flags: ["--abandon-restore"] });
     await machine.untilPrinted("Holdfast is ready", "1 file could not be restored", "file-1.bin");
     const restored = await signIn(machine.origin);
     const { entries } = await restored.drive.listFolder({ folderId: restored.rootId });

@@ -4,8 +4,8 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { DeleteObjectCommand, PutObjectCommand, S3Client } from "@aws-sdk/client-s3";
 import { Upload } from "@aws-sdk/lib-storage";
+import type { EdgeClient } from "@holdfast/tests-harness";
 import { expect } from "vitest";
-import type { EdgeClient } from "../edge-client.ts";
 import { commandsOf } from "./site.ts";
 
 /** One size for each way in which content is stored: not at all, inline, in a pack, in one chunk and in several. */

@@ -4,8 +4,8 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { GetObjectCommand, ListObjectVersionsCommand } from "@aws-sdk/client-s3";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import type { EdgeClient } from "@holdfast/tests-harness";
 import { expect } from "vitest";
-import type { EdgeClient } from "../edge-client.ts";
 import { listFiles } from "./destinations.ts";
 import { lockedBucket, s3ClientOf, teamName, type Credentials, type People } from "./fill.ts";
 

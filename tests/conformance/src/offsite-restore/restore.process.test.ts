@@ -2,11 +2,10 @@
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { signIn, untilShown } from "@holdfast/tests-harness";
 import { expect, test } from "vitest";
-import { signIn } from "../edge-client.ts";
-import { untilShown } from "../seeded-machines.ts";
 import { directoryIn, listFiles } from "./destinations.ts";
-import { checkDownloads, makeTestFolder, RestoringMachine, startBackedUpCluster } from "./site.ts";
+import { checkDownloads, makeTestFolder, prepareEmptyMachine, startBackedUpCluster } from "./site.ts";
 
 /** A valid key that opens nothing. */
 const otherKey = "AGE-SECRET-KEY-1YZFRXCZSVYHEGV7DZCQCC7AE4TPETGVG7ZA5WA62XK33AF80DZTQYXDUK9";
@@ -17,15 +16,16 @@ test("an empty machine restores every file with the right key, and has no access
   const { cluster, client, files, keyFile } = await startBackedUpCluster(folder, destination, [100, 20_000, 5_000_000]);
   await cluster.stop();
   const backupFiles = await listFiles(destination.location);
-  const machine = await RestoringMachine.prepare(path.join(folder, "restored"));
+  const machine = await prepareEmptyMachine(path.join(folder, "restored"));
   const flags = ["--small", "--restore", destination.location, "--restore-key-file"];
 
   await writeFile(path.join(folder, "other.key"), otherKey);
-  machine.start(...flags, path.join(folder, "other.key"));
+  machine.start({ flags: [...flags, path.join(folder, "other.key")] });
   await machine.untilPrinted("Holdfast cannot start", "key");
+  await machine.exited;
   expect(existsSync(machine.dataPath)).toBe(false);
 
-  machine.start(...flags, keyFile);
+  machine.start({ flags: [...flags, keyFile] });
   await machine.untilPrinted("Holdfast is ready", "The restore is complete");
   const restored = await signIn(machine.origin);
   expect(await checkDownloads(restored, files)).toEqual(["intact", "intact", "intact"]);

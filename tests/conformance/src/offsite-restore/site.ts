@@ -4,12 +4,17 @@ import { copyFile, mkdtemp, rm } from "node:fs/promises";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { onTestFailed, onTestFinished } from "vitest";
-import { CommandLine } from "../command-line.ts";
-import { signIn, type EdgeClient } from "../edge-client.ts";
-import { clusterBasePort, freePort } from "../free-port.ts";
-import { runSupervisor, startLocalCluster, type StartedSupervisor } from "../local-cluster.ts";
-import { waitFor } from "../wait-for.ts";
+import {
+  CommandLine,
+  destroyAfterTest,
+  type EdgeClient,
+  type LocalMachine,
+  prepareLocalMachine,
+  signIn,
+  startLocalCluster,
+  waitFor,
+} from "@holdfast/tests-harness";
+import { onTestFinished } from "vitest";
 import type { Destination } from "./destinations.ts";
 
 /** Creates a folder that is removed when the test ends. */
@@ -70,46 +75,10 @@ export async function checkDownloads(client: EdgeClient, files: readonly StoredF
   return states;
 }
 
-/** A machine that can be started again and again on the same data folder and ports. */
-export class RestoringMachine {
-  readonly dataPath: string;
-  readonly origin: string;
-  readonly #options: { readonly port: number; readonly environment: Destination["environment"] };
-  readonly #starts: StartedSupervisor[] = [];
-
-  private constructor(dataPath: string, port: number, environment: Destination["environment"]) {
-    this.dataPath = dataPath;
-    this.origin = `http://127.0.0.1:${port}`;
-    this.#options = { port, environment };
-    onTestFailed(() => this.#starts.forEach((each) => process.stdout.write(`--- a start\n${each.output()}`)));
-    onTestFinished(() => this.kill());
-  }
-
-  static async prepare(dataPath: string, environment: Destination["environment"] = {}): Promise<RestoringMachine> {
-    const basePort = String(await clusterBasePort());
-    return new RestoringMachine(dataPath, await freePort(), { ...environment, HOLDFAST_BASE_PORT: basePort });
-  }
-
-  /** The output of the last start. */
-  get output(): string {
-    return this.#starts.at(-1)?.output() ?? "";
-  }
-
-  start(...flags: readonly string[]): void {
-    this.#starts.push(runSupervisor({ ...this.#options, dataPath: this.dataPath, flags, isWithoutUser: true }));
-  }
-
-  /** Waits until the last start has printed all these texts. Throws if it exits first. */
-  untilPrinted(...texts: readonly string[]): Promise<void> {
-    const hasPrinted = (): boolean => texts.every((text) => this.output.includes(text));
-    return waitFor(texts.join(" and "), () => {
-      if (hasPrinted() || this.#starts.at(-1)?.child.stderr?.readableEnded === false) return hasPrinted();
-      throw new Error(`Holdfast exited before it printed ${texts.join(" and ")}:\n${this.output}`);
-    });
-  }
-
-  async kill(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
-    this.#starts.at(-1)?.child.kill(signal);
-    await this.#starts.at(-1)?.exited;
-  }
+/** Creates a machine for the current test that has no account, so that its accounts can only come from a backup. */
+export async function prepareEmptyMachine(
+  dataPath: string,
+  environment: Destination["environment"] = {},
+): Promise<LocalMachine> {
+  return destroyAfterTest(await prepareLocalMachine({ dataPath, environment, s3Port: 0, isWithoutUser: true }));
 }

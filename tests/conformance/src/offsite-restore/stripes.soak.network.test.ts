@@ -3,24 +3,21 @@ import { randomBytes } from "node:crypto";
 import { globSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
+import { isComplete, SeededCluster, signIn, testUser, untilShown, waitFor } from "@holdfast/tests-harness";
 import { expect, test } from "vitest";
-import { signIn } from "../edge-client.ts";
-import { testUser } from "../local-cluster.ts";
-import { isComplete, prepareSeededMachines, untilShown, type SeededMachines } from "../seeded-machines.ts";
-import { waitFor } from "../wait-for.ts";
-import { checkDownloads, commandsOf, RestoringMachine, saveBackupKey, type StoredFile } from "./site.ts";
+import { checkDownloads, commandsOf, prepareEmptyMachine, saveBackupKey, type StoredFile } from "./site.ts";
 
 const chunkBytes = 1_000_000;
 const blockBytes = 65_536;
 
 test("files in stripes survive a lost machine in every kind of backup and restore", { timeout: 900_000 }, async () => {
-  const machines = await prepareSeededMachines(3);
-  const { folder } = machines;
+  const cluster = await SeededCluster.prepare(3);
+  const { folder } = cluster;
   const [backup, offsite] = [path.join(folder, "monday"), path.join(folder, "offsite")];
-  for (const number of [1, 2, 3]) machines.start(number);
-  expect(await machines.init()).toMatchObject({ code: 0 });
-  for (const number of [1, 2, 3]) await machines.untilPrinted(number, "Holdfast is ready");
-  const ada = await signIn(machines.origin(1));
+  for (const number of [1, 2, 3]) cluster.machine(number).start();
+  expect(await cluster.init()).toMatchObject({ code: 0 });
+  for (const number of [1, 2, 3]) await cluster.machine(number).untilReady();
+  const ada = await signIn(cluster.machine(1).origin);
   await untilShown(
     ada,
     "three machines",
@@ -36,29 +33,31 @@ test("files in stripes survive a lost machine in every kind of backup and restor
     }
   };
   await store(7);
-  const keyFile = await saveBackupKey([1, 2, 3].map(machines.dataPath), folder);
+  const keyFile = await saveBackupKey(
+    [1, 2, 3].map((number) => cluster.machine(number).dataPath),
+    folder,
+  );
   await holdfast("admin", "backup", backup, "--key-file", keyFile);
   await store(5);
   const value = { storageClass: "parity-1", isImmediate: true };
   await ada.admin.changeFleet({ command: { command: { case: "setStorageClass", value } } });
-  await waitFor("six stripes", () => chunkFiles(machines, [1, 2, 3]).length === 18, 180_000);
+  await waitFor("six stripes", () => chunkFiles(cluster, [1, 2, 3]).length === 18, 180_000);
   // Otherwise, the stripes would turn back into replicas on the two machines that are left.
   await holdfast("admin", "repair", "pause");
-  await machines.kill(3);
-  rmSync(machines.dataPath(3), { recursive: true, maxRetries: 5 });
+  await cluster.machine(3).wipe();
 
   await holdfast("admin", "offsite", "add", "away", offsite);
   await holdfast("admin", "offsite", "run", "away");
   await holdfast("admin", "fsck");
-  for (const number of [1, 2]) await machines.kill(number);
-  expect(chunkFiles(machines, [1, 2])).toHaveLength(12);
-  await checkExports(machines, files);
+  for (const number of [1, 2]) await cluster.machine(number).kill();
+  expect(chunkFiles(cluster, [1, 2])).toHaveLength(12);
+  await checkExports(cluster, files);
 
   for (const master of globSync(`${folder}/m[12]/master-*`)) rmSync(master, { recursive: true });
-  machines.start(1, { HOLDFAST_RESTORE: backup, HOLDFAST_RESTORE_KEY_FILE: keyFile });
-  machines.start(2);
-  await machines.untilPrinted(1, "Holdfast is ready");
-  const restored = await signIn(machines.origin(1));
+  cluster.machine(1).start({ environment: { HOLDFAST_RESTORE: backup, HOLDFAST_RESTORE_KEY_FILE: keyFile } });
+  cluster.machine(2).start();
+  await cluster.machine(1).untilReady();
+  const restored = await signIn(cluster.machine(1).origin);
   const intact = files.map(() => "intact");
   await expect.poll(() => checkDownloads(restored, files), { timeout: 180_000, interval: 1000 }).toEqual(intact);
   // Stripes wait ten minutes for an offline machine, unless the administrator says that it will not come back.
@@ -68,32 +67,39 @@ test("files in stripes survive a lost machine in every kind of backup and restor
   await untilShown(restored, "two replicas of everything", isProtected);
   await commandsOf(restored, folder)("admin", "fsck", "--give-up", "--include-offline", "--yes");
   expect(await checkDownloads(restored, files)).toEqual(intact);
-  for (const number of [1, 2]) await machines.kill(number);
+  for (const number of [1, 2]) await cluster.machine(number).kill();
 
-  const fresh = await RestoringMachine.prepare(path.join(folder, "fresh"));
-  fresh.start("--masters", "1", "--chunkservers", "2", "--restore", offsite, "--restore-key-file", keyFile);
+  const fresh = await prepareEmptyMachine(path.join(folder, "fresh"));
+  fresh.start({
+    flags: ["--masters", "1", "--chunkservers", "2", "--restore", offsite, "--restore-key-file", keyFile],
+  });
   await fresh.untilPrinted("Holdfast is ready", "The restore is complete");
   const owner = await signIn(fresh.origin);
   expect(await checkDownloads(owner, files)).toEqual(intact);
   expect((await owner.admin.getStatus({})).status?.storageClass).toBe("parity-1");
 });
 
-function chunkFiles(machines: SeededMachines, numbers: readonly number[]): readonly string[] {
-  return numbers.flatMap((number) => globSync(`${machines.dataPath(number)}/node-*/chunks/*/*/*`));
+function chunkFiles(cluster: SeededCluster, numbers: readonly number[]): readonly string[] {
+  return numbers.flatMap((number) => globSync(`${cluster.machine(number).dataPath}/node-*/chunks/*/*/*`));
 }
 
 /** Exports from the two stopped machines, first as they are, and then with one damaged block in every parity chunk. */
-async function checkExports(machines: SeededMachines, files: readonly StoredFile[]): Promise<void> {
+async function checkExports(cluster: SeededCluster, files: readonly StoredFile[]): Promise<void> {
   const run = async (name: string, ...flags: readonly string[]) => {
-    const target = path.join(machines.folder, name);
-    const result = await machines.commandLine.run(["export", ...[1, 2].map(machines.dataPath), target, ...flags]);
+    const target = path.join(cluster.folder, name);
+    const result = await cluster.commandLine.run([
+      "export",
+      ...[1, 2].map((number) => cluster.machine(number).dataPath),
+      target,
+      ...flags,
+    ]);
     return { ...result, own: path.join(target, testUser.email) };
   };
   const whole = await run("whole");
   expect(whole).toMatchObject({ code: 0 });
   expect(files.filter(({ name, bytes }) => !readFileSync(path.join(whole.own, name)).equals(bytes))).toEqual([]);
 
-  const sizes = new Map(chunkFiles(machines, [1, 2]).map((file) => [file, statSync(file).size]));
+  const sizes = new Map(chunkFiles(cluster, [1, 2]).map((file) => [file, statSync(file).size]));
   const parity = [...sizes.keys()].filter((file) => sizes.get(file) !== Math.min(...sizes.values()));
   const flip = (): void => {
     for (const file of parity) {

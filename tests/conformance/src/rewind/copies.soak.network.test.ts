@@ -5,13 +5,18 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import {
+  type EdgeClient,
+  type LocalMachine,
+  signIn,
+  smallestCluster,
+  startLocalCluster,
+  waitFor,
+} from "@holdfast/tests-harness";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Drive, Workplace } from "../clients/client.ts";
 import { condaBin, prepareS3, pythonBin, shell } from "../clients/s3-workplace.ts";
 import { configureRclone } from "../clients/webdav-commands.ts";
-import { type EdgeClient, signIn } from "../edge-client.ts";
-import { type LocalCluster, smallestCluster, startLocalCluster } from "../local-cluster.ts";
-import { waitFor } from "../wait-for.ts";
 import { differingPaths, localHashes, storedHashes, takeDate, untilRewound } from "./rewinds.ts";
 
 /** Each file is damaged in its own way. A replaced file is deleted and created again, so it returns from the trash. */
@@ -34,7 +39,7 @@ const rows: readonly (readonly [program: string, words: string, damaged: readonl
   [s5cmd, "sync --delete 's3://data/*' copy/", []],
 ];
 
-let cluster: LocalCluster;
+let cluster: LocalMachine;
 let drive: Drive;
 
 beforeAll(async () => {

@@ -7,13 +7,11 @@ import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { RewindState } from "@holdfast/proto/rewind/v1/model";
+import { type EdgeClient, isHealthy, SeededCluster, signIn, testUser, untilShown } from "@holdfast/tests-harness";
 import { expect, onTestFinished, test } from "vitest";
 import { Workplace } from "../clients/client.ts";
 import type { Recorded } from "../clients/recording-proxy.ts";
 import { SyncFolder } from "../clients/sync-folder.ts";
-import { type EdgeClient, signIn } from "../edge-client.ts";
-import { isHealthy, prepareSeededMachines, type SeededMachines, untilShown } from "../seeded-machines.ts";
-import { testUser } from "../local-cluster.ts";
 import { differingPaths, type Hashes, localHashes, storedHashes, takeDate, untilRewound } from "./rewinds.ts";
 
 const fileCount = Number(process.env["HOLDFAST_DRILL_FILES"] ?? 10_000);
@@ -28,7 +26,7 @@ interface Computer {
 }
 
 interface Drill {
-  readonly machines: SeededMachines;
+  readonly cluster: SeededCluster;
   readonly admin: EdgeClient;
   readonly owner: EdgeClient;
   readonly projectId: bigint;
@@ -98,12 +96,12 @@ async function timed<T>(what: string, work: () => Promise<T>): Promise<T> {
 
 /** Starts three machines, and syncs a shared folder to two computers. They use a machine that is not the leader. */
 async function prepare(): Promise<Drill> {
-  const machines = await prepareSeededMachines(3);
-  for (const number of numbers) machines.start(number);
-  expect(await machines.init()).toMatchObject({ code: 0 });
-  for (const number of numbers) await machines.untilPrinted(number, "Holdfast is ready");
-  const leader = await findLeader(await signIn(machines.origin(1)));
-  const admin = await signIn(machines.origin((leader % 3) + 1));
+  const cluster = await SeededCluster.prepare(3);
+  for (const number of numbers) cluster.machine(number).start();
+  expect(await cluster.init()).toMatchObject({ code: 0 });
+  for (const number of numbers) await cluster.machine(number).untilReady();
+  const leader = await findLeader(await signIn(cluster.machine(1).origin));
+  const admin = await signIn(cluster.machine((leader % 3) + 1).origin);
   const openComputer = async (project: string): Promise<Computer> => {
     const workplace = await Workplace.open({ url: admin.origin, admin });
     onTestFinished(() => workplace.close());
@@ -120,7 +118,7 @@ async function prepare(): Promise<Drill> {
     role: Role.EDITOR,
   });
   await colleague.folder.sync();
-  return { machines, admin, owner, projectId, laptop, colleague };
+  return { cluster, admin, owner, projectId, laptop, colleague };
 }
 
 /** Waits until all three machines are healthy, and returns the leader's number. */
@@ -173,16 +171,16 @@ async function editDuring(colleague: Computer, attacking: Promise<void>): Promis
 }
 
 /** Kills the leader's machine as soon as a rewind has made its first changes, and restarts it after the rewind. */
-async function killLeaderDuring({ machines, admin, owner }: Drill, start: () => Promise<bigint>): Promise<bigint> {
+async function killLeaderDuring({ cluster, admin, owner }: Drill, start: () => Promise<bigint>): Promise<bigint> {
   const leader = await findLeader(admin);
-  const survivor = await signIn(machines.origin((leader % 3) + 1), { ...testUser, email: owner.email });
+  const survivor = await signIn(cluster.machine((leader % 3) + 1).origin, { ...testUser, email: owner.email });
   const rewindId = await start();
   await untilBegun(survivor, rewindId);
-  await machines.kill(leader);
+  await cluster.machine(leader).kill();
   const killedAtMs = Date.now();
   const rewind = await untilRewound(survivor, rewindId, ["/Project/edited later.dat"]);
   expect(rewind?.endedAtMs, "the rewind must outlast the leader").toBeGreaterThan(killedAtMs);
-  machines.start(leader);
+  cluster.machine(leader).start();
   await findLeader(admin);
   return rewindId;
 }

@@ -4,9 +4,8 @@ import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { type Rewind, RewindState } from "@holdfast/proto/rewind/v1/model";
+import { type EdgeClient, waitFor } from "@holdfast/tests-harness";
 import { expect } from "vitest";
-import type { EdgeClient } from "../edge-client.ts";
-import { waitFor } from "../wait-for.ts";
 
 /** The SHA-256 of each file below a folder, or "folder", by relative path. */
 export type Hashes = Record<string, string>;

@@ -1,6 +1,6 @@
 /** Screenshots of the Admin pages. */
 import { randomBytes, randomUUID } from "node:crypto";
-import { signIn, testUser } from "@holdfast/tests-conformance";
+import { signIn, testUser } from "@holdfast/tests-harness";
 import type { Browser } from "playwright-core";
 import { addColleagues, capture, openSignedIn, type Cluster } from "./capture.ts";
 
@@ -64,7 +64,7 @@ export async function captureCluster(browser: Browser, cluster: Cluster): Promis
   await capture(page, "admin-drain");
 
   await page.reload();
-  await cluster.kill("node-2");
+  await cluster.killRole("node-2");
   await page
     .getByRole("region", { name: "Repair" })
     .getByText(/^[1-3]\d MB of/)

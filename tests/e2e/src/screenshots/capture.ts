@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
-import { testUser, type signIn, type startLocalCluster } from "@holdfast/tests-conformance";
+import { type signIn, type startLocalCluster, testUser } from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
 import { openVisitor, signInByCookie } from "../browser.ts";
 

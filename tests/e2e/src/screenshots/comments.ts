@@ -1,7 +1,7 @@
 /** The screenshot of a photo with pinned comments. */
 import { randomUUID } from "node:crypto";
 import { must, roles } from "@holdfast/base";
-import { signIn } from "@holdfast/tests-conformance";
+import { signIn } from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
 import { openVisitor, signInByCookie } from "../browser.ts";
 import { commentsOf } from "../comments.ts";

@@ -1,7 +1,7 @@
 /** Screenshots of the pages that every user sees. */
 import { randomUUID } from "node:crypto";
 import { must } from "@holdfast/base";
-import { signIn, waitFor } from "@holdfast/tests-conformance";
+import { signIn, waitFor } from "@holdfast/tests-harness";
 import type { Browser, Page } from "playwright-core";
 import { openVisitor, rowOf } from "../browser.ts";
 import { openLinks } from "../links.ts";

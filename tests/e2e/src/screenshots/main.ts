@@ -2,7 +2,7 @@
  * Regenerates the screenshots in docs/images from running clusters. To update only some of them, name their groups:
  * `npm run screenshots -- [files] [comments] [history] [admin] [cluster]`.
  */
-import { startLocalCluster } from "@holdfast/tests-conformance";
+import { startLocalCluster } from "@holdfast/tests-harness";
 import { launchBrowser } from "../browser.ts";
 import { captureAdminTasks, captureCluster, clusterFlags } from "./admin.ts";
 import { saveScreenshots } from "./capture.ts";

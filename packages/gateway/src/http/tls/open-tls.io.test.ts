@@ -10,7 +10,7 @@ import { createMetrics, createRecordingLogger } from "@holdfast/observability";
 import { createNodeClock, createNodeTimers } from "@holdfast/runtime/node";
 import { createSiteAuthority, issueSiteCertificate } from "@holdfast/trust";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { freePort, waitFor } from "../../../../../tests/conformance/src/index.ts";
+import { freePort, waitFor } from "../../../../../tests/harness/src/index.ts";
 import { defaultHttpConfig } from "../http-config.ts";
 import { startHttpServer } from "../http-server.ts";
 import { parsePublicUrl } from "../public-address.ts";

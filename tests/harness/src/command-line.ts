@@ -1,8 +1,7 @@
 import { spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-
-const main = path.resolve(import.meta.dirname, "../../../packages/cli/src/main.ts");
+import { repository } from "./drivers/driver.ts";
 
 export interface CommandResult {
   readonly code: number;
@@ -18,6 +17,10 @@ export interface RunOptions {
   /** Runs as another user, which needs root. */
   readonly userId?: number;
   readonly folder?: string;
+  /** A command that replaces itself with `holdfast`, for example to enter a network namespace. */
+  readonly wrapper?: readonly string[];
+  /** A checkout of another version to run instead of this one. */
+  readonly checkout?: string;
   /** When this promise settles, the command receives SIGINT, as with Ctrl+C. */
   readonly interrupt?: Promise<void>;
   /** When this promise settles, the command receives SIGKILL. */
@@ -42,7 +45,9 @@ export class CommandLine {
 
   run(words: readonly string[], options: RunOptions = {}): Promise<CommandResult> {
     return new Promise((resolve, reject) => {
-      const child = spawn(process.execPath, [main, ...words], {
+      const main = path.join(options.checkout ?? repository, "packages/cli/src/main.ts");
+      const [program, ...parameters] = [...(options.wrapper ?? []), process.execPath, main, ...words];
+      const child = spawn(program ?? "", parameters, {
         stdio: ["pipe", "pipe", "pipe"],
         ...(options.userId === undefined ? {} : { uid: options.userId, gid: options.userId }),
         ...(options.folder === undefined ? {} : { cwd: options.folder }),

@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
+import { appendFile } from "node:fs/promises";
 import path from "node:path";
 import {
   GenericContainer,
@@ -8,11 +9,9 @@ import {
   type StartedTestContainer,
   type ContainerRuntimeClient,
 } from "testcontainers";
-import type { ClusterDriver, Endpoint, ProcessPlan, ProcessSignal } from "./cluster-driver.ts";
-import { hasCommand, runCommand } from "./run-command.ts";
+import { hasCommand, runCommand } from "../run-command.ts";
+import { notStartedCode, repository, type Driver, type Launch, type Program } from "./driver.ts";
 
-const root = path.resolve(import.meta.dirname, "../../../..");
-const image = "holdfast:chaos";
 /** The folder of the release tree in the image. */
 const installation = "/usr/lib/holdfast";
 
@@ -21,6 +20,15 @@ export async function containersMissing(): Promise<string | undefined> {
   if (process.platform !== "linux") return "needs Linux";
   if (!(await hasCommand(["docker", "info"]))) return "no container engine answers";
   return undefined;
+}
+
+let builtImage: Promise<string> | undefined;
+
+/** Returns the name of an image of this checkout. It is built on first use, unless the soak has already built it. */
+export async function provideImage(): Promise<string> {
+  const name = "holdfast:test";
+  const build = () => runCommand([path.join(repository, "compose/make-image.sh"), name]).then(() => name);
+  return process.env["SOAK_IMAGE"] ?? (builtImage ??= build());
 }
 
 /** A container with a fixed IP address. */
@@ -37,9 +45,10 @@ interface PlacedProcess {
 }
 
 /** Runs each process in a container with an image of this checkout. No images are downloaded. */
-export class ContainerDriver implements ClusterDriver {
-  readonly kind = "container";
+export class ContainerDriver implements Driver {
+  readonly keepsNetwork = false;
   readonly cutMissing: string | undefined;
+  readonly #image: string;
   readonly #client: ContainerRuntimeClient;
   readonly #network: string;
   readonly #subnet: string;
@@ -47,12 +56,14 @@ export class ContainerDriver implements ClusterDriver {
   readonly #placed = new Map<string, PlacedProcess>();
 
   private constructor(options: {
+    readonly image: string;
     readonly client: ContainerRuntimeClient;
     readonly network: string;
     readonly subnet: string;
     readonly names: readonly string[];
     readonly cutMissing: string | undefined;
   }) {
+    this.#image = options.image;
     this.#client = options.client;
     this.#network = options.network;
     this.#subnet = options.subnet;
@@ -64,7 +75,7 @@ export class ContainerDriver implements ClusterDriver {
   static async create(names: readonly string[]): Promise<ContainerDriver> {
     // Disable the library's cleanup container, because its image would have to be downloaded.
     process.env["TESTCONTAINERS_RYUK_DISABLED"] = "true";
-    await runCommand([path.join(root, "compose/make-image.sh"), image]);
+    const image = await provideImage();
     const client = await getContainerRuntimeClient();
     await removeLeftovers();
     const subnet = `10.${randomInt(100, 250)}.${randomInt(1, 250)}`;
@@ -77,28 +88,28 @@ export class ContainerDriver implements ClusterDriver {
     const canCut =
       process.getuid?.() === 0 && (await hasCommand(["iptables", "-V"])) && (await hasCommand(["nsenter", "-V"]));
     const cutMissing = canCut ? undefined : "needs root, iptables and nsenter";
-    return new ContainerDriver({ client, network, subnet, names, cutMissing });
+    return new ContainerDriver({ image, client, network, subnet, names, cutMissing });
   }
 
-  endpoint(name: string): Endpoint {
+  addressOf(name: string): string {
     // Container addresses start at .2, because .1 belongs to the host machine.
-    const host = `${this.#subnet}.${this.#names.indexOf(name) + 2}`;
-    return { host, port: 7000, healthPort: 7001 };
+    return `${this.#subnet}.${this.#names.indexOf(name) + 2}`;
   }
 
-  async launch(plan: ProcessPlan, onExit: (how: string) => void): Promise<void> {
-    const known = this.#placed.get(plan.name);
-    if (known === undefined) await this.#create(plan);
-    else await this.#handle(plan.name).start();
-    this.#handle(plan.name)
-      .wait()
+  /** A machine keeps its container, so every start runs the program of its first start. */
+  launch(name: string, program: Program, logPath: string): Launch {
+    const starting = this.#placed.has(name) ? this.#handle(name).start() : this.#create(name, program, logPath);
+    const exited = starting
+      .then(() => this.#handle(name).wait())
       .then(
-        (ended: { readonly StatusCode: number }) => onExit(`exit code ${ended.StatusCode}`),
-        (error: unknown) => onExit(String(error)),
+        (ended: { readonly StatusCode: number }) => ended.StatusCode,
+        (error: unknown) => appendFile(logPath, `${String(error)}\n`).then(() => notStartedCode),
       );
+    const started = Promise.allSettled([starting]);
+    return { pid: undefined, started, exited, signal: (signal) => started.then(() => this.#signal(name, signal)) };
   }
 
-  async signal(name: string, signal: ProcessSignal): Promise<void> {
+  async #signal(name: string, signal: NodeJS.Signals): Promise<void> {
     const placed = this.#placed.get(name);
     if (placed === undefined) return;
     const handle = this.#handle(name);
@@ -106,48 +117,49 @@ export class ContainerDriver implements ClusterDriver {
     // Unpause the container, because a paused container receives signals only after it has been resumed.
     else if (placed.isPaused && signal !== "SIGUSR2") await handle.unpause();
     placed.isPaused = signal === "SIGSTOP";
-    if (signal === "SIGKILL" || signal === "SIGTERM" || signal === "SIGUSR2") await handle.kill({ signal });
+    if (signal === "SIGSTOP" || signal === "SIGCONT") return;
+    await handle.kill({ signal }).catch((error: { readonly statusCode?: number }) => {
+      // Docker answers 409 if the program has just exited.
+      if (error.statusCode !== 409) throw error;
+    });
   }
 
-  async inNetworkOf(name: string, command: readonly string[]): Promise<void> {
+  async runInNetworkOf(name: string, command: readonly string[]): Promise<void> {
     const { State } = await this.#handle(name).inspect();
     // A stopped container has no network.
     if (State.Pid > 0) await runCommand(["nsenter", "-t", String(State.Pid), "-n", ...command]);
   }
 
-  async logOf(name: string): Promise<string> {
-    if (!this.#placed.has(name)) return "";
-    const text: unknown = await this.#handle(name).logs({ stdout: true, stderr: true, follow: false });
-    return withoutFrames(text as Buffer);
-  }
-
-  async close(): Promise<void> {
+  async destroy(): Promise<void> {
     for (const name of this.#placed.keys()) await this.#handle(name).remove({ force: true, v: true });
     await this.#client.container.dockerode.getNetwork(this.#network).remove();
   }
 
-  async #create(plan: ProcessPlan): Promise<void> {
+  async #create(name: string, program: Program, logPath: string): Promise<void> {
+    const folders = new Set([path.dirname(logPath), ...(program.mounts ?? [])]);
+    const variables = Object.entries(program.environment ?? {}).filter(([, value]) => value !== undefined);
     const binds = [
-      ...plan.folders.map((folder) => ({ source: folder, target: folder, mode: "rw" as const })),
+      ...[...folders].map((folder) => ({ source: folder, target: folder, mode: "rw" as const })),
       // The image contains only the product, so mount the test's own files.
-      { source: path.join(root, "tests/chaos"), target: `${installation}/app/tests/chaos`, mode: "ro" as const },
+      { source: path.join(repository, "tests"), target: `${installation}/app/tests`, mode: "ro" as const },
     ];
-    const container = await new PlacedContainer(image)
-      .placeAt(this.#network, this.endpoint(plan.name).host)
+    const container = await new PlacedContainer(this.#image)
+      .placeAt(this.#network, this.addressOf(name))
       .withNetworkMode(this.#network)
       .withPullPolicy(PullPolicy.neverPull())
-      .withName(`${this.#network}-${plan.name}`)
+      .withName(`${this.#network}-${name}`)
+      .withEnvironment(Object.fromEntries(variables) as Record<string, string>)
       // All containers share the log folder, so a restarted container reuses the compiled code.
-      .withEnvironment({ ...plan.environment, NODE_COMPILE_CACHE: path.join(path.dirname(plan.logPath), "compiled") })
+      .withEnvironment({ NODE_COMPILE_CACHE: path.join(path.dirname(logPath), "compiled") })
       .withEnvironment({ NODE_OPTIONS: `--import=${installation}/app/tools/bundles.mjs` })
       // Only root can be sure to have access to the mounted folders.
       .withUser("0")
       .withWorkingDir(`${installation}/app`)
       .withBindMounts(binds)
-      .withEntrypoint([`${installation}/lib/node`])
-      .withCommand([...plan.command])
+      .withEntrypoint(["/bin/sh", "-c", 'exec "$@" >>"$0" 2>&1', logPath])
+      .withCommand(program.command.map((word) => (word === process.execPath ? `${installation}/lib/node` : word)))
       .start();
-    this.#placed.set(plan.name, { container, isPaused: false });
+    this.#placed.set(name, { container, isPaused: false });
   }
 
   #handle(name: string): ReturnType<ContainerRuntimeClient["container"]["getById"]> {
@@ -155,20 +167,6 @@ export class ContainerDriver implements ClusterDriver {
     if (placed === undefined) throw new Error(`there is no container for ${name}`);
     return this.#client.container.getById(placed.container.getId());
   }
-}
-
-/**
- * Removes the 8-byte header that Docker puts before each frame of output. The header gives the stream and the frame's
- * length.
- */
-function withoutFrames(framed: Buffer): string {
-  const parts: Buffer[] = [];
-  for (let at = 0; at + 8 <= framed.length;) {
-    const length = framed.readUInt32BE(at + 4);
-    parts.push(framed.subarray(at + 8, at + 8 + length));
-    at += 8 + length;
-  }
-  return Buffer.concat(parts).toString();
 }
 
 /** Removes containers and networks of test processes that were killed. Their names contain the process id. */

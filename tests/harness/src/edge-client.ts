@@ -10,7 +10,7 @@ import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { WebhookService } from "@holdfast/proto/webhooks/v1/webhooks";
-import { testUser } from "./local-cluster.ts";
+import { testUser } from "./local-machine.ts";
 
 /** A signed-in client without retries. */
 export interface EdgeClient {

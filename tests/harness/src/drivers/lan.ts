@@ -1,14 +1,18 @@
 import { randomInt } from "node:crypto";
-import { hasCommand, runCommand } from "./run-command.ts";
+import { hasCommand, runCommand } from "../run-command.ts";
+import type { Driver, Launch, Program } from "./driver.ts";
+import { launchProcess } from "./process-driver.ts";
 
 /**
  * A virtual network for one cluster. Every host is a network namespace that is connected to a bridge, so firewall rules
  * can block a single direction between two hosts.
  */
-export class Lan {
+export class Lan implements Driver {
+  readonly cutMissing = undefined;
+  readonly keepsNetwork = true;
   readonly #prefix: string;
   readonly #subnet: string;
-  readonly #hosts: ReadonlyMap<string, { readonly namespace: string; readonly address: string }>;
+  readonly #hosts: ReadonlyMap<string, { readonly namespace: string; address: string }>;
 
   private constructor(prefix: string, subnet: string, names: readonly string[]) {
     this.#prefix = prefix;
@@ -51,6 +55,22 @@ export class Lan {
     return ["ip", "netns", "exec", this.#host(name).namespace, ...command];
   }
 
+  launch(name: string, program: Program, logPath: string): Launch {
+    return launchProcess({ ...program, command: this.inside(name, program.command) }, logPath);
+  }
+
+  async runInNetworkOf(name: string, command: readonly string[]): Promise<void> {
+    await runCommand(this.inside(name, command));
+  }
+
+  /** Gives a host another IP address, as a DHCP server might. */
+  async changeAddress(name: string): Promise<void> {
+    const host = this.#host(name);
+    host.address = host.address.replace(/\d+$/, (last) => String(Number(last) + 10));
+    await this.runInNetworkOf(name, ["ip", "addr", "flush", "dev", "eth0"]);
+    await this.runInNetworkOf(name, ["ip", "addr", "add", `${host.address}/24`, "dev", "eth0"]);
+  }
+
   /** The processes that run on a host. */
   async pidsOn(name: string): Promise<readonly string[]> {
     return (await runCommand(["ip", "netns", "pids", this.#host(name).namespace])).match(/\d+/g) ?? [];
@@ -80,7 +100,7 @@ export class Lan {
     }
   }
 
-  #host(name: string): { readonly namespace: string; readonly address: string } {
+  #host(name: string): { readonly namespace: string; address: string } {
     const host = this.#hosts.get(name);
     if (host === undefined) throw new Error(`there is no host ${name}`);
     return host;
