@@ -23,7 +23,7 @@ const commands = {
   build: ["tools/build.ts"],
   release: ["tools/release/main.ts"],
   test: ["tools/test.ts"],
-  soak: ["tools/soak.ts"],
+  soak: ["tools/soak/main.ts"],
   check: ["tools/check.ts"],
   sim: ["tests/simulation/src/main.ts"],
   bench: ["bench/src/main.ts"],

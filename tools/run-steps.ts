@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { getPriority, setPriority } from "node:os";
 import path from "node:path";
 
@@ -17,25 +18,39 @@ export interface Step {
   readonly environment?: Readonly<Record<string, string>>;
   /** Runs the command at a low priority. */
   readonly isInBackground?: boolean;
+  /**
+   * A file that receives the command's output. The command then has no terminal, and runs in its own process group, so
+   * that its descendants are stopped together with it.
+   */
+  readonly logFile?: string;
 }
 
 /**
  * Runs a command and resolves with its exit code. Its output is passed through by default. With `output: "atEnd"`, the
  * output is printed when the command exits, so that it is not interleaved with another command's output.
  */
-export function runStep(step: Step, output: "live" | "atEnd" = "live"): Promise<number> {
+export function runStep(step: Step, output: "live" | "atEnd" | "never" = "live"): Promise<number> {
+  const { logFile } = step;
+  const isLogged = logFile !== undefined;
+  if (isLogged) writeFileSync(logFile, "");
   return new Promise((resolve) => {
     const child = spawn(step.command, step.parameters, {
       cwd: root,
       env: { ...process.env, ...step.environment },
-      stdio: output === "live" ? "inherit" : ["ignore", "pipe", "pipe"],
+      detached: isLogged,
+      stdio: output === "live" && !isLogged ? "inherit" : ["ignore", "pipe", "pipe"],
     });
     // Only root may raise a priority, so leave it unchanged if it is already lower.
     if (step.isInBackground === true && child.pid !== undefined)
       setPriority(child.pid, Math.max(getPriority(), backgroundNiceness));
     const held: Buffer[] = [];
     const stop = (): void => {
-      child.kill("SIGTERM");
+      if (child.pid !== undefined && child.kill(0)) process.kill(isLogged ? -child.pid : child.pid, "SIGTERM");
+    };
+    const collect = (chunk: Buffer): void => {
+      if (isLogged) appendFileSync(logFile, chunk);
+      if (output === "live") process.stdout.write(chunk);
+      if (output === "atEnd") held.push(chunk);
     };
     const end = (code: number): void => {
       process.off("exit", stop);
@@ -43,8 +58,8 @@ export function runStep(step: Step, output: "live" | "atEnd" = "live"): Promise<
       resolve(code);
     };
     process.once("exit", stop);
-    child.stdout?.on("data", (chunk: Buffer) => held.push(chunk));
-    child.stderr?.on("data", (chunk: Buffer) => held.push(chunk));
+    child.stdout?.on("data", collect);
+    child.stderr?.on("data", collect);
     child.once("error", (error) => {
       console.error(`${step.name}: ${error.message}`);
       end(1);
@@ -59,11 +74,11 @@ export function exitOnSignals(): void {
 }
 
 /** Runs all steps, even after a failure, and prints a summary. Returns the names of the steps that failed. */
-export async function runSteps(steps: readonly Step[], output: "live" | "atEnd" = "live"): Promise<readonly string[]> {
+export async function runSteps(steps: readonly Step[]): Promise<readonly string[]> {
   const failed: string[] = [];
   for (const step of steps) {
     const startedAtMs = performance.now();
-    const code = await runStep(step, output);
+    const code = await runStep(step);
     if (code !== 0) failed.push(step.name);
     console.log(
       `${code === 0 ? "ok    " : "FAILED"} ${step.name} (${((performance.now() - startedAtMs) / 1_000).toFixed(1)} s)`,

@@ -1,7 +1,14 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "./run-steps.ts";
-import { addTallies, describeBudget, describeCosts, describeTally, tallyReport, type TestReport } from "./test-report.ts";
+import {
+  addTallies,
+  describeBudget,
+  describeCosts,
+  describeTally,
+  tallyReport,
+  type TestReport,
+} from "./test-report.ts";
 
 const empty: TestReport = {
   numPassedTests: 0,
@@ -64,7 +71,7 @@ describe("the summary of npm test", () => {
   });
 
   it("compares a tier's processor time with its budget on two cores", () => {
-    const tier = { command: "npm test", budgetMinutes: 6, projects: [] };
+    const tier = { command: "npm test", budgetMinutes: 6 };
     expect(describeBudget(tier, { processorMs: 720_000, tookMs: 400_000 })).toBe(
       "npm test took 400 s and used 720 s of processor time, which is within its budget of 720 s (6 minutes on 2 cores).",
     );

@@ -76,7 +76,10 @@ export function describeCosts(files: readonly FileCost[]): string {
 }
 
 /** Compares a tier's cost with its budget. The processor time depends less on other programs than the elapsed time. */
-export function describeBudget({ command, budgetMinutes }: Tier, cost: Omit<FileCost, "name">): string {
+export function describeBudget(
+  { command, budgetMinutes }: Omit<Tier, "projects">,
+  cost: Omit<FileCost, "name">,
+): string {
   const budgetSeconds = budgetMinutes * 60 * budgetCores;
   const usedSeconds = Math.round(cost.processorMs / 1_000);
   const verdict = usedSeconds > budgetSeconds ? `${usedSeconds - budgetSeconds} s over` : "within";

@@ -120,6 +120,7 @@ async function chaos(
   });
   await writeFile(values.json, `${JSON.stringify(result, undefined, 2)}\n`);
   console.log(tableOf(result));
+  console.log(`Reached ${result.injected.length} faults and ${result.operations} operations.`);
   return result.violations.length === 0 ? 0 : 1;
 }
 
@@ -132,6 +133,7 @@ async function runSyncParts(only: string, options: SyncOptions): Promise<FigureR
   const reports: FigureReport[] = [];
   for (const [, run] of parts) reports.push(await run({ ...options, durationMs: options.durationMs / parts.length }));
   return {
+    reached: reports.map(({ reached }) => reached).join(" and "),
     figures: reports.flatMap(({ figures }) => figures),
     violations: reports.flatMap(({ violations }) => violations),
   };
@@ -142,12 +144,14 @@ async function sweep(filter: RegExp, seed: number): Promise<number> {
   const results = await runSweep({ filter, seed, report });
   const failures = results.filter(isFailure);
   console.log([sweepTable(results), ...failures.map(describeResult)].join("\n"));
+  console.log(`Reached ${results.length} cases.`);
   if (failures.length > 0) console.log(`To repeat one: npm run chaos -- --bit-rot --seed ${seed} --cases NAME`);
   return failures.length === 0 ? 0 : 1;
 }
 
 function finish(result: FigureReport): number {
   console.log(figureTable(result));
+  if (result.reached !== undefined) console.log(`Reached ${result.reached}.`);
   return result.violations.length === 0 ? 0 : 1;
 }
 

@@ -7,7 +7,7 @@ import { huntDefects } from "./defects/hunt.ts";
 import { optionsOf, parseNarrowing } from "./run/narrowing.ts";
 import { RunRecorder } from "./run/run-recorder.ts";
 import { type RunOptions, runSeed } from "./run/run-seed.ts";
-import { runSeedPool } from "./run/seed-pool.ts";
+import { runSeedPool, type SeedRequest } from "./run/seed-pool.ts";
 import { describeFaults, type SimulationReport } from "./run/seed-report.ts";
 import { shrinkSeed } from "./run/shrink-seed.ts";
 import { type SimulationTotals, TotalsCounter } from "./run/totals.ts";
@@ -16,6 +16,7 @@ import { drawShape } from "./world/world-shape.ts";
 
 const usage = `npm run sim --                     runs 200 seeds
   --seeds N [--from M] [--workers W] [--json]   runs N seeds in W processes
+            [--minutes M]                       starts new seeds for M minutes instead
             [--parity]                          skips the seeds whose world has no parity classes
   --defects [--seeds N]                         plants each defect and reports the seed that catches it
   --seed N [--verbose] [--view FILE.html]       runs one seed twice and checks that both runs are identical
@@ -112,15 +113,17 @@ function commandOf(
 
 async function runMany(words: CommandWords): Promise<number> {
   const from = words.number("--from") ?? 1;
-  const count = words.number("--seeds") ?? 200;
+  const minutes = Number(words.text("--minutes") ?? Infinity);
+  if (!(minutes > 0)) throw new RangeError("--minutes needs a positive number");
+  const count = words.number("--seeds") ?? (minutes === Infinity ? 200 : Infinity);
   const workers = words.number("--workers") ?? Math.min(count, availableParallelism());
   const startedAtMs = performance.now();
   const counter = new TotalsCounter();
-  const seeds = listSeeds(from, count, words.has("--parity")).map((seed) => ({ seed }));
+  const seeds = listSeeds(from, count, words.has("--parity"));
   let done = 0;
   await runSeedPool({
     workers,
-    next: () => seeds.shift(),
+    next: () => (performance.now() - startedAtMs < minutes * 60_000 ? seeds.next().value : undefined),
     onAnswer: ({ report }) => {
       counter.add(report);
       if (report.violations.length > 0) describe(report);
@@ -135,11 +138,12 @@ async function runMany(words: CommandWords): Promise<number> {
   return totals.violations === 0 ? 0 : 1;
 }
 
-function listSeeds(first: number, count: number, isParityOnly: boolean): readonly number[] {
-  const seeds: number[] = [];
-  for (let seed = first; seeds.length < count; seed++)
-    if (!isParityOnly || drawShape(createSimWorld(seed).random.fork("shape")).hasParity === true) seeds.push(seed);
-  return seeds;
+function* listSeeds(first: number, count: number, isParityOnly: boolean): Generator<SeedRequest, undefined> {
+  for (let seed = first, listedCount = 0; listedCount < count; seed++) {
+    if (isParityOnly && drawShape(createSimWorld(seed).random.fork("shape")).hasParity !== true) continue;
+    listedCount++;
+    yield { seed };
+  }
 }
 
 function describe(report: SimulationReport): void {
@@ -159,4 +163,5 @@ function describeTotals(totals: SimulationTotals, run: { readonly seconds: numbe
   console.log(`  ${faultCount} faults: ${describeFaults(faults)}`);
   console.log(`  reads' p99, median over seeds: ${readP99Ms.calm} ms, while copies are made ${readP99Ms.repairing} ms`);
   console.log(violations === 0 ? "  no violations" : `  ${violations} violations in seeds ${failedSeeds.join(", ")}`);
+  console.log(`Reached ${seeds} seeds.`);
 }

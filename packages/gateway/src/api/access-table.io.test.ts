@@ -24,7 +24,7 @@
  *
  * Every other action must be refused and change nothing. For a cell with "-", the responses must be the same as for an
  * entry that never existed, and must not contain the entry's name, content or id. Rows marked "soak" run only in
- * `npm run soak -- long-forms`.
+ * `npm run soak -- long-io`.
  */
 import { Role } from "@holdfast/proto/model/v1/model";
 import { TeamService } from "@holdfast/proto/sharing/v1/teams";

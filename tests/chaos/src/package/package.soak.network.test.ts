@@ -5,6 +5,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { LoopDisk, loopDiskMissing, testBackupKey, testUser, waitFor } from "@holdfast/tests-harness";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { packageFile } from "../release/release-files.ts";
 import { DebianMachine, debianMachineMissing } from "./debian-machine.ts";
 
 const repository = path.resolve(import.meta.dirname, "../../../..");
@@ -87,7 +88,7 @@ describe.skipIf(missing !== undefined)("the Debian package", { timeout: minutes(
     // Without a real earlier package, the same sources stand in for it, with an earlier time and another commit.
     if (previous === undefined) await buildPackage("root/old", { SOURCE_DATE_EPOCH: "1" }, "--commit", "0".repeat(40));
     else await cp(previous, machine.path("root/old/holdfast.deb"));
-    await buildPackage("root/new", {});
+    await cp(packageFile(process.arch), machine.path("root/new/holdfast.deb"));
     await cp(path.join(repository, "packages/previews/testdata/photo.heic"), machine.path("root/photo.heic"));
   }, minutes(30));
   afterAll(() => cleanup.disposeAsync(), minutes(3));

@@ -41,6 +41,6 @@ export const s3Clients: readonly Client[] = [
 
 /**
  * The clients in each table of docs/reference/tested-clients.md, in the order of the rows. After a change, regenerate
- * the tables as CONTRIBUTING.md describes.
+ * the tables as docs/internals/testing.md describes.
  */
 export const clientsByTable = { "WebDAV and sync clients": davClients, "S3 clients": s3Clients } as const;

@@ -3,7 +3,7 @@ import { runSeed } from "./run-seed.ts";
 import { runSeedPool } from "./seed-pool.ts";
 import { TotalsCounter } from "./totals.ts";
 
-/** `npm run soak` runs 1,000. */
+/** `npm run soak` runs new seeds for 20 minutes. */
 const seedCount = 20;
 
 describe("the whole cluster, simulated", () => {
